@@ -92,7 +92,7 @@ export class Desk {
 	/** Lists stored versions, the newest first. Errors: `invalid_key`, `unsupported`, `roblox`. */
 	public versions(who: number | string, limit: number): Result<ReadonlyArray<RecordVersion>> {
 		const named = this.at.keys.of(who);
-		return named.success ? this.at.retried(() => listVersions(this.at.store, named.value, limit)) : named;
+		return named.success ? this.at.store.retried(() => listVersions(this.at.store, named.value, limit)) : named;
 	}
 
 	/**
@@ -100,10 +100,10 @@ export class Desk {
 	 * `roblox`.
 	 */
 	public dataAt(who: number | string, unixSeconds: number): Result<unknown> {
-		const named = this.at.keys.of(who);
-		if (!named.success) return named;
-		const found = recordAt(this.at, named.value, unixSeconds);
-		return found.success ? ok(found.value.record.Data) : forOutside(found);
+		return this.withKey(who, (key) => {
+			const found = recordAt(this.at, key, unixSeconds);
+			return found.success ? ok(found.value.record.Data) : found;
+		});
 	}
 
 	/**

@@ -1,9 +1,9 @@
 import {
 	BackendFactory,
 	BatonError,
+	ClearingContext,
 	DataGate,
 	DEFAULT_RETRY,
-	ClearingContext,
 	err,
 	GatedData,
 	Handoff,
@@ -14,12 +14,10 @@ import {
 	MessageRules,
 	Messenger,
 	ok,
-	pausesOf,
 	Platform,
 	Reach,
 	RecordRules,
 	Result,
-	retried,
 	sharedBackend,
 	Store,
 	StoreClock,
@@ -70,7 +68,7 @@ class UnknownData extends DataGate<object> {
 /** One store of records, seen from outside the game: without its defaults, migrations and messages. */
 export class DeskStore {
 	public readonly store: PatientStore;
-	public readonly markerStore: Store;
+	public readonly markerStore: PatientStore;
 	public readonly keys: Keys;
 	/** Tells game servers to look at a record. */
 	public readonly handoff: Handoff;
@@ -112,15 +110,10 @@ export class DeskStore {
 		return new Messenger({ ...this.context([]), store, handoff: this.handoff }, new NoSessions(this.keys));
 	}
 
-	/** Makes a call of the store, and tries again where that may help. Yields. */
-	public retried<T>(call: () => Result<T>): Result<T> {
-		return retried(this.platform, { pauses: pausesOf(DEFAULT_RETRY) }, call);
-	}
-
 	/** Learns the store's time, which every write needs. Yields. Errors: `roblox`. */
 	public learnTime(): Result<number> {
 		const { store } = this;
-		return this.retried(() => {
+		return store.retried(() => {
 			if (store.learnTime()) return ok(store.now()!);
 			const cause = store.lastError;
 			const message = `Baton: store "${store.name}" takes no write, so no record was changed. ${cause?.message ?? ""}`;

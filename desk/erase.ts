@@ -57,7 +57,7 @@ export class Eraser {
 			beforeRemoval: (key, { Lock }) => {
 				if (Lock?.Presence === undefined) return ok(undefined);
 				if (spills !== undefined) {
-					return desk.retried(() =>
+					return desk.store.retried(() =>
 						eraseFromSpill(spills, Lock.JobId, { driver: store.place, key }, desk.platform.jobId),
 					);
 				}
@@ -70,7 +70,7 @@ export class Eraser {
 		};
 		const erased = erase(context, userId);
 		if (!erased.success) return erased;
-		const purged = purges ? desk.retried(() => this.purge(userId)) : ok(undefined);
+		const purged = purges ? desk.store.retried(() => this.purge(userId)) : ok(undefined);
 		if (!purged.success) return purged;
 		const { records, copies, skipped } = erased.value;
 		return ok({ records, copies, skipped, tailLeftOn, purged: purged.value });

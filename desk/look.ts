@@ -143,7 +143,7 @@ export function haveSaved({ store, handoff, platform, publisher }: DeskStore, ke
 
 /** Tells what is stored under a key. Writes nothing. Yields. Errors: `roblox`. */
 export function lookUp(desk: DeskStore, key: string): Result<Look> {
-	const found = desk.retried(() => desk.store.read(key, TRY_SECONDS));
+	const found = desk.store.readRetried(key);
 	return found.success ? ok(lookOf(desk, key, found.value)) : found;
 }
 

@@ -1,4 +1,16 @@
-import { Answer, BatonError, Change, err, Result, Store, Transform } from "../src/internal";
+import {
+	Answer,
+	BatonError,
+	Change,
+	DEFAULT_RETRY,
+	err,
+	pausesOf,
+	Result,
+	retried,
+	Store,
+	Transform,
+	TRY_SECONDS,
+} from "../src/internal";
 
 /** In place of a game server's time limits, in seconds. Requests wait for their quota; the transport ends one that hangs. */
 export const PATIENT_SECONDS = 3600;
@@ -28,5 +40,15 @@ export class PatientStore extends Store {
 
 	public override within<R>(what: string, key: string, _seconds: number, call: () => Result<R>): Result<R> {
 		return super.within(what, key, PATIENT_SECONDS, call);
+	}
+
+	/** Makes a call of the store, and tries again where that may help. Yields. */
+	public retried<T>(call: () => Result<T>): Result<T> {
+		return retried(this.platform, { pauses: pausesOf(DEFAULT_RETRY) }, call);
+	}
+
+	/** Reads a key in that way. Yields. */
+	public readRetried(key: string): ReturnType<Store["read"]> {
+		return this.retried(() => this.read(key, TRY_SECONDS));
 	}
 }

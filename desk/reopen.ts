@@ -5,13 +5,13 @@ import {
 	isUnresolved,
 	Obstacle,
 	ok,
+	recordIn,
 	Result,
 	StoredRecord,
 	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { takeOver } from "./takeOver";
-import { recordIn } from "./undo";
 
 /** Described in `server/src/desk/types.ts`. */
 export interface Reopened {
@@ -29,7 +29,7 @@ interface Decision {
  * frees the record. Idempotent. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
  */
 export function reopen(desk: DeskStore, key: string): Result<Reopened> {
-	const found = desk.retried(() => desk.store.read(key, TRY_SECONDS));
+	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
 	const first = recordIn(found.value?.value);
 	if (first === undefined || !isShared(first)) return ok({ key, state: "unshared" });

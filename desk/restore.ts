@@ -3,6 +3,7 @@ import {
 	err,
 	isAmong,
 	ok,
+	recordIn,
 	restore,
 	Restored,
 	Result,
@@ -10,13 +11,12 @@ import {
 	snapshotAt,
 	StoredLock,
 	StoredRecord,
-	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { toIso } from "./isoTime";
 import { Look, lookOf, partsOfId } from "./look";
 import { takeOver } from "./takeOver";
-import { keepCopy, recordIn, Target } from "./undo";
+import { keepCopy, Target } from "./undo";
 
 /** A record as a load would have found it at a moment. Yields. Errors: `not_found`, and those of `snapshotAt`. */
 export function recordAt(desk: DeskStore, key: string, unixSeconds: number, abandons?: string): Result<Snapshot> {
@@ -59,7 +59,7 @@ function restorationOf(
 
 /** What {@link putBack} would do. Writes nothing. Yields. Errors: `roblox`. */
 export function preview(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restoration> {
-	const found = desk.retried(() => desk.store.read(key, TRY_SECONDS));
+	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
 	const current = recordIn(found.value?.value);
 	const repeated = current?.Meta.RestoreIds?.includes(id) === true;

@@ -1,6 +1,5 @@
 import {
 	BatonError,
-	DEFAULT_RETRY,
 	eraseCopies,
 	err,
 	isAnyJournal,
@@ -10,19 +9,14 @@ import {
 	isSettled,
 	Journal,
 	ok,
-	pausesOf,
 	Recovery,
 	RESERVED_PREFIX,
 	Result,
-	retried,
 	shapeOf,
-	Store,
 	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
-
-/** How long a list of all keys may take, in seconds. */
-const LIST_SECONDS = 3600;
+import { PATIENT_SECONDS, PatientStore } from "./patientStore";
 
 export interface SweepOptions {
 	/** Only tells what would go. */
@@ -40,32 +34,33 @@ export type Swept = Record<"journals" | "markers" | "kept" | "young" | "failed" 
 
 type Fate = "removed" | "kept" | "young" | "gone";
 
-const PATIENCE = { pauses: pausesOf(DEFAULT_RETRY) };
-
-function keysOf(store: Store, prefix: string): Result<ReadonlyArray<string>> {
-	const { backend, platform, name } = store;
+function keysOf(store: PatientStore, prefix: string): Result<ReadonlyArray<string>> {
+	const { backend, name } = store;
 	if (backend.listKeys === undefined || backend.remove === undefined) {
 		const message = `Baton: the ${backend.name} backend of store "${name}" cannot list and remove keys`;
 		return err(new BatonError("unsupported", message, { store: name }));
 	}
-	const list = () => store.within("the list of keys", prefix, LIST_SECONDS, () => backend.listKeys!(prefix));
-	return retried(platform, PATIENCE, list);
+	const list = () => store.within("the list of keys", prefix, PATIENT_SECONDS, () => backend.listKeys!(prefix));
+	return store.retried(list);
 }
 
 /** Decides about one key by what is stored there, if that is a day old at `now`. Yields. */
-function judge(store: Store, key: string, now: number, fateOf: (value: unknown) => Result<Fate>): Result<Fate> {
-	const found = retried(store.platform, PATIENCE, () => store.read(key, TRY_SECONDS));
+function judge(store: PatientStore, key: string, now: number, fateOf: (value: unknown) => Result<Fate>): Result<Fate> {
+	const found = store.readRetried(key);
 	if (!found.success) return found;
 	if (found.value === undefined) return ok("gone");
 	return isDayOld(found.value, now) ? fateOf(found.value.value) : ok("young");
 }
 
 /** The records of a trade, each with whether it still needs the journal. Yields. */
-function needsOf(store: Store, key: string, journal: Journal): Result<Array<[participant: string, needs: boolean]>> {
+function needsOf(
+	store: PatientStore,
+	key: string,
+	journal: Journal,
+): Result<Array<[participant: string, needs: boolean]>> {
 	const needs = new Array<[string, boolean]>();
 	for (const [participant] of pairs(journal.Entries)) {
-		const read = () => store.read(participant, TRY_SECONDS);
-		const found = isSettled(journal, participant) ? ok(undefined) : retried(store.platform, PATIENCE, read);
+		const found = isSettled(journal, participant) ? ok(undefined) : store.readRetried(participant);
 		if (!found.success) return found;
 		const shape = shapeOf(found.value?.value);
 		const pointer = shape.kind === "record" ? shape.record.Meta.PendingTransaction : undefined;
@@ -115,12 +110,12 @@ function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean,
  * The marker of an aborted transaction says the same as none: whoever finds none writes `aborted` there before going on.
  * That of a committed one stays. Somebody who has been away for years may need it, and it does not say who.
  */
-function sweepMarker(store: Store, key: string, now: number, isDry: boolean): Result<Fate> {
+function sweepMarker(store: PatientStore, key: string, now: number, isDry: boolean): Result<Fate> {
 	return judge(store, key, now, (outcome) => {
 		if (outcome !== "aborted") return ok("kept");
 		if (isDry) return ok("removed");
 		const removal = () => store.within("the removal", key, TRY_SECONDS, () => store.backend.remove!(key));
-		const removed = retried(store.platform, PATIENCE, removal);
+		const removed = store.retried(removal);
 		return removed.success ? ok("removed") : removed;
 	});
 }

@@ -1,15 +1,4 @@
-import {
-	BatonError,
-	err,
-	isUtf8,
-	KEY_BYTES,
-	ok,
-	Result,
-	shapeOf,
-	Snapshot,
-	StoredRecord,
-	TRY_SECONDS,
-} from "../src/internal";
+import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot, TRY_SECONDS } from "../src/internal";
 import { DeskStore } from "./deskStore";
 
 /** An undo is a restore, too. Its id is this, and the id of the restore that it takes back. */
@@ -54,23 +43,18 @@ export function keepCopy(
 	return desk.store.update(copyKey(key, id), TRY_SECONDS, () => change);
 }
 
-export function recordIn(value: unknown): StoredRecord | undefined {
-	const shape = shapeOf(value);
-	return shape.kind === "record" ? shape.record : undefined;
-}
-
 /** What takes back restore `wanted`, or else the last one. Yields. Errors: `not_found`, `roblox`. */
 export function undoTarget(desk: DeskStore, key: string, wanted?: string): Result<Target> {
 	const { store } = desk;
 	const missing = (why: string): Result<Target> =>
 		err(new BatonError("not_found", `Baton: nothing was undone: "${key}" ${why}`, { store: store.name, key }));
-	const current = desk.retried(() => store.read(key, TRY_SECONDS));
+	const current = store.readRetried(key);
 	if (!current.success) return current;
 	const ids = recordIn(current.value?.value)?.Meta.RestoreIds ?? [];
 	if (wanted !== undefined && !ids.includes(wanted)) return missing(`does not remember a restore "${wanted}"`);
 	if (ids.isEmpty()) return missing("has not been restored");
 	const id = wanted ?? ids[0].gsub(`^${UNDO}`, "")[0];
-	const found = desk.retried(() => store.read(copyKey(key, id), TRY_SECONDS));
+	const found = store.readRetried(copyKey(key, id));
 	if (!found.success) return found;
 	const value = found.value?.value;
 	const copy: Partial<UndoCopy> = typeIs(value, "table") ? value : {};

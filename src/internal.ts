@@ -20,7 +20,7 @@ export { isAmong } from "./record/inbox/messageIds";
 export { MessageRules } from "./record/inbox/messageRules";
 export { staleAfter } from "./record/ownership";
 export { IMPORT_ADVICE } from "./record/recordErrors";
-export { asTransform, holderWroteAt, shapeOf } from "./record/shape";
+export { asTransform, holderWroteAt, recordIn, shapeOf } from "./record/shape";
 export { StoredLock, StoredMessage, StoredRecord } from "./record/types";
 export { isPointerTo, isUnresolved } from "./record/write";
 export { Clearing, KeyMemory } from "./recovery/clearing";

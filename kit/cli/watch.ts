@@ -2,7 +2,7 @@ import { existsSync, watch as watchFiles } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { PlaceInstance } from "../host/place.js";
 import type { SpecRun } from "../host/runSpecs.js";
-import { readProject } from "./project.js";
+import { type Project, readProject } from "./project.js";
 import { isWithin, typeScriptOf } from "./typescript.js";
 
 /** Names of files and folders that are no sources. */
@@ -14,8 +14,13 @@ const QUIET_MS = 150;
 
 /** Where the sources of a project are: its own folder, and all that it syncs or compiles from elsewhere. */
 export async function watchedPaths(file: string): Promise<Array<string>> {
-	const project = readProject(file);
-	// The run itself reports a broken tsconfig.
+	// The run itself reports a broken project or tsconfig.
+	let project: Project;
+	try {
+		project = readProject(file);
+	} catch {
+		return [dirname(file)];
+	}
 	const games = await typeScriptOf(project).catch(() => []);
 	const paths = [
 		dirname(file),

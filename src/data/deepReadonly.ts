@@ -2,7 +2,7 @@ type Leaf = string | number | boolean | undefined | buffer | thread | Callback;
 
 /**
  * `T` with all its fields readonly, also those of tables inside it. It is the type of `profile.data`, which you change
- * with `update` only.
+ * with `edit` or `update` only.
  */
 export type DeepReadonly<T> = T extends Leaf
 	? T

@@ -28,8 +28,6 @@ export class SharingLink<T extends object> {
 	/** May be changed at any time. */
 	public readonly times: SharingTimes;
 	public readonly foreign: ForeignContext;
-	/** What an answered update has written or found, under whoever's lock. Fires before its caller goes on. */
-	public readonly onStored: Signal<[key: string, record: SharedRecord, updatedTime: number | undefined]>;
 	/** The record of an open profile has new `GlobalUpdates`. */
 	public readonly onNudge: Signal<[key: string]>;
 	private readonly messages: MessageDriver;
@@ -45,13 +43,11 @@ export class SharingLink<T extends object> {
 		const placeId = platform.placeId ?? 0;
 		const times = { ...TIMES.ProfileStore, saveSeconds: TIMES[parts.library].saveSeconds };
 		this.times = times;
-		this.onStored = new Signal(platform.task);
 		this.onNudge = new Signal(platform.task);
 		this.messages = new MessageDriver(platform);
 		const backend = sharedBackend(raw.backend, {
 			translation: () => ({ now: raw.now() ?? platform.time(), placeId, times }),
-			onStored: (key, record, updatedTime) => {
-				this.onStored.fire(key, record, updatedTime);
+			onStored: (key, record) => {
 				// Deferred: the session has yet to hear this answer.
 				if (record.Lock?.JobId === parts.jobId) platform.task.defer(() => this.follow(key, record));
 			},

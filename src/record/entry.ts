@@ -11,7 +11,7 @@ import { compareMigrations } from "../data/migrations";
 import { Claim, Ownership, ownershipOf } from "./ownership";
 import { Decided, settleDecided, shapeOf } from "./shape";
 import { countsFor, StoredTail, withTail } from "./tail";
-import { receiptId, withId } from "./transactionIds";
+import { receiptId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
 
 /** Why a load of a record would not work. */
@@ -152,8 +152,7 @@ function made(
 	const imported = importedFrom(value, why, rules, keyInfo);
 	if (imported.data === undefined) return { keep: "invalid", reason: imported.reason };
 	const { data, lock, keeps, purchaseIds = [] } = imported;
-	let ids: ReadonlyArray<string> | undefined;
-	for (const purchase of purchaseIds) ids = withId(ids, receiptId(purchase));
+	const ids = purchaseIds.isEmpty() ? undefined : withAllIds(undefined, purchaseIds.map(receiptId));
 	const entered: Entered = { record: fresh(data, keeps, ids), from: "other", isSettled: false };
 	if (lock === undefined || claim === undefined) return entered;
 	const { storeNow, hasStoreTime, anyLock } = claim;

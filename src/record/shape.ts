@@ -259,3 +259,9 @@ function isSameRelease({ Meta }: StoredRecord, stored: StoredRecord): boolean {
 	const { ReleasedToken } = Meta;
 	return ReleasedToken !== undefined && stored.Lock === undefined && stored.Meta.ReleasedToken === ReleasedToken;
 }
+
+/** The stored value as a record; undefined if it has another shape. Pure. */
+export function recordIn(value: unknown): StoredRecord | undefined {
+	const shape = shapeOf(value);
+	return shape.kind === "record" ? shape.record : undefined;
+}

@@ -75,7 +75,7 @@ export interface StoredMeta {
 	readonly ImportsMissing?: boolean;
 	/** Ids of the last restores, the newest first. */
 	readonly RestoreIds?: ReadonlyArray<string>;
-	/** There are no data yet, only messages: see `inbox/placeholder.ts`. Whoever reads the record takes it for a new one. */
+	/** There are no data yet, only messages: see `inbox/sendTo.ts`. Whoever reads the record takes it for a new one. */
 	readonly IsNew?: boolean;
 }
 

@@ -2,7 +2,7 @@ import { KeyPage, ReadRecord } from "../backend/backend";
 import { RESERVED_PREFIX } from "../backend/limits";
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
-import { shapeOf } from "../record/shape";
+import { recordIn } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { forbidImport } from "../recovery/elsewhere";
 import { eraseCopies } from "../recovery/erasure";
@@ -96,11 +96,6 @@ function unsupported({ backend, name }: Store, key: string, what: string): Resul
 	return err(new BatonError("unsupported", message, { store: name, key, retryable: false }));
 }
 
-function recordIn(found: ReadRecord | undefined): StoredRecord | undefined {
-	const shape = shapeOf(found?.value);
-	return shape.kind === "record" ? shape.record : undefined;
-}
-
 /** The steps of one erasure, and its tally. All of them yield. */
 class Erasure implements Erased {
 	public readonly records = new Array<string>();
@@ -119,7 +114,7 @@ class Erasure implements Erased {
 		const { context, userId } = this;
 		const found = this.read(key);
 		if (!found.success) return found;
-		const imports = context.importsMissing === true || recordIn(found.value)?.Meta.ImportsMissing === true;
+		const imports = context.importsMissing === true || recordIn(found.value?.value)?.Meta.ImportsMissing === true;
 		if (imports && userId !== undefined) {
 			const forbidden = this.retried(() => forbidImport(context.store, userId));
 			if (!forbidden.success) return forbidden;
@@ -164,7 +159,7 @@ class Erasure implements Erased {
 
 	private remove(key: string, found: ReadRecord | undefined): Result<undefined> {
 		const { store, beforeRemoval, onRemoved } = this.context;
-		const record = recordIn(found);
+		const record = recordIn(found?.value);
 		const prepared = record !== undefined ? beforeRemoval?.(key, record) : undefined;
 		if (prepared?.success === false) return prepared;
 		const removed = this.retried(() => {

@@ -142,7 +142,7 @@ export class Ledger {
 		this.cachedRanges = undefined;
 		// New data of a trade or transaction. The session's current data are stored, and must not count as unsaved now.
 		const isOutcome = data !== current && current !== undefined && this.isStored(current);
-		if (data !== undefined && !isOutcome && !bases.includes(data)) this.bases = [...bases, data];
+		if (data !== undefined && !isOutcome) this.mayGet(data);
 		if (presence === true) this.maySayPresent = true;
 		if (releases === true) {
 			this.releasesSent += 1;

@@ -10,7 +10,7 @@ export interface SharedBackendOptions {
 	/** Leaves all records alone that no game server has shared: the desk does not know the game's options. */
 	readonly onlyShared?: boolean;
 	/** Hears what each answered update has written or found: an earlier try may have written it. Must not yield. */
-	readonly onStored?: (key: string, record: SharedRecord, updatedTime: number | undefined) => void;
+	readonly onStored?: (key: string, record: SharedRecord) => void;
 }
 
 const OPTIONAL_METHODS = ["remove", "listKeys", "listFirstKeys", "listVersions", "readAt"] as const;
@@ -34,18 +34,16 @@ export function sharedBackend(inner: Backend, { translation, onlyShared, onStore
 		update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 			const by = translation();
 			let last: SharedRecord | undefined;
-			let foundTime: number | undefined;
 			const answer = inner.update<R>(key, (stored, info) => {
 				const change = transform(translates(key, stored) ? decode(stored, by) : stored, info);
 				last = isEncoded(stored) ? stored : undefined;
-				foundTime = info?.updatedTime;
 				if (!("userIds" in change) || !translates(key, change.write)) return change;
 				const shape = shapeOf(change.write);
 				if (shape.kind !== "record") return change;
 				last = encode(shape.record, stored, change, by);
 				return { write: last, userIds: last.UserIds!, metadata: last.RobloxMetaData!, report: change.report };
 			});
-			if (answer.success && last !== undefined) onStored?.(key, last, answer.value.updatedTime ?? foundTime);
+			if (answer.success && last !== undefined) onStored?.(key, last);
 			return answer;
 		},
 		read(key: string, fresh: boolean): Result<ReadRecord | undefined> {

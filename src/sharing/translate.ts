@@ -118,7 +118,7 @@ export function updatesAfter(updates: GlobalUpdates, { Cleared, Locked }: Carrie
 }
 
 /** Data without markers, whose lists span their gaps: written back as read, a list may be cut at one. */
-function storable(data: unknown): unknown {
+export function storable(data: unknown): unknown {
 	return unescapeOdd(escapeOdd(data));
 }
 

@@ -14,6 +14,7 @@ const WARNINGS = {
 	spill: `${UNKEPT} in the data store, ${LOSS}. Check the experience's data store budget`,
 	error: `${UNKEPT}, ${LOSS}. Please report this`,
 	size: "players change more than can be kept every 3 s, so a crash may cost them more play. Change less data at a time",
+	trade: "a trade, transaction or purchase is slow, so a crash before its end costs its players their play since it began, and could tear their gifts",
 	slow: "a save went ahead of the other players' changes, so a crash just now could have torn a gift",
 } as const;
 

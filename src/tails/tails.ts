@@ -188,6 +188,16 @@ export class Tails {
 		return !slot.isListed || this.coverage.isCovered();
 	}
 
+	/** Changes that a commit has held back are stable now, and must not wait for the next heartbeat. Does not yield. */
+	public catchUp(): void {
+		if (this.context.isBeating()) this.request();
+	}
+
+	/** Generations go on without the changes that wait for a slow commit. `detail` names a participant. Does not yield. */
+	public reportSlowCommit(detail: string): void {
+		this.coverage.report("trade", detail);
+	}
+
 	/** Whether the last write of the entry failed. Does not yield. */
 	public isFailing(): boolean {
 		return this.entry.problem !== undefined;

@@ -61,9 +61,7 @@ function failure(
 }
 
 /** The error of a trade, about one of its profiles. */
-export function tradeError(kind: ErrorType, { key, context }: Named, what: string, cause?: BatonError): BatonError {
+export function tradeError(kind: ErrorType, { key, context }: Named, what: string): BatonError {
 	const { name: store } = context.store;
-	const message =
-		`Baton: a trade of "${key}" in store "${store}": ${what}` + (cause !== undefined ? `. ${cause.message}` : "");
-	return new BatonError(kind, message, { store, key, cause });
+	return new BatonError(kind, `Baton: a trade of "${key}" in store "${store}": ${what}`, { store, key });
 }

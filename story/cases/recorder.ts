@@ -1,12 +1,10 @@
 import { topicOf } from "../../src/handoff/wire";
 import { PRESENCE_MAP, PRESENCE_TTL_SECONDS } from "../../src/handoff/presence";
+import { TAILS_NAME } from "../../src/tails/generation";
 import { unpackStored } from "../../kit/cloud/datastore/json-copy";
 import { encodeJson } from "../../kit/cloud/json";
 import { TraceCall, TraceEvent } from "../../kit/cloud/trace";
 import { World } from "../../kit/cloud/world";
-
-/** The MemoryStore map of entries, and the data store of spills. */
-const TAILS_MAP = "CKTails";
 
 /** What a key of a data store came to hold, at a virtual second. */
 export interface StoredChange {
@@ -60,12 +58,12 @@ export class Recorder {
 			this.followTrace();
 			const value = version.deleted ? undefined : unpackStored(version.packed);
 			const at = world.now();
-			if (shelf.name !== TAILS_MAP) this.changes.push({ at, store: shelf.name, key, value });
+			if (shelf.name !== TAILS_NAME) this.changes.push({ at, store: shelf.name, key, value });
 			else this.tails.push({ at, server: key, isSpill: true, text: encodeJson(value ?? {}) });
 		};
 		world.services.memory.memory.onStored = (map, key, text) => {
 			this.followTrace();
-			if (map === TAILS_MAP) this.tails.push({ at: world.now(), server: key, text });
+			if (map === TAILS_NAME) this.tails.push({ at: world.now(), server: key, text });
 		};
 	}
 
@@ -85,7 +83,7 @@ export class Recorder {
 			events: trace.events,
 			changes: this.changes,
 			presence: { map: PRESENCE_MAP, ttlSeconds: PRESENCE_TTL_SECONDS },
-			tails: { map: TAILS_MAP, changes: this.tails },
+			tails: { map: TAILS_NAME, changes: this.tails },
 			endsAt: this.world.now(),
 		};
 	}

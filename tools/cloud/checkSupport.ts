@@ -29,6 +29,11 @@ export async function checkIncident(scene: DeskScene): Promise<void> {
 	const time = scene.before.toISOString();
 	const { output: preview } = await scene.baton("restore", "--from", "players.csv", time);
 	assert.match(preview, /5 days ago. coins: 999999 becomes 10\n[^]*60 to do; 1 named twice; 1 cannot be done/);
+	assert.match((await scene.baton("look", "1001", "--at", time, "--json")).output, /"coins":\s*10\b/);
+	assert.match((await scene.baton("restore", "1001", time, "--id", "T1")).output, /counts once as "T1"/);
+	const { output: erasing } = await scene.baton("erase", "1001", "--id", "T1");
+	assert.match(erasing, /Player_1001/);
+	assert.doesNotMatch(erasing, /counts once/);
 	assert.ok(!existsSync(file("baton-audit.jsonl")));
 
 	const { id, counts } = await bulk("restore", time, "--out", "results.csv");

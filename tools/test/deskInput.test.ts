@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { readRequest, type Request } from "../../server/src/cli/access.ts";
 import { readEnvFile } from "../../server/src/cli/envFile.ts";
 import { readPlayers } from "../../server/src/cli/players.ts";
+import { showProgress } from "../../server/src/cli/terminal.ts";
 import { readTime, readValue } from "../../server/src/cli/values.ts";
 import { seal, unseal } from "../../server/src/desk/sealedData.ts";
 import { newFile } from "../host/recordServer.ts";
@@ -112,4 +113,15 @@ test("only the game's data are sealed, and they come back byte for byte", () => 
 			assert.equal(unseal(JSON.stringify(JSON.parse(seal(text)))), text);
 		}
 	}
+});
+
+test("the progress bar fills on a terminal, and stays out of a pipe", (context) => {
+	const { isTTY } = process.stderr;
+	context.after(() => (process.stderr.isTTY = isTTY));
+	const write = context.mock.method(process.stderr, "write", () => true);
+	for (const isTerminal of [false, true]) {
+		process.stderr.isTTY = isTerminal;
+		for (const done of [1, 2]) showProgress(done, 2);
+	}
+	assert.match(write.mock.calls.map((call) => call.arguments[0]).join(""), /^\r\[#+ +\] 1\/2\r\[#+\] 2\/2\n$/);
 });

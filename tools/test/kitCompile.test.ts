@@ -70,3 +70,12 @@ void test("the kit builds incrementally after a changed source, and in full afte
 	assert.equal(await isIncrementalAfter("code/server/a.spec.ts"), true);
 	assert.equal(await isIncrementalAfter("code/enums.d.ts"), false);
 });
+
+void test("the kit goes on watching the folder of a project that is half edited or gone", async (context) => {
+	const folder = writeGame(mkdtempSync(join(tmpdir(), "baton-watch-")), {
+		"half.project.json": '{ "tree": { "$path": null } }',
+	});
+	context.after(() => rmSync(folder, { recursive: true }));
+	for (const name of ["half", "gone"])
+		assert.deepEqual(await watchedPaths(join(folder, `${name}.project.json`)), [folder]);
+});

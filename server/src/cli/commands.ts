@@ -27,7 +27,9 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 	// Under an id in any case: whoever does not know whether it was done can do it again.
 	const id = request.id ?? (name === "send" || name === "restore" ? randomUUID() : undefined);
 	const { key, lines, versionAt } = await action.preview(who, id);
-	const once = request.id === undefined ? "" : `, which counts once as "${request.id}"`;
+	// For a single erasure or reopening, the id only names the entry of the audit log.
+	const isOnce = request.id !== undefined && name !== "erase" && name !== "reopen";
+	const once = isOnce ? `, which counts once as "${request.id}"` : "";
 	return {
 		lines: [`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`, ...lines],
 		run: () =>

@@ -1,5 +1,5 @@
 import { HttpRequest, HttpResponse, HttpSecret } from "../../platform/platform";
-import { Waiter } from "../../util/waiter";
+import { answerWithin } from "../../util/timeLimit";
 import { BackendContext } from "../factory";
 import { DEFAULT_SCOPE } from "../limits";
 import { HttpOptions } from "./options";
@@ -97,16 +97,15 @@ export class HttpClient {
 		if (left > LONGEST_WAIT_SECONDS)
 			return { kind: "unanswered", text: `HTTP 429 (retry in ${math.ceil(left)} s)` };
 		if (left > 0) platform.task.wait(left);
-		const waiter = new Waiter<HttpAnswer>(platform);
-		platform.task.spawn(() => {
+		const seconds = this.options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
+		const answer = answerWithin(platform, seconds, (): HttpAnswer => {
 			const [fine, response] = pcall(() => platform.http.RequestAsync(request));
 			const pause = fine && response.StatusCode === 429 ? retryAfterOf(response) : undefined;
 			if (pause !== undefined) this.retryAt = platform.clock() + math.min(pause, LONGEST_RETRY_AFTER);
 			const tellsTime = this.options.recordServer === true;
-			waiter.resolve(fine ? readResponse(response, tellsTime) : readFailure(tostring(response)));
+			return fine ? readResponse(response, tellsTime) : readFailure(tostring(response));
 		});
-		const seconds = this.options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
-		return waiter.wait(seconds) ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
+		return answer ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
 	}
 
 	private request(
