@@ -7,7 +7,7 @@ import { runProgram } from "./process.ts";
 import { fromRoot } from "./root.ts";
 
 /** The commits of the earlier releases, oldest first. */
-export const RELEASES = ["0c1bb75", "70559e7"] as const;
+export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2"] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Writes these paths of a release into `folder`, from the repository's history. */

@@ -82,11 +82,12 @@ if (!paid.success && paid.error.type === "tx_unknown") report(paid);
 if (!moved.success && moved.error.type === "tx_aborted") report(moved);
 report(traded);`;
 
-test("a game of either release can match its error types exhaustively", () => {
+test("a game of any release can match its error types exhaustively", () => {
 	const { entry, files, options } = declarationsOf(fromRoot("tsconfig.json"), root, "src/index.ts");
 	const games: Record<Release, string> = {
 		"0c1bb75": 'declare module "./index" { interface BatonError extends Api01 {} }',
 		"70559e7": "",
+		"47c3ce2": "",
 	};
 	for (const release of RELEASES) {
 		const errors = execFileSync("git", ["show", `${release}:src/errors.ts`], { cwd: root, encoding: "utf8" });

@@ -3,7 +3,7 @@ import { ReplicatedStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 
 /** The commit of an earlier release. `tools/lib/releases.ts` compiles it into the test place. */
-export type Release = "0c1bb75" | "70559e7";
+export type Release = "0c1bb75" | "70559e7" | "47c3ce2";
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;
