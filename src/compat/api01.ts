@@ -129,7 +129,7 @@ export function trade01<T extends object>(
 	if (result.value === "cancelled") return ok({ outcome: "cancelled" });
 	const { id } = named;
 	// A commit leaves each profile either with the id or closed. An open one without it: a record knew the id already.
-	const without = [a, b].filter((profile) => !profile.ids.includes(id));
+	const without = [a, b].filter((profile) => !profile.commits.ids.includes(id));
 	if (!hasRun || without.some((profile) => profile.closedError() === undefined)) {
 		return err(
 			tradeError("duplicate_id" as ErrorType, a, `a trade "${id}" has committed already; nothing was changed`),

@@ -3,13 +3,9 @@ import { Platform } from "../platform/platform";
 import { noYield } from "../util/noYield";
 import { removedDefaults } from "./migrations";
 
-/** A server tells so many refusals at most, so that a loop cannot fill the output. */
-const MOST_REFUSALS = 20;
-
 /** Tells the developer of mistakes that would go unnoticed. Each is told once, but for failed loads. */
 export class Hints {
 	private readonly told = new Set<string>();
-	private refusals = 0;
 
 	public constructor(
 		private readonly options: {
@@ -19,22 +15,6 @@ export class Hints {
 		},
 		private readonly platform: Pick<Platform, "isStudio" | "warn">,
 	) {}
-
-	/**
-	 * An update was refused. Few games look at the answer of `update`, so the output says it, too. Refused data are a
-	 * mistake wherever that happens; anything else is told in Studio only, since a player may leave at any time. Returns the
-	 * error. Does not yield.
-	 */
-	public refused(cause: BatonError): BatonError {
-		if (!this.platform.isStudio && cause.type !== "invalid_data") return cause;
-		// The same mistake hits every player.
-		const mistake = cause.message.split(`"${cause.key}"`).join("");
-		if (this.refusals >= MOST_REFUSALS || this.told.has(mistake)) return cause;
-		this.told.add(mistake);
-		this.refusals += 1;
-		this.platform.warn(`Baton: an update was refused, so its change is gone. ${cause.message}`);
-		return cause;
-	}
 
 	/**
 	 * An update has added fields. In Studio, the output names those that neither `defaults` nor `check` knows: they may be

@@ -8,8 +8,9 @@ import { OpenTrades } from "../recovery/openTrades";
 import { err, Result } from "../result";
 import { Acquirer, LockContext } from "../session/acquirer";
 import { Autosave } from "../session/autosave";
+import { SessionContext } from "../session/context";
 import { KeySlots } from "../session/keySlots";
-import { OpenProfile, SessionContext } from "../session/openProfile";
+import { OpenProfile } from "../session/openProfile";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
@@ -194,7 +195,7 @@ export class DriverParts<T extends object> {
 		}
 		this.slots.waitUntilEmpty(deadline - CUT_SECONDS);
 		this.lockless.waitUntilEmpty(deadline - CUT_SECONDS);
-		for (const profile of this.slots.profiles()) profile.cut();
+		for (const profile of this.slots.profiles()) profile.commits.cut();
 		this.lockless.cut();
 		this.slots.waitUntilEmpty(deadline);
 		this.acquirer.waitUntilGivenBack(deadline);

@@ -1,5 +1,6 @@
 import { ClearingContext } from "../recovery/context";
-import { OpenProfile, SessionContext } from "../session/openProfile";
+import { SessionContext } from "../session/context";
+import { OpenProfile } from "../session/openProfile";
 import { SchedulerLike } from "../util/scheduler";
 import { Handoff } from "../handoff/handoff";
 import { finishRecord } from "../recovery/finishing";

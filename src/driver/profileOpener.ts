@@ -6,8 +6,9 @@ import { err, ok, Result } from "../result";
 import { Acquirer, LockRequest, LAST_TRY_SECONDS } from "../session/acquirer";
 import { adopt, isRetained, reacquire, ReacquireHooks } from "../session/adoption";
 import { Autosave } from "../session/autosave";
+import { SessionContext } from "../session/context";
 import { KeySlots, Slot } from "../session/keySlots";
-import { Loaded, OpenProfile, SessionContext, SessionOwner } from "../session/openProfile";
+import { Loaded, OpenProfile, SessionOwner } from "../session/openProfile";
 import { roomFor } from "../tails/budget";
 import { frameShare } from "../util/frameShare";
 import { inOwnThread } from "../util/ownThread";
@@ -98,13 +99,13 @@ export class ProfileOpener<T extends object> {
 			const isApplied = profile.mailbox.heldIds()?.includes(message.Id) === true;
 			if (message.Tx !== undefined && !isApplied) context.messages.onBound(key, message);
 		}
-		if (idleSeconds !== undefined) profile.traffic.note(profile.current, 1, idleSeconds);
-		profile.traffic.note(profile.current, 1);
+		if (idleSeconds !== undefined) profile.traffic.note(profile.live.stable, 1, idleSeconds);
+		profile.traffic.note(profile.live.stable, 1);
 		// Heartbeats may have failed while the lock was on its way, or may be trusted again.
 		profile.correctPresence();
 		// Until their first save, the tail of migrated data is all of them.
 		const isWholeTail = gated.value.stored === undefined && context.tails !== undefined;
-		if (isWholeTail && profile.traffic.saveBytes(profile.current) > roomFor(1, false)) profile.queue.keepUp();
+		if (isWholeTail && profile.traffic.saveBytes(profile.live.stable) > roomFor(1, false)) profile.queue.keepUp();
 		return this.settle(slot, ok(profile));
 	}
 

@@ -103,6 +103,7 @@ export class ReleaseRequests<T extends object> {
 	private giveUp(profile: OpenProfile<T>): void {
 		const { handoff } = this.context;
 		if (profile.state.kind !== "leaving") return;
+		profile.live.awaitStable();
 		// Ends early if the try under way has ended.
 		profile.changes.wait(RELEASE_SECONDS);
 		if (handoff.reachesMemory() && profile.mark() && profile.tail.writeMark()) this.answer(profile.key, true);

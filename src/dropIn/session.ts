@@ -66,7 +66,8 @@ export class Session implements Scanned {
 	public constructor(private readonly context: SessionContext) {
 		const { library, profile, watch } = context;
 		const { gate, store } = profile.context;
-		const { current, key } = profile;
+		const { key } = profile;
+		const current = profile.live.latest;
 		this.scanner = scannerOf(library.platform);
 		this.report = library.reporter(store.name, key);
 		// A session whose release has failed goes on with what it carries.
@@ -141,7 +142,7 @@ export class Session implements Scanned {
 		const { profile, library } = this.context;
 		this.detach();
 		library.platform.task.spawn(() => {
-			if (profile.hasUnsaved()) this.awaitSave();
+			if (profile.hasUnsaved() || !profile.live.isStable()) this.awaitSave();
 			this.host.afterSave(this.stored(), true);
 		});
 	}
@@ -149,7 +150,8 @@ export class Session implements Scanned {
 	/** The driver tries until the save lands or the lock has ended. */
 	private awaitSave(): void {
 		const { profile } = this.context;
-		if (profile.queue.save().success) return;
+		profile.live.awaitStable();
+		if (profile.hasEnded() || profile.queue.save().success) return;
 		const { lastWritten } = profile.ledger;
 		profile.changes.until(() => profile.hasEnded() || profile.ledger.lastWritten !== lastWritten);
 	}
@@ -182,7 +184,7 @@ export class Session implements Scanned {
 			this.carried = { ...this.carried, ...changed };
 		}
 		const whole = this.carried === undefined || this.isList() ? data : { ...data, [CARRIED]: this.carried };
-		const admitted = profile.context.gate.admit(profile.key, whole, profile.current);
+		const admitted = profile.context.gate.admit(profile.key, whole, profile.live.latest);
 		if (admitted.success) this.scanned = admitted.value;
 		else this.report("Data", "is larger than a record's 4 MB", true);
 	}
@@ -191,7 +193,7 @@ export class Session implements Scanned {
 		const { scanned } = this;
 		const { profile } = this.context;
 		this.scanned = undefined;
-		if (scanned !== undefined && this.phase !== "closed" && profile.active) profile.take(scanned);
+		if (scanned !== undefined && this.phase !== "closed" && profile.active) profile.live.change(scanned);
 	}
 
 	private liveFields(): Carried {

@@ -143,9 +143,9 @@ export class Publisher<T extends object> implements RecordFollower {
 	}
 
 	private forOpenProfiles(visit: (sync: UserSync, data: object) => void): void {
-		for (const { key, userIds, data } of this.parts.slots.profiles()) {
+		for (const { key, userIds, live } of this.parts.slots.profiles()) {
 			const userId = this.parts.keys.userOf(key, userIds);
-			if (userId !== undefined) visit(this.syncOf(userId), data as object);
+			if (userId !== undefined) visit(this.syncOf(userId), live.stable as object);
 		}
 	}
 

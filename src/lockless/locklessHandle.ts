@@ -43,12 +43,16 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {
 		const update = updateFor(readEdit("profile.edit", change, path), this.shared.context.store.platform);
 		const closed = this.closedError();
-		return closed !== undefined ? err(closed) : this.shared.update(update, "profile.edit");
+		return closed !== undefined
+			? err(this.shared.context.gate.refusals.report(closed))
+			: this.shared.update(update, "profile.edit");
 	}
 
 	public update(change: Change<T>): Result<undefined> {
 		const closed = this.closedError();
-		return closed !== undefined ? err(closed) : this.shared.update(change);
+		return closed !== undefined
+			? err(this.shared.context.gate.refusals.report(closed))
+			: this.shared.update(change);
 	}
 
 	public save(): Result<undefined> {

@@ -88,7 +88,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 3);
 		this.refuseWhileDeciding(what);
 		const closed = this.closedError();
-		return closed !== undefined ? err(closed) : this.enqueue(what, change, () => this.closedError());
+		return closed !== undefined
+			? err(this.context.gate.refusals.report(closed))
+			: this.enqueue(what, change, () => this.closedError());
 	}
 
 	public save(): Result<undefined> {
@@ -173,6 +175,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		if (this.reserved !== undefined) this.reserved = phase;
 	}
 
+	/** Yields until no write of it is at the store. */
+	public awaitWrites(): void {
+		this.queue.take(() => {});
+	}
+
 	/** Whether the function of a transaction over it is running. */
 	public isDeciding(): boolean {
 		return this.reserved === "deciding";
@@ -219,11 +226,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			this.queue.send(store, this.key, TRY_SECONDS, asTransform(decide, this.userIds));
 		const pause = (seconds: number): boolean =>
 			this.changes.until(() => this.isCut, store.platform.clock() + seconds);
+		const tries = (): Result<Answer<D>> =>
+			retried(store.platform, { pauses: pausesOf(retry) }, attempt, { goesOn: () => !this.isCut, pause });
 		return this.queue.take(() => {
-			const answer = retried(store.platform, { pauses: pausesOf(retry) }, attempt, {
-				goesOn: () => !this.isCut,
-				pause,
-			});
+			const { commit } = this;
+			const answer = commit?.insist(tries, () => !this.isCut && commit.mustCommit()) ?? tries();
 			return answer.success ? ok(answer.value.report) : answer;
 		});
 	}
@@ -293,6 +300,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	private setReserved(phase: ReservedPhase | undefined): void {
 		this.reserved = phase;
+		// After a commit, the base is its outcome.
+		this.undo();
+		this.announce();
 		// A flush that waits for somebody else's lock must not go on beside a transaction.
 		this.changes.tell();
 		this.queue.wake();

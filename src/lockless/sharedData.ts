@@ -3,6 +3,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
+import { Commit, CommitView } from "../session/commit";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { HandleSet } from "./handleSet";
@@ -15,8 +16,9 @@ const UNANSWERED_SECONDS = 3600;
 const RECENT_SECONDS = 300;
 
 /** The data of a lockless profile: what the store is known to hold, and the queued updates on top. Nothing yields. */
-export class SharedData<T extends object> {
+export class SharedData<T extends object> implements CommitView {
 	public data?: DeepReadonly<T>;
+	public commit?: Commit;
 	/** What the callers have. All of them see the same data. */
 	public readonly handles = new HandleSet<T>();
 	/** Names this opening in the records that it writes. */
@@ -30,6 +32,10 @@ export class SharedData<T extends object> {
 	protected isUpdating = false;
 	/** What the store is known to hold, in this server's format. */
 	private base?: DeepReadonly<T>;
+	/** Stands in for the base while this server's commit is being stored. */
+	private preview?: { readonly outcome: DeepReadonly<T>; hasEditsOnTop: boolean };
+	/** The data that `onChanged` has told last. */
+	private told?: DeepReadonly<T>;
 	private isCrowdReported = false;
 
 	public constructor(
@@ -38,6 +44,32 @@ export class SharedData<T extends object> {
 	) {
 		this.writer = context.store.platform.http.GenerateGUID(false);
 		this.updates = new UpdateQueue(this.writer);
+	}
+
+	// See `CommitView`.
+
+	public show(commit: Commit, outcome: object): void {
+		this.commit = commit;
+		this.preview = { outcome: outcome as DeepReadonly<T>, hasEditsOnTop: false };
+		this.replay();
+	}
+
+	public undo(): void {
+		if (this.preview === undefined) return;
+		const isBase = this.preview.outcome === this.base;
+		this.commit = undefined;
+		this.preview = undefined;
+		if (!isBase) this.replay();
+	}
+
+	public announce(): void {
+		const { data, told } = this;
+		this.told = data;
+		if (data !== told) for (const handle of this.handles.heard()) handle.onChanged.fire(data!, told);
+	}
+
+	public hasEditsOnTop(): boolean {
+		return this.preview?.hasEditsOnTop === true;
 	}
 
 	/** Queues an update, and shows what it makes of the data, where some are known. Throws what `change` throws. */
@@ -54,14 +86,16 @@ export class SharedData<T extends object> {
 		const changed = valueOf(ran, `the function given to ${what}`, 5);
 		// What the function started may have closed it meanwhile.
 		const closed = closedError();
-		if (closed !== undefined) return err(closed);
 		const { gate } = this.context;
+		if (closed !== undefined) return err(gate.refusals.report(closed));
 		const admitted = gate.admit(this.key, changed, before);
-		if (!admitted.success) return err(gate.hints.refused(admitted.error));
+		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		gate.hints.changed(admitted.value, before);
 		// Also where it changed nothing: on a newer base it may.
 		this.updates.push(change);
-		this.show(admitted.value);
+		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
+		this.setData(admitted.value);
+		this.announce();
 		return ok(undefined);
 	}
 
@@ -75,18 +109,19 @@ export class SharedData<T extends object> {
 	protected setBase(data: DeepReadonly<T>): void {
 		this.base = data;
 		this.bases += 1;
-		this.replay();
+		if (this.preview === undefined) this.replay();
+		this.announce();
 	}
 
 	/** The queued updates once more, on the present base; those that it refuses change nothing. */
-	protected replay(): void {
+	private replay(): void {
 		if (this.base === undefined) return;
-		let data = this.base;
+		let data = this.preview?.outcome ?? this.base;
 		for (const { change } of this.updates.list()) {
 			const changed = this.run(change, data);
 			if (changed.success) data = changed.value;
 		}
-		this.show(data);
+		this.setData(data);
 	}
 
 	/** An update on some base, checked. */
@@ -127,6 +162,7 @@ export class SharedData<T extends object> {
 		if (over.isEmpty()) return;
 		this.drop(over, unansweredFlush(name, this.key, over.size()));
 		this.replay();
+		this.announce();
 	}
 
 	private checkCrowd(stamps: Readonly<Record<string, number>>): void {
@@ -144,15 +180,11 @@ export class SharedData<T extends object> {
 		this.context.store.platform.warn(why.message);
 	}
 
-	private show(current: DeepReadonly<T>): void {
-		const previous = this.data;
+	private setData(current: DeepReadonly<T>): void {
 		// What was read anew is another table, also where nothing has changed.
-		if (sameData(previous, current)) return;
+		if (sameData(this.data, current)) return;
 		const data = this.context.gate.forGame(current);
 		this.data = data;
-		const { handles } = this;
-		// First all of them: the game's handlers may look at any.
-		for (const handle of handles.all) handle.data = data;
-		for (const handle of handles.heard()) handle.onChanged.fire(data, previous);
+		for (const handle of this.handles.all) handle.data = data;
 	}
 }

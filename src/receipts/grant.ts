@@ -1,6 +1,6 @@
 import { OpenProfile } from "../session/openProfile";
 import { DeepReadonly } from "../data/deepReadonly";
-import { err, ok, Result } from "../result";
+import { ok, Result } from "../result";
 import { Coordinator } from "../transaction/coordinator";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
@@ -25,14 +25,10 @@ export function grant<T extends object>(
 	const { platform } = profile.context.store;
 	const participant = new SessionParticipant(profile);
 	return whileReserved(platform, [participant], busy, () => {
-		participant.setPhase("frozen");
-		participant.awaitWrites();
-		const closed = participant.reserveError();
-		if (closed !== undefined) return err(closed);
 		// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
-		if (profile.ids.includes(id)) return ok(true);
+		if (participant.ids().includes(id)) return ok(true);
 		const after = whileDeciding(platform, [participant], what, () =>
-			change(profile.context.gate.forGame(profile.current)),
+			change(profile.context.gate.forGame(profile.live.latest)),
 		);
 		const admitted = participant.admit(after);
 		if (!admitted.success) return admitted;

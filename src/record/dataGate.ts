@@ -9,6 +9,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { LoadProblem, RecordRules } from "./entry";
 import { withFiniteNumbers } from "../data/finite";
 import { Hints } from "../data/hints";
+import { Refusals } from "../data/refusals";
 import { LegacyRules } from "../legacy/importLegacy";
 import { checkMigrationNames, compareMigrations, Migration, reconcile, runMigrations } from "../data/migrations";
 import { Admission } from "../data/check/storable";
@@ -50,6 +51,7 @@ export class DataGate<T extends object> {
 	public readonly rules: RecordRules;
 	/** What the developer is told of updates. */
 	public readonly hints: Hints;
+	public readonly refusals: Refusals;
 	private readonly admission = new Admission();
 	/** Warnings that were given: none is given twice. */
 	private readonly warned = new Set<string>();
@@ -60,6 +62,7 @@ export class DataGate<T extends object> {
 		private readonly platform: Pick<Platform, "task" | "warn" | "isStudio">,
 	) {
 		this.hints = new Hints(options, platform);
+		this.refusals = new Refusals(options.name, platform);
 		this.migrationNames = options.migrations.map((migration) => migration.name);
 		const problem = checkMigrationNames(this.migrationNames);
 		if (problem !== undefined) error(`Baton: DataDriver option "migrations": ${problem}`, 7);

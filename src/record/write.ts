@@ -37,6 +37,9 @@ export type Kept =
 	/** The lock is no longer this session's. `record` is what is stored, where that is a record. */
 	| { readonly keep: "lost"; readonly why: LostReason; readonly holder?: LockHolder; readonly record?: StoredRecord };
 
+/** Why, and to whom, a lock was lost. */
+export type Lost = Pick<Extract<Kept, { readonly keep: "lost" }>, "why" | "holder">;
+
 export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write?: undefined } & Kept);
 
 /**

@@ -9,6 +9,8 @@ const MOST_HELD_BYTES = 4096;
 export class Mailbox<T extends object> {
 	/** Messages whose effect the current data have, and that may still wait in the record. */
 	private held: ReadonlyArray<StoredMessage>;
+	/** By id: the first version of the data that has the effect of a held message. */
+	private readonly versions = new Map<string, number>();
 	/** The inbox as last seen, until it is delivered. */
 	private waiting: ReadonlyArray<StoredMessage>;
 	/** Ids that are not applied again, since a view of the inbox may be old; and those of them that were refused. */
@@ -32,8 +34,8 @@ export class Mailbox<T extends object> {
 		this.waiting = inbox;
 	}
 
-	/** `current` with the effect of the messages that wait; undefined if none was applied. */
-	public deliver(current: DeepReadonly<T>): DeepReadonly<T> | undefined {
+	/** `current` with the effect of the messages that wait, to become `version`; undefined if none was applied. */
+	public deliver(current: DeepReadonly<T>, version = 0): DeepReadonly<T> | undefined {
 		if (this.waiting.isEmpty()) return undefined;
 		const fresh = this.waiting.filter(({ Id }) => !this.done.has(Id));
 		this.waiting = [];
@@ -41,18 +43,23 @@ export class Mailbox<T extends object> {
 		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh);
 		for (const { Id } of [...taken, ...refused]) this.done.add(Id);
 		for (const { Id } of refused) this.refused.add(Id);
+		for (const { Id } of taken) this.versions.set(Id, version);
 		this.held = [...this.held, ...taken];
 		return taken.isEmpty() ? undefined : data;
 	}
 
-	/** The ids that a save of the current data takes out of the inbox; undefined for none. */
-	public heldIds(): ReadonlyArray<string> | undefined {
-		return this.held.isEmpty() ? undefined : this.held.map(({ Id }) => Id);
+	/** The ids that a save of this version of the data takes out of the inbox; undefined for none. */
+	public heldIds(version = math.huge): ReadonlyArray<string> | undefined {
+		if (this.held.isEmpty()) return undefined;
+		const ids = this.held.mapFiltered(({ Id }) => ((this.versions.get(Id) ?? 0) <= version ? Id : undefined));
+		return ids.isEmpty() ? undefined : ids;
 	}
 
 	/** An answered write has taken these out of the inbox. */
 	public acknowledge(ids: ReadonlyArray<string> | undefined): void {
-		if (ids !== undefined) this.held = this.held.filter(({ Id }) => !ids.includes(Id));
+		if (ids === undefined) return;
+		for (const id of ids) this.versions.delete(id);
+		this.held = this.held.filter(({ Id }) => !ids.includes(Id));
 	}
 
 	public needsSave(): boolean {

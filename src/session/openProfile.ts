@@ -1,31 +1,28 @@
 import { BatonError } from "../errors";
-import { Handoff } from "../handoff/handoff";
 import { GatedData } from "../record/dataGate";
 import { DeepReadonly } from "../data/deepReadonly";
 import { unresolvedTransaction } from "../record/recordErrors";
-import { Decided } from "../record/shape";
 import { StoredMessage, StoredMeta, StoredRecord } from "../record/types";
-import { DataPart, Kept, saving, standingOf, WriteDecision } from "../record/write";
-import { RecordContext } from "../recovery/context";
-import { OpenTrades } from "../recovery/openTrades";
+import { DataPart, Kept, Lost, saving, standingOf } from "../record/write";
 import { err, ok, Result } from "../result";
-import { Tails } from "../tails/tails";
 import { Changes } from "../util/changes";
 import { noYield, valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
-import { Patience, retried, TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
+import { TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
 import { sameData } from "../util/sameData";
 import { SharedCall } from "../util/sharedCall";
 import { Signal } from "../util/signal";
+import { CommitHost, CommitSide } from "./commitSide";
+import { SessionContext } from "./context";
 import { Draft, EditPath, explainCapitalData, readEdit, updateFor } from "./editing";
 import { HeldLock, Ledger } from "./ledger";
+import { LiveData } from "./liveData";
 import { Profile } from "./profile";
 import {
 	badHandler,
-	cutShort,
+	droppedEdits,
 	failingWrite,
 	goesOnUnsaved,
-	leftTrade,
 	lostLock,
 	ProfileName,
 	releasedProfile,
@@ -37,37 +34,27 @@ import {
 import { KeyTraffic } from "./keyTraffic";
 import { Mailbox } from "./mailbox";
 import { isRelease, Outcome, QueueHost, WriteQueue } from "./queue";
-import { Sender, SessionWrite } from "./sender";
+import { Sender } from "./sender";
 import {
 	closedBy,
 	dueWrite,
 	isActive,
 	isWrittenByTrade,
 	OPEN,
-	ReservedPhase,
 	SessionEvent,
 	SessionState,
 	transition,
+	troubleOf,
 	WriteKind,
 } from "./state";
 import { TailLink } from "./tailLink";
 import { Unsaved } from "./unsaved";
 
-/** What a session needs of its driver. */
-export interface SessionContext<T extends object> extends RecordContext<T> {
-	readonly trades: OpenTrades;
-	readonly handoff?: Pick<Handoff, "presence">;
-	/** Where sessions keep their unsaved changes, once handoff is on. Left out with `tails: false`. */
-	readonly tails?: Tails;
-	/** Whether an announced restart is a few seconds away. Then no trade or transaction begins. */
-	readonly isRestarting: boolean;
-}
-
 /** What a session tells its driver, and asks of it. */
 export interface SessionOwner {
 	/** As `Profile.reacquire`. */
 	readonly reacquire: () => Result<undefined>;
-	/** A trade left the session to the next load. */
+	/** A commit could not finish, and the session has to end. */
 	readonly onBarred: () => void;
 	/** The session is over; `lost` says why where it was not released. */
 	readonly onEnded: (lost: BatonError | undefined) => void;
@@ -85,25 +72,22 @@ export interface Loaded<T extends object> extends GatedData<T> {
  * A record under this server's session lock. Its state says what may be written, and its queue makes every write:
  * saves, renewals, the release, and the steps of trades and transactions.
  */
-export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
+export class OpenProfile<T extends object> implements Profile<T>, QueueHost, CommitHost<T> {
 	public state: SessionState = OPEN;
 	/** Follows from the state; a field, since the game reads it. */
 	public active = true;
-	/** The data that count. Nothing can freeze their buffers, so the game only gets copies of them. */
-	public current: DeepReadonly<T>;
+	/** The latest data. Nothing can freeze their buffers, so the game only gets copies of them. */
 	public data: DeepReadonly<T>;
 	public player?: Player;
 	/** Whether a load by hand has taken it over from a player who had left. */
 	public isTakenOver = false;
-	/** While the function given to `update` runs. */
-	public isUpdating = false;
-	/** Ids of the trades and transactions that the record has seen committed. */
-	public ids: ReadonlyArray<string>;
 	public readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	public readonly onSaved: Signal<[]>;
 	public readonly onReleased: Signal<[]>;
 	public readonly onLockLost: Signal<[BatonError]>;
 	public readonly onReleaseRequested: Signal<[requester: string]>;
+	public readonly live: LiveData<DeepReadonly<T>>;
+	public readonly commits: CommitSide<T>;
 	public readonly ledger: Ledger;
 	public readonly queue: WriteQueue;
 	public readonly mailbox: Mailbox<T>;
@@ -112,6 +96,14 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 	public readonly unsaved: Unsaved;
 	public readonly tail: TailLink;
 	private readonly sender: Sender;
+	/** The data that `onChanged` has told last. */
+	private told: DeepReadonly<T>;
+	/** While the function given to `update` runs. */
+	private isUpdating = false;
+	/** A save is due once this version of the data is stable. */
+	private saveFrom?: number;
+	/** Set once edits were dropped with a commit. */
+	private dropped?: BatonError;
 	private inboxReads?: SharedCall<true>;
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
 
@@ -126,9 +118,20 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		{ data, stored, taken, lock, meta }: Loaded<T>,
 	) {
 		const { platform, name } = context.store;
-		this.current = data;
 		this.data = context.gate.forGame(data);
-		this.ids = meta.TransactionIds ?? [];
+		this.told = this.data;
+		this.live = new LiveData(platform, data, {
+			onLive: (latest) => (this.data = context.gate.forGame(latest)),
+			onStable: (hasNewData, isLate) => {
+				this.ledger.forgetReplaced();
+				this.tail.touch(hasNewData);
+				if (isLate) context.tails?.catchUp();
+			},
+			onAnnounce: () => this.announce(),
+			onDropped: () => this.onDropped(),
+			onPassed: () => context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`),
+			onStuck: (cause) => this.commits.endure(cause),
+		});
 		this.name = { store: name, key };
 		this.onChanged = new Signal(platform.task);
 		this.onSaved = new Signal(platform.task);
@@ -141,12 +144,12 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		this.unsaved = new Unsaved(this.ledger);
 		this.traffic = new KeyTraffic(context, key);
 		this.tail = new TailLink(context.store.place, key, {
-			collect: () => this.unsaved.collect(this.state, this.partOf(this.current)),
+			collect: () => this.unsaved.collect(this.state, this.partOf(this.live.stable)),
 			confirm: () => this.unsaved.confirm(),
 			player: () => this.player,
 			canSave: () => this.state.kind === "open" && !this.queue.isWorking(),
 			save: () => this.queue.keepUp(),
-			recordBytes: () => this.traffic.saveBytes(this.current),
+			recordBytes: () => this.traffic.saveBytes(this.live.stable),
 		});
 		this.sender = new Sender(this.ledger, {
 			presence: () => context.handoff?.presence.flag(),
@@ -159,6 +162,24 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 				return answer;
 			},
 		});
+		const { live, queue, sender, ledger, tail, unsaved, traffic, mailbox } = this;
+		const onSaved = (): void => {
+			if (queue.hasSaves()) this.onSaved.fire();
+			queue.dismiss("saves")(ok(undefined));
+		};
+		const parts = {
+			live,
+			queue,
+			sender,
+			ledger,
+			tail,
+			unsaved,
+			traffic,
+			mailbox,
+			onSaved,
+			onBarred: owner.onBarred,
+		};
+		this.commits = new CommitSide(this, parts, meta.TransactionIds ?? []);
 		this.tail.join(context.tails);
 		this.deliver();
 	}
@@ -180,9 +201,16 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 
 	public save(): Result<undefined> {
 		this.refuseWhileDeciding("profile.save");
-		const closed = this.closedError();
+		const closed = this.closedError() ?? this.dropped;
 		if (closed !== undefined) return err(closed);
-		return this.isDirty() ? this.queue.save() : ok(undefined);
+		if (this.live.isStable()) return this.saveStable();
+		return inOwnThread(this.context.store.platform, () => {
+			const { version } = this.live;
+			const problem = this.live.awaitStable() ?? this.dropped ?? troubleOf(this.state);
+			if (problem === undefined) return this.hasEnded() ? ok(undefined) : this.saveStable();
+			this.saveFrom = version;
+			return err(problem);
+		});
 	}
 
 	public release(): Result<undefined> {
@@ -194,6 +222,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		}
 		const { state } = this;
 		if (state.kind === "lost") return err(state.why);
+		if (this.dropped !== undefined) return err(this.dropped);
 		const isUnsure = state.kind === "free" && state.why !== undefined && this.hasUnsaved();
 		return isUnsure ? err(state.why) : ok(undefined);
 	}
@@ -222,35 +251,38 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 	private apply(what: string, change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>> {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 3);
 		this.refuseWhileDeciding(what, 4);
-		if (this.state.kind === "reserved" && this.state.phase !== "shared") {
-			return inOwnThread(this.context.store.platform, () => {
-				this.changes.until(() => this.state.kind !== "reserved" || this.state.phase === "shared");
-				return this.apply(what, change);
-			});
-		}
 		const { gate } = this.context;
-		const closed = this.closedError();
-		if (closed !== undefined) return err(gate.hints.refused(closed));
+		const closed = this.editError();
+		if (closed !== undefined) return err(gate.refusals.report(closed));
 		this.isUpdating = true;
-		const before = this.current;
+		const before = this.live.latest;
 		// The data are checked in this thread, too: it is used again and again, so its stack is large enough already.
 		const ran = noYield((): Result<DeepReadonly<T>> => {
 			const changed = change(gate.forGame(before));
 			this.isUpdating = false;
 			// What the function started may have released it meanwhile.
-			const closedMeanwhile = this.closedError();
+			const closedMeanwhile = this.editError();
 			if (closedMeanwhile !== undefined) return err(closedMeanwhile);
 			return changed === before ? ok(before) : gate.admit(this.key, changed, before);
 		}, this.context.store.platform.task.cancel);
 		this.isUpdating = false;
 		const admitted = ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4);
-		if (!admitted.success) return err(gate.hints.refused(admitted.error));
+		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		if (admitted.value === before) return ok(this.data);
 		gate.hints.changed(admitted.value, before);
-		this.ledger.forgetReplaced();
-		this.show(admitted.value);
+		this.live.change(admitted.value);
 		const shown = gate.forGame(admitted.value);
 		return shown === admitted.value ? admitted : ok(shown);
+	}
+
+	/** Edits go on top of a commit, also of an undecided one, until a release is asked for. */
+	private editError(): BatonError | undefined {
+		if (this.live.commit === undefined) return this.closedError();
+		return this.active ? undefined : releasedProfile(this.name);
+	}
+
+	private saveStable(): Result<undefined> {
+		return this.isRecordBehind() ? this.queue.save() : ok(undefined);
 	}
 
 	private refuseWhileDeciding(what: string, level = 3): void {
@@ -263,14 +295,18 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 	/** Why no trade or transaction can begin; undefined if one can. Throws if it is called inside an update's function. */
 	public reserveError(): BatonError | undefined {
 		if (this.isUpdating)
-			error("Baton: a trade or transaction was begun inside the function given to profile.update or edit", 4);
+			error("Baton: a trade or transaction was begun inside the function given to profile.update or edit", 5);
 		// No trade begins in an `onReleasing` handler or while a release waits: the last save would have to wait for
 		// it.
 		if (this.state.kind === "parting") return releasedProfile(this.name);
-		return this.goneError() ?? (this.context.isRestarting ? restartingServer(this.name) : undefined);
+		return (
+			this.closedError() ??
+			this.goneError() ??
+			(this.context.isRestarting ? restartingServer(this.name) : undefined)
+		);
 	}
 
-	/** Why the profile takes no changes; undefined while it does. */
+	/** Why the profile cannot be saved; undefined while it can. */
 	public closedError(): BatonError | undefined {
 		const why = closedBy(this.state);
 		return why === "released" ? releasedProfile(this.name) : why;
@@ -278,18 +314,24 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 
 	/** Why the profile is not given out any more: it is closed, or its release waits for a trade. Else undefined. */
 	public goneError(): BatonError | undefined {
-		return this.closedError() ?? (this.active ? undefined : releasedProfile(this.name));
+		return this.editError() ?? (this.active ? undefined : releasedProfile(this.name));
 	}
 
-	/** Whether its data are not known to be stored. */
+	/** Whether its stable data are not known to be stored. */
 	public hasUnsaved(): boolean {
-		return !this.ledger.isStored(this.current);
+		return !this.ledger.isStored(this.live.stable);
 	}
 
 	public isDirty(): boolean {
 		const { kind } = this.state;
 		if (kind === "unsure" || kind === "barred") return false;
-		return this.hasUnsaved() || this.hasDecidedPending() || this.mailbox.heldIds() !== undefined;
+		return !this.live.isStable() || this.isRecordBehind();
+	}
+
+	private isRecordBehind(): boolean {
+		return (
+			this.hasUnsaved() || this.hasDecidedPending() || this.mailbox.heldIds(this.live.stableVersion) !== undefined
+		);
 	}
 
 	/** True until a write has removed a decided `Pending`. Its marker must be kept that long. */
@@ -317,9 +359,13 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		return this.tail.isCovered() && this.ledger.maySayPresent && !this.hasDecidedPending();
 	}
 
-	/** What a write stores of `data`, which have the effect of all delivered messages. */
+	/** What a write stores of `data`, which have the effect of the same messages as the stable data. */
 	public partOf(data: object): DataPart {
-		return { data, migrations: this.context.gate.migrationNames, messages: this.mailbox.heldIds() };
+		return {
+			data,
+			migrations: this.context.gate.migrationNames,
+			messages: this.mailbox.heldIds(this.live.stableVersion),
+		};
 	}
 
 	// Events. None of these yields.
@@ -327,9 +373,9 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 	/** Gives up the lock through MemoryStore, since the release is not answered. Returns false if that cannot be. */
 	public mark(): boolean {
 		const { state, key, context } = this;
-		if (state.kind !== "leaving") return false;
+		if (state.kind !== "leaving" || !this.live.isStable()) return false;
 		if (state.isMarked === true || isWrittenByTrade(state)) return state.isMarked === true;
-		const tail = this.unsaved.tailOf(this.partOf(this.current), true);
+		const tail = this.unsaved.tailOf(this.partOf(this.live.stable), true);
 		// A mark is final, so it is made only if MemoryStore can hold its whole tail.
 		if (this.tail.reserveMark(context.store.platform.http.JSONEncode([[key], tail]).size()))
 			this.dispatch({ kind: "mark" });
@@ -344,90 +390,17 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 
 	/** Ends the session as soon as no trade or transaction has it. Calling it again does nothing. */
 	public leave(): void {
-		if (this.state.kind !== "parting") this.dispatch({ kind: "leave" });
-	}
-
-	/** Takes the session for a trade or transaction; false where another has it, or it is closed. */
-	public reserve(): boolean {
-		if (this.state.kind !== "open") return false;
-		this.context.trades.begin();
-		this.dispatch({ kind: "reserve" });
-		return true;
-	}
-
-	/** How far the trade or transaction has come. */
-	public setPhase(phase: ReservedPhase): void {
-		this.dispatch({ kind: "phase", phase });
-	}
-
-	/** The trade or transaction that has reserved it is through. */
-	public unreserve(): void {
-		this.context.trades.end();
-		if (this.state.kind === "reserved") this.dispatch({ kind: "settled" });
-	}
-
-	/** The server closes and waits no longer for a trade or transaction. */
-	public cut(): void {
-		if (this.state.kind !== "reserved") return;
-		if (this.state.sent) this.context.store.platform.warn(cutShort(this.name));
-		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
-		this.queue.overtake(0);
-		this.dispatch({ kind: "cut", why: unresolvedTransaction(this.name.store, this.key) });
-	}
-
-	/** A trade's outcome for it is not settled: the next load finishes the trade. */
-	public bar(): void {
-		this.dispatch({ kind: "barred", why: unresolvedTransaction(this.name.store, this.key) });
-		this.owner.onBarred();
-	}
-
-	/** Whether a transaction of it is committed is not known: `why` says so until {@link decide} or {@link resume}. */
-	public suspend(why: BatonError): void {
-		this.dispatch({ kind: "unsettled", why });
-	}
-
-	/** It is known after all what a write did. */
-	public resume(): void {
-		// One that leaves meanwhile has begun to give up its lock alone, and ends that way.
-		if (this.state.kind === "unsure") this.dispatch({ kind: "settled" });
-	}
-
-	/**
-	 * The outcome of this session's transaction is stored. From now on every write of the session also removes the
-	 * transaction from the record. `data` are the session's new data if it is committed. Calls `onClean` once such a
-	 * write was answered, or `onGivenUp` if the session ends before that.
-	 */
-	public decide(
-		decided: Decided,
-		data: DeepReadonly<T> | undefined,
-		onClean: () => void,
-		onGivenUp: () => void,
-	): void {
-		// An ended session keeps showing the data that it had. Only the next load reads the record again.
-		if (this.hasEnded()) return onGivenUp();
-		this.sender.decisions.note(decided, onClean, onGivenUp);
-		if (data !== undefined) {
-			this.show(data);
-			// These data are stored already, as `Pending` beside a committed marker. Later writes only tidy the record.
-			this.ledger.settled(data);
-		}
-		if (this.state.kind !== "reserved") this.dispatch({ kind: "settled" });
-	}
-
-	/** Data become the session's that a trade, a transaction or a message has made. */
-	public take(data: DeepReadonly<T>, ids = this.ids): void {
-		this.ids = ids;
-		this.show(data);
-		this.ledger.forgetReplaced();
+		if (this.state.kind === "parting") return;
+		this.dispatch({ kind: "leave", hasEditsOnTop: this.live.commit?.hasEditsOnTop() });
 	}
 
 	/** The record is somebody else's: the session is over. */
-	public lose({ why, holder }: Omit<Extract<Kept, { readonly keep: "lost" }>, "keep" | "record">): BatonError {
+	public lose({ why, holder }: Lost): BatonError {
 		// A read and a write that was under way may both find out.
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
-		const changes = isTakenBack ? "stored" : this.unsaved.changesIn(this.partOf(this.current));
-		const problem = lostLock(this.name, why, holder, changes, isTakenBack);
+		const changes = isTakenBack ? "stored" : this.unsaved.changesIn(this.partOf(this.live.stable));
+		const problem = lostLock(this.name, why, holder, this.live.hasUnstableEdits() ? "lost" : changes, isTakenBack);
 		this.end({ kind: "lost", why: problem, reason: why });
 		return problem;
 	}
@@ -456,27 +429,9 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		this.inboxReads.ask();
 	}
 
-	/**
-	 * A write of the trade or transaction that has the session, tried as `patience` says. Yields. Errors: that of the last
-	 * try, after which the write may have landed, or may land yet; `profile_closed` where the session has left.
-	 */
-	public step(write: SessionWrite, patience: Patience): Result<WriteDecision> {
-		const { platform } = this.context.store;
-		return this.queue.take(() => {
-			if (this.state.kind === "reserved" && !this.state.sent) {
-				this.tail.writeAheadOfTrade();
-				this.unsaved.freeze(this.partOf(this.current));
-			}
-			if (!this.isHeld()) return err(leftTrade(this.name));
-			this.dispatch({ kind: "send" });
-			return retried(platform, patience, () => this.sender.send(write, this, TRY_SECONDS), {
-				goesOn: () => this.isHeld(),
-				pause: (seconds) => this.changes.until(() => !this.isHeld(), platform.clock() + seconds),
-			});
-		});
-	}
-
 	public due(isWanted: boolean): WriteKind | undefined {
+		// The release is the last write, so it waits for the last change.
+		if (this.state.kind === "leaving" && !this.live.isStable()) return undefined;
 		return isWanted || this.state.kind !== "open" ? dueWrite(this.state, isWanted, this.isDirty()) : undefined;
 	}
 
@@ -490,11 +445,11 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
 		// Writing the tails has taken time, and the session may be in another state now.
 		if (this.state !== state && this.due(true) !== kind) return { kind: "interrupted" };
-		const body = part !== undefined ? saving(part) : this.unsaved.withoutData(this.state, this.current);
+		const body = part !== undefined ? saving(part) : this.unsaved.withoutData(this.state, this.live.stable);
 		const started = context.store.platform.clock();
 		const answer = this.sender.send(
 			repeated ?? { body, part, releases, isSave: kind === "save" },
-			this,
+			{ current: this.live.stable, userIds: this.userIds },
 			WRITE_SECONDS,
 		);
 		if (this.hasEnded()) return { kind: "over" };
@@ -534,18 +489,18 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		const { ledger, unsaved } = this;
 		const needsNew = isAwaited || unsaved.confirmed === undefined || ledger.isStored(unsaved.confirmed.data);
 		// Data that the record may have already need not be written ahead.
-		const allowed = ledger.mayHold(this.current) ? "current" : this.tail.writeAhead(needsNew);
+		const allowed = ledger.mayHold(this.live.stable) ? "current" : this.tail.writeAhead(needsNew);
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
 		unsaved.supersede();
-		return older ?? this.partOf(this.current);
+		return older ?? this.partOf(this.live.stable);
 	}
 
 	private onStored(part: DataPart | undefined, written: StoredRecord | undefined): void {
 		this.mailbox.acknowledge(part?.messages);
 		if (written !== undefined) {
 			this.receive(written.Meta.Inbox);
-			this.traffic.note(this.current, written.Pending !== undefined ? 2 : 1);
-			this.traffic.warnIfLarge(this.current);
+			this.traffic.note(this.live.stable, written.Pending !== undefined ? 2 : 1);
+			this.traffic.warnIfLarge(this.live.stable);
 		}
 		// What an ended session hears late is older than its end: the user may be erased.
 		if (part !== undefined && !this.hasEnded()) this.context.saved(this.key, part.data, this.userIds);
@@ -565,29 +520,40 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 
 	/** Applies the messages that wait, if the session takes changes now. */
 	private deliver(): void {
-		const { state, mailbox } = this;
+		const { state, mailbox, live } = this;
 		const { task: taskLibrary } = this.context.store.platform;
 		// A store in memory answers at once. What the game's function returns would wipe the message.
 		if (this.isUpdating) {
 			taskLibrary.defer(() => this.deliver());
 			return;
 		}
-		if ((state.kind === "reserved" && state.phase !== "shared") || closedBy(state) !== undefined) return;
-		const data = mailbox.deliver(this.current);
+		// An undo would wipe them too.
+		const isCommitting = live.commit !== undefined || (state.kind === "reserved" && state.phase !== "shared");
+		if (isCommitting || closedBy(state) !== undefined) return;
+		const data = mailbox.deliver(live.latest, live.version + 1);
 		if (data === undefined) return;
-		this.tail.touch();
-		this.take(data);
-		// In a load, the profile is there only after this.
-		if (mailbox.needsSave()) taskLibrary.defer(() => this.queue.keepUp());
+		if (mailbox.needsSave()) this.saveFrom ??= live.version + 1;
+		live.change(data);
 	}
 
-	private show(current: DeepReadonly<T>): void {
-		if (current === this.current) return;
-		const previous = this.data;
-		this.current = current;
-		this.tail.touch(true);
-		this.data = this.context.gate.forGame(current);
-		if (this.onChanged.isHeard()) this.onChanged.fire(this.data, previous);
+	private announce(): void {
+		const { data, told, saveFrom, live } = this;
+		this.told = data;
+		if (saveFrom !== undefined && saveFrom <= live.stableVersion) {
+			this.saveFrom = undefined;
+			// Deferred, because during a load the constructor has not returned yet.
+			this.context.store.platform.task.defer(() => this.queue.keepUp());
+		}
+		if (data !== told && this.onChanged.isHeard()) this.onChanged.fire(data, told);
+		if (this.state.kind === "leaving") this.queue.wake();
+	}
+
+	/** The game has acted on edits that are gone, so the player must not play on. */
+	private onDropped(): void {
+		this.dropped = droppedEdits(this.name);
+		this.context.store.platform.warn(this.dropped.message);
+		this.context.metric("edits.dropped", 1);
+		if (this.active && this.state.kind !== "parting") this.owner.onBarred();
 	}
 
 	private runHandlers(): void {
@@ -609,6 +575,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		// The driver first: whoever hears of it may load the key again at once.
 		this.owner.onEnded(lost);
 		this.sender.decisions.giveUp();
+		this.live.announce();
 		if (lost === undefined) this.onReleased.fire();
 		else this.onLockLost.fire(lost);
 		tell(lost === undefined ? ok(undefined) : err(lost));
@@ -626,11 +593,14 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		const before = this.state;
 		this.turnTo(event);
 		if (this.state === before) return;
+		if (event.kind === "back") this.dropped = undefined;
 		this.deliver();
 		const { state, queue } = this;
 		// Some of those who wait for a write wait in vain in the new state.
 		const isLockOnly = state.kind === "unsure" || state.kind === "barred" || state.kind === "leaving";
 		if (isLockOnly && state.why !== undefined && this.hasUnsaved()) queue.dismiss("saves")(err(state.why));
+		if (state.kind === "unsure") this.live.dismiss(state.why);
+		this.live.announce();
 		this.queue.wake();
 		this.changes.tell();
 	}
@@ -640,6 +610,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost {
 		this.state = transition(this.state, event);
 		this.tail.touch();
 		this.active = isActive(this.state);
+		if (!this.isHeld()) this.live.leaveCommit(closedBy(this.state) === undefined);
 		if (this.state.kind !== "parting") return;
 		this.runHandlers();
 		this.turnTo({ kind: "parted" });

@@ -11,7 +11,7 @@ import { Subscribable } from "../util/signal";
 export interface Profile<T extends object> {
 	/** The key of the record, such as `Player_123`. */
 	readonly key: string;
-	/** The data now. You cannot write to them: use `edit`. Buffers in them are copies. */
+	/** The data now, with the outcome of a trade that is still being stored. Write with `edit`. Buffers are copies. */
 	readonly data: DeepReadonly<T>;
 	/** Whether `update` still works. False after a release, and when another server has taken the record. */
 	readonly active: boolean;
@@ -19,7 +19,7 @@ export interface Profile<T extends object> {
 	readonly player?: Player;
 	/** The user ids that Roblox keeps with the record, for the right to erasure. Undefined keeps those that are stored. */
 	readonly userIds?: ReadonlyArray<number>;
-	/** Fires when the data have changed. */
+	/** Fires when the data have changed, also when an aborted trade or transaction is undone. */
 	readonly onChanged: Subscribable<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	/** Fires when a save has worked. */
 	readonly onSaved: Subscribable<[]>;
@@ -36,7 +36,7 @@ export interface Profile<T extends object> {
 	/**
 	 * Changes the data in place. `change` gets a draft, a writable copy; what it returns is ignored. Afterwards, writing to
 	 * the draft or to a table that was put into it changes nothing. With large data, give a `path`: then only the top table
-	 * and the tables along it are copied and writable. Throws, yields and fails as {@link update} does.
+	 * and the tables along it are copied and writable. Does not yield. Throws and fails as {@link update} does.
 	 */
 	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>>;
 
@@ -46,19 +46,20 @@ export interface Profile<T extends object> {
 	 * change nothing. Baton saves the new data later. `save` does so at once.
 	 *
 	 * `change` must not yield or call methods of this profile. If it throws, `update` throws, and nothing changes.
-	 * `update` yields while the profile is in a trade or transaction. The server's output tells of refused data, too.
+	 * Does not yield: during a trade, transaction or purchase the change goes on top of its outcome. Baton warns of refusals.
 	 *
 	 * Errors: `invalid_data` (with `path`; the profile keeps its data and stays usable), `released`, `lock_lost`,
-	 * `undecided` while Baton does not know whether its last transaction is committed, `unresolved_transaction` if its last
-	 * trade is not finished.
+	 * `undecided` and `unresolved_transaction` if the session ends with an unfinished trade or transaction.
 	 */
 	update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>>;
 
 	/**
-	 * Saves the data now. Yields until they are stored. Answers at once if nothing has changed since the last save.
+	 * Saves the data now. Yields until they are stored. Answers at once if nothing has changed since the last save. Waits
+	 * for a trade, transaction or purchase of this profile, and up to 5 s for those of others.
 	 *
 	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying, and nothing is lost
-	 * while the server runs. Also `lock_lost`, `released`, `undecided` and `unresolved_transaction`, as in {@link update}.
+	 * while the server runs. `undecided` while Baton does not know whether its last transaction is committed. Also
+	 * `lock_lost`, `released` and `unresolved_transaction`, as in {@link update}.
 	 */
 	save(): Result<undefined>;
 
@@ -70,7 +71,7 @@ export interface Profile<T extends object> {
 	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying until the server ends.
 	 * `lock_lost`. `unknown_outcome` if the data store did not answer, and another server has had the record since: the last
 	 * changes may be lost. `undecided` if Baton does not know whether the last transaction is committed. If it is not,
-	 * changes that were not saved before it are lost.
+	 * changes that were not saved before it are lost. `unresolved_transaction` if edits were dropped with a commit.
 	 */
 	release(): Result<undefined>;
 

@@ -124,6 +124,22 @@ export function cutShort(name: ProfileName): string {
 	);
 }
 
+/** A commit with edits on top is past its time limit. */
+export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
+	const message =
+		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +
+		`Baton keeps trying; they are lost if this server ends first. ${cause.message}`;
+	return new BatonError("roblox", message, { ...name, cause, retryable: true });
+}
+
+/** A commit with edits on top cannot finish. */
+export function droppedEdits(name: ProfileName): BatonError {
+	const message =
+		`Baton: a trade, transaction or purchase of ${named(name)} cannot finish on this server, so its later edits are ` +
+		`dropped, and its session ends. A gift among them may be doubled or gone: check the data of this player.`;
+	return new BatonError("unresolved_transaction", message, { ...name, changes: "lost" });
+}
+
 /** What is warned of a profile that goes on for a player who is back, and is not stored yet. */
 export function goesOnUnsaved(name: ProfileName): string {
 	return `Baton: ${named(name)} goes on here, but could not be saved yet; Baton keeps trying`;

@@ -107,6 +107,11 @@ export class WriteQueue {
 		return !this.asked.isEmpty();
 	}
 
+	/** Whether somebody waits for a save. */
+	public hasSaves(): boolean {
+		return this.asked.some((each) => !each.isRelease);
+	}
+
 	/** Stores the data as of now. Yields until that is answered, or the quick tries are over. */
 	public save(): Result<undefined> {
 		return this.ask(false);
@@ -225,7 +230,7 @@ export class WriteQueue {
 			this.isStepping = false;
 			return true;
 		}
-		const kind = this.host.due(this.isWanted || this.asked.some((each) => !each.isRelease));
+		const kind = this.host.due(this.isWanted || this.hasSaves());
 		if (kind === undefined) return false;
 		const pause = this.dueAt - this.platform.clock();
 		if (pause > 0) this.woken.wait(pause);

@@ -52,7 +52,7 @@ export class Sender {
 		return token === ledger.token() && presence === context.presence() ? unanswered.write : undefined;
 	}
 
-	/** One try of one write. `current` are the session's data. Yields. Errors: the write may have landed, or may yet. */
+	/** One try of one write. `current` are the session's stable data. Yields. Errors: the write may have landed, or may yet. */
 	public send(
 		write: SessionWrite,
 		{ current, userIds }: { readonly current: object; readonly userIds?: ReadonlyArray<number> },

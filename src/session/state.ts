@@ -6,11 +6,11 @@ export type WriteKind = "save" | "touch" | "release" | "releaseOnly";
 
 /** How far the trade or transaction has come that has reserved a session. */
 export type ReservedPhase =
-	/** It waits for others: updates and saves go on. */
+	/** It waits for others, or only cleans up: saves go on. */
 	| "shared"
-	/** Updates and saves wait until it is through. */
+	/** It writes the record, so saves wait. */
 	| "frozen"
-	/** The same, while the game's own function decides. */
+	/** The same, while the game's own function decides. An edit would be overwritten, so it throws. */
 	| "deciding";
 
 /** What a session is doing. What may be written and what a call answers follows from this alone. */
@@ -26,7 +26,7 @@ export type SessionState =
 			/** Whether the session ends when the trade or transaction is through. */
 			readonly leaveAsked: boolean;
 	  }
-	/** It is not known whether its transaction is committed, `why` says so. Only the lock may be written. */
+	/** It is not known whether its transaction is committed, `why` says so. Edits go on top, and only the lock is written. */
 	| { readonly kind: "unsure"; readonly why: BatonError }
 	/** Its trade is left to the next load. Only the lock may be written. */
 	| { readonly kind: "barred"; readonly why: BatonError }
@@ -66,7 +66,7 @@ export type SessionEvent =
 	/** The next load has to finish the trade. */
 	| { readonly kind: "barred"; readonly why: BatonError }
 	/** The player is gone, the game releases it, the server closes, or another server asks for it. */
-	| { readonly kind: "leave" }
+	| { readonly kind: "leave"; readonly hasEditsOnTop?: boolean }
 	/** The `onReleasing` handlers have run. */
 	| { readonly kind: "parted" }
 	/** The release is not answered, so the lock is to be given up through MemoryStore, if possible. */
@@ -101,7 +101,8 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			return { kind: "reserved", phase: "shared", sent: false, leaveAsked: false };
 		case "phase":
 			// A lock that was lost, or a closing server, has ended the reservation meanwhile.
-			if (state.kind === "reserved") return { ...state, phase: event.phase };
+			if (state.kind === "reserved")
+				return { ...state, phase: event.phase, sent: state.sent && event.phase !== "shared" };
 			return isOver ? state : undefined;
 		case "send":
 			if (state.kind === "reserved") return { ...state, sent: true };
@@ -124,6 +125,10 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 		case "leave":
 			if (state.kind === "open") return parting(true);
 			if (state.kind === "reserved" || state.kind === "returning") return { ...state, leaveAsked: true };
+			// The next load would abort the commit that the edits rest on.
+			if (state.kind === "unsure" && event.hasEditsOnTop === true) {
+				return { kind: "reserved", phase: "frozen", sent: true, leaveAsked: true };
+			}
 			if (state.kind === "unsure" || state.kind === "barred") return parting(false, state.why);
 			return isOver ? state : undefined;
 		case "parted":
@@ -202,7 +207,7 @@ export function dueWrite(state: SessionState, isWanted: boolean, isDirty: boolea
 	}
 }
 
-/** Why the game may not change the profile: an error, or that it was released; undefined where the game may. Pure. */
+/** Why the game may not save the profile: an error, or that it was released; undefined where the game may. Pure. */
 export function closedBy(state: SessionState): BatonError | "released" | undefined {
 	switch (state.kind) {
 		case "open":
@@ -221,7 +226,12 @@ export function closedBy(state: SessionState): BatonError | "released" | undefin
 	}
 }
 
+/** The error that keeps the session from storing its data; undefined if there is none. Pure. */
+export function troubleOf(state: SessionState): BatonError | undefined {
+	return (state as { readonly why?: BatonError }).why;
+}
+
 /** Whether a trade or transaction may have written the record, so that it may hold other data than memory. Pure. */
 export function isWrittenByTrade(state: SessionState): boolean {
-	return state.kind === "reserved" ? state.sent : (state as { readonly why?: unknown }).why !== undefined;
+	return state.kind === "reserved" ? state.sent : troubleOf(state) !== undefined;
 }

@@ -63,7 +63,8 @@ export class Unsaved {
 	 */
 	public withoutData(state: SessionState, current: object): Body {
 		const { tail } = this;
-		if (state.kind === "unsure" || state.kind === "barred") this.ledger.mayGet(current);
+		const isCommitting = state.kind === "reserved" && state.sent;
+		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.ledger.mayGet(current);
 		// Data that the store refuses would keep the lock there.
 		else if (state.kind !== "leaving" || state.refusals > 0) return lockOnly;
 		return (record) => (record.Lock !== undefined ? withTail(record, record.Lock, tail) : record);

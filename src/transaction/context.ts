@@ -128,7 +128,9 @@ export class Staging implements TransactionContext {
 	private find(profile: object, method: string): Participant {
 		if (this.isOver) error(`Baton: ctx.${method} was called after the transaction's function had returned`, 3);
 		const record: object = profile instanceof LocklessHandle ? profile.shared : profile;
-		const found = this.participants.find((participant) => participant.profile === record);
+		const found = this.participants.find(
+			(participant) => participant.profile === record || participant.handle === record,
+		);
 		if (found === undefined) error(`Baton: ctx.${method} takes a profile of this transaction`, 3);
 		return found;
 	}

@@ -2,9 +2,11 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Outcome } from "../record/shape";
 import { err, ok, Result } from "../result";
+import { Commit } from "../session/commit";
 import { BackOff } from "../util/backOff";
 import { runAll } from "../util/parallel";
 import { ONE_TRY } from "../util/retry";
+import { Waiter } from "../util/waiter";
 import { BoundMessage } from "./boundMessage";
 import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
@@ -33,15 +35,20 @@ export class Coordinator {
 	private readonly participants: ReadonlyArray<Participant>;
 	private readonly messages: ReadonlyArray<BoundMessage>;
 	private readonly cleanup: Cleanup;
+	private readonly commit: Commit;
+	/** Resolved once the sessions may be written. */
+	private readonly turn: Waiter<true>;
 	/** The store refuses the marker for good. */
 	private refused?: BatonError;
 
 	public constructor(
 		private readonly platform: Platform,
 		private readonly tx: Tx,
-		staged: ReadonlyArray<Share>,
+		private readonly staged: ReadonlyArray<Share>,
 		private readonly sends: ReadonlyArray<StagedSend> = [],
 	) {
+		this.commit = new Commit(platform);
+		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
 		this.participants = staged.map(({ participant }) => participant);
@@ -54,20 +61,39 @@ export class Coordinator {
 		return sizeProblem(this.changed, !this.isAlone());
 	}
 
-	/** Yields. Errors: `aborted`, `undecided`. */
+	/** Shows the outcome to the game at once, and yields until it is stored. Errors: `aborted`, `undecided`. */
 	public run(): Result<"committed"> {
 		const tooLarge = this.sizeProblem();
 		if (tooLarge !== undefined) return this.refuse(tooLarge);
+		this.commit.begin(this.staged.map(({ participant, data }) => [participant.view, data]));
+		this.platform.task.spawn(() => this.awaitTurn());
 		if (this.isAlone()) return this.alone();
-		// The tails get the data of all profiles first, in one go, so that all can prepare at the same time.
-		const tails = new Set(this.participants.mapFiltered(({ context }) => context.tails));
-		for (const each of tails) each.writeAhead(true);
-		const ending = runTwoPhase(this.platform, this.decision(), this.shares());
+		const ending = runTwoPhase(this.platform, this.commit, this.decision(), this.shares());
 		if (ending.kind === "refused") return err(aborted(this.participants, ending.problem));
 		if (ending.kind === "unknown") return this.leaveOpen(ending.cause);
 		const problem = ending.problem ?? this.refused;
 		if (problem === undefined) this.cleanup.decided();
 		return ending.outcome === "committed" ? ok("committed") : err(aborted(this.participants, problem));
+	}
+
+	private awaitTurn(): void {
+		const { platform, participants } = this;
+		runAll(
+			platform,
+			participants.map((participant) => () => participant.awaitTurn()),
+		);
+		if (!this.isAlone()) {
+			// The tails get the data of all profiles first, in one go, so that all can prepare at the same time.
+			const tails = new Set(participants.mapFiltered(({ context }) => context.tails));
+			for (const each of tails) each.writeAhead(true);
+		}
+		this.turn.resolve(true);
+	}
+
+	/** A step of phase one. A lockless key does not wait for the turn, because its lease runs. Yields. */
+	private inTurn(participant: Participant, step: () => BatonError | undefined): BatonError | undefined {
+		if (!participant.isLockless) this.turn.wait();
+		return this.blame(participant, step());
 	}
 
 	private isAlone(): boolean {
@@ -92,7 +118,8 @@ export class Coordinator {
 			return ok("aborted");
 		};
 		const commit = (): Result<Outcome> => {
-			const decided = markers.decide(tx.id, "committed", tx.retry);
+			this.turn.wait();
+			const decided = this.commit.insist(() => markers.decide(tx.id, "committed", tx.retry));
 			if (decided.success || decided.error.retryable !== false) return decided;
 			this.refused = decided.error;
 			return abort();
@@ -102,14 +129,20 @@ export class Coordinator {
 	}
 
 	private shares(): ReadonlyArray<TwoPhaseParticipant> {
-		const { tx, cleanup } = this;
+		const { tx, cleanup, commit } = this;
 		const changing = this.changed.map(({ participant, data, names }): TwoPhaseParticipant => ({
-			prepare: () => this.blame(participant, participant.prepare({ ...tx, names }, data)),
-			settle: (outcome) => participant.settle({ ...tx, names }, outcome, data, cleanup),
+			prepare: () => this.inTurn(participant, () => participant.prepare({ ...tx, names }, data)),
+			settle: (outcome) => {
+				participant.settle({ ...tx, names }, outcome, data, cleanup);
+				participant.finish(commit);
+			},
 		}));
 		const confirming = this.unchanged.map((participant): TwoPhaseParticipant => ({
-			prepare: () => this.blame(participant, participant.confirm(tx)),
-			settle: () => participant.giveBack(tx),
+			prepare: () => this.inTurn(participant, () => participant.confirm(tx)),
+			settle: () => {
+				participant.giveBack(tx);
+				participant.finish(commit);
+			},
 		}));
 		const sending = this.messages.map(({ prepare, settle }, index): TwoPhaseParticipant => ({
 			prepare: () => this.blame(this.sends[index], prepare()),
@@ -120,8 +153,9 @@ export class Coordinator {
 
 	/** One profile at most is changed: what the others had is confirmed first, then one write does it all. */
 	private alone(): Result<"committed"> {
-		const confirmations = this.unchanged.map((each) => () => this.blame(each, each.confirm(this.tx)));
-		const problem = firstProblem(this.platform, confirmations);
+		const confirmations = this.unchanged.map((each) => () => this.inTurn(each, () => each.confirm(this.tx)));
+		const problem = firstProblem(this.platform, this.commit, confirmations);
+		this.turn.wait();
 		if (problem !== undefined) return this.refuse(problem);
 		if (this.changed.isEmpty()) return ok("committed");
 		const [{ participant, data, names }] = this.changed;
@@ -131,16 +165,20 @@ export class Coordinator {
 		if (answer.kind === "refused") return this.refuse(answer.problem);
 		const open = undecided(this.participants, answer.problem);
 		participant.suspend(open);
-		this.retry(() => {
+		this.retry(answer.problem, () => {
 			const again = participant.writeAlone({ ...this.tx, names, retry: ONE_TRY }, data);
 			if (again.kind === "unknown") return again.problem;
-			if (again.kind === "refused") participant.giveBack(this.tx);
+			if (again.kind === "refused") {
+				this.commit.undo();
+				participant.giveBack(this.tx);
+			}
 			participant.resume();
 		});
 		return err(open);
 	}
 
 	private refuse(problem: BatonError): Result<"committed"> {
+		this.commit.undo();
 		runAll(
 			this.platform,
 			this.participants.map((participant) => () => participant.giveBack(this.tx)),
@@ -153,9 +191,10 @@ export class Coordinator {
 		const open = undecided(this.participants, cause);
 		for (const { participant } of this.changed) participant.suspend(open);
 		for (const message of this.messages) message.leave();
-		this.retry(() => {
+		this.retry(cause, () => {
 			const decided = this.participants[0].context.markers.decide(this.tx.id, "committed", ONE_TRY);
 			if (!decided.success) return decided.error;
+			if (decided.value === "aborted") this.commit.undo();
 			runAll(
 				this.platform,
 				this.shares().map((share) => () => share.settle(decided.value)),
@@ -166,11 +205,11 @@ export class Coordinator {
 	}
 
 	/** Asks in the background, until the answer is there, or every profile is closed and no message waits for it. */
-	private retry(ask: () => BatonError | undefined): void {
+	private retry(cause: BatonError, ask: () => BatonError | undefined): void {
 		const backOff = new BackOff(this.tx.retry);
 		this.platform.task.spawn(() => {
 			for (;;) {
-				this.platform.task.wait(backOff.seconds());
+				this.commit.pause(backOff.seconds(), cause);
 				if (this.messages.isEmpty() && this.changed.every(({ participant }) => participant.hasEnded())) return;
 				const problem = ask();
 				if (problem === undefined) return;

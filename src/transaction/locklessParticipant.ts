@@ -15,6 +15,7 @@ import { mayHaveDropped } from "../record/transactionIds";
 import { holderOf } from "../record/write";
 import { txTokens } from "../recovery/txLock";
 import { Result } from "../result";
+import { CommitView } from "../session/commit";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
@@ -24,6 +25,8 @@ export type WaitBound = Pick<LockOptions, "deadline" | "goesOn" | "skipsLine">;
 
 /** A lockless profile in a transaction, under a short lock of its own. */
 export class LocklessParticipant<T extends object> extends ReservedParticipant<OpenLockless<T>> implements Participant {
+	public readonly isLockless = true;
+	public readonly view: CommitView = this.profile;
 	/** When its lock was answered as taken, on the platform's clock. */
 	public heldSince = 0;
 	/** What the earlier transactions of a shared commit have made of the locked data. */
@@ -76,6 +79,14 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	public hasUnsaved(): boolean {
 		// Taking the lock has flushed it.
 		return false;
+	}
+
+	public awaitTurn(): void {
+		// Its updates do not pass through the backlog.
+	}
+
+	public finish(): void {
+		// Its updates wait for the next flush in any case.
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {

@@ -1,7 +1,8 @@
 import { BatonError } from "../errors";
 import { Outcome } from "../record/shape";
 import { Result } from "../result";
-import { SessionContext } from "../session/openProfile";
+import { Commit, CommitView } from "../session/commit";
+import { SessionContext } from "../session/context";
 import { Retry } from "../util/retry";
 import { Cleanup } from "./cleanup";
 import { Reservable } from "./whileReserved";
@@ -30,6 +31,9 @@ export interface Participant extends Reservable {
 	readonly profile: object;
 	/** What the game has of it, by which the callback names it. */
 	readonly handle: object;
+	readonly isLockless: boolean;
+	/** Where the game sees the outcome before it is stored. */
+	readonly view: CommitView;
 	/** What the callback sees, once everything is locked. */
 	data(): object;
 	/** Ids of the trades and transactions that its record has seen committed, once everything is locked. */
@@ -40,6 +44,8 @@ export interface Participant extends Reservable {
 	hasUnsaved(): boolean;
 	/** Yields until no write of it is at the store. */
 	awaitWrites(): void;
+	/** Yields until the commit may write it. */
+	awaitTurn(): void;
 	/** Phase one: its outcome beside its data. */
 	prepare(tx: Tx, outcome: object): BatonError | undefined;
 	/** Phase one of one that was not changed: its lock was ours until now. */
@@ -50,6 +56,8 @@ export interface Participant extends Reservable {
 	giveBack(tx: Tx): void;
 	/** The outcome is durable: the profile gets it, and its next writes clear the record. */
 	settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void;
+	/** `commit` is over for it, though others may still be settling. */
+	finish(commit: Commit): void;
 	/** The outcome is not known: nothing of the data is written until it is. */
 	suspend(why: BatonError): void;
 	/** {@link writeAlone} was asked again and is answered: the profile goes on. */

@@ -3,7 +3,7 @@ import { limitsThroughput, WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { storedBytes } from "../session/keyTraffic";
-import { OpenProfile } from "../session/openProfile";
+import { CommitSide } from "../session/commitSide";
 import { Staged } from "./context";
 import { firstClosed } from "./whileReserved";
 
@@ -18,8 +18,8 @@ const WATCH_SECONDS = 0.25;
  */
 export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): BatonError | undefined {
 	for (const { participant, data } of changed) {
-		const { key, context, profile } = participant;
-		const countsLock = !(profile instanceof OpenProfile) && limitsThroughput(context.store.backend);
+		const { key, context, isLockless } = participant;
+		const countsLock = isLockless && limitsThroughput(context.store.backend);
 		const copies = (prepares ? 1 : 0) + (countsLock ? 1 : 0);
 		if (copies === 0) continue;
 		const both = [participant.data(), data];
@@ -43,11 +43,11 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
  */
 export function awaitRoom<T extends object>(
 	{ clock, task: taskLibrary }: Platform,
-	profiles: ReadonlyArray<OpenProfile<T>>,
+	profiles: ReadonlyArray<CommitSide<T>>,
 ): BatonError | undefined {
 	const deadline = clock() + WINDOW_SECONDS + 1;
 	for (;;) {
-		const waits = profiles.map(({ traffic, current }) => traffic.secondsUntilRoom(current));
+		const waits = profiles.map((profile) => profile.secondsUntilRoom());
 		const longest = math.max(0, ...waits);
 		if (longest === 0) return undefined;
 		const over = clock() + longest;
@@ -60,7 +60,7 @@ export function awaitRoom<T extends object>(
 	}
 }
 
-function fullKey<T extends object>({ key, context }: OpenProfile<T>): BatonError {
+function fullKey<T extends object>({ key, context }: CommitSide<T>): BatonError {
 	const { name: store } = context.store;
 	const message =
 		`Baton: the saves of "${key}" in store "${store}" leave a trade or transaction too little of the 4 MB that a key ` +

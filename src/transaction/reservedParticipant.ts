@@ -3,7 +3,6 @@ import { shapeOf } from "../record/shape";
 import { packPending } from "../record/sharedPending";
 import { StoredPending } from "../record/types";
 import { Result } from "../result";
-import { WriteQueue } from "../session/queue";
 import { ReservedPhase } from "../session/state";
 import { TRY_SECONDS } from "../util/retry";
 import { Cleanup } from "./cleanup";
@@ -14,7 +13,7 @@ import { Reservable } from "./whileReserved";
 export interface TransactionSide extends Reservable {
 	readonly key: string;
 	readonly context: Participant["context"];
-	readonly queue: WriteQueue;
+	awaitWrites(): void;
 	hasEnded(): boolean;
 }
 
@@ -27,10 +26,10 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 	/** Whether a single write was sent and not answered. */
 	protected isUnanswered = false;
 
-	/** `handle`: what the game has, where that is not the profile itself. */
+	/** `handle`: what the game has of the profile. */
 	public constructor(
 		public readonly profile: P,
-		public readonly handle: object = profile,
+		public readonly handle: object,
 	) {
 		this.key = profile.key;
 		this.context = profile.context;
@@ -54,7 +53,7 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 
 	/** Yields until no write of it is at the store. */
 	public awaitWrites(): void {
-		this.profile.queue.take(() => {});
+		this.profile.awaitWrites();
 	}
 
 	public hasEnded(): boolean {

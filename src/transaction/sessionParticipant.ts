@@ -2,18 +2,25 @@ import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Outcome } from "../record/shape";
 import { hasId, withAllIds } from "../record/transactionIds";
-import { preparing, savingOnce, standingOf, WriteDecision } from "../record/write";
-import { leftTrade } from "../session/profileErrors";
-import { OpenProfile } from "../session/openProfile";
-import { pausesOf, retried, TRY_SECONDS } from "../util/retry";
+import { preparing, savingOnce, WriteDecision } from "../record/write";
+import { Commit, CommitView } from "../session/commit";
+import { CommitSide } from "../session/commitSide";
+import { pausesOf } from "../util/retry";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
 
 /** A session-locked profile in a transaction. */
-export class SessionParticipant<T extends object> extends ReservedParticipant<OpenProfile<T>> implements Participant {
+export class SessionParticipant<T extends object> extends ReservedParticipant<CommitSide<T>> implements Participant {
+	public readonly isLockless = false;
+	public readonly view: CommitView = this.profile.live;
+
+	public constructor(session: { readonly commits: CommitSide<T> }) {
+		super(session.commits, session);
+	}
+
 	public data(): object {
-		return this.profile.current;
+		return this.profile.live.latest;
 	}
 
 	public ids(): ReadonlyArray<string> {
@@ -21,27 +28,27 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Op
 	}
 
 	public hasUnsaved(): boolean {
-		return this.profile.hasUnsaved() || this.profile.ledger.isAdopting();
+		return this.profile.hasUnsaved();
+	}
+
+	public awaitTurn(): void {
+		this.profile.awaitTurn();
+	}
+
+	public finish(commit: Commit): void {
+		this.profile.finish(commit);
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {
 		this.isPrepared = true;
-		const { current: data } = this.profile;
-		const part = this.profile.partOf(data);
+		const part = this.profile.partOf(this.profile.live.stable);
 		const body = preparing(this.pendingOf(tx, outcome), part);
 		const answer = this.profile.step({ body, part }, { pauses: pausesOf(tx.retry) });
 		return answer.success ? this.refusal(answer.value) : answer.error;
 	}
 
 	public confirm(tx: Tx): BatonError | undefined {
-		const { profile, key } = this;
-		const { store } = this.context;
-		const found = retried(store.platform, { pauses: pausesOf(tx.retry) }, () => store.read(key, TRY_SECONDS));
-		// That its lock is gone is this server's own doing then.
-		if (!profile.isHeld()) return leftTrade({ store: this.context.store.name, key: this.key });
-		if (!found.success) return found.error;
-		const standing = standingOf(found.value?.value, profile.ledger.nextId());
-		return standing.kind === "lost" ? profile.lose(standing) : undefined;
+		return this.profile.confirmLock({ pauses: pausesOf(tx.retry) });
 	}
 
 	public writeAlone(tx: Tx, outcome: object): AloneAnswer {
@@ -57,11 +64,8 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Op
 			decision.keep === "lost" &&
 			decision.record !== undefined &&
 			hasId(decision.record, tx.id);
-		if (isStamped) {
-			// The record holds this transaction, but the session has lost its lock since.
-			this.take(tx, data);
-			profile.ledger.settled(data);
-		}
+		// The record holds this transaction, but the session has lost its lock since.
+		if (isStamped) this.take(tx, data);
 		const problem = this.refusal(decision);
 		if (problem !== undefined && !isStamped) return { kind: "refused", problem };
 		if (!isStamped) this.take(tx, data);
@@ -73,18 +77,21 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Op
 	}
 
 	public settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void {
-		const data = result === "committed" ? (outcome as DeepReadonly<T>) : undefined;
 		if (!this.isPrepared) return cleanup.seenClean();
 		const { profile } = this;
-		if (data !== undefined) profile.ids = withAllIds(profile.ids, tx.names ?? []);
 		const { task: taskLibrary } = this.context.store.platform;
-		profile.decide(
+		profile.noteDecided(
 			{ id: tx.id, outcome: result },
-			data,
 			() => taskLibrary.spawn(() => cleanup.seenClean()),
 			// No session ends before its lock is known to be gone.
 			() => taskLibrary.spawn(() => this.look(tx, cleanup)),
 		);
+		if (result === "committed") {
+			profile.ids = withAllIds(profile.ids, tx.names ?? []);
+			// An ended session keeps showing the data that it had. Only the next load reads the record again.
+			if (!profile.hasEnded()) profile.take(outcome as DeepReadonly<T>, profile.ids);
+		}
+		profile.resume(true);
 	}
 
 	public suspend(why: BatonError): void {
@@ -94,7 +101,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Op
 	}
 
 	public resume(): void {
-		this.profile.resume();
+		this.profile.resume(false);
 	}
 
 	private take({ id, names = [] }: Tx, data: DeepReadonly<T>): void {

@@ -1,13 +1,14 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
-import { runAll } from "../util/parallel";
+import { backlogOf } from "../session/backlog";
+import { ReservedPhase } from "../session/state";
 import { StagedSend, Staging } from "./context";
 import { Coordinator, isChanged, Share } from "./coordinator";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
 import { failWith, Reply, TxRequest } from "./request";
-import { aborted, undecided } from "./txErrors";
+import { aborted, behindStuck, undecided } from "./txErrors";
 import { giveAllBack } from "./txLocks";
 import { whileDeciding } from "./whileReserved";
 
@@ -22,6 +23,10 @@ interface Writer {
 
 const COMMITTED: Reply = () => ok("committed");
 const CANCELLED: Reply = () => ok("cancelled");
+
+function setPhase({ sessions }: TxRequest, phase: ReservedPhase): void {
+	for (const session of sessions) session.setPhase(phase);
+}
 
 /**
  * Group commit: runs the functions of one or more transactions under the same locks, each on the data that the one
@@ -44,15 +49,12 @@ export class SharedCommit {
 
 	/** Ends the locks in every case. Yields. */
 	public run(members: ReadonlyArray<TxRequest>): Replies {
-		const waits = new Array<() => void>();
-		for (const { sessions } of members) {
-			for (const session of sessions) {
-				session.setPhase("frozen");
-				waits.push(() => session.awaitWrites());
-			}
+		for (const member of members) {
+			this.admit(member);
+			// A later member's function must not edit a profile whose outcome is staged.
+			setPhase(member, this.writers.some(({ request }) => request === member) ? "deciding" : "shared");
 		}
-		runAll(this.platform, waits);
-		for (const member of members) this.admit(member);
+		for (const { request } of this.writers) setPhase(request, "frozen");
 		if (this.writers.isEmpty()) giveAllBack(this.platform, this.tx, this.keys);
 		else this.commit();
 		return this.replies;
@@ -65,6 +67,9 @@ export class SharedCommit {
 			this.replies.set(member, failWith(closed));
 		} else if (once !== undefined && member.participants.some((each) => each.ids().includes(once))) {
 			this.replies.set(member, COMMITTED);
+		} else if (this.keys.isEmpty() && backlogOf(this.platform).isStuck()) {
+			// With a lockless key, its lock has just shown that the store answers.
+			this.replies.set(member, failWith(behindStuck(member.participants[0])));
 		} else {
 			const reply = this.stage(member);
 			if (this.writers.isEmpty()) this.replies.set(member, reply);

@@ -1,3 +1,6 @@
+import { backlogOf } from "../session/backlog";
+import { Commit } from "../session/commit";
+import { CommitSide } from "../session/commitSide";
 import { forPair } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
@@ -21,7 +24,7 @@ import { TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitRoom } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
-import { aborted, busy, tradeError, sameProfile, undecided } from "./txErrors";
+import { aborted, behindStuck, busy, tradeError, sameProfile, undecided } from "./txErrors";
 
 /** Room in a journal for all but the two data. */
 const JOURNAL_ENVELOPE_BYTES = 32_768;
@@ -45,13 +48,13 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
  * `mutate` gets the data of both players and returns the new data of both, or false to cancel. It must not yield or
  * call methods of the profiles. If it throws, `trade` throws the same error, and nothing is written.
  *
- * Yields for two to three seconds, or for up to two minutes if the data store does not answer. Meanwhile `update` and
- * `save` of both profiles wait. Large profiles may first wait a minute for their keys' write throughput.
+ * Both profiles show the outcome as soon as `mutate` has returned, and edits go on top of it. Yields until it is stored:
+ * two to three seconds, or throughout an outage if edits are on top. `mutate` may first wait a minute for write quota.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: nobody's data changed; `cause` says why.
  * - `undecided`: nobody knows yet whether the trade is committed. Both players are kicked, and their next loads find out.
- * - `busy`: one of the profiles is in another trade or transaction.
+ * - `busy`: one of the profiles is in another trade or transaction, another one is stuck, or the quota stays used up.
  * - `same_profile`, or why a profile is closed (`released`, `lock_lost`, …).
  */
 export function trade<T extends object>(
@@ -71,39 +74,40 @@ export function trade<T extends object>(
 	return whileReserved(a.context.store.platform, [a, b], busy, () => tradeReserved(a, b, forPair(mutate), id));
 }
 
-function asOpen<T extends object>(profile: Profile<T>, which: string): OpenProfile<T> {
-	if (profile instanceof OpenProfile) return profile as OpenProfile<T>;
+function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {
+	if (profile instanceof OpenProfile) return (profile as OpenProfile<T>).commits;
 	error(`Baton: trade's ${which} argument is not a profile`, 3);
 }
 
 function tradeReserved<T extends object>(
-	a: OpenProfile<T>,
-	b: OpenProfile<T>,
+	a: CommitSide<T>,
+	b: CommitSide<T>,
 	mutate: (dataA: DeepReadonly<T>, dataB: DeepReadonly<T>) => TradeChange<T>,
 	id: string,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
 	const full = awaitRoom(a.context.store.platform, [a, b]);
 	if (full !== undefined) return err(full);
-	// From reading the data for its function until storing them, neither profile changes, whatever write is waited for.
-	for (const profile of [a, b]) profile.setPhase("frozen");
 	const { context } = a;
+	const backlog = backlogOf(context.store.platform);
+	if (backlog.isStuck()) return err(behindStuck(a));
 	const change = whileDeciding(context.store.platform, [a, b], "a trade's function", () =>
-		mutate(context.gate.forGame(a.current), context.gate.forGame(b.current)),
+		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
 	if (change === false) return ok("cancelled");
 	if (!typeIs(change, "table")) error("Baton: a trade's function returns both data, or false", 0);
 	const { http } = context.store.platform;
 	const guid = http.GenerateGUID(false);
 	const pointer: StoredPointer = { Key: journalKey(guid), Token: http.GenerateGUID(false) };
-	const participants = [new TradeParticipant(a), new TradeParticipant(b)] as const;
 	const admitted = [
-		context.gate.admit(a.key, change[0], a.current),
-		context.gate.admit(b.key, change[1], b.current),
+		context.gate.admit(a.key, change[0], a.live.latest),
+		context.gate.admit(b.key, change[1], b.live.latest),
 	] as const;
 	for (const each of admitted) if (!each.success) return err(off([a, b], each.error));
-	participants[0].outcome = admitted[0].unwrap();
-	participants[1].outcome = admitted[1].unwrap();
+	const participants = [
+		new TradeParticipant(a, admitted[0].unwrap()),
+		new TradeParticipant(b, admitted[1].unwrap()),
+	] as const;
 	const tooLarge = sizeProblem(
 		a,
 		b,
@@ -111,40 +115,36 @@ function tradeReserved<T extends object>(
 		context.gate.bytesOf(participants[1].outcome),
 	);
 	if (tooLarge !== undefined) return err(off([a, b], tooLarge));
-	for (const profile of [a, b]) profile.queue.take(() => {});
-	// Both may have lost their locks, or be leaving, since.
-	const closed = a.closedError() ?? b.closedError();
-	if (closed !== undefined) return err(off([a, b], closed));
-	const trading = { context, id, pointer, participants };
-	return isTooLargeForJournal(trading) ? runByMarker(trading, guid) : run(trading);
+	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
+	const byMarker = coordinatorOf(trading, guid);
+	// A marker holds up the backlog for two rounds of writes, a journal for four.
+	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
+	if (!isHurried && !isTooLargeForJournal(trading)) return run(trading);
+	const result = byMarker.run();
+	return !result.success && result.error.type === "aborted" ? err(off([a, b], result.error.cause)) : result;
 }
 
 /** A journal holds both players' data, and a trade with its recovery writes it four times. */
 function isTooLargeForJournal<T extends object>({ context, participants }: Trading<T>): boolean {
 	const exceeds = (enough: number): boolean =>
-		participants.reduce((sum, { outcome }) => sum + storedBytes(context, outcome!, enough), 0) > LARGE_BYTES;
+		participants.reduce((sum, { outcome }) => sum + storedBytes(context, outcome, enough), 0) > LARGE_BYTES;
 	return limitsThroughput(context.store.backend) && exceeds(math.huge) && exceeds(0);
 }
 
 /** The protocol of transactions: each record holds its own outcome, and the decision is a few bytes. */
-function runByMarker<T extends object>(
-	{ context, id, participants }: Trading<T>,
-	guid: string,
-): Result<TransactionOutcome> {
-	const profiles = participants.map(({ profile }) => profile);
+function coordinatorOf<T extends object>({ context, id, participants }: Trading<T>, guid: string): Coordinator {
 	const shares = participants.map(({ profile, outcome }) => ({
-		participant: new SessionParticipant(profile),
-		data: outcome!,
+		participant: new SessionParticipant({ commits: profile }),
+		data: outcome,
 		names: [id],
 		isStamped: true,
 	}));
-	const result = new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares).run();
-	return !result.success && result.error.type === "aborted" ? err(off(profiles, result.error.cause)) : result;
+	return new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares);
 }
 
 function sizeProblem<T extends object>(
-	a: OpenProfile<T>,
-	b: OpenProfile<T>,
+	a: CommitSide<T>,
+	b: CommitSide<T>,
 	bytesA: number,
 	bytesB: number,
 ): BatonError | undefined {
@@ -159,13 +159,22 @@ function sizeProblem<T extends object>(
 
 /** The protocol: journal, both prepares, decision, both settles, removal. */
 function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> {
-	const { context, participants } = trading;
+	const { context, participants, commit } = trading;
+	const profiles = participants.map(({ profile }) => profile);
+	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome]));
+	for (const profile of profiles) profile.awaitTurn();
+	// Both may have lost their locks, or be leaving, since.
+	const closed = profiles[0].leftError() ?? profiles[1].leftError();
+	if (closed !== undefined) {
+		commit.undo();
+		return err(off(profiles, closed));
+	}
 	const ending = runTwoPhase(
 		context.store.platform,
+		commit,
 		tradeDecision(trading),
 		participants.map((participant) => shareOf(trading, participant)),
 	);
-	const profiles = participants.map(({ profile }) => profile);
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
@@ -174,9 +183,6 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 		finish(trading, open);
 		if (participants.some((each) => each.isDuplicate)) return ok("committed");
 		return err(off(profiles, problem));
-	}
-	for (const participant of participants) {
-		if (participant.settled) participant.profile.take(participant.outcome!, participant.entry(trading.id).Seen);
 	}
 	finish(trading, open);
 	return ok("committed");
@@ -200,6 +206,7 @@ function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: Tra
 function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
 	const { context, pointer } = trading;
 	for (const { profile } of open) profile.bar();
+	for (const { profile } of trading.participants) profile.finish(trading.commit);
 	if (open.isEmpty()) removeJournal(context.store, pointer.Key);
 	else clearUpLater(trading, open);
 }
@@ -214,7 +221,7 @@ function clearUpLater<T extends object>(
 	open: ReadonlyArray<TradeParticipant<T>>,
 ): void {
 	context.store.platform.task.spawn(() => {
-		for (const { profile } of open) profile.changes.until(() => profile.hasEnded());
+		for (const { profile } of open) profile.awaitEnd();
 		const done = participants.filter((each) => !open.includes(each)).map(({ profile }) => profile.key);
 		new Recovery(context.store).acknowledgeAll(pointer.Key, pointer.Token, done);
 	});
@@ -228,6 +235,6 @@ function pending<T extends object>(trading: Trading<T>, cause: BatonError): Resu
 }
 
 /** The trade is off, after its function was called. */
-function off<T extends object>(profiles: ReadonlyArray<OpenProfile<T>>, cause?: BatonError): BatonError {
+function off<T extends object>(profiles: ReadonlyArray<CommitSide<T>>, cause?: BatonError): BatonError {
 	return aborted(profiles, cause, "trade");
 }

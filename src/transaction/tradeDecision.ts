@@ -5,7 +5,8 @@ import { StoredPointer } from "../record/types";
 import { createJournal, decideJournal, Journal, JOURNAL_KIND } from "../recovery/journal";
 import { changeJournal, readRecord, removeJournal } from "../recovery/journalStore";
 import { err, ok, Result } from "../result";
-import { SessionContext } from "../session/openProfile";
+import { Commit } from "../session/commit";
+import { SessionContext } from "../session/context";
 import { tradeError } from "./txErrors";
 import { TradeParticipant, WRITE_BOUND_SECONDS } from "./tradeParticipant";
 import { DecisionRecord } from "./twoPhase";
@@ -17,6 +18,7 @@ const DECISION_BOUND_SECONDS = 30;
 export interface Trading<T extends object> {
 	readonly context: Pick<SessionContext<T>, "store" | "gate" | "retry" | "trades">;
 	readonly id: string;
+	readonly commit: Commit;
 	readonly pointer: StoredPointer;
 	readonly participants: readonly [TradeParticipant<T>, TradeParticipant<T>];
 }
@@ -33,8 +35,8 @@ export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRe
 function open<T extends object>(trading: Trading<T>): BatonError | undefined {
 	const { context, pointer, participants } = trading;
 	const journal = journalOf(trading);
-	const created = changeJournal(context.store, pointer.Key, WRITE_BOUND_SECONDS, (value) =>
-		createJournal(value, journal),
+	const created = trading.commit.insist(() =>
+		changeJournal(context.store, pointer.Key, WRITE_BOUND_SECONDS, (value) => createJournal(value, journal)),
 	);
 	if (!created.success) {
 		// Nothing points at it, whether it landed or not.
@@ -44,14 +46,17 @@ function open<T extends object>(trading: Trading<T>): BatonError | undefined {
 	}
 	const cut = participants.find((participant) => participant.isCut());
 	if (cut === undefined) return undefined;
+	trading.commit.undo();
 	removeJournal(context.store, pointer.Key);
 	return tradeError("released", cut.profile, "the server closes; nobody's data were changed");
 }
 
 function commit<T extends object>(trading: Trading<T>): Result<Outcome> {
 	const { context, pointer, participants } = trading;
-	const decided = changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
-		decideJournal(value, pointer.Token, "Committed"),
+	const decided = trading.commit.insist(() =>
+		changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
+			decideJournal(value, pointer.Token, "Committed"),
+		),
 	);
 	if (!decided.success) return decided;
 	const decision = decided.value;
@@ -64,9 +69,14 @@ function commit<T extends object>(trading: Trading<T>): Result<Outcome> {
 }
 
 /** Durably, before anything else: a prepare may have landed without an answer. */
-function abort<T extends object>({ context, pointer }: Trading<T>): Result<Outcome> {
-	const decided = changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
-		decideJournal(value, pointer.Token, "Aborted"),
+function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
+	const { context, pointer } = trading;
+	const decided = trading.commit.insist(
+		() =>
+			changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
+				decideJournal(value, pointer.Token, "Aborted"),
+			),
+		() => trading.commit.hasEditsOnTop(),
 	);
 	return decided.success ? ok("aborted") : decided;
 }
@@ -76,7 +86,7 @@ function journalOf<T extends object>({ id, pointer, participants }: Trading<T>):
 	const userIds = new Array<number>();
 	for (const participant of participants) {
 		entries[participant.profile.key] = participant.entry(id);
-		for (const userId of participant.profile.userIds ?? []) userIds.push(userId);
+		for (const userId of participant.profile.userIds()) userIds.push(userId);
 	}
 	return {
 		Kind: JOURNAL_KIND,

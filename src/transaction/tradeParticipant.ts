@@ -5,7 +5,7 @@ import { StoredPointer } from "../record/types";
 import { preparingTrade, settlingTrade } from "../record/write";
 import { JournalEntry } from "../recovery/journal";
 import { err, ok, Result } from "../result";
-import { OpenProfile } from "../session/openProfile";
+import { CommitSide } from "../session/commitSide";
 import { SessionWrite } from "../session/sender";
 import { quickFor } from "../util/retry";
 
@@ -25,18 +25,16 @@ export class TradeParticipant<T extends object> {
 	public lost = false;
 	/** Whether its record has seen a trade of this id committed. */
 	public isDuplicate = false;
-	/** Its data after the trade. */
-	public outcome?: DeepReadonly<T>;
-	/** The data from before the trade, which the prepare stores. */
-	private readonly before: DeepReadonly<T>;
 
-	public constructor(public readonly profile: OpenProfile<T>) {
-		this.before = profile.current;
-	}
+	public constructor(
+		public readonly profile: CommitSide<T>,
+		/** Its data after the trade. */
+		public readonly outcome: DeepReadonly<T>,
+	) {}
 
 	/** Whether its profile was let go of before the trade was through, since the server closes. */
 	public isCut(): boolean {
-		return !this.lost && !this.profile.isHeld();
+		return !this.lost && this.profile.leftError() !== undefined;
 	}
 
 	/** Its data after the trade and its ids, as the journal keeps them. */
@@ -47,7 +45,7 @@ export class TradeParticipant<T extends object> {
 	/** Points its record at the journal, with the data from before the trade. Yields. */
 	public prepare(pointer: StoredPointer, id: string): Result<ParticipantAnswer> {
 		this.isSent = true;
-		const part = this.profile.partOf(this.before);
+		const part = this.profile.partOf(this.profile.live.stable);
 		return this.write({ body: preparingTrade(id, pointer, part), part });
 	}
 
@@ -55,15 +53,16 @@ export class TradeParticipant<T extends object> {
 	public settle(pointer: StoredPointer, id: string, committed: boolean): Result<ParticipantAnswer> {
 		const outcome = committed ? { data: this.outcome as unknown, ids: withId(this.profile.ids, id) } : undefined;
 		const { migrationNames: migrations } = this.profile.context.gate;
-		const part = committed ? { data: this.outcome!, migrations } : undefined;
-		const answer = this.write({ body: settlingTrade(pointer, outcome), part });
+		const part = committed ? { data: this.outcome, migrations } : undefined;
+		const answer = this.write({ body: settlingTrade(pointer, outcome), part }, true);
 		this.settled = answer.success && answer.value.kind === "written";
+		if (this.settled && outcome !== undefined) this.profile.take(this.outcome, outcome.ids);
 		return answer;
 	}
 
-	private write(write: SessionWrite): Result<ParticipantAnswer> {
+	private write(write: SessionWrite, isLast = false): Result<ParticipantAnswer> {
 		const { profile } = this;
-		const answer = profile.step(write, quickFor(WRITE_BOUND_SECONDS));
+		const answer = profile.step(write, quickFor(WRITE_BOUND_SECONDS), isLast);
 		if (!answer.success) return answer;
 		const decision = answer.value;
 		if (decision.write !== undefined || decision.keep === "mine") return ok({ kind: "written" });

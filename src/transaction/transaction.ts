@@ -22,13 +22,13 @@ import { txQueue } from "./txQueue";
  * Transactions of this server over the same lockless profile run in order, and may share one commit. `process` runs
  * at most once, unless you set the option `rerun`.
  *
- * Yields for one to two seconds, or for some minutes if the data store fails. It waits up to 100 s for a lockless
- * profile.
+ * The profiles show the outcome as soon as `process` has returned, and edits go on top of it. Yields until it is stored:
+ * one to two seconds, or throughout an outage if edits are on top. It waits up to 100 s for a lockless profile.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: nobody's data changed; `cause` says why.
- * - `undecided`: nobody knows yet whether the transaction is committed. The profiles take no changes until Baton knows.
- * - `busy`: a player's profile is in another trade or transaction, or the wait is over.
+ * - `undecided`: nobody knows yet whether the transaction is committed. The profiles are not saved until Baton knows.
+ * - `busy`: a player's profile is in another trade or transaction, another one is stuck, or the wait is over.
  * - `same_profile`, or why a profile is closed (`profile_closed`, `released`, `lock_lost`).
  * - `lockless_locked`, `roblox`, …: a lockless profile could not be locked.
  */

@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Outcome } from "../record/shape";
 import { Result } from "../result";
+import { Commit } from "../session/commit";
 import { runAll } from "../util/parallel";
 
 /** The one place where an operation over several records is decided: a trade's journal, a transaction's marker. */
@@ -37,18 +38,24 @@ export type TwoPhaseEnding =
  */
 export function runTwoPhase(
 	platform: Pick<Platform, "task" | "warn">,
+	commit: Pick<Commit, "undo">,
 	decision: DecisionRecord,
 	participants: ReadonlyArray<TwoPhaseParticipant>,
 ): TwoPhaseEnding {
 	const refused = decision.open();
-	if (refused !== undefined) return { kind: "refused", problem: refused };
+	if (refused !== undefined) {
+		commit.undo();
+		return { kind: "refused", problem: refused };
+	}
 	const problem = firstProblem(
 		platform,
+		commit,
 		participants.map((participant) => () => participant.prepare()),
 	);
 	const decided = problem === undefined ? decision.commit() : decision.abort();
 	if (!decided.success) return { kind: "unknown", cause: decided.error };
 	const outcome = decided.value;
+	if (outcome === "aborted") commit.undo();
 	runAll(
 		platform,
 		participants.map((participant) => () => participant.settle(outcome)),
@@ -56,9 +63,10 @@ export function runTwoPhase(
 	return { kind: "decided", outcome, problem };
 }
 
-/** Runs all at once; the first problem that one of them gives. One that throws has a problem, too. Yields. */
+/** Runs all at once; the first problem undoes the commit, and is returned. One that throws has a problem, too. Yields. */
 export function firstProblem(
 	platform: Pick<Platform, "task" | "warn">,
+	commit: Pick<Commit, "undo">,
 	steps: ReadonlyArray<() => BatonError | undefined>,
 ): BatonError | undefined {
 	let problem: BatonError | undefined;
@@ -67,6 +75,7 @@ export function firstProblem(
 		steps.map((step) => () => {
 			const [fine, found] = pcall(step);
 			problem ??= fine ? found : new BatonError("aborted", `Baton: a step threw: ${found}`);
+			if (problem !== undefined) commit.undo();
 		}),
 	);
 	return problem;

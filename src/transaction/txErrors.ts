@@ -21,7 +21,7 @@ export function undecided(
 	operation: "trade" | "transaction" = "transaction",
 ): BatonError {
 	const finder = operation === "trade" ? "the next load of each" : "a retry";
-	const what = `may be committed or not; its profiles take no changes until ${finder} finds out: ${cause.message}`;
+	const what = `may be committed or not; its profiles are not saved until ${finder} finds out: ${cause.message}`;
 	return failure("undecided", operation, participants, what, cause);
 }
 
@@ -31,6 +31,15 @@ export function busy({ key, context }: Named): BatonError {
 	const message =
 		`Baton: "${key}" of store "${store}" is in another trade or transaction; ` + `nothing was written, try again`;
 	return new BatonError("busy", message, { key, store });
+}
+
+/** The error of a trade or transaction that was not begun, since it would probably get stuck as another has. */
+export function behindStuck({ key, context }: Named): BatonError {
+	const { name: store } = context.store;
+	const message =
+		`Baton: the store does not answer an earlier trade, transaction or purchase of this server, so none of "${key}" ` +
+		`in store "${store}" begins; nothing was written, try again`;
+	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
 /** Why a transaction is aborted that might have committed by itself. */

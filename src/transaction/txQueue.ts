@@ -113,7 +113,7 @@ class TxQueue {
 	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>): Replies {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
-		for (const participant of leader.participants) participant.awaitWrites();
+		for (const key of keys) key.awaitWrites();
 		const closed = leader.closedError();
 		if (closed !== undefined) {
 			// Many refusals in one frame would pass Roblox's limit of 80 nested `task.defer`s.

@@ -39,18 +39,17 @@ export = () => {
 			same(warned({}, updates).size(), 20, "the warnings");
 		});
 
-		it("since the profile is released: once in Studio, and not on a live server", () => {
-			for (const [options, count] of [
-				[studio, 1],
-				[{}, 0],
-			] as const) {
+		it("since the profile is released: each is told, also on a live server, and repeats are summed up", () => {
+			for (const options of [studio, {}]) {
 				playWith({ attach: false, ...options }, (lobby: Game) => {
 					for (const key of ["k", "l"]) {
 						const profile = lobby.server.run(() => lobby.driver.load(key)).unwrap();
 						lobby.server.run(() => profile.release()).unwrap();
-						lobby.server.run(() => profile.update(() => ({ coins: 1 })));
+						for (const coins of [1, 2, 3]) lobby.server.run(() => profile.update(() => ({ coins })));
 					}
-					same(lobby.server.warnings.size(), count, "the warnings");
+					same(lobby.server.warnings.size(), 2, "the warnings");
+					lobby.world.wait(31);
+					same(lobby.warned('2 of "k" (released), 2 of "l" (released)'), 1, "the sums");
 				});
 			}
 		});

@@ -188,7 +188,7 @@ export = () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
 					const profile = lobby.join(7).profile as OpenProfile<Coins>;
-					profile.reserve();
+					profile.commits.reserve();
 					let back: Result<undefined> | undefined;
 					const reacquire = () => {
 						back = profile.reacquire();
@@ -199,7 +199,7 @@ export = () => {
 					if (!isFirst) lobby.server.spawn(reacquire);
 					lobby.world.wait(1);
 					expect(profile.isHeld()).to.equal(true);
-					profile.unreserve();
+					profile.commits.unreserve();
 					lobby.world.wait(5);
 					expect(back?.success).to.equal(true);
 					expect(profile.active).to.equal(true);
@@ -212,7 +212,7 @@ export = () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
 					const profile = lobby.join(7).profile as OpenProfile<Coins>;
-					profile.reserve();
+					profile.commits.reserve();
 					const answers = new Array<string>();
 					const ask = (call: () => Result<undefined>) => {
 						lobby.server.spawn(() => answers.push(failureOf(call()).type));
@@ -222,7 +222,7 @@ export = () => {
 					if (!isFirst) ask(() => profile.reacquire());
 					lobby.server.run(() => {
 						profile.lose({ why: "taken" });
-						profile.unreserve();
+						profile.commits.unreserve();
 					});
 					lobby.world.wait(1);
 					expect(answers.join()).to.equal("lock_lost, lock_lost");

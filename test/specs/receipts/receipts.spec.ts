@@ -199,11 +199,11 @@ export = () => {
 		it("is in a trade that lasts: granted when it is over, without another call", () => {
 			openShop((shop, world, { profile }) => {
 				const open = profile as OpenProfile<Coins>;
-				open.reserve();
+				open.commits.reserve();
 				const asked = shop.ask();
 				world.wait(100);
 				expect(asked.answer).to.equal(undefined);
-				open.unreserve();
+				open.commits.unreserve();
 				world.wait(5);
 				expect(asked.answer).to.equal("granted");
 				expect(shop.coins()).to.equal(START + PACK);

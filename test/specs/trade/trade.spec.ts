@@ -478,7 +478,7 @@ export = () => {
 	});
 
 	describe("while a trade holds a profile", () => {
-		it("an update waits for it, and is not lost", () => {
+		it("an update goes on top at once, and is not lost", () => {
 			open((market, world) => {
 				const running = market.begin();
 				const seen = new Array<number>();
@@ -490,7 +490,8 @@ export = () => {
 					});
 					endedAt = world.now();
 				});
-				expect(endedAt).never.to.be.ok();
+				expect(endedAt).to.equal(world.now());
+				expect(running.answer).never.to.be.ok();
 				world.waitUntil(() => running.answer !== undefined && endedAt !== undefined, 60);
 				expect(seen.join(",")).to.equal("90");
 				expect(market.live()).to.equal("91/110");
@@ -559,6 +560,7 @@ export = () => {
 				market.run(() => taskLibrary.cancel(trading));
 				expect(market.run(() => market.a.update((data) => ({ coins: data.coins + 1 }))).success).to.equal(true);
 				expect(market.live()).to.equal("91/110");
+				world.wait(5);
 				expect(market.pay().success).to.equal(true);
 			});
 		});

@@ -39,7 +39,7 @@ export = () => {
 				abort: () => ok("aborted"),
 			};
 			const participants = [participant(() => undefined), participant(() => error("out of order", 0))];
-			const ending = server.run(() => runTwoPhase(server.platform, decision, participants));
+			const ending = server.run(() => runTwoPhase(server.platform, { undo() {} }, decision, participants));
 			expect(ending.kind === "decided" && ending.outcome).to.equal("aborted");
 			expect(settled.join(" ")).to.equal("aborted aborted");
 		});

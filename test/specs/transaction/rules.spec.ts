@@ -161,16 +161,15 @@ export = () => {
 				withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
 					const [guild] = parties.profiles as ReadonlyArray<LocklessProfile<Purse>>;
 					const [{ store, key }] = TWO_LOCKLESS;
-					const effect = aborts ? "failBefore" : "delay";
-					parties.fault({
-						store,
-						key,
-						op: "UpdateAsync",
-						nth: 2,
-						count: aborts ? 10 : 1,
-						effect,
-						seconds: 2,
-					});
+					parties.fault({ store, key, op: "UpdateAsync", nth: 2, count: 1, effect: "delay", seconds: 2 });
+					// With an update on top, only a final refusal aborts it.
+					if (aborts)
+						parties.fault({
+							store: "CKMarkers",
+							count: 1,
+							effect: "failBefore",
+							message: "104: Cannot store",
+						});
 					let answer: Result<TransactionOutcome> | undefined;
 					parties.host.server.spawn(() => (answer = addOne(parties)));
 					world.wait(1);

@@ -50,11 +50,11 @@ function coinsOf(house: House, party: Parties["cast"][number]): number {
 export = () => {
 	describe("I4: what was not stored before a transaction is stored by its prepare, also while the outcome is unknown", () => {
 		/** Both locked records are prepared and the marker does not answer; A had unsaved changes. */
-		function unsaved(body: (parties: Parties, world: World) => Result<undefined>): void {
+		function unsaved(body: (parties: Parties, world: World) => void): void {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
 				earn(parties, locked(parties)[0]);
 				const outage = parties.fault({ ...MARKER_WRITE, effect: "failBefore" });
-				body(parties, world).unwrap();
+				body(parties, world);
 				parties.host.server.crash();
 				outage.remove();
 				world.wait(15);
@@ -62,7 +62,7 @@ export = () => {
 			});
 		}
 
-		it("a save that was asked for during the transaction is answered as stored, and is", () => {
+		it("a save that was asked for during the transaction does not vouch for the outcome that it saw", () => {
 			unsaved((parties, world) => {
 				let saved: Result<undefined> | undefined;
 				parties.host.server.spawn(() => {
@@ -71,14 +71,14 @@ export = () => {
 				});
 				expect(failureOf(give(parties)).type).to.equal("undecided");
 				world.wait(5);
-				return saved!;
+				expect(failureOf(saved!).type).to.equal("undecided");
 			});
 		});
 
 		it("a release of the lock alone leaves nothing out", () => {
 			unsaved((parties) => {
 				expect(failureOf(give(parties)).type).to.equal("undecided");
-				return parties.host.server.run(() => locked(parties)[0].release());
+				parties.host.server.run(() => locked(parties)[0].release()).unwrap();
 			});
 		});
 	});

@@ -1,0 +1,45 @@
+import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
+
+/** So many different refusals get a warning of their own in a period, so that a loop cannot fill the output. */
+const MOST_TOLD = 20;
+/** Seconds after which the others are told together. */
+const PERIOD_SECONDS = 30;
+
+/** Warns of every refused edit, since few games look at the answer. Nothing here yields. */
+export class Refusals {
+	private readonly told = new Set<string>();
+	/** How many were not told yet, by key and cause. */
+	private readonly untold = new Map<string, number>();
+
+	public constructor(
+		private readonly store: string,
+		private readonly platform: Pick<Platform, "task" | "warn">,
+	) {}
+
+	/** Returns `cause`. */
+	public report(cause: BatonError): BatonError {
+		const { told, untold, platform } = this;
+		if (told.isEmpty()) platform.task.delay(PERIOD_SECONDS, () => this.sumUp());
+		// A mistake in the data hits every player alike.
+		const kind = cause.type === "invalid_data" ? cause.message.split(`"${cause.key}"`).join("") : cause.message;
+		if (told.has(kind) || told.size() >= MOST_TOLD) {
+			const what = `"${cause.key}" (${cause.type})`;
+			untold.set(what, (untold.get(what) ?? 0) + 1);
+		} else {
+			told.add(kind);
+			platform.warn(`Baton: an update was refused, so its change is gone. ${cause.message}`);
+		}
+		return cause;
+	}
+
+	private sumUp(): void {
+		const counts = [...this.untold].map(([what, count]) => `${count} of ${what}`).sort();
+		this.told.clear();
+		this.untold.clear();
+		if (counts.isEmpty()) return;
+		this.platform.warn(
+			`Baton: more updates were refused in store "${this.store}" in the last ${PERIOD_SECONDS} s: ${counts.join(", ")}`,
+		);
+	}
+}

@@ -1,0 +1,188 @@
+import { Platform } from "../platform/platform";
+import { Changes } from "../util/changes";
+import { perPlatform } from "../util/perPlatform";
+
+/** Seconds that changes wait for a commit at most. Without a bound, one failing key would stop all saves. */
+const HOLD_SECONDS = 5;
+
+/** A profile's data after so many changes. */
+export interface Snapshot<D extends object = object> {
+	readonly data: D;
+	readonly version: number;
+}
+
+/** A commit's place in the backlog. */
+export interface QueuedCommit {
+	/** `queued` behind changes that are not stable; `writing`; or `passed`: only its participants still wait for it. */
+	stage: "queued" | "writing" | "passed";
+	isStuck(): boolean;
+}
+
+/** A session's data, as the backlog sees them. Nothing here yields. */
+export interface Backlogged {
+	/** Tails and saves may have this change now. `isLate`: it has waited for a commit. Must run no code of the game. */
+	stabilize(change: Snapshot, isLate: boolean): void;
+	/** Wakes whoever waits for stable data, once all profiles of a batch have theirs. */
+	announce(): void;
+	/** Other profiles' changes no longer wait for its commit. */
+	reportPass(): void;
+}
+
+/** Changes that become stable at one instant. It holds only the last one of each profile, so it does not grow with time. */
+interface Batch {
+	readonly since: number;
+	/** Beside the map, whose order would differ from run to run. */
+	readonly profiles: Array<Backlogged>;
+	readonly changes: Map<Backlogged, Snapshot>;
+	isLate: boolean;
+}
+
+/**
+ * What the game sees already and storage may not have yet: a server's changes and commits, in their order. An edit may
+ * rest on a commit's outcome, and may be one half of a gift to anybody. So it waits here with all changes around it.
+ */
+export class Backlog {
+	private readonly items = new Array<Batch | QueuedCommit>();
+	/** The commit of each participant. */
+	private readonly commits = new Map<Backlogged, QueuedCommit>();
+	/** The last change of each participant whose commit was passed. */
+	private readonly parked = new Map<Backlogged, Snapshot>();
+	private readonly turns: Changes;
+	/** The batch whose time limit is running. */
+	private timed?: Batch;
+	private isDrainDue = false;
+
+	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {
+		this.turns = new Changes(platform);
+	}
+
+	/** Whether a change is stable as soon as it is made. */
+	public isIdle(): boolean {
+		return this.items.isEmpty() && this.commits.isEmpty();
+	}
+
+	/** Whether a commit is being retried beyond its time limit. */
+	public isStuck(): boolean {
+		for (const [, commit] of this.commits) if (commit.isStuck()) return true;
+		return false;
+	}
+
+	/** Whether a commit that begins now would have to wait for its turn. */
+	public isBlocked(): boolean {
+		return this.items.some((item) => "stage" in item || !this.blockersOf(item).isEmpty());
+	}
+
+	/** Queues a change. Does not yield. */
+	public add(profile: Backlogged, change: Snapshot): void {
+		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
+		if (last === undefined || "stage" in last) {
+			this.items.push(this.batchOf(profile, change, false));
+			return this.planDrain();
+		}
+		if (!last.changes.has(profile)) last.profiles.push(profile);
+		last.changes.set(profile, change);
+	}
+
+	/** The profile's changes from now on depend on `commit`. Does not yield. */
+	public join(profile: Backlogged, commit: QueuedCommit): void {
+		this.commits.set(profile, commit);
+		if (this.items[this.items.size() - 1] === commit) return;
+		commit.stage = "queued";
+		this.items.push(commit);
+	}
+
+	/** The profile's commit is over for it. Does not yield. */
+	public leave(profile: Backlogged): void {
+		const parked = this.parked.get(profile);
+		this.commits.delete(profile);
+		this.parked.delete(profile);
+		if (parked !== undefined) this.items.unshift(this.batchOf(profile, parked, true));
+		this.planDrain();
+	}
+
+	/** Forgets the profile's changes after `version`. Does not yield. */
+	public discard(profile: Backlogged, version: number): void {
+		this.parked.delete(profile);
+		for (const item of this.items) {
+			if ("stage" in item || (item.changes.get(profile)?.version ?? 0) <= version) continue;
+			item.changes.delete(profile);
+			item.profiles.remove(item.profiles.indexOf(profile));
+		}
+		this.planDrain();
+	}
+
+	/** Yields until all changes before the commit are stable. */
+	public awaitTurn(commit: QueuedCommit): void {
+		this.turns.until(() => commit.stage !== "queued");
+	}
+
+	/** Makes stable what no commit holds back; with `passes`, all but the participants' own changes. Does not yield. */
+	public drain(passes = false): void {
+		const { items, commits } = this;
+		const passed = new Array<Backlogged>();
+		const stabilized = new Array<Backlogged>();
+		for (; !items.isEmpty(); items.shift()) {
+			const [head] = items;
+			if ("stage" in head) {
+				head.stage = "writing";
+				continue;
+			}
+			const blockers = this.blockersOf(head);
+			if (!blockers.isEmpty() && !passes) {
+				this.hold(head);
+				break;
+			}
+			for (const profile of blockers) {
+				const commit = commits.get(profile)!;
+				if (commit.stage !== "passed") passed.push(profile);
+				commit.stage = "passed";
+			}
+			for (const profile of head.profiles) {
+				const change = head.changes.get(profile)!;
+				if (commits.get(profile)?.stage === "passed") {
+					this.parked.set(profile, change);
+				} else {
+					profile.stabilize(change, head.isLate);
+					stabilized.push(profile);
+				}
+			}
+		}
+		// Only now: whoever is woken may save, or run code of the game.
+		for (const profile of passed) profile.reportPass();
+		for (const profile of stabilized) profile.announce();
+		this.turns.tell();
+	}
+
+	private blockersOf({ profiles }: Batch): Array<Backlogged> {
+		return profiles.filter((profile) => this.commits.get(profile)?.stage === "writing");
+	}
+
+	private batchOf(profile: Backlogged, change: Snapshot, isLate: boolean): Batch {
+		return { since: this.platform.clock(), profiles: [profile], changes: new Map([[profile, change]]), isLate };
+	}
+
+	private hold(batch: Batch): void {
+		if (this.timed === batch) return;
+		this.timed = batch;
+		batch.isLate = true;
+		this.platform.task.delay(batch.since + HOLD_SECONDS - this.platform.clock(), () => {
+			if (this.timed === batch) this.timed = undefined;
+			// Its commit may have ended in this very frame.
+			this.drain();
+			if (this.items[0] === batch) this.drain(true);
+		});
+	}
+
+	/** Not at once: the calling thread may be between the halves of a gift. Not deferred: Roblox limits their nesting. */
+	private planDrain(): void {
+		if (this.isDrainDue || this.items.isEmpty()) return;
+		this.isDrainDue = true;
+		this.platform.task.delay(0, () => {
+			this.isDrainDue = false;
+			this.drain();
+		});
+	}
+}
+
+/** The backlog of a server. */
+export const backlogOf = perPlatform((platform) => new Backlog(platform));

@@ -1,0 +1,101 @@
+import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
+import { Err, Result } from "../result";
+import { backlogOf, QueuedCommit } from "./backlog";
+
+/** Seconds between two rounds of tries of a step that is past its time limit. */
+const RETRY_SECONDS = 3;
+
+/** The data that the game sees of one participant. Nothing here yields. */
+export interface CommitView {
+	/** The commit that it shows. */
+	readonly commit?: Commit;
+	/** Shows the outcome. Must run no code of the game. */
+	show(commit: Commit, outcome: object): void;
+	/** Shows the data from before the commit again. Must run no code of the game. */
+	undo(): void;
+	/** Tells the game what `show` or `undo` has changed. */
+	announce(): void;
+	/** Whether the game has changed the data since. */
+	hasEditsOnTop(): boolean;
+	/** A round of tries has failed, and another follows. */
+	reportStuck?(cause: BatonError): void;
+}
+
+/** A trade, transaction or purchase, from the moment when the game sees its outcome until that is stored or undone. */
+export class Commit implements QueuedCommit {
+	/** Without a session it never enters the backlog. */
+	public stage: QueuedCommit["stage"] = "writing";
+	private views: ReadonlyArray<CommitView> = [];
+	private isUndone = false;
+	private isOverdue = false;
+
+	public constructor(private readonly platform: Platform) {}
+
+	/** Shows each participant its outcome, all of them before any handler runs. Does not yield. */
+	public begin(outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object]>): void {
+		this.views = outcomes.map(([view]) => view);
+		for (const [view, outcome] of outcomes) view.show(this, outcome);
+		if (this.stage === "queued") backlogOf(this.platform).drain();
+		for (const view of this.views) view.announce();
+	}
+
+	/** Yields until all changes before it are stable, 5 s at most. */
+	public awaitTurn(): void {
+		backlogOf(this.platform).awaitTurn(this);
+	}
+
+	/** Its abort is certain. Call it in that very frame, before more edits build on the outcome. Does not yield. */
+	public undo(): void {
+		if (this.isUndone) return;
+		this.isUndone = true;
+		const views = this.showing();
+		for (const view of views) view.undo();
+		for (const view of views) view.announce();
+	}
+
+	/** Whether edits wait for its end. */
+	public hasEditsOnTop(): boolean {
+		return this.views.some((view) => view.commit === this && view.hasEditsOnTop());
+	}
+
+	/** Whether an abort would take edits with it. */
+	public mustCommit(): boolean {
+		return !this.isUndone && this.hasEditsOnTop();
+	}
+
+	public isStuck(): boolean {
+		return this.isOverdue && this.hasEditsOnTop();
+	}
+
+	/**
+	 * Runs a step that has a time limit of its own, and repeats it while `isNeeded`. Yields. Errors: those of `step`, and
+	 * as in `retried`, that of a try that may still land goes first.
+	 */
+	public insist<R>(step: () => Result<R>, isNeeded: () => boolean = () => this.mustCommit()): Result<R> {
+		let unanswered: Err | undefined;
+		do {
+			const answer = step();
+			if (answer.success) return answer;
+			if (answer.error.retryable === false) return unanswered ?? answer;
+			unanswered = answer;
+			if (isNeeded()) this.pause(RETRY_SECONDS, answer.error);
+		} while (isNeeded());
+		return unanswered;
+	}
+
+	/** Waits `seconds` before the next try of an overdue step, or less once edits are on top. Yields. */
+	public pause(seconds: number, cause: BatonError): void {
+		this.isOverdue = true;
+		if (this.hasEditsOnTop()) for (const view of this.showing()) view.reportStuck?.(cause);
+		let left = seconds;
+		do {
+			this.platform.task.wait(math.min(left, RETRY_SECONDS));
+			left -= RETRY_SECONDS;
+		} while (left > 0 && !this.hasEditsOnTop());
+	}
+
+	private showing(): Array<CommitView> {
+		return this.views.filter((view) => view.commit === this);
+	}
+}

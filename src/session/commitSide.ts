@@ -1,0 +1,282 @@
+import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
+import { unresolvedTransaction } from "../record/recordErrors";
+import { Decided } from "../record/shape";
+import { DataPart, Lost, standingOf, WriteDecision } from "../record/write";
+import { err, Result } from "../result";
+import { Changes } from "../util/changes";
+import { Patience, retried, TRY_SECONDS } from "../util/retry";
+import { Commit } from "./commit";
+import { SessionContext } from "./context";
+import { KeyTraffic } from "./keyTraffic";
+import { Ledger } from "./ledger";
+import { LiveData } from "./liveData";
+import { Mailbox } from "./mailbox";
+import { cutShort, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
+import { WriteQueue } from "./queue";
+import { Sender, SessionWrite } from "./sender";
+import { closedBy, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
+import { TailLink } from "./tailLink";
+import { Unsaved } from "./unsaved";
+
+/** What a {@link CommitSide} asks of its session. Nothing here yields. */
+export interface CommitHost<T extends object> {
+	readonly context: SessionContext<T>;
+	readonly name: ProfileName;
+	readonly state: SessionState;
+	readonly userIds?: ReadonlyArray<number>;
+	readonly changes: Changes;
+	dispatch(event: SessionEvent): void;
+	reserveError(): BatonError | undefined;
+	closedError(): BatonError | undefined;
+	hasEnded(): boolean;
+	isHeld(): boolean;
+	isFlaggedWrongly(): boolean;
+	partOf(data: object): DataPart;
+	lose(lost: Lost): BatonError;
+}
+
+/** The parts of a session that a commit's writes pass through. */
+export interface CommitParts<T extends object> {
+	readonly live: LiveData<DeepReadonly<T>>;
+	readonly queue: WriteQueue;
+	readonly sender: Sender;
+	readonly ledger: Ledger;
+	readonly tail: TailLink;
+	readonly unsaved: Unsaved;
+	readonly traffic: KeyTraffic;
+	readonly mailbox: Mailbox<T>;
+	/** A step has stored the stable data, as a save would have. */
+	readonly onSaved: () => void;
+	/** A trade left the session to the next load. */
+	readonly onBarred: () => void;
+}
+
+/** All that trades, transactions and purchases may do with a session. A method yields only if it says so. */
+export class CommitSide<T extends object> {
+	public readonly key: string;
+	public readonly context: SessionContext<T>;
+	public readonly live: LiveData<DeepReadonly<T>>;
+	/** `settled`: its record has the result. `suspended`: the call has answered `undecided`, and a retry goes on. */
+	private progress?: "settled" | "suspended";
+	private hasWarned = false;
+
+	public constructor(
+		private readonly session: CommitHost<T>,
+		private readonly parts: CommitParts<T>,
+		/** Ids of the trades and transactions that the record has seen committed. */
+		public ids: ReadonlyArray<string>,
+	) {
+		this.key = session.name.key;
+		this.context = session.context;
+		this.live = parts.live;
+	}
+
+	public userIds(): ReadonlyArray<number> {
+		return this.session.userIds ?? [];
+	}
+
+	/** Why no commit can begin; undefined if one can. Throws inside an update's function. */
+	public reserveError(): BatonError | undefined {
+		return this.session.reserveError();
+	}
+
+	/** Why the commit no longer has it; undefined while it does. */
+	public leftError(): BatonError | undefined {
+		return this.session.isHeld() ? undefined : this.session.closedError();
+	}
+
+	public hasEnded(): boolean {
+		return this.session.hasEnded();
+	}
+
+	/** Yields until the lock is given up or lost. */
+	public awaitEnd(): void {
+		this.session.changes.until(() => this.hasEnded());
+	}
+
+	/** Whether the record may lack the latest data, or the lock's token. */
+	public hasUnsaved(): boolean {
+		const { live, ledger } = this.parts;
+		return !live.isStable() || !ledger.isStored(live.stable) || ledger.isAdopting();
+	}
+
+	/** Seconds until the key's write quota has room for a commit. */
+	public secondsUntilRoom(): number {
+		return this.parts.traffic.secondsUntilRoom(this.live.latest);
+	}
+
+	/** What a write stores of `data`. */
+	public partOf(data: object): DataPart {
+		return this.session.partOf(data);
+	}
+
+	/** Takes the session for a commit; false where another has it, or it is closed. */
+	public reserve(): boolean {
+		if (this.session.state.kind !== "open") return false;
+		this.progress = undefined;
+		this.hasWarned = false;
+		this.context.trades.begin();
+		this.session.dispatch({ kind: "reserve" });
+		return true;
+	}
+
+	public setPhase(phase: ReservedPhase): void {
+		this.session.dispatch({ kind: "phase", phase });
+	}
+
+	/** Yields until no write of it is at the store. */
+	public awaitWrites(): void {
+		this.parts.queue.take(() => {});
+	}
+
+	/** Yields until its commit may write. Saves of earlier changes go on until then. */
+	public awaitTurn(): void {
+		const { commit } = this.live;
+		if (commit?.stage === "queued") {
+			this.setPhase("shared");
+			commit.awaitTurn();
+			this.setPhase("frozen");
+		}
+		this.awaitWrites();
+	}
+
+	/**
+	 * A write of the commit, tried as `patience` says, and on for as long as edits need it. `isLast`: it is needed after an
+	 * abort too. Yields. Errors: that of a try that may have landed, or may yet; `profile_closed` if the session has left.
+	 */
+	public step(write: SessionWrite, patience: Patience, isLast = false): Result<WriteDecision> {
+		const { session, live } = this;
+		const { queue, tail, unsaved, onSaved } = this.parts;
+		return queue.take(() => {
+			if (session.state.kind === "reserved" && !session.state.sent) {
+				tail.writeAheadOfTrade();
+				unsaved.freeze(session.partOf(live.stable));
+			}
+			if (!session.isHeld()) return err(leftTrade(session.name));
+			session.dispatch({ kind: "send" });
+			const answer = this.insist(patience, isLast, () => this.send(write));
+			// Otherwise one trade after another could keep a save waiting.
+			if (answer.success && answer.value.write !== undefined && write.part !== undefined) onSaved();
+			return answer;
+		});
+	}
+
+	/** Reads whether the lock is still its own. Yields. Returns why that is not so, or not known. */
+	public confirmLock(patience: Patience): BatonError | undefined {
+		const found = this.insist(patience, false, () => this.context.store.read(this.key, TRY_SECONDS));
+		// That its lock is gone is this server's own doing then.
+		if (!this.session.isHeld()) return leftTrade(this.session.name);
+		if (!found.success) return found.error;
+		const standing = standingOf(found.value?.value, this.parts.ledger.nextId());
+		return standing.kind === "lost" ? this.lose(standing) : undefined;
+	}
+
+	/** A step has found that the record is somebody else's. */
+	public lose(lost: Lost): BatonError {
+		return this.session.lose(lost);
+	}
+
+	/** The record has these data and ids, or a committed marker stands for them. */
+	public take(data: DeepReadonly<T>, ids: ReadonlyArray<string>): void {
+		this.ids = ids;
+		this.progress ??= "settled";
+		this.parts.ledger.settled(data);
+		this.live.settle(data);
+	}
+
+	/**
+	 * A marker has decided, and every write from now on also removes its `Pending`. Calls `onClean` once such a write was
+	 * answered, or `onGivenUp` if the session ends before that.
+	 */
+	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
+		if (this.hasEnded()) onGivenUp();
+		else this.parts.sender.decisions.note(decided, onClean, onGivenUp);
+	}
+
+	/** Edits on top of `commit` can be stored from now on, however long its cleanup takes. */
+	public finish(commit: Commit): void {
+		const { session, live } = this;
+		if (live.commit !== commit || session.state.kind !== "reserved") return;
+		live.leaveCommit(true);
+		this.setPhase("shared");
+	}
+
+	/** The call that has reserved it returns. */
+	public unreserve(): void {
+		const { session, live } = this;
+		this.context.trades.end();
+		if (this.progress === "suspended") return;
+		live.leaveCommit(closedBy(session.state) === undefined);
+		if (session.state.kind === "reserved") session.dispatch({ kind: "settled" });
+	}
+
+	/** The commit's outcome is not known, and `why` says so until {@link resume}. */
+	public suspend(why: BatonError): void {
+		this.progress = "suspended";
+		this.session.dispatch({ kind: "unsettled", why });
+	}
+
+	/**
+	 * Reopens a suspended session once the outcome is known. One that has begun to give up its lock alone stores its data
+	 * after all if `isDecided`, by a marker that its writes name.
+	 */
+	public resume(isDecided: boolean): void {
+		const { session } = this;
+		if (!(session.isHeld() ? this.progress === "suspended" : isDecided)) return;
+		this.progress = undefined;
+		session.dispatch({ kind: "settled" });
+	}
+
+	/** A trade's outcome for it is not settled: the next load finishes the trade. */
+	public bar(): void {
+		this.session.dispatch({ kind: "barred", why: unresolvedTransaction(this.context.store.name, this.key) });
+		this.parts.onBarred();
+	}
+
+	/** The server closes and waits no longer for the commit. */
+	public cut(): void {
+		const { session, context, live } = this;
+		if (session.state.kind !== "reserved") return;
+		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
+		this.parts.queue.overtake(0);
+		// Then only its partner's record is left to the next load, and its own edits can be stored.
+		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
+		if (isWrittenByTrade(session.state)) context.store.platform.warn(cutShort(session.name));
+		session.dispatch({ kind: "cut", why: unresolvedTransaction(context.store.name, this.key) });
+	}
+
+	/** The commit may last as long as an outage. So waiting saves get an answer, and the lock is kept fresh. */
+	public endure(cause: BatonError): void {
+		const { session, context, live } = this;
+		const { queue, ledger, unsaved } = this.parts;
+		const { platform } = context.store;
+		const stuck = stuckCommit(session.name, cause);
+		if (!this.hasWarned) platform.warn(stuck.message);
+		this.hasWarned = true;
+		const isAged = platform.clock() - ledger.lastWritten > context.ttlSeconds / 3;
+		// A step of its own that is being retried renews the lock as well.
+		if ((isAged || session.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking()) {
+			platform.task.spawn(() =>
+				queue.take(() => this.send({ body: unsaved.withoutData(session.state, live.stable) })),
+			);
+		}
+		live.dismiss(stuck);
+		queue.dismiss("saves")(err(stuck));
+	}
+
+	private send(write: SessionWrite): Result<WriteDecision> {
+		return this.parts.sender.send(write, { current: this.live.stable, userIds: this.session.userIds }, TRY_SECONDS);
+	}
+
+	private insist<R>(patience: Patience, isLast: boolean, call: () => Result<R>): Result<R> {
+		const { session } = this;
+		const { platform } = this.context.store;
+		const { commit } = this.live;
+		const pause = (seconds: number): boolean =>
+			session.changes.until(() => !session.isHeld(), platform.clock() + seconds);
+		const tries = (): Result<R> => retried(platform, patience, call, { goesOn: () => session.isHeld(), pause });
+		if (commit === undefined) return tries();
+		return commit.insist(tries, () => session.isHeld() && (isLast ? commit.hasEditsOnTop() : commit.mustCommit()));
+	}
+}

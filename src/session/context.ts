@@ -1,0 +1,16 @@
+import { Handoff } from "../handoff/handoff";
+import { RecordContext } from "../recovery/context";
+import { OpenTrades } from "../recovery/openTrades";
+import { Tails } from "../tails/tails";
+
+/** What a session needs of its driver. */
+export interface SessionContext<T extends object> extends RecordContext<T> {
+	/** The option `lockTtlSeconds`. */
+	readonly ttlSeconds: number;
+	readonly trades: OpenTrades;
+	readonly handoff?: Pick<Handoff, "presence">;
+	/** Where sessions keep their unsaved changes, once handoff is on. Left out with `tails: false`. */
+	readonly tails?: Tails;
+	/** Whether an announced restart is a few seconds away. Then no trade or transaction begins. */
+	readonly isRestarting: boolean;
+}
