@@ -58,7 +58,12 @@ export class Eraser {
 				if (Lock?.Presence === undefined) return ok(undefined);
 				if (spills !== undefined) {
 					return desk.store.retried(() =>
-						eraseFromSpill(spills, Lock.JobId, { driver: store.place, key }, desk.platform.jobId),
+						eraseFromSpill(
+							spills,
+							Lock.JobId,
+							{ driver: store.place, key, token: Lock.Token },
+							desk.platform.jobId,
+						),
 					);
 				}
 				tailLeftOn = Lock.JobId;

@@ -36,7 +36,7 @@ export function eraseUser<T extends object>(
 		beforeRemoval: (key, { Lock }) => {
 			if (Lock?.Presence === undefined) return ok(undefined);
 			const eraseTail = (): Result<undefined> =>
-				context.observer!.peers.erase(Lock.JobId, { driver: store.place, key });
+				context.observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
 			return retried(platform, { pauses: pausesOf(retry) }, eraseTail);
 		},
 		onRemoved: (key, record) => {

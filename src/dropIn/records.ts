@@ -59,7 +59,8 @@ export class Records {
 			if (needsLoad(record) && !this.settle(key)) return false;
 			tap.RemoveAsync(key);
 			const { Lock } = record;
-			if (Lock?.Presence !== undefined) observer!.peers.erase(Lock.JobId, { driver: store.place, key });
+			if (Lock?.Presence !== undefined)
+				observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
 			this.tellHolder(key, record);
 			return true;
 		};

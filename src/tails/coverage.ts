@@ -15,6 +15,7 @@ const WARNINGS = {
 	error: `${UNKEPT}, ${LOSS}. Please report this`,
 	size: "players change more than can be kept every 3 s, so a crash may cost them more play. Change less data at a time",
 	trade: "a trade, transaction or purchase is slow, so a crash before its end costs its players their play since it began, and could tear their gifts",
+	save: "the save of a lone player is slow, so a crash just now could have cost a second more of play",
 	slow: "a save went ahead of the other players' changes, so a crash just now could have torn a gift",
 } as const;
 
@@ -33,6 +34,10 @@ export class Coverage {
 
 	public isCovered(): boolean {
 		return this.behindSince === undefined || this.platform.clock() - this.behindSince < GRACE_SECONDS;
+	}
+
+	public isBehind(): boolean {
+		return this.behindSince !== undefined;
 	}
 
 	/** A generation was due, and has not been stored. */

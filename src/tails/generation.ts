@@ -1,4 +1,4 @@
-import { isMarkOf, shortToken, StoredTail } from "../record/tail";
+import { isMarkOf, namesToken, shortToken, StoredTail } from "../record/tail";
 
 /** Name of the MemoryStore map that holds the entries, and of the data store that holds the spills. Keys are JobIds. */
 export const TAILS_NAME = "CKTails";
@@ -21,6 +21,11 @@ export interface Generation {
 	readonly A?: number;
 	/** Only in a spill: the number of its opening, which fences the holder's writes. */
 	readonly O?: number;
+	/**
+	 * Only in a spill whose holder heeds it: the locks of erased profiles, each with the spill's `G` at the erasure. Writes
+	 * that may have been under way then leave their tails out.
+	 */
+	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
 	/** JobId of the server that closed it. No write of the holder lands on a closed value. */
 	readonly X?: string;
 	/** Only in a closed entry: the locks whose tails have been applied, so that the spill need not be rewritten. */
@@ -42,6 +47,11 @@ export interface FoundTails {
 export interface TailKey {
 	readonly driver: string;
 	readonly key: string;
+}
+
+/** A profile, and one of its locks. */
+export interface LockedKey extends TailKey {
+	readonly token: string;
 }
 
 /** Whether a stored value is an entry or a spill in a form that this build reads. Pure. */
@@ -80,6 +90,15 @@ export function withoutTail(place: Generation, profile: TailKey): Generation {
 	if (ofDriver.isEmpty()) T.delete(profile.driver);
 	else T.set(profile.driver, ofDriver);
 	return { ...place, T };
+}
+
+/** A spill without the tails that its `E` names. Pure. */
+export function withoutErased(spill: Generation): Generation {
+	const { E = [] } = spill;
+	if (E.isEmpty()) return spill;
+	return keysOf(spill)
+		.filter((profile) => E.some(([token]) => namesToken(tailIn(spill, profile), token)))
+		.reduce(withoutTail, spill);
 }
 
 function rankOf(place: Generation | undefined): number {

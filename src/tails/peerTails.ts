@@ -3,7 +3,7 @@ import { BatonError } from "../errors";
 import { namesToken, shortToken } from "../record/tail";
 import { err, ok, Result } from "../result";
 import { changeEntry, EntryRead, lifeOf, readEntry, stubOf, TailStore } from "./entry";
-import { FoundTails, Generation, PLAIN_FORM, tailIn, TailKey, withoutTail } from "./generation";
+import { FoundTails, Generation, LockedKey, PLAIN_FORM, tailIn, withoutTail } from "./generation";
 import { closeSpill, eraseFromSpill, readSpill } from "./spill";
 
 /** Seconds for which applied tails are gathered, so that a server's players share one write. */
@@ -11,15 +11,10 @@ const GATHER_SECONDS = 1;
 /** How often a change of an entry is tried: a living holder, or another taker, may write it in between. */
 const TRIES = 3;
 
-/** A profile, and the lock that was taken from it. */
-interface Applied extends TailKey {
-	readonly token: string;
-}
-
 /** Reads, closes and clears the tails of other servers. Every method yields, unless it says otherwise. */
 export class PeerTails {
 	/** By JobId: the tails that were applied here, and are yet to be discarded. */
-	private readonly applied = new Map<string, Array<Applied>>();
+	private readonly applied = new Map<string, Array<LockedKey>>();
 
 	public constructor(
 		private readonly ownJobId: string,
@@ -57,7 +52,7 @@ export class PeerTails {
 	 * An answered write has applied a tail. Discards it in the background: it takes quota, and would count again for a
 	 * record that somebody reverts. Does not yield.
 	 */
-	public discard(jobId: string, tail: Applied): void {
+	public discard(jobId: string, tail: LockedKey): void {
 		const gathered = this.applied.get(jobId) ?? [];
 		this.applied.set(jobId, gathered);
 		if (gathered.push(tail) > 1) return;
@@ -68,7 +63,7 @@ export class PeerTails {
 	}
 
 	/** Takes a profile's tail out of both places. Errors: `roblox`. */
-	public erase(jobId: string, profile: TailKey): Result<undefined> {
+	public erase(jobId: string, profile: LockedKey): Result<undefined> {
 		const erased = eraseFromSpill(this.spills, jobId, profile, this.ownJobId);
 		if (!erased.success || this.changeNewest(jobId, (entry) => withoutTail(entry, profile))) return erased;
 		const { driver: store, key } = profile;
@@ -106,7 +101,7 @@ function completed(entry: EntryRead, getSpill: () => Result<Generation | undefin
 	return ok({ entry, spill });
 }
 
-function withoutApplied(entry: Generation, applied: Applied): Generation {
+function withoutApplied(entry: Generation, applied: LockedKey): Generation {
 	const rest = namesToken(tailIn(entry, applied), applied.token) ? withoutTail(entry, applied) : entry;
 	const { V, X, U = [] } = rest;
 	const token = shortToken(applied.token);

@@ -1,9 +1,10 @@
 import { Change } from "../backend/backend";
 import { Store } from "../backend/store";
+import { shortToken } from "../record/tail";
 import { Err, ok, Result } from "../result";
 import { TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
 import { Waiter } from "../util/waiter";
-import { Generation, isGeneration, SPILL_FORM, TailKey, withoutTail } from "./generation";
+import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
 /** Seconds after which a write of the holder counts as unanswered. */
 const PUT_SECONDS = 2;
@@ -28,6 +29,8 @@ export class OwnSpill {
 	/** The number of the answered opening; undefined while the spill is not open. */
 	private opening?: number;
 	private lastOpening = 0;
+	/** The number of the last answered write. */
+	private answeredG = 0;
 	private opened?: Waiter<true>;
 	private reopenAt = -math.huge;
 	private calls = new Array<{ readonly at: number }>();
@@ -55,12 +58,16 @@ export class OwnSpill {
 	/** Writes `value`. Yields. After `failed` the write may still land. `closed`: by another server. */
 	public put(value: Omit<Generation, "V">): "stored" | "closed" | "failed" {
 		this.open()?.wait(PUT_SECONDS);
-		const { opening: O } = this;
+		const { opening: O, answeredG } = this;
 		if (O === undefined) return "failed";
 		const isOpen = this.update(PUT_SECONDS, (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
-			return stored.G < value.G ? writing({ ...value, V: SPILL_FORM, O }, true) : { report: true };
+			if (stored.G >= value.G) return { report: true };
+			// Not for good: the erasure may fail, and its player play on.
+			const E = stored.E?.filter(([, G]) => G >= answeredG);
+			return writing(withoutErased({ ...value, V: SPILL_FORM, O, E }), true);
 		});
+		if (isOpen === true) this.answeredG = math.max(this.answeredG, value.G);
 		if (isOpen !== false) return isOpen ? "stored" : "failed";
 		this.problem = "another server has closed the spill";
 		if (this.opening === O) this.invalidate();
@@ -86,7 +93,7 @@ export class OwnSpill {
 			const isOpen = this.update(READ_SECONDS, (stored) => {
 				// What is there may be the last answered generation.
 				const kept: Generation = isGeneration(stored) ? stored : { V: SPILL_FORM, G: 0, T: new Map() };
-				if ((kept.O ?? 0) < O) return writing({ ...kept, O, X: undefined }, true);
+				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined }, true);
 				return { report: kept.O === O && kept.X === undefined };
 			});
 			if (isOpen === true) this.opening = O;
@@ -143,13 +150,17 @@ export function closeSpill(store: Store, jobId: string, closer: string): Result<
 }
 
 /**
- * Takes an erased profile's tail out of a server's spill, and closes the spill, so that no late write brings the tail
- * back. A living holder opens it again. Yields. Errors: `roblox`.
+ * Takes an erased profile's tail out of a server's spill, so that no late write brings it back. For that, the spill of an
+ * older release has to be closed, which costs a living holder one generation. Yields. Errors: `roblox`.
  */
-export function eraseFromSpill(store: Store, jobId: string, profile: TailKey, closer: string): Result<undefined> {
+export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
 	const answer = store.update(jobId, TRY_SECONDS, (value): Change<undefined> => {
 		if (!isGeneration(value)) return { report: undefined };
 		const rest = withoutTail(value, profile);
+		if (value.E !== undefined && value.X === undefined) {
+			const token = shortToken(profile.token);
+			return writing({ ...rest, E: [...value.E.filter(([of]) => of !== token), [token, value.G]] }, undefined);
+		}
 		const isDone = rest === value && value.X !== undefined;
 		return isDone ? { report: undefined } : writing({ ...rest, X: value.X ?? closer }, undefined);
 	});

@@ -8,6 +8,7 @@ import { EntryContext, OwnEntry, TailStore } from "./entry";
 import { PLAIN_FORM, SPILL_FORM } from "./generation";
 import { Batch, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
+import { StandIn } from "./standIn";
 
 /** Seconds for which each place may hold up a save. After so many unanswered generations in a row, neither does. */
 const HOLD_SECONDS = { entry: 1.2, spill: 5 };
@@ -33,7 +34,7 @@ type Outcome =
 	/** It is made anew in so many seconds. */
 	| { readonly kind: "postponed"; readonly seconds: number }
 	/** The only profile that has changed is saved in its stead. */
-	| { readonly kind: "replaced" }
+	| { readonly kind: "replaced"; readonly slot: TailSlot }
 	| { readonly kind: "failed"; readonly cause: GapCause; readonly detail?: string };
 
 /** What {@link Tails} needs of its server. */
@@ -59,6 +60,7 @@ export class Tails {
 	private readonly spill: OwnSpill;
 	private readonly budget: WriteBudget;
 	private readonly coverage: Coverage;
+	private readonly standIn: StandIn;
 	private readonly changes: Changes;
 
 	/** A round writes its generation, during which no save starts, and then a note if one is due. */
@@ -95,6 +97,7 @@ export class Tails {
 		this.slots = new TailSlots(platform);
 		this.budget = new WriteBudget(platform.clock);
 		this.coverage = new Coverage(platform, context.metric);
+		this.standIn = new StandIn(platform, this.coverage, () => this.write(false));
 		this.spill = new OwnSpill(context.spills, context.jobId);
 		this.entry = new OwnEntry(platform, context.entries, context.jobId, {
 			beat: context.beat,
@@ -120,8 +123,8 @@ export class Tails {
 
 	/** A session has ended, and its slot is not used again. `isErased`: its record is gone. Does not yield. */
 	public leave(slot: TailSlot, isErased = false): void {
-		// An erasure closes the spill, and a sweep's grace counts from the closing.
-		if (isErased) this.spill.invalidate();
+		// An older release's erasure closes the spill, and a sweep's grace counts from then. A spill in use finds out itself.
+		if (isErased && this.made.place !== "spill") this.spill.invalidate();
 		this.slots.remove(slot);
 		this.markBytes.delete(slot);
 	}
@@ -317,14 +320,15 @@ export class Tails {
 
 	/** Why a generation does not go to the spill now; undefined if it does. */
 	private holdBack(bytes: number, players: number): Outcome | undefined {
-		const { budget, slots } = this;
+		const { budget, slots, standIn } = this;
 		if (!this.context.isBeating()) return { kind: "failed", cause: "heartbeat" };
-		if (players === 1 && !this.round.isAwaited) {
+		if (!standIn.takeOverdue() && players === 1 && !this.round.isAwaited) {
 			const seconds = budget.loneDelay();
 			if (seconds > MOMENT_SECONDS) return { kind: "postponed", seconds };
 			const only = slots.listed.find((slot) => slot.isAhead() && slots.isAlone(slot));
 			const isSettled = !this.isInDoubt && this.entry.exists;
-			if (only !== undefined && isSettled && budget.save(only)) return { kind: "replaced" };
+			if (only !== undefined && isSettled && standIn.isTrusted() && budget.save(only))
+				return { kind: "replaced", slot: only };
 		}
 		if (
 			bytes > MOST_SPILL_BYTES &&
@@ -370,11 +374,12 @@ export class Tails {
 			this.isInDoubt = false;
 			this.failures = 0;
 			slots.confirm();
+			this.standIn.end();
 		} else {
 			slots.isChanged = true;
+			if (outcome.kind === "replaced") this.standIn.watch(outcome.slot);
+			coverage.fallBehind();
 		}
-		if (outcome.kind === "postponed" || outcome.kind === "failed") coverage.fallBehind();
-		else coverage.catchUp();
 		if (outcome.kind === "postponed") this.schedule(outcome.seconds);
 		if (outcome.kind === "failed") {
 			this.failures += 1;

@@ -158,7 +158,7 @@ export = () => {
 					removed,
 					"removed",
 				);
-			must(!isSpilled() && spill().X !== undefined, "the spill has the tail, or is open");
+			must(!isSpilled() && spill().E?.size() === 1, "the spill has the tail, or no fence");
 			same(spills.keys().join(), holder, "the keys of the spills");
 			must(tailIn(spill(), { driver: STORE, key: "Player_8" }) !== undefined, "another player's tail is gone");
 		});
