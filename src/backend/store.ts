@@ -7,6 +7,9 @@ import { answerWithin } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
 import { Answer, Backend, ReadRecord, Transform } from "./backend";
 import { CLOCK_KEY, clockKeyOf, DEFAULT_SCOPE } from "./limits";
+import { ReadShare } from "./readShare";
+import { RequestBudget, requestBudgetOf } from "./requestBudget";
+import { limitsThroughput } from "./throughput";
 
 /** How long the write may go unanswered that tells the store's time, in seconds. */
 const CLOCK_SECONDS = 5;
@@ -30,6 +33,9 @@ export class Store {
 	public readonly place: string;
 	/** Hears that a write of a key has ended. One that is not answered may land yet. Must not yield. */
 	public onWrite?: (key: string, isAnswered: boolean) => void;
+	/** The server's budget, if the backend draws on it. */
+	public readonly budget?: RequestBudget;
+	private readonly reads?: ReadShare;
 	/** The update of each key that is at the store. */
 	private readonly sending = new Map<string, { readonly at: number; ended?: Waiter<true> }>();
 
@@ -44,6 +50,9 @@ export class Store {
 		public readonly scope?: string,
 	) {
 		this.place = placeOf(name, scope);
+		if (!limitsThroughput(backend)) return;
+		this.budget = requestBudgetOf(platform);
+		this.reads = new ReadShare(platform);
 	}
 
 	/**
@@ -87,6 +96,45 @@ export class Store {
 	/** The record as it is stored now, past every cache. Yields for `seconds` at most; does not throw. */
 	public read(key: string, seconds: number): Result<ReadRecord | undefined> {
 		return this.within("the read", key, seconds, () => this.backend.read(key, true));
+	}
+
+	/** As {@link read}, for the reads that players can ask for at will: see {@link sparing}. */
+	public readSparing(key: string, seconds: number): Result<ReadRecord | undefined> {
+		return this.sparing(key, seconds, (onValue) => {
+			const found = this.read(key, seconds);
+			if (found.success) onValue(found.value?.value);
+			return found;
+		});
+	}
+
+	/**
+	 * Makes a call so that commits keep their part of the key's reads, and of the server's requests unless it `isStep` of one.
+	 * `call` reports the value that it finds. Yields; counts as throttled if it would have to wait over `seconds`.
+	 */
+	public sparing<R>(
+		key: string,
+		seconds: number,
+		call: (onValue: (value: unknown) => void) => Result<R>,
+		isStep = false,
+	): Result<R> {
+		const { reads, budget } = this;
+		if (reads === undefined) return call(() => {});
+		return (
+			inOwnThread(this.platform, () =>
+				reads.run(key, isStep ? 0 : seconds, (onValue) =>
+					isStep || budget!.giveWay() ? call(onValue) : undefined,
+				),
+			) ?? this.throttled(key)
+		);
+	}
+
+	/** The error of a request that was held back for the sake of commits. */
+	public throttled(key: string): Err {
+		const { name: store } = this;
+		const message =
+			`Baton: a request for "${key}" in store "${store}" was held back (KeyThrottled), since trades and transactions ` +
+			`need the rest of the quota. Try again later, and read or send less often.`;
+		return err(new BatonError("roblox", message, { store, key, kind: "retryable", retryable: true }));
 	}
 
 	/**

@@ -1,4 +1,5 @@
 import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
 import { Backend } from "./backend";
 
 // Roblox's limits for one key, over all servers and a rolling minute ("Throughput limits" of data stores).
@@ -12,6 +13,12 @@ export const LARGE_BYTES = 1_000_000;
 /** Whether a backend has these limits. */
 export function limitsThroughput({ name }: Backend): boolean {
 	return name === "DataStore";
+}
+
+/** What a stored value counts against these limits; 0 if it cannot be encoded. Does not yield. */
+export function jsonBytes(http: Platform["http"], value: unknown): number {
+	const [fine, text] = pcall(() => http.JSONEncode(value));
+	return fine ? text.size() : 0;
 }
 
 /** Whether a call has failed by these limits, in Roblox's newer or older words. Pure. */

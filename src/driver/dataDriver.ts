@@ -97,6 +97,7 @@ export class DataDriver<T extends object> {
 			);
 		}
 		parts.link.enter();
+		parts.messages.start();
 	}
 
 	/**

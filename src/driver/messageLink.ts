@@ -1,3 +1,4 @@
+import { Keeper } from "../message/keeper";
 import { Messenger, Reach } from "../message/messenger";
 import { UserLike } from "../platform/user";
 import { StoredRecord } from "../record/types";
@@ -24,6 +25,11 @@ export class MessageLink<T extends object> implements Reach {
 
 	public constructor(private readonly parts: MessageParts<T>) {
 		this.messenger = new Messenger(parts.context, this);
+	}
+
+	/** The store is this driver's: from now on it forwards the kept messages that it meets. Does not yield. */
+	public start(): void {
+		new Keeper(this.messenger as unknown as Messenger<object>).start();
 	}
 
 	public keyOf(to: number | string | UserLike): Result<string> {

@@ -99,8 +99,7 @@ export class ProfileOpener<T extends object> {
 			const isApplied = profile.mailbox.heldIds()?.includes(message.Id) === true;
 			if (message.Tx !== undefined && !isApplied) context.messages.onBound(key, message);
 		}
-		if (idleSeconds !== undefined) profile.traffic.note(profile.live.stable, 1, idleSeconds);
-		profile.traffic.note(profile.live.stable, 1);
+		profile.traffic.noteLoad(record.Meta, profile.live.stable, idleSeconds);
 		// Heartbeats may have failed while the lock was on its way, or may be trusted again.
 		profile.correctPresence();
 		// Until their first save, the tail of migrated data is all of them.

@@ -4,6 +4,7 @@ import { BatonError } from "../errors";
 import { asTransform } from "../record/shape";
 import { flush, FlushDecision } from "../record/flush";
 import { DeepReadonly } from "../data/deepReadonly";
+import { COPIES, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, NextTry, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
@@ -64,8 +65,8 @@ export interface FlusherParts<T extends object> {
 
 /** Makes the writes of one lockless profile, and clears out of their way what it may. */
 export class Flusher<T extends object> {
+	public readonly traffic: KeyTraffic;
 	private readonly turnstile: Turnstile;
-	private readonly traffic: KeyTraffic;
 
 	public constructor(private readonly parts: FlusherParts<T>) {
 		const { platform, place } = parts.context.store;
@@ -113,18 +114,21 @@ export class Flusher<T extends object> {
 	}
 
 	/** Yields until it is this server's turn to poll, or the server closes. False if the request is to be dropped. */
-	private standInLine({ park, deadline }: FlushOrder): boolean {
+	private standInLine(request: FlushOrder): boolean {
+		const isFirst = this.turnstile.wait((seconds) => this.sleep(request, seconds));
+		return (isFirst || this.parts.context.isClosing) && request.park(0);
+	}
+
+	/** Yields for `seconds`. False as soon as the request is to be dropped, or the server closes. */
+	private sleep({ park, deadline }: FlushOrder, seconds: number): boolean {
 		const { context } = this.parts;
 		const { clock } = context.store.platform;
-		const isFirst = this.turnstile.wait((seconds) => {
-			const over = clock() + seconds;
-			while (clock() < over) {
-				if (!park(math.min(over - clock(), LAST_LOCK_PAUSE)) || context.isClosing || clock() >= deadline)
-					return false;
-			}
-			return true;
-		});
-		return (isFirst || context.isClosing) && park(0);
+		const over = clock() + seconds;
+		while (clock() < over) {
+			if (!park(math.min(over - clock(), LAST_LOCK_PAUSE)) || context.isClosing || clock() >= deadline)
+				return false;
+		}
+		return true;
 	}
 
 	/** Pauses for others. Yields. Returns the error to end with, or undefined for another try. */
@@ -193,9 +197,27 @@ export class Flusher<T extends object> {
 			return decision;
 		};
 		const started = platform.clock();
-		const answer = queue.send(store, key, WRITE_SECONDS, asTransform(decide, userIds));
+		const now = store.now() ?? wallNow;
+		const transform = asTransform(decide, userIds, (record) =>
+			this.traffic.recordBytes(record, record.Data as object),
+		);
+		const answer = queue.send<FlushDecision | number>(store, key, WRITE_SECONDS, (value, info) => {
+			const change = transform(value, info);
+			if (request.lock === undefined || change.write === undefined) return change;
+			// A throttled prepare would outlast the lease, with the outcome shown already.
+			const seconds = secondsUntilWritable(change.write as StoredRecord, now, COPIES.lockless);
+			return seconds > 0 ? { report: seconds } : change;
+		});
 		if (!answer.success) return answer;
 		const { report } = answer.value;
+		if (typeIs(report, "number")) {
+			if (answer.value.mayHaveWritten !== true) updates.answered(sent);
+			const hasWaited =
+				request.waits && platform.clock() + report < request.deadline && this.sleep(request, report);
+			return hasWaited
+				? this.attempt(request, clearing, known, userIds)
+				: ok({ failed: keptBusy(store.name, key) });
+		}
 		if (report.write !== undefined) context.metric("flush.seconds", platform.clock() - started);
 		const record = report.write ?? report.record;
 		// First: what is stored is queued no more, and what was sent says how it went.

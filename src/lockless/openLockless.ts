@@ -222,8 +222,10 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	/** A write of the transaction that has the profile's lock. Yields. Errors: that of the last try. */
 	public step<D extends { readonly write?: StoredRecord }>(retry: Retry, decide: (value: unknown) => D): Result<D> {
 		const { store } = this.context;
+		const bytesOf = (record: StoredRecord): number =>
+			this.flusher.traffic.recordBytes(record, this.snapshot, this.data);
 		const attempt = (): Result<Answer<D>> =>
-			this.queue.send(store, this.key, TRY_SECONDS, asTransform(decide, this.userIds));
+			this.queue.send(store, this.key, TRY_SECONDS, asTransform(decide, this.userIds, bytesOf));
 		const pause = (seconds: number): boolean =>
 			this.changes.until(() => this.isCut, store.platform.clock() + seconds);
 		const tries = (): Result<Answer<D>> =>
@@ -266,6 +268,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			if (this.isUndecided) {
 				return { kind: "failed", error: undecidedOutcome(store.name, this.key), isDefinite: true };
 			}
+			store.budget?.giveWay(() => this.reserved === undefined);
 			const deadline = store.platform.clock() + WAIT_SECONDS;
 			const flushed = this.flush({ waits: true, deadline }, () => this.reserved === undefined);
 			if (!flushed.success) {

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { idOrKey, UserLike } from "../platform/user";
 import { messageId } from "../record/inbox/messageIds";
+import { withdraw } from "../record/inbox/sendTo";
 import { StoredLock, StoredMessage, StoredRecord } from "../record/types";
 import { TX_TTL_SECONDS } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
@@ -8,7 +9,7 @@ import { lookAt } from "../recovery/reading";
 import { err, ok, Result } from "../result";
 import { withinSeconds } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
-import { Outbox, Sent } from "./outbox";
+import { Outbox, Sent, Step } from "./outbox";
 
 /**
  * Seconds after which a record is looked at that holds a message of a transaction. Commonly its sender has seen to the
@@ -44,9 +45,17 @@ export interface Envelope {
 	readonly value: unknown;
 }
 
+/** What came of a try to store a transaction's message. */
+export interface Binding {
+	/** Undefined if it is stored. */
+	readonly problem?: BatonError;
+	/** Undefined if it is not stored, and never will be. Otherwise pass it to `settle` or `leave`. */
+	readonly message?: StoredMessage;
+}
+
 /** Sends the messages of one driver, and tells whoever has the record of them. */
 export class Messenger<T extends object> {
-	private readonly outbox: Outbox<T>;
+	public readonly outbox: Outbox<T>;
 	/** By key: who waits until the server that has the record has saved it. */
 	private readonly awaited = new Map<string, Waiter<true>>();
 	/** Ids of the messages of transactions that this server sees to: its own transactions, or a watch. */
@@ -88,23 +97,25 @@ export class Messenger<T extends object> {
 	}
 
 	/**
-	 * Stores a message that counts once transaction `tx` is committed. Yields. Calls `onMade` with the message before it is
-	 * sent. Returns why that failed; the message may be stored even so. Call {@link settle} or {@link leave} afterwards.
+	 * Stores a message that counts once transaction `tx` is committed. `again` is that of an earlier try that may have
+	 * landed. While `canKeep` agrees, it does not wait for a slow or throttled record. Yields.
 	 */
-	public bind(
-		{ key, userId, name, value }: Envelope,
-		tx: string,
-		onMade: (message: StoredMessage) => void,
-	): BatonError | undefined {
-		const write = (sentAt: number) => {
-			const message = { Id: this.idOf(sentAt), Name: name, Value: value, Tx: tx };
-			// Its own transaction sees to it. If this server crashes, another one does.
-			this.watched.add(message.Id);
-			onMade(message);
-			return message;
-		};
-		const sent = this.outbox.send(key, write, userId);
-		return sent.success ? undefined : sent.error;
+	public bind(envelope: Envelope, tx: string, again?: StoredMessage, canKeep?: () => boolean): Binding {
+		let message = again;
+		const step: Step = { doubts: again !== undefined ? 1 : 0, canKeep };
+		const write = (sentAt: number): StoredMessage => (message ??= this.bound(envelope, tx, sentAt));
+		const sent = this.outbox.send(envelope.key, write, envelope.userId, step);
+		if (sent.success) return { message };
+		if (step.doubts > 0) return { message, problem: sent.error };
+		if (message !== undefined) this.watched.delete(message.Id);
+		return { problem: sent.error };
+	}
+
+	/** A new message of transaction `tx`, which sees to it. If this server crashes, another one does. Does not yield. */
+	public bound({ name, value }: Pick<Envelope, "name" | "value">, tx: string, sentAt: number): StoredMessage {
+		const message = { Id: this.idOf(sentAt), Name: name, Value: value, Tx: tx };
+		this.watched.add(message.Id);
+		return message;
 	}
 
 	/** The outcome of such a message's transaction is stored. Yields. Returns whether the message waits for it no more. */
@@ -161,8 +172,8 @@ export class Messenger<T extends object> {
 
 	/** Frees a message of a committed transaction, or takes back that of an aborted one. Yields. Returns whether that is done. */
 	private conclude(key: string, message: StoredMessage, isCommitted: boolean): boolean {
-		if (!isCommitted) return this.outbox.withdraw(key, message);
-		const sent = this.outbox.send(key, () => ({ ...message, isCommitted: true }));
+		if (!isCommitted) return this.outbox.amend(key, (value) => withdraw(value, message)).success;
+		const sent = this.outbox.send(key, () => ({ ...message, isCommitted: true }), undefined, { doubts: 0 });
 		if (sent.success) this.follow(key, sent.value, 0);
 		return sent.success;
 	}

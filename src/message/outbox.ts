@@ -1,20 +1,23 @@
-import { Answer, RecordInfo } from "../backend/backend";
+import { RecordInfo } from "../backend/backend";
+import { isKeyThrottled } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { FoundElsewhere } from "../legacy/importLegacy";
 import { isAmong } from "../record/inbox/messageIds";
 import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
-import { SendDecision, SendOutcome, SentMessage, sendTo, withdraw } from "../record/inbox/sendTo";
-import { asTransform } from "../record/shape";
+import { SendDecision, SendOutcome, SentMessage, sendTo } from "../record/inbox/sendTo";
 import { StoredMessage, StoredRecord } from "../record/types";
 import { claimOf, ClearingContext } from "../recovery/context";
 import { findElsewhere } from "../recovery/elsewhere";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
-import { pausesOf, retried, TRY_SECONDS } from "../util/retry";
+import { pausesOf, retried } from "../util/retry";
 import { Waiter } from "../util/waiter";
+import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** No try of a send begins later than so many seconds after the first one. */
 const LAST_TRY_SECONDS = 60;
+/** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
+const [LINE_SECONDS, LOOK_SECONDS] = [2, 0.25];
 
 /** A message that was answered as stored. */
 export interface Sent {
@@ -28,11 +31,25 @@ export interface Sent {
 /** Makes a message whose id begins with the second in which it is sent. */
 export type WriteMessage = (sentAt: number) => SentMessage;
 
+/** A send that a commit waits for. */
+export interface Step {
+	/** How many writes with the message may have landed, or may yet. The outbox counts them. */
+	doubts: number;
+	/** Whether the message has somewhere else to go. */
+	readonly canKeep?: () => boolean;
+}
+
+/** What a run of the transform decides that comes after a sender's answer. */
+const STALE = { write: undefined, keep: "stale" } as const;
+
 /** One message on its way. */
 interface Sending {
 	readonly write: WriteMessage;
 	/** The user whose record it is; tags a record that the message makes. */
 	readonly userId?: number;
+	readonly step?: Step;
+	/** Whether a try with it is at the store. */
+	isTried?: boolean;
 	readonly reply: Waiter<Result<Sent>>;
 }
 
@@ -63,21 +80,24 @@ export class Outbox<T extends object> {
 	}
 
 	/** Sends a message. Yields until that is answered. Errors: those of `Message.send`. */
-	public send(key: string, write: WriteMessage, userId?: number): Result<Sent> {
+	public send(key: string, write: WriteMessage, userId?: number, step?: Step): Result<Sent> {
 		const { platform } = this.context.store;
-		const sending: Sending = { write, userId, reply: new Waiter(platform) };
+		const sending: Sending = { write, userId, step, reply: new Waiter(platform) };
 		const line = this.lines.get(key);
 		this.lines.set(key, [...(line ?? []), sending]);
 		if (line === undefined) platform.task.spawn(() => this.work(key));
+		if (step?.canKeep === undefined) return sending.reply.wait()!;
+		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = LOOK_SECONDS) {
+			if (sending.isTried !== true && step.doubts === 0 && step.canKeep())
+				sending.reply.resolve(err(this.slow(key)));
+		}
 		return sending.reply.wait()!;
 	}
 
-	/** Takes a message back whose transaction is off; false if that was not answered. Yields. */
-	public withdraw(key: string, message: StoredMessage): boolean {
+	/** Changes or removes messages that wait in a record. Yields. Errors: `roblox`. */
+	public amend<D extends { readonly write?: StoredRecord }>(key: string, decide: (value: unknown) => D): Result<D> {
 		const { store, retry } = this.context;
-		const decide = (value: unknown) => withdraw(value, message);
-		const attempt = () => store.update(key, TRY_SECONDS, asTransform(decide));
-		return retried(store.platform, { pauses: pausesOf(retry) }, attempt).success;
+		return retried(store.platform, { pauses: pausesOf(retry) }, () => writeInbox(store, { key, decide }));
 	}
 
 	private work(key: string): void {
@@ -110,23 +130,20 @@ export class Outbox<T extends object> {
 			return;
 		}
 		const sentAt = store.now() ?? time();
-		const messages = sendings.map(({ write }) => write(sentAt));
+		sendings = sendings.filter(({ reply }) => !reply.resolved);
+		let messages = sendings.map(({ write }) => write(sentAt));
 		const userId = sendings.mapFiltered((each) => each.userId)[0] as number | undefined;
 		const since = clock();
 		let isOver = false;
 		let mayLand = false;
 		let elsewhere: FoundElsewhere | undefined;
-		const attempt = (): Result<Answer<SendDecision | undefined>> => {
-			const decide = this.decision(key, messages, !isLast, elsewhere);
-			const tried = store.update<SendDecision | undefined>(key, TRY_SECONDS, (value, info) => {
-				// The senders have their answer. A late run must not put the message behind what they have sent since.
-				if (isOver) return { report: undefined };
-				// A record that is there keeps its user ids.
-				const userIds = info === undefined && userId !== undefined ? [userId] : undefined;
-				return asTransform(decide, userIds)(value, info);
-			});
+		const attempt = (): Result<SendDecision | typeof STALE> => {
+			messages = messages.filter((_, place) => !sendings[place].reply.resolved);
+			sendings = sendings.filter(({ reply }) => !reply.resolved);
+			if (sendings.isEmpty()) return ok(STALE);
+			const tried = this.tryOnce(key, sendings, this.decision(key, messages, !isLast, elsewhere), () => isOver);
 			if (!tried.success && tried.error.retryable !== false) mayLand = true;
-			if (!tried.success || tried.value.report?.keep !== "elsewhere") return tried;
+			if (!tried.success || tried.value.keep !== "elsewhere") return tried;
 			const found = findElsewhere(this.context, key, userId !== undefined ? [userId] : undefined);
 			if (!found.success) return found;
 			elsewhere = found.value;
@@ -136,10 +153,18 @@ export class Outbox<T extends object> {
 			goesOn: () => clock() - since < LAST_TRY_SECONDS,
 		});
 		isOver = true;
-		if (answer.success) this.tellSaved(key, answer.value.report!, sendings);
-		const results = sendings.map((_, place): Result<Sent> => {
-			if (!answer.success) return err(mayLand ? this.unanswered(key, answer.error) : answer.error);
-			return this.resultOf(key, answer.value.report!, messages[place].Id, place, mayLand);
+		if (!answer.success) {
+			for (const { reply } of sendings)
+				reply.resolve(err(mayLand ? this.unanswered(key, answer.error) : answer.error));
+			return;
+		}
+		const decision = answer.value;
+		if (decision.keep === "stale") return;
+		this.tellSaved(key, decision, sendings);
+		const results = sendings.map(({ step }, place): Result<Sent> => {
+			// If this run has refused it, the record has changed since a run that took it, whose write can land no more.
+			if (step !== undefined) step.doubts = 0;
+			return this.resultOf(key, decision, messages[place].Id, place, mayLand);
 		});
 		const hasRoom = (result: Result<Sent>) => result.success || result.error.type !== "inbox_full";
 		sendings.forEach(({ reply }, place) => {
@@ -147,9 +172,42 @@ export class Outbox<T extends object> {
 		});
 		const left = sendings.filter((_, place) => !hasRoom(results[place]));
 		if (left.isEmpty()) return;
-		if (!isLast && (this.takeOver(key) || left.size() > 1)) return this.sendAll(key, left, true);
+		// A load would abort the transaction that is on a lockless key.
+		const isCommitting = decision.record?.Pending !== undefined && decision.record.Lock === undefined;
+		if (!isLast && ((!isCommitting && this.takeOver(key)) || left.size() > 1)) return this.sendAll(key, left, true);
 		const [full] = results.filter((result) => !hasRoom(result));
 		for (const { reply } of left) reply.resolve(full);
+	}
+
+	/** One try of one write, which counts the doubts of the steps in it. Yields. */
+	private tryOnce(
+		key: string,
+		sendings: ReadonlyArray<Sending>,
+		decide: InboxWrite<SendDecision>["decide"],
+		isOver: () => boolean,
+	): Result<SendDecision | typeof STALE> {
+		let proposed: ReadonlyArray<Step> = [];
+		for (const sending of sendings) sending.isTried = true;
+		const tried = writeInbox<SendDecision | typeof STALE>(this.context.store, {
+			key,
+			userId: sendings.mapFiltered(({ userId }) => userId)[0],
+			isStep: sendings.some(({ step }) => step !== undefined),
+			decide: (value, heldTime, keyInfo) => {
+				proposed = [];
+				// A late run must not put a message behind what its sender has sent since, or store one that is kept by now.
+				return isOver() || sendings.some(({ reply }) => reply.resolved)
+					? STALE
+					: decide(value, heldTime, keyInfo);
+			},
+			onProposed: () => {
+				proposed = sendings.mapFiltered(({ step }) => step);
+				for (const step of proposed) step.doubts += 1;
+			},
+		});
+		for (const sending of sendings) sending.isTried = false;
+		const isRefused = !tried.success && (tried.error.retryable === false || isKeyThrottled(tried.error));
+		if (isRefused) for (const step of proposed) step.doubts -= 1;
+		return tried;
 	}
 
 	/** If a message has changed the data of somebody whom no server has, this server has stored them. */
@@ -199,6 +257,12 @@ export class Outbox<T extends object> {
 			`The messages that wait there take effect when the player joins.`;
 		const full = new BatonError("inbox_full", message, { store, key });
 		return err(mayLand ? this.unanswered(key, full) : full);
+	}
+
+	private slow(key: string): BatonError {
+		const { name: store } = this.context.store;
+		const message = `Baton: "${key}" in store "${store}" takes no message just now: it is throttled, or other sends to it are slow`;
+		return new BatonError("busy", message, { store, key, retryable: true });
 	}
 
 	private unanswered(key: string, cause: BatonError): BatonError {

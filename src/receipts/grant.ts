@@ -1,7 +1,9 @@
 import { OpenProfile } from "../session/openProfile";
 import { DeepReadonly } from "../data/deepReadonly";
-import { ok, Result } from "../result";
+import { COPIES } from "../record/traffic";
+import { err, ok, Result } from "../result";
 import { Coordinator } from "../transaction/coordinator";
+import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
 import { whileDeciding, whileReserved } from "../transaction/whileReserved";
@@ -27,6 +29,8 @@ export function grant<T extends object>(
 	return whileReserved(platform, [participant], busy, () => {
 		// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
 		if (participant.ids().includes(id)) return ok(true);
+		const full = awaitRoom(platform, [profile.commits], COPIES.alone);
+		if (full !== undefined) return err(full);
 		const after = whileDeciding(platform, [participant], what, () =>
 			change(profile.context.gate.forGame(profile.live.latest)),
 		);

@@ -1,5 +1,6 @@
 import { RecordInfo, Transform } from "../backend/backend";
 import { unpackPending } from "./sharedPending";
+import { withTraffic } from "./traffic";
 import { withAllIds } from "./transactionIds";
 import { StoredMeta, StoredRecord } from "./types";
 
@@ -188,11 +189,13 @@ export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decid
  * metadata is kept. Its user ids become `userIds`, or stay if those are not given. Does not yield.
  *
  * `heldTime` is the store's time of the last write by the lock's holder; a lock's age is counted from it. Every write
- * of a record comes through here, so that no write by somebody else makes a lock young again.
+ * of a record comes through here, so that no write by somebody else makes a lock young again, and so that each
+ * counts against the key's quota. `bytesOf` measures the write, for writers that may change the record's size.
  */
 export function asTransform<D extends { readonly write?: StoredRecord }>(
 	decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D,
 	userIds?: ReadonlyArray<number>,
+	bytesOf?: (written: StoredRecord) => number,
 ): Transform<D> {
 	return (value, info) => {
 		looked = undefined;
@@ -203,11 +206,12 @@ export function asTransform<D extends { readonly write?: StoredRecord }>(
 		const decision = decide(value, stored !== undefined ? holderWroteAt(stored, updatedTime) : updatedTime, info);
 		looked = undefined;
 		if (decision.write === undefined) return { report: decision };
+		const write = withTraffic(decision.write, stored?.Meta.Traffic, updatedTime, bytesOf?.(decision.write));
 		return {
-			write: notingHolder(decision.write, stored, updatedTime),
+			write: notingHolder(write, stored, updatedTime),
 			userIds: userIds ?? info?.userIds ?? [],
 			metadata: info?.metadata ?? {},
-			report: decision,
+			report: write === decision.write ? decision : { ...decision, write },
 		};
 	};
 }

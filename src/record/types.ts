@@ -63,6 +63,8 @@ export interface StoredMeta {
 	/** Highest applied update per lockless writer. */
 	readonly Flushed?: Readonly<Record<string, number>>;
 	readonly FlushFloor?: number;
+	/** Of a large record: what counts against its key's write quota. */
+	readonly Traffic?: StoredTraffic;
 	/** When the lock's holder last wrote, or released it, where somebody else has written the record since. */
 	readonly Written?: StoredHolderWrite;
 	/** Messages whose effect `Data` do not hold yet, the oldest first. */
@@ -96,6 +98,13 @@ export interface StoredHolderWrite {
 	readonly Seq: number;
 	/** Unix seconds on the store's clock. */
 	readonly Time: number;
+}
+
+export interface StoredTraffic {
+	/** The size of the last write. The store tells its time. */
+	readonly Bytes: number;
+	/** The bytes of the writes before it, by the Unix second until which they count. Oldest first. */
+	readonly Earlier: ReadonlyArray<readonly [ends: number, bytes: number]>;
 }
 
 export interface StoredPointer {

@@ -27,6 +27,8 @@ import { LOCK_TTL_SECONDS, txTokens } from "./txLock";
 
 /** Seconds that lockless readers give a transaction's coordinator to finish. */
 export const TX_TTL_SECONDS = 60;
+/** The same on a closing server: longer than a commit takes behind a full backlog, and in time for its own last flush. */
+const CLOSING_TTL_SECONDS = 12;
 /** The most tries of one request, so that it ends in any case. Two minutes with the usual pauses need fewer. */
 const MOST_TRIES = 300;
 /** Seconds for which a request without a deadline tries to read the tail of a stale lock. */
@@ -313,11 +315,12 @@ export class Clearing<T extends object> {
 			const read = reads();
 			return read.success ? ok(read.value ?? "aborted") : read;
 		}
-		const ttl = pending.Expires ?? TX_TTL_SECONDS;
+		const ttl = math.min(pending.Expires ?? TX_TTL_SECONDS, context.isClosing ? CLOSING_TTL_SECONDS : math.huge);
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
-		// A closing server waits for nobody. Aborting is safe at any time: the marker keeps the first decision.
-		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld || context.isClosing) {
+		// An abort tears nothing, since the marker keeps the first decision. But it drops the edits on top of the commit.
+		const isAbandoned = context.isClosing && pending.JobId === context.jobId;
+		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld || isAbandoned) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}
 		return retried(store.platform, { pauses: pausesOf(retry) }, reads);

@@ -25,7 +25,7 @@ export interface Found<T extends object> {
 
 /** What is stored under a key now; undefined if the store does not answer. Yields. */
 export function lookAt(store: Store, key: string): Shape | undefined {
-	const found = store.read(key, TRY_SECONDS);
+	const found = store.readSparing(key, TRY_SECONDS);
 	return found.success ? shapeOf(found.value?.value) : undefined;
 }
 
@@ -65,7 +65,7 @@ export function readThrough<T extends object>(context: ClearingContext<T>, key: 
 	});
 	const enter = (): Result<Entered> =>
 		clearing.run<Entered>(({ decided, trade, elsewhere }) => {
-			const read = retried(store.platform, { pauses: pausesOf(retry) }, () => store.read(key, seconds));
+			const read = retried(store.platform, { pauses: pausesOf(retry) }, () => store.readSparing(key, seconds));
 			if (!read.success) return read;
 			const value = read.value?.value;
 			const heldTime = heldTimeOf(value, read.value?.info.updatedTime);

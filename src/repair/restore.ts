@@ -1,6 +1,6 @@
 import { Transform } from "../backend/backend";
 import { entryOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../record/entry";
-import { withInbox, withoutMessages } from "../record/inbox/inbox";
+import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
@@ -51,7 +51,7 @@ function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): S
 	const { Meta: now } = withoutMessages(current, earlier.Meta.MessageIds ?? []);
 	const { Inbox = [], MessageIds = [], RestoreIds = [], Turn } = now;
 	const waiting = Inbox.map(({ Id }) => Id);
-	const lacking = (earlier.Meta.Inbox ?? []).filter(({ Id }) => !isAmong(Id, waiting));
+	const lacking = (earlier.Meta.Inbox ?? []).filter((each) => !isKept(each) && !isAmong(each.Id, waiting));
 	const lackingIds = lacking.map(({ Id }) => Id);
 	const applied = MessageIds.filter((each) => !isAmong(each, lackingIds));
 	const Meta = {

@@ -2,7 +2,7 @@ import { RecordInfo } from "../backend/backend";
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { entryOf, RecordRules } from "../record/entry";
-import { withInbox } from "../record/inbox/inbox";
+import { isKept, withInbox } from "../record/inbox/inbox";
 import { invalidRecord } from "../record/recordErrors";
 import { Outcome, settleDecided, shapeOf } from "../record/shape";
 import { StoredMessage, StoredPointer, StoredRecord } from "../record/types";
@@ -113,6 +113,8 @@ function withTransaction(reading: Reading, record: StoredRecord): Result<StoredR
 function withBoundMessages(reading: Reading, record: StoredRecord): Result<StoredRecord> {
 	const inbox = new Array<StoredMessage>();
 	for (const message of record.Meta.Inbox ?? []) {
+		// It has arrived since, or the current record still keeps it.
+		if (isKept(message)) continue;
 		const outcome = message.Tx !== undefined ? outcomeOf(reading, message.Tx) : ok("committed");
 		if (!outcome.success) return outcome;
 		if (outcome.value === "committed") inbox.push({ ...message, Tx: undefined });

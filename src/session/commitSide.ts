@@ -101,9 +101,14 @@ export class CommitSide<T extends object> {
 		return !live.isStable() || !ledger.isStored(live.stable) || ledger.isAdopting();
 	}
 
-	/** Seconds until the key's write quota has room for a commit. */
-	public secondsUntilRoom(): number {
-		return this.parts.traffic.secondsUntilRoom(this.live.latest);
+	/** Seconds until the key's write quota has room for so many copies of the record. */
+	public secondsUntilRoom(copies: number): number {
+		return this.parts.traffic.secondsUntilRoom(this.live.latest, copies);
+	}
+
+	/** How many messages its record keeps for others. */
+	public keptCount(): number {
+		return this.parts.mailbox.keptCount;
 	}
 
 	/** What a write stores of `data`. */
@@ -117,6 +122,7 @@ export class CommitSide<T extends object> {
 		this.progress = undefined;
 		this.hasWarned = false;
 		this.context.trades.begin();
+		this.context.store.budget?.claim(1);
 		this.session.dispatch({ kind: "reserve" });
 		return true;
 	}
@@ -206,6 +212,7 @@ export class CommitSide<T extends object> {
 	public unreserve(): void {
 		const { session, live } = this;
 		this.context.trades.end();
+		this.context.store.budget?.claim(-1);
 		if (this.progress === "suspended") return;
 		live.leaveCommit(closedBy(session.state) === undefined);
 		if (session.state.kind === "reserved") session.dispatch({ kind: "settled" });

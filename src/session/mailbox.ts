@@ -1,4 +1,5 @@
 import { DeepReadonly } from "../data/deepReadonly";
+import { countKept } from "../record/inbox/kept";
 import { MessageRules } from "../record/inbox/messageRules";
 import { StoredMessage, StoredMeta } from "../record/types";
 
@@ -7,6 +8,8 @@ const MOST_HELD_BYTES = 4096;
 
 /** Applies each message of a session's inbox once, and knows which the record still has to drop. Nothing here yields. */
 export class Mailbox<T extends object> {
+	/** How many messages the record was last seen to keep for others. */
+	public keptCount: number;
 	/** Messages whose effect the current data have, and that may still wait in the record. */
 	private held: ReadonlyArray<StoredMessage>;
 	/** By id: the first version of the data that has the effect of a held message. */
@@ -26,12 +29,14 @@ export class Mailbox<T extends object> {
 	) {
 		this.held = taken;
 		this.waiting = Inbox;
+		this.keptCount = countKept(Inbox);
 		this.done = new Set([...MessageIds, ...taken.map(({ Id }) => Id)]);
 	}
 
 	/** The record's inbox was read, or written. */
 	public receive(inbox: ReadonlyArray<StoredMessage> = []): void {
 		this.waiting = inbox;
+		this.keptCount = countKept(inbox);
 	}
 
 	/** `current` with the effect of the messages that wait, to become `version`; undefined if none was applied. */

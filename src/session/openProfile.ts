@@ -153,6 +153,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 		});
 		this.sender = new Sender(this.ledger, {
 			presence: () => context.handoff?.presence.flag(),
+			bytesOf: (record, written) => this.traffic.recordBytes(record, written, this.live.latest),
 			onStored: (part, written) => this.onStored(part, written),
 			update: (seconds, transform) => {
 				// The tail names the writes that were sent and answered.
@@ -418,7 +419,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 		this.inboxReads ??= new SharedCall<true>(store.platform, () => {
 			// From before the read: a save that is answered meanwhile may have come after it.
 			const id = this.ledger.nextId();
-			const found = store.read(this.key, TRY_SECONDS);
+			const found = store.readSparing(this.key, TRY_SECONDS);
 			if (!found.success || this.hasEnded()) return true;
 			const standing = standingOf(found.value?.value, id);
 			// The messages in a record that another server has are for that server.
@@ -440,6 +441,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 		const { context, state } = this;
 		const hasData = kind === "save" || kind === "release";
 		const releases = isRelease(kind);
+		if (hasData) context.store.budget?.giveWay(() => this.state === state);
 		const repeated = kind === "save" ? this.sender.toRepeat() : undefined;
 		const part =
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
@@ -499,7 +501,7 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 		this.mailbox.acknowledge(part?.messages);
 		if (written !== undefined) {
 			this.receive(written.Meta.Inbox);
-			this.traffic.note(this.live.stable, written.Pending !== undefined ? 2 : 1);
+			this.traffic.note(written.Meta);
 			this.traffic.warnIfLarge(this.live.stable);
 		}
 		// What an ended session hears late is older than its end: the user may be erased.

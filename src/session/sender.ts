@@ -25,6 +25,8 @@ export interface SenderContext {
 	readonly update: (seconds: number, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
 	/** What a lock may say of this server's heartbeat now. */
 	readonly presence: () => boolean | undefined;
+	/** The size of a record with these data, for its key's quota. */
+	readonly bytesOf?: (record: StoredRecord, data: object) => number;
 	/** A write was answered as stored. `written` is the record, unless an earlier try had stored it. */
 	readonly onStored: (part: DataPart | undefined, written: StoredRecord | undefined) => void;
 }
@@ -65,7 +67,11 @@ export class Sender {
 		const sent =
 			write === unanswered?.write ? ledger.again(unanswered.sent) : ledger.next(request, part?.data, current);
 		this.unanswered = undefined;
-		const transform = asTransform((value) => writeUnderLock(value, sent, body), userIds);
+		const transform = asTransform(
+			(value) => writeUnderLock(value, sent, body),
+			userIds,
+			(record) => context.bytesOf?.(record, part?.data ?? current) ?? 0,
+		);
 		const answer = context.update(seconds, transform);
 		if (!answer.success) {
 			if (answer.error.retryable === false) ledger.refused(sent);

@@ -10,6 +10,10 @@ import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { Participant } from "./participant";
+import { tooManyKept } from "./txErrors";
+
+/** A record that keeps so many refused messages sends no more, so that it cannot grow without end. */
+const MOST_KEPT = 3;
 
 /** Any profile that can take part in a transaction. */
 export interface TransactionProfile {
@@ -31,7 +35,8 @@ export interface TransactionContext {
 	set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void;
 	/**
 	 * Sends a message to a player who may be offline or on another server. The message arrives only if the transaction is
-	 * committed. `to` is a user id or a key. If too many messages wait for that player, the transaction is aborted.
+	 * committed. `to` is a user id or a key. If too many messages wait for that player, the transaction is aborted;
+	 * but once edits are on top of its outcome, it commits, and the message waits with its sender.
 	 */
 	send<M>(message: Message<M>, to: number | string | UserLike, value: M): void;
 }
@@ -48,6 +53,8 @@ export interface Staged {
 export interface StagedSend {
 	readonly messenger: Messenger<object>;
 	readonly envelope: Envelope;
+	/** Whose record keeps it, if the recipient's refuses it. */
+	readonly sender: Participant;
 }
 
 /** Collects what the function of a transaction reads and sets. Its members throw where the game misuses them. */
@@ -104,7 +111,9 @@ export class Staging implements TransactionContext {
 			error(`Baton: ctx.send: the driver of "${name}" keeps the outcomes of transactions in another place`, 2);
 		}
 		const envelope = messenger.envelope(to, name, value);
-		if (envelope.success) this.sends.push({ messenger, envelope: envelope.value });
+		const sender = this.participants.find(({ isLockless }) => !isLockless) ?? this.participants[0];
+		if (sender.keptCount() >= MOST_KEPT) this.refused ??= tooManyKept(sender);
+		if (envelope.success) this.sends.push({ messenger, envelope: envelope.value, sender });
 		else this.refused ??= envelope.error;
 	}
 

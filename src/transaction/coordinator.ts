@@ -7,7 +7,7 @@ import { BackOff } from "../util/backOff";
 import { runAll } from "../util/parallel";
 import { ONE_TRY } from "../util/retry";
 import { Waiter } from "../util/waiter";
-import { BoundMessage } from "./boundMessage";
+import { BoundMessages } from "./boundMessages";
 import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
 import { Participant, Tx } from "./participant";
@@ -33,7 +33,7 @@ export class Coordinator {
 	private readonly changed: ReadonlyArray<Share>;
 	private readonly unchanged: ReadonlyArray<Participant>;
 	private readonly participants: ReadonlyArray<Participant>;
-	private readonly messages: ReadonlyArray<BoundMessage>;
+	private readonly messages: BoundMessages;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
 	/** Resolved once the sessions may be written. */
@@ -53,7 +53,8 @@ export class Coordinator {
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
 		this.participants = staged.map(({ participant }) => participant);
 		this.cleanup = new Cleanup(this.participants[0].context.markers, tx.id, this.changed.size() + sends.size());
-		this.messages = sends.map(({ messenger, envelope }) => new BoundMessage(messenger, envelope, tx, this.cleanup));
+		const { commit, cleanup, failures } = this;
+		this.messages = new BoundMessages({ platform, id: tx.id, commit, cleanup, failures }, sends);
 	}
 
 	/** Why a record is too large for its writes; undefined if none is. Does not yield. */
@@ -97,7 +98,7 @@ export class Coordinator {
 	}
 
 	private isAlone(): boolean {
-		return this.changed.size() < 2 && this.messages.isEmpty();
+		return this.changed.size() < 2 && this.sends.isEmpty();
 	}
 
 	private blame(part: object, problem: BatonError | undefined): BatonError | undefined {
@@ -144,11 +145,7 @@ export class Coordinator {
 				participant.finish(commit);
 			},
 		}));
-		const sending = this.messages.map(({ prepare, settle }, index): TwoPhaseParticipant => ({
-			prepare: () => this.blame(this.sends[index], prepare()),
-			settle,
-		}));
-		return [...changing, ...confirming, ...sending];
+		return [...changing, ...confirming, this.messages];
 	}
 
 	/** One profile at most is changed: what the others had is confirmed first, then one write does it all. */
@@ -190,7 +187,7 @@ export class Coordinator {
 	private leaveOpen(cause: BatonError): Result<"committed"> {
 		const open = undecided(this.participants, cause);
 		for (const { participant } of this.changed) participant.suspend(open);
-		for (const message of this.messages) message.leave();
+		this.messages.leave();
 		this.retry(cause, () => {
 			const decided = this.participants[0].context.markers.decide(this.tx.id, "committed", ONE_TRY);
 			if (!decided.success) return decided.error;
@@ -210,7 +207,7 @@ export class Coordinator {
 		this.platform.task.spawn(() => {
 			for (;;) {
 				this.commit.pause(backOff.seconds(), cause);
-				if (this.messages.isEmpty() && this.changed.every(({ participant }) => participant.hasEnded())) return;
+				if (this.sends.isEmpty() && this.changed.every(({ participant }) => participant.hasEnded())) return;
 				const problem = ask();
 				if (problem === undefined) return;
 				backOff.failed(problem.retryable !== false);

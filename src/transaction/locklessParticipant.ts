@@ -3,6 +3,7 @@ import { LockOptions } from "../lockless/lockOptions";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { OpenLockless } from "../lockless/openLockless";
 import { DeepReadonly } from "../data/deepReadonly";
+import { countKept } from "../record/inbox/kept";
 import {
 	confirmLockless,
 	endLockless,
@@ -74,6 +75,10 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 
 	public ids(): ReadonlyArray<string> {
 		return this.profile.lockedMeta.TransactionIds ?? [];
+	}
+
+	public keptCount(): number {
+		return countKept(this.profile.lockedMeta.Inbox);
 	}
 
 	public hasUnsaved(): boolean {

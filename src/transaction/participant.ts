@@ -38,6 +38,8 @@ export interface Participant extends Reservable {
 	data(): object;
 	/** Ids of the trades and transactions that its record has seen committed, once everything is locked. */
 	ids(): ReadonlyArray<string>;
+	/** How many messages its record keeps for others, once everything is locked. */
+	keptCount(): number;
 	/** Checks and freezes what the callback sets. Errors: `invalid_data`. */
 	admit(data: unknown): Result<object>;
 	/** Whether its data are not known to be stored, so that it counts as changed. */

@@ -2,6 +2,7 @@ import { ENVELOPE_BYTES, VALUE_BYTES } from "../backend/limits";
 import { limitsThroughput, WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { COPIES } from "../record/traffic";
 import { storedBytes } from "../session/keyTraffic";
 import { CommitSide } from "../session/commitSide";
 import { Staged } from "./context";
@@ -11,6 +12,10 @@ import { firstClosed } from "./whileReserved";
 const ROOM_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
 /** How often a wait for room checks that its profiles are open, in seconds. */
 const WATCH_SECONDS = 0.25;
+/** Seconds for which a commit waits for a key's quota: a little more than a write counts against it. */
+const QUOTA_SECONDS = WINDOW_SECONDS + 6;
+/** The same for the server's requests. Then it goes ahead: Baton's own have given way, so the game uses them up. */
+const BUDGET_SECONDS = 30;
 
 /**
  * Why changed participants are too large to take part; undefined if none is. A record that `prepares` holds the data from
@@ -38,26 +43,34 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
 }
 
 /**
- * Yields until the keys of reserved sessions have the write throughput left for a trade or transaction, or one of them
- * is closed. Updates and saves go on meanwhile. Returns `busy` if those have kept a key full for over a minute.
+ * Yields until the keys of reserved sessions have the write quota left for so many copies, and the server the requests.
+ * Updates and saves go on meanwhile. Returns why one is closed, or `busy` if those have kept a key full for over a minute.
  */
 export function awaitRoom<T extends object>(
 	{ clock, task: taskLibrary }: Platform,
 	profiles: ReadonlyArray<CommitSide<T>>,
+	copies: number = COPIES.commit,
 ): BatonError | undefined {
-	const deadline = clock() + WINDOW_SECONDS + 1;
+	const began = clock();
 	for (;;) {
-		const waits = profiles.map((profile) => profile.secondsUntilRoom());
+		const waits = profiles.map((profile) => profile.secondsUntilRoom(copies));
 		const longest = math.max(0, ...waits);
-		if (longest === 0) return undefined;
 		const over = clock() + longest;
-		if (over > deadline) return fullKey(profiles[waits.indexOf(longest)]);
-		while (clock() < over) {
+		const hasRequests = profiles.every(({ context }) => context.store.budget?.hasRoom() !== false);
+		if (longest === 0 && (hasRequests || over > began + BUDGET_SECONDS)) return undefined;
+		if (over > began + QUOTA_SECONDS) return fullKey(profiles[waits.indexOf(longest)]);
+		do {
 			taskLibrary.wait(WATCH_SECONDS);
 			const closed = firstClosed(profiles);
 			if (closed !== undefined) return closed;
-		}
+		} while (clock() < over);
 	}
+}
+
+/** `busy` if the key of a session has no room for a commit now. Does not yield. */
+export function roomProblem<T extends object>(profiles: ReadonlyArray<CommitSide<T>>): BatonError | undefined {
+	const full = profiles.find((profile) => profile.secondsUntilRoom(COPIES.commit) > 0);
+	return full !== undefined ? fullKey(full) : undefined;
 }
 
 function fullKey<T extends object>({ key, context }: CommitSide<T>): BatonError {

@@ -27,6 +27,10 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		return this.profile.ids;
 	}
 
+	public keptCount(): number {
+		return this.profile.keptCount();
+	}
+
 	public hasUnsaved(): boolean {
 		return this.profile.hasUnsaved();
 	}

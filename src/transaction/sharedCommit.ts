@@ -7,6 +7,7 @@ import { StagedSend, Staging } from "./context";
 import { Coordinator, isChanged, Share } from "./coordinator";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
+import { roomProblem } from "./recordSize";
 import { failWith, Reply, TxRequest } from "./request";
 import { aborted, behindStuck, undecided } from "./txErrors";
 import { giveAllBack } from "./txLocks";
@@ -94,6 +95,9 @@ export class SharedCommit {
 		staging.finish();
 		if (!fine) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
+		// It has waited for the room of one write only, or saves have gone on while the locks were taken.
+		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
+		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
 		if (staging.refused !== undefined) return failWith(aborted(participants, staging.refused));
 		for (const staged of staging.result(once !== undefined)) {
 			this.merge(staged, once !== undefined && isChanged(staged) ? [once] : []);

@@ -42,6 +42,15 @@ export function behindStuck({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
+/** Why a transaction is aborted whose sender could not keep another message. */
+export function tooManyKept({ key, context }: Named): BatonError {
+	const { name: store } = context.store;
+	const message =
+		`Baton: "${key}" of store "${store}" still keeps earlier messages that their recipients' records have refused. ` +
+		`It can send again once they have arrived`;
+	return new BatonError("inbox_full", message, { key, store });
+}
+
 /** Why a transaction is aborted that might have committed by itself. */
 export function failedSharing({ key, context }: Named): BatonError {
 	const { name: store } = context.store;

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { COPIES } from "../record/traffic";
 import { perPlatform } from "../util/perPlatform";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
@@ -29,13 +30,12 @@ class TxQueue {
 	/** Queues a request that has reserved its sessions. Does not yield. */
 	public add(request: TxRequest): void {
 		this.platform.task.spawn(() => {
-			const problem =
-				request.participants.size() > 1
-					? awaitRoom(
-							this.platform,
-							request.sessions.map(({ profile }) => profile),
-						)
-					: undefined;
+			const copies = request.participants.size() > 1 ? COPIES.commit : COPIES.alone;
+			const problem = awaitRoom(
+				this.platform,
+				request.sessions.map(({ profile }) => profile),
+				copies,
+			);
 			if (problem !== undefined) this.answer(request, failWith(problem));
 			else if (request.lockless.isEmpty()) this.lead(request);
 			else this.enqueue(request);

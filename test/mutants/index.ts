@@ -1,3 +1,4 @@
+import { edits } from "./edits";
 import { leaving } from "./leaving";
 import { locks } from "./locks";
 import { messages } from "./messages";
@@ -24,6 +25,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...room,
 	...messages,
 	...sharing,
+	...edits,
 ];
 
 /** Breaks a place by the mutant of this name, before any other module of it is loaded. */

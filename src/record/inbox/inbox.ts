@@ -6,6 +6,14 @@ const MOST_MESSAGES = 50;
 /** The most that they take together, in bytes of JSON text. */
 const MOST_BYTES = 16_384;
 
+/** Names a message that waits with its sender. Earlier releases do not know the name, and leave it in the inbox. */
+export const KEPT = "CKKept";
+
+/** Whether a record only keeps this message for somebody else. A game may have given the name to one of its own. Pure. */
+export function isKept({ Name, Value }: StoredMessage): boolean {
+	return Name === KEPT && typeIs(Value, "table") && "Place" in Value && "Key" in Value;
+}
+
 /** Data with the effect of messages. */
 export interface Delivered {
 	readonly data: unknown;
@@ -45,10 +53,11 @@ export function withOne(
 	bytesOf: (message: StoredMessage) => number,
 ): StoredRecord | undefined {
 	const { Inbox = [] } = record.Meta;
-	const inbox = [...Inbox, message];
+	// Two players who keep messages for each other must not block each other by that.
+	const inbox = [...Inbox.filter((each) => !isKept(each)), message];
 	const bytes = inbox.reduce((sum, each) => sum + bytesOf(each), 0);
 	const fits = inbox.size() <= MOST_MESSAGES && bytes <= MOST_BYTES && hasRoomFor(message.Id, idsOf(record));
-	return fits ? withInbox(record, inbox) : undefined;
+	return fits ? withInbox(record, [...Inbox, message]) : undefined;
 }
 
 /** The record with data that have the effect of messages. Pure. */

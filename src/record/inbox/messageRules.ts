@@ -5,7 +5,7 @@ import { noYield } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { Admission } from "../../data/check/storable";
-import { Delivered } from "./inbox";
+import { Delivered, isKept } from "./inbox";
 import { StoredMessage, StoredRecord } from "../types";
 
 /** Largest message, in bytes of its JSON text. */
@@ -32,6 +32,8 @@ export type Opened<T extends object> = GatedData<T> & Pick<Delivered, "taken">;
 export class MessageRules<T extends object> {
 	/** Called with a message of a transaction that a record still holds: its sender may have crashed. Does not yield. */
 	public onBound: (key: string, message: StoredMessage) => void = () => {};
+	/** Called with a message that a record keeps for somebody else. Does not yield. */
+	public onKept: (key: string, message: StoredMessage) => void = () => {};
 	private readonly kinds = new Map<string, Apply>();
 	private readonly admission = new Admission(MESSAGE_BYTES);
 	/** Keys and kinds of messages that were warned about. */
@@ -77,6 +79,10 @@ export class MessageRules<T extends object> {
 		for (const message of waiting) {
 			if (message.Tx !== undefined) {
 				this.onBound(key, message);
+				continue;
+			}
+			if (isKept(message)) {
+				this.onKept(key, message);
 				continue;
 			}
 			const applied = this.apply(key, current, message);

@@ -1,0 +1,74 @@
+import { Platform } from "../platform/platform";
+import { Changes } from "../util/changes";
+import { jsonBytes, READ_BYTES, WINDOW_SECONDS } from "./throughput";
+
+/** A token bucket for each key. Its burst and a minute's refill make a quarter of the key's read quota. */
+const BYTES_A_SECOND = READ_BYTES / 6 / WINDOW_SECONDS;
+const BURST_SECONDS = WINDOW_SECONDS / 2;
+/** So many reads of a key may be under way before its size is known. */
+const MOST_UNMEASURED = 4;
+
+interface KeyReads {
+	bytes?: number;
+	/** Reads from before the size was known, and how many reads are under way. */
+	uncharged: number;
+	open: number;
+	/** When the bucket is full again, on the platform's clock. */
+	fullAt: number;
+}
+
+/** Paces this server's reads of each key. An update reads too, so a flood of peeks could throttle a commit. */
+export class ReadShare {
+	private readonly keys = new Map<string, KeyReads>();
+	private readonly ended: Changes;
+	private tidiedAt = -math.huge;
+
+	public constructor(private readonly platform: Platform) {
+		this.ended = new Changes(platform);
+	}
+
+	/** Runs `call` once the key's share allows; it reports the value that it finds. Undefined if that takes over `seconds`. */
+	public run<R>(key: string, seconds: number, call: (onValue: (value: unknown) => void) => R): R | undefined {
+		const { clock, http, task: taskLibrary } = this.platform;
+		const deadline = clock() + seconds;
+		const reads = this.readsOf(key);
+		if (!this.ended.until(() => reads.bytes !== undefined || reads.open < MOST_UNMEASURED, deadline))
+			return undefined;
+		const startAt = reads.fullAt - BURST_SECONDS;
+		if (startAt > deadline) return undefined;
+		reads.uncharged += 1;
+		reads.open += 1;
+		this.charge(reads);
+		if (startAt > clock()) taskLibrary.wait(startAt - clock());
+		const answer = call((value) => {
+			// Most keys are read once, and need no measuring.
+			if (reads.bytes === undefined && reads.uncharged < 2) return;
+			reads.bytes = jsonBytes(http, value);
+			this.charge(reads);
+		});
+		reads.open -= 1;
+		this.ended.tell();
+		return answer;
+	}
+
+	private charge(reads: KeyReads): void {
+		reads.fullAt = math.max(reads.fullAt, this.platform.clock());
+		if (reads.bytes === undefined) return;
+		// More than these were calls that failed.
+		reads.fullAt += (math.min(reads.uncharged, MOST_UNMEASURED + 1) * reads.bytes) / BYTES_A_SECOND;
+		reads.uncharged = 0;
+	}
+
+	private readsOf(key: string): KeyReads {
+		const { keys } = this;
+		const now = this.platform.clock();
+		if (now - this.tidiedAt > WINDOW_SECONDS) {
+			this.tidiedAt = now;
+			for (const [other, { open, fullAt }] of keys)
+				if (open === 0 && now - fullAt > WINDOW_SECONDS) keys.delete(other);
+		}
+		const reads = keys.get(key) ?? { uncharged: 0, open: 0, fullAt: now };
+		keys.set(key, reads);
+		return reads;
+	}
+}

@@ -1,0 +1,61 @@
+import { Platform } from "../platform/platform";
+import { perPlatform } from "../util/perPlatform";
+
+/** Requests set aside while commits run: a base, so many for each session, and less than an empty server's 60 in all. */
+const RESERVE = { base: 4, each: 2, most: 50 };
+/** Others leave a little more, or they would take each request before a waiting commit sees it. */
+const LEAD = 2;
+const POLL_SECONDS = 0.25;
+/** How long a request gives way at most, in seconds: as long as a closing server waits for its commits. */
+const GIVE_WAY_SECONDS = 20;
+
+/** Not part of {@link Platform}: a game's own may lack it. */
+interface BudgetService {
+	GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType): number;
+}
+
+/**
+ * Gives commits the first call on this server's data store budget. Behind a full queue of other requests, a commit would
+ * outlast a closing server.
+ */
+export class RequestBudget {
+	/** How many sessions are in a commit, or wait to begin one. */
+	private claims = 0;
+	/** Roblox has answered 0 for kinds of requests that it did not count, so 0 means nothing until more was seen. */
+	private isCounted = false;
+
+	public constructor(private readonly platform: Platform) {}
+
+	/** A session begins a commit, or ends one. Does not yield. */
+	public claim(sessions: 1 | -1): void {
+		this.claims += sessions;
+	}
+
+	/** Whether the budget has what the commits need. Does not yield. */
+	public hasRoom(spare = 0): boolean {
+		const service = this.platform.dataStores as unknown as BudgetService;
+		const [fine, left] = pcall(() =>
+			math.min(
+				service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardRead),
+				service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardWrite),
+			),
+		);
+		this.isCounted ||= fine && left > 0;
+		if (!fine || !this.isCounted || this.claims === 0) return true;
+		return left >= math.min(RESERVE.base + RESERVE.each * this.claims, RESERVE.most) + spare;
+	}
+
+	/** Yields while commits need what is left, and `goesOn` agrees. Returns false if they still do. */
+	public giveWay(goesOn?: () => boolean): boolean {
+		if (this.claims === 0 && this.isCounted) return true;
+		const deadline = this.platform.clock() + GIVE_WAY_SECONDS;
+		while (!this.hasRoom(LEAD)) {
+			if (this.platform.clock() >= deadline || goesOn?.() === false) return false;
+			this.platform.task.wait(POLL_SECONDS);
+		}
+		return true;
+	}
+}
+
+/** The budget of a server. */
+export const requestBudgetOf = perPlatform((platform) => new RequestBudget(platform));

@@ -1,0 +1,132 @@
+import { BatonError } from "../errors";
+import { KEPT } from "../record/inbox/inbox";
+import { claimKept, dropKept, keep, KeptDecision, KeptValue } from "../record/inbox/kept";
+import { invalidRecord } from "../record/recordErrors";
+import { asTransform } from "../record/shape";
+import { StoredMessage } from "../record/types";
+import { err, ok, Result } from "../result";
+import { perPlatform } from "../util/perPlatform";
+import { pausesOf, retried, TRY_SECONDS } from "../util/retry";
+import { Envelope, Messenger } from "./messenger";
+
+/** Seconds before the first try to forward a message, and between two tries. */
+const [FIRST_SECONDS, FORWARD_SECONDS] = [1, 30];
+/** A server tries for so many seconds after it has last met the message. The sender's session meets it at each write. */
+const CARE_SECONDS = 600;
+
+/** A kept message that this server forwards. */
+interface Forwarding {
+	/** The sender's record, and the message's id there. */
+	readonly key: string;
+	readonly id: string;
+	/** As last seen; undefined once it has left the record. */
+	kept?: KeptValue;
+	/** On the platform's clock. */
+	metAt: number;
+}
+
+/** The keepers of a server, by the place of their store. */
+export const keepersOf = perPlatform(() => new Map<string, Keeper>());
+
+/**
+ * Keeps a transaction's message in its sender's record if the recipient's refuses it, and forwards it later. Otherwise a
+ * player could abort a commit, and the edits on top of it, by filling an inbox.
+ */
+export class Keeper {
+	private readonly forwardings = new Map<string, Forwarding>();
+
+	public constructor(public readonly messenger: Messenger<object>) {}
+
+	/** From now on it serves its store. Does not yield. */
+	public start(): void {
+		const { store, messages } = this.messenger.context;
+		keepersOf(store.platform).set(store.place, this);
+		messages.onKept = (key, message) => this.meet(key, message);
+	}
+
+	/** A message to the store at `place`, as its sender's record keeps it for transaction `tx`. Does not yield. */
+	public wrap(place: string, { key, userId, name, value }: Envelope, tx: string): StoredMessage {
+		const { store } = this.messenger.context;
+		const kept: KeptValue = { Place: place, Key: key, UserId: userId, Name: name, Value: value };
+		return this.messenger.bound({ name: KEPT, value: kept }, tx, store.now() ?? store.platform.time());
+	}
+
+	/** Stores wrapped messages in the record of `key`, in one write. Yields. Errors: `roblox`, `invalid_record`. */
+	public keep(key: string, messages: ReadonlyArray<StoredMessage>): Result<undefined> {
+		const { store, retry } = this.messenger.context;
+		let isOver = false;
+		// A late run must not bring back what has been forwarded since.
+		const transform = asTransform((value): ReturnType<typeof keep> => (isOver ? {} : keep(value, messages)));
+		const answer = retried(store.platform, { pauses: pausesOf(retry) }, () =>
+			store.update(key, TRY_SECONDS, transform),
+		);
+		isOver = true;
+		if (!answer.success) return answer;
+		if (answer.value.report.isLost !== true) return ok(undefined);
+		const { type: kind, message } = invalidRecord(store.name, key, "it was removed or replaced");
+		return err(new BatonError(kind, message, { store: store.name, key, retryable: false }));
+	}
+
+	/** Sees to a committed message that the record of `key` keeps. Does not yield. */
+	public meet(key: string, { Id: id, Value }: StoredMessage): void {
+		const { context } = this.messenger;
+		const { clock, task: taskLibrary } = context.store.platform;
+		const known = this.forwardings.get(id);
+		if (known !== undefined) {
+			known.metAt = clock();
+			return;
+		}
+		const forwarding: Forwarding = { key, id, kept: Value as KeptValue, metAt: clock() };
+		this.forwardings.set(id, forwarding);
+		taskLibrary.delay(FIRST_SECONDS, () => {
+			while (forwarding.kept !== undefined && !context.isClosing && clock() - forwarding.metAt < CARE_SECONDS) {
+				this.forward(forwarding, forwarding.kept);
+				// Also after the last try: an old view of the inbox may still show the message.
+				taskLibrary.wait(FORWARD_SECONDS);
+			}
+			this.forwardings.delete(id);
+		});
+	}
+
+	/**
+	 * Moves the message by a small transaction of its own. An id would not make it arrive once: the sender may come back
+	 * long after the recipient's record has forgotten that. Yields.
+	 */
+	private forward(forwarding: Forwarding, { Place, Key, UserId, Name, Value, Via }: KeptValue): void {
+		const { markers, store } = this.messenger.context;
+		const { id } = forwarding;
+		const recipient = keepersOf(store.platform).get(Place)?.messenger;
+		if (recipient === undefined || recipient.context.isClosing) return;
+
+		// An earlier try has delivered it, or never will.
+		const earlier = Via !== undefined ? markers.decide(Via, "aborted") : ok("aborted");
+		if (!earlier.success) return;
+		if (earlier.value === "committed") return this.change(forwarding, (value) => dropKept(value, id));
+
+		// Prepare both records: first the recipient's, which is likely to refuse.
+		const tx = store.platform.http.GenerateGUID(false);
+		const binding = recipient.bind({ key: Key, userId: UserId, name: Name, value: Value }, tx);
+		if (binding.problem === undefined) this.change(forwarding, (value) => claimKept(value, id, Via, tx));
+		const { message } = binding;
+		if (message === undefined) return;
+
+		// Decide, and settle both.
+		const outcome = forwarding.kept?.Via === tx ? markers.decide(tx, "committed") : ok("aborted");
+		if (!outcome.success) return recipient.leave(Key, message);
+		const isSettled = recipient.settle(Key, message, outcome.value === "committed");
+		// The marker of an abort stays, or a late commit could take its place.
+		if (outcome.value !== "committed") return;
+		this.change(forwarding, (value) => dropKept(value, id));
+		if (isSettled && forwarding.kept === undefined) markers.remove(tx);
+	}
+
+	/** Changes the kept message in its sender's record, and notes what is there. Yields. */
+	private change(forwarding: Forwarding, decide: (value: unknown) => KeptDecision): void {
+		const answer = this.messenger.outbox.amend(forwarding.key, decide);
+		if (!answer.success) return;
+		const { kept, write } = answer.value;
+		forwarding.kept = kept;
+		// The sender's session counts its kept messages.
+		if (write !== undefined && kept === undefined) this.messenger.tellHolder(forwarding.key, write);
+	}
+}

@@ -1,0 +1,127 @@
+import { BatonError, signed } from "../errors";
+import { Keeper, keepersOf } from "../message/keeper";
+import { Binding } from "../message/messenger";
+import { Platform } from "../platform/platform";
+import { Outcome } from "../record/shape";
+import { StoredMessage } from "../record/types";
+import { err, ok } from "../result";
+import { Commit } from "../session/commit";
+import { runAll } from "../util/parallel";
+import { Cleanup } from "./cleanup";
+import { StagedSend } from "./context";
+import { Participant } from "./participant";
+import { firstProblem, TwoPhaseParticipant } from "./twoPhase";
+
+/** Where a message may be stored. */
+interface Stored {
+	readonly key: string;
+	readonly message: StoredMessage;
+	/** Set if that is its sender's record. */
+	readonly keeper?: Keeper;
+}
+
+/** What the messages need of their transaction. */
+export interface Sending {
+	readonly platform: Platform;
+	/** The marker's key. */
+	readonly id: string;
+	readonly commit: Commit;
+	readonly cleanup: Cleanup;
+	/** Gets each send that has failed, with the cause. */
+	readonly failures: Map<object, BatonError>;
+}
+
+/**
+ * Messages that count if their transaction is committed. Phase one stores each in the record of whoever gets it, where it
+ * waits for the outcome. No lock is taken, so that nobody is kept from that record. One that is refused while edits rest
+ * on the commit goes into its sender's record instead.
+ */
+export class BoundMessages implements TwoPhaseParticipant {
+	private readonly stored = new Map<StagedSend, Stored>();
+	private readonly refused = new Map<StagedSend, BatonError>();
+
+	public constructor(
+		private readonly tx: Sending,
+		private readonly sends: ReadonlyArray<StagedSend>,
+	) {}
+
+	public prepare = (): BatonError | undefined => {
+		const { platform, commit } = this.tx;
+		const problem = firstProblem(
+			platform,
+			commit,
+			this.sends.map((send) => () => this.bind(send)),
+		);
+		if (problem !== undefined) return problem;
+		const senders = this.sends.filter((send) => this.refused.has(send)).map(({ sender }) => sender);
+		const distinct = senders.filter((sender, index) => senders.indexOf(sender) === index);
+		return firstProblem(
+			platform,
+			commit,
+			distinct.map((sender) => () => this.keep(sender)),
+		);
+	};
+
+	public settle = (outcome: Outcome): void => {
+		runAll(
+			this.tx.platform,
+			this.sends.map((send) => () => this.settleOne(send, outcome === "committed")),
+		);
+	};
+
+	/** Whether the transaction is committed is not known, and its profiles may be closed before that is. Does not yield. */
+	public leave(): void {
+		for (const send of this.sends) {
+			const stored = this.stored.get(send);
+			if (stored !== undefined) (stored.keeper ?? send).messenger.leave(stored.key, stored.message);
+		}
+	}
+
+	private bind(send: StagedSend): BatonError | undefined {
+		const { id, commit, failures } = this.tx;
+		const { messenger, envelope } = send;
+		let binding: Binding = {};
+		// A message that may have landed cannot be kept as well, so it is sent again until the store answers.
+		commit.insist(() => {
+			binding = messenger.bind(envelope, id, binding.message, () => commit.mustCommit());
+			return binding.problem !== undefined && binding.message !== undefined ? err(binding.problem) : ok(true);
+		});
+		const { problem, message } = binding;
+		if (message !== undefined) this.stored.set(send, { key: envelope.key, message });
+		if (problem === undefined) return undefined;
+		const isKept = message === undefined && commit.mustCommit();
+		(isKept ? this.refused : failures).set(send, problem);
+		return isKept ? undefined : problem;
+	}
+
+	private keep(sender: Participant): BatonError | undefined {
+		const { platform, id, commit, failures } = this.tx;
+		const { key } = sender;
+		const keeper = keepersOf(platform).get(sender.context.store.place)!;
+		const sends = this.sends.filter((send) => send.sender === sender && this.refused.has(send));
+		const messages = sends.map(({ messenger, envelope }) =>
+			keeper.wrap(messenger.context.store.place, envelope, id),
+		);
+		sends.forEach((send, index) => this.stored.set(send, { key, message: messages[index], keeper }));
+		const kept = commit.insist(() => keeper.keep(key, messages));
+		if (kept.success) return undefined;
+		for (const send of sends) failures.set(send, kept.error);
+		return kept.error;
+	}
+
+	private settleOne(send: StagedSend, isCommitted: boolean): void {
+		const { platform, cleanup } = this.tx;
+		const stored = this.stored.get(send);
+		if (stored === undefined) return cleanup.seenClean();
+		const { key, message, keeper } = stored;
+		if (keeper !== undefined && isCommitted) {
+			const what = `the message "${send.envelope.name}" to "${send.envelope.key}" waits with its sender "${key}"`;
+			platform.warn(
+				signed(`${what}, and Baton sends it on as soon as it can: ${this.refused.get(send)!.message}`),
+			);
+			keeper.meet(key, message);
+		}
+		// Otherwise whoever meets the message needs the marker.
+		if ((keeper ?? send).messenger.settle(key, message, isCommitted)) cleanup.seenClean();
+	}
+}

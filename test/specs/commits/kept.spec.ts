@@ -1,0 +1,176 @@
+import { transaction } from "../../../src";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { same } from "../assertions";
+import { recordWith, STORE } from "../game";
+import { ANN, answerOf, BOB, CAT, DAN, GUILD, keyOf, PetShop, playPets } from "./petShop";
+
+/** Ann's coin for Dan meets his full inbox, after Bob has given the dragon on. */
+function keepOne(shop: PetShop): void {
+	shop.setInbox(true);
+	const commit = shop.begin("send");
+	shop.give(BOB, CAT);
+	same(`${shop.answer(commit)} ${shop.kept()}`, "committed 1", "the answer, and the kept messages");
+}
+
+export = () => {
+	it("rule E9: without edits on top a full inbox aborts, and nothing is kept", () => {
+		playPets((shop) => {
+			shop.setInbox(true);
+			expect(`${shop.answer(shop.begin("send"))} ${shop.owners()} ${shop.kept()}`).to.equal(`aborted ${ANN} 0`);
+		});
+	});
+
+	const REFUSALS: ReadonlyArray<[string, (shop: PetShop) => unknown]> = [
+		["a full inbox", (shop) => shop.setInbox(true)],
+		["a foreign record", (shop) => shop.world.store(STORE).set(keyOf(DAN), { gold: 5 })],
+		[
+			"a throttled key",
+			(shop) =>
+				shop.outage({
+					key: keyOf(DAN),
+					durableOnly: true,
+					message: "DataStoreService: KeyThrottled: too much",
+				}),
+		],
+		[
+			"a send that hangs",
+			(shop) => [shop.outage({ key: keyOf(DAN), effect: "hang" }), shop.start(() => shop.tip.send(DAN, 0))],
+		],
+	];
+	for (const [name, refuse] of REFUSALS) {
+		it(`rule E11: ${name} drops no edit though everybody leaves, and the message arrives once`, () => {
+			playPets((shop, other, world) => {
+				refuse(shop);
+				const commit = shop.begin("send");
+				shop.give(BOB, CAT);
+				shop.desert();
+				expect(`${commit.answer} ${shop.warned("waits with its sender")}`).to.equal("committed 1");
+				world.store(STORE).set(keyOf(DAN), recordWith({ coins: 0, pets: [] }));
+				expect(other.owners()).to.equal(`${CAT}`);
+				world.wait(100);
+				expect(`${other.tips()} ${other.kept()}`).to.equal("1 0");
+			});
+		});
+	}
+
+	it("rule E11: a message that may have landed is sent again, not kept", () => {
+		playPets((shop, _, world) => {
+			shop.outage({ key: keyOf(DAN), effect: "loseAnswer", until: world.now() + 50 });
+			const commit = shop.begin("send");
+			shop.give(BOB, CAT);
+			expect(`${shop.answer(commit)} ${shop.kept()}`).to.equal("committed 0");
+			world.wait(100);
+			expect(shop.join(DAN).profile.data.coins).to.equal(1);
+		});
+	});
+
+	it("rule E11: one member's refused message does not abort a shared commit under another's edits", () => {
+		playPets((shop, _, world) => {
+			shop.setInbox(true);
+			const guild = shop.guild();
+			const payout = shop.start(() => answerOf(transaction([guild], (ctx) => ctx.send(shop.tip, DAN, 1))));
+			const commit = shop.begin("guild");
+			shop.give(BOB, CAT);
+			expect(`${shop.answer(commit)} ${shop.answer(payout)} ${shop.kept(GUILD)}`).to.equal(
+				"committed committed 1",
+			);
+			shop.setInbox(false);
+			world.wait(60);
+			expect(`${shop.owners()} ${shop.tips()} ${shop.kept(GUILD)}`).to.equal(`${CAT} 1 0`);
+		});
+	});
+
+	it("rule E11: a sender with three kept messages is refused before anything changes, until they have arrived", () => {
+		playPets((shop, _, world) => {
+			shop.setInbox(true);
+			const send = () => {
+				const commit = shop.start(() =>
+					answerOf(transaction([shop.of(ANN)], (ctx) => ctx.send(shop.tip, DAN, 1))),
+				);
+				shop.pay(ANN);
+				return shop.answer(commit);
+			};
+			expect([1, 2, 3, 4].map(send).join(" ")).to.equal("committed committed committed aborted");
+			world.wait(1500);
+			shop.setInbox(false);
+			world.wait(45);
+			expect(`${send()} ${shop.tips()} ${shop.of(ANN).data.coins}`).to.equal("committed 4 5");
+			shop.desert();
+			expect(world.store(MARKER_STORE).keys().size()).to.equal(0);
+		});
+	});
+
+	for (const effect of ["crashAfter", "loseAnswer", "landLate", "duplicate"] as const) {
+		it(`rule E11: it arrives once with ${effect} at each write of the forwarding, though its id is forgotten`, () => {
+			for (let nth = 1; nth <= 5; nth++) {
+				playPets((shop, other, world) => {
+					keepOne(shop);
+					world.wait(5);
+					shop.run(() => shop.driver.saveAll()).unwrap();
+					shop.setInbox(false);
+					const fault = shop.outage({ op: "UpdateAsync", durableOnly: true, nth, count: 1, effect });
+					world.wait(60);
+					expect(fault.hits).to.equal(1);
+					const record = other.record(keyOf(DAN))!;
+					world.store(STORE).set(keyOf(DAN), { ...record, Meta: { ...record.Meta, MessageIds: undefined } });
+					for (const user of [ANN, DAN]) other.joinUntilIn(user);
+					world.wait(120);
+					expect(`${nth}: ${other.of(DAN).data.coins} ${other.kept()}`).to.equal(`${nth}: 1 0`);
+				});
+			}
+		});
+	}
+
+	it("rule E11: two servers that forward it deliver it once", () => {
+		for (let seed = 1; seed <= 8; seed++) {
+			playPets(
+				(shop, other, world) => {
+					keepOne(shop);
+					other.run(() => other.driver.peek(ANN)).unwrap();
+					world.wait(10);
+					shop.setInbox(false);
+					world.wait(200);
+					expect(`${other.join(DAN).profile.data.coins} ${other.kept()}`).to.equal("1 0");
+				},
+				{ seed },
+			);
+		}
+	});
+
+	it("the last release leaves a kept message for a server that knows it", () => {
+		playPets(
+			(shop, other, world) => {
+				keepOne(shop);
+				shop.desert();
+				shop.setInbox(false);
+				expect(other.owners()).to.equal(`${CAT}`);
+				other.pay(ANN);
+				other.desert();
+				expect(`${other.kept()} ${other.server.warnings.size()}`).to.equal("1 0");
+				const third = new PetShop(world);
+				third.join(ANN);
+				world.wait(20);
+				expect(third.tips()).to.equal(1);
+			},
+			{ release: "47c3ce2", kilobytes: 20 },
+		);
+	});
+
+	it("a restore of its sender does not send it again", () => {
+		playPets((shop, other, world) => {
+			keepOne(shop);
+			shop.desert();
+			const at = other.server.platform.time() + 60;
+			world.wait(3700);
+			shop.setInbox(false);
+			other.join(ANN);
+			world.wait(60);
+			other.leave(ANN);
+			other.waitUntilFree(keyOf(ANN));
+			other.run(() => other.driver.restoreAt(ANN, at)).unwrap();
+			other.join(ANN);
+			world.wait(60);
+			expect(`${other.tips()} ${other.kept()}`).to.equal("1 0");
+		});
+	});
+};

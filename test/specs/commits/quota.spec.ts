@@ -1,0 +1,185 @@
+import { transaction } from "../../../src";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { same } from "../assertions";
+import { STORE } from "../game";
+import { ANN, BOB, CAT, DAN, GUILD, keyOf, Kind, KINDS, petOf, PetShop, playPets } from "./petShop";
+
+/** Bob gives his new pet away, and everybody leaves. It must not double. Returns the commit's answer. */
+function giveAndRun(shop: PetShop, other: PetShop, kind: Kind, stop?: () => void): string | undefined {
+	const commit = shop.begin(kind);
+	const pet = petOf(kind);
+	const isShown = shop.of(BOB).data.pets.includes(pet);
+	shop.give(BOB, CAT, pet);
+	shop.desert();
+	stop?.();
+	same(shop.warned("edits are dropped"), 0, `the drops in a ${kind}`);
+	same(other.owners(pet), isShown ? `${CAT}` : pet === "dragon" ? `${ANN}` : "", `who has the pet of a ${kind}`);
+	return commit.answer;
+}
+
+const FLOODS: ReadonlyArray<[string, (by: PetShop) => unknown]> = [
+	["messages", (by) => by.tip.send(BOB, 0)],
+	["reads", (by) => by.driver.peek(BOB)],
+];
+
+export = () => {
+	for (const [name, flood] of FLOODS) {
+		for (const isHere of [true, false]) {
+			it(`rule E13: the ${name} of ${isHere ? "its own" : "another"} server leave a commit the key's quota`, () => {
+				for (const kind of KINDS) {
+					playPets(
+						(shop, other, world) => {
+							const by = isHere ? shop : other;
+							const stop = by.click(() => flood(by));
+							world.wait(20);
+							expect(giveAndRun(shop, other, kind, stop)).to.equal("committed");
+						},
+						{ kilobytes: 200 },
+					);
+				}
+			});
+		}
+	}
+
+	it("rule E13: so do 200 reads in one frame", () => {
+		playPets(
+			(shop, other, world) => {
+				for (let count = 0; count < 200; count++) other.start(() => other.driver.peek(BOB));
+				world.wait(2);
+				expect(giveAndRun(shop, other, "trade")).to.equal("committed");
+			},
+			{ kilobytes: 200 },
+		);
+	});
+
+	it("rule E13: a commit waits for the quota that saves have used, also those on the server before", () => {
+		for (const kind of KINDS) {
+			for (const hops of [false, true]) {
+				playPets(
+					(shop, other) => {
+						const by = hops ? other : shop;
+						if (hops) other.join(BOB);
+						for (let saves = 0; saves < (hops ? 15 : 19); saves++) {
+							by.pay(BOB);
+							by.save(by.of(BOB)).unwrap();
+						}
+						if (hops) shop.join(BOB);
+						expect(giveAndRun(shop, other, kind)).to.equal("committed");
+					},
+					{ kilobytes: 200 },
+				);
+			}
+		}
+	});
+
+	it("rule E13: saves without a pause drop no edit", () => {
+		for (const seconds of [5, 9, 45, 62, 70]) {
+			playPets(
+				(shop, other, world) => {
+					shop.click(() => shop.of(BOB).active && [shop.pay(BOB), shop.of(BOB).save()]);
+					world.wait(seconds);
+					giveAndRun(shop, other, "trade");
+				},
+				{ kilobytes: 200 },
+			);
+		}
+	});
+
+	it("rule E13: a lockless key is locked only with room for its prepare", () => {
+		playPets(
+			(shop, other) => {
+				const guild = other.guild();
+				for (let saves = 0; saves < 18; saves++) {
+					other.run(() => [guild.edit((data) => (data.coins += 1)), guild.save().unwrap()]);
+				}
+				expect(giveAndRun(shop, other, "guild")).to.equal("committed");
+			},
+			{ kilobytes: 200 },
+		);
+	});
+
+	it("rule E13: a flooded recipient and a flooded sender drop no edit", () => {
+		playPets(
+			(shop, other, world) => {
+				const stop = other.click(() => other.tip.send(DAN, 0));
+				shop.click(() => shop.tip.send(ANN, 0));
+				world.wait(20);
+				expect(giveAndRun(shop, other, "send", stop)).to.equal("committed");
+				world.wait(900);
+				expect(other.join(DAN).profile.data.coins).to.equal(1);
+			},
+			{ kilobytes: 200 },
+		);
+	});
+
+	for (const what of ["messages", "reads", "saves"]) {
+		it(`rule E13: ${what} leave a commit the server's requests`, () => {
+			for (const kind of KINDS) {
+				playPets((shop, other, world) => {
+					for (let user = 10; what === "saves" && user < 40; user++) shop.join(user);
+					shop.click((count) => {
+						if (!shop.of(CAT).active) return;
+						if (what === "messages") shop.tip.send(100 + count, 1);
+						if (what === "reads") shop.driver.peek(100 + count);
+						for (let user = 10; what === "saves" && user < 40 && count % 5 === 0; user++) {
+							shop.start(() => [shop.pay(user), shop.of(user).save()]);
+						}
+					});
+					world.waitUntil(() => shop.server.warnings.size() > 100, 200);
+					expect(giveAndRun(shop, other, kind)).to.equal("committed");
+				});
+			}
+		});
+	}
+
+	it("rule E5: a lockless key prepares within its lease, though the commit waits for its turn", () => {
+		playPets((shop, other, world) => {
+			const [cat, guild, theirs] = [shop.of(CAT), shop.guild(), other.guild()];
+			shop.outage({ key: keyOf(BOB), until: world.now() + 10 });
+			shop.begin("trade");
+			shop.pay(BOB);
+			const commit = shop.start(() =>
+				transaction(
+					[cat, guild],
+					(ctx) => [cat, guild].forEach((each) => ctx.edit(each, (data) => (data.coins += 1))),
+					{ lockTtlSeconds: 2 },
+				).unwrap(),
+			);
+			world.wait(0.8);
+			other.start(() => [theirs.edit((data) => (data.coins += 1)), theirs.save()]);
+			shop.pay(CAT);
+			expect(`${shop.answer(commit)} ${cat.data.coins}`).to.equal("committed 2");
+		});
+	});
+
+	it("rule E14: neither a closing server nor a refused message aborts the commit on a lockless key", () => {
+		for (const closes of [true, false]) {
+			playPets((shop, other, world) => {
+				const record = shop.record(GUILD)!;
+				const Inbox = table.create(50, 0).map((_, index) => ({ Id: `1~${index}`, Name: "spam" }));
+				world.store(STORE).set(GUILD, { ...record, Meta: { ...record.Meta, Inbox } });
+				const guild = closes ? other.guild() : undefined;
+				shop.outage({ store: MARKER_STORE, effect: "delay", seconds: 5, count: 1 });
+				const commit = shop.begin("guild");
+				shop.give(BOB, CAT);
+				world.waitUntil(() => shop.record(GUILD)!.Pending !== undefined, 5);
+				other.run(() => guild?.edit((data) => (data.coins += 10)) ?? other.tip.send(GUILD, 1));
+				other.desert();
+				expect(`${shop.answer(commit)} ${shop.owners()}`).to.equal(`committed ${CAT}`);
+				expect(shop.run(() => shop.driver.peek(GUILD)).unwrap()?.coins).to.equal(closes ? 11 : 1);
+			});
+		}
+	});
+
+	it("a small record counts no traffic, and a broken count keeps nobody out", () => {
+		playPets((shop, _, world) => {
+			const record = shop.record(keyOf(DAN))!;
+			world
+				.store(STORE)
+				.set(keyOf(DAN), { ...record, Meta: { ...record.Meta, Traffic: { Bytes: 9e9, Earlier: ["x"] } } });
+			shop.join(DAN);
+			expect(shop.answer(shop.begin("send"))).to.equal("committed");
+			for (const user of [BOB, DAN]) expect(shop.record(keyOf(user))!.Meta.Traffic).never.to.be.ok();
+		});
+	});
+};

@@ -1,0 +1,146 @@
+import { editing, trade } from "../../../src";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { STORE } from "../game";
+import { ANN, answerOf, BOB, CAT, DAN, keyOf, petOf, playPets } from "./petShop";
+
+export = () => {
+	it("rule E7: others wait 5 s for a slow commit, then Baton warns and stores them", () => {
+		const causes = new Array<string>();
+		const onMetric = (name: string, _: number, tags: Readonly<Record<string, string>>) => {
+			if (name === "tails.uncovered") causes.push(tags.cause);
+		};
+		playPets(
+			(shop, other, world) => {
+				shop.outage({ key: keyOf(BOB) });
+				shop.begin("trade");
+				for (const user of [BOB, CAT]) shop.pay(user);
+				expect(
+					shop.answer(
+						shop.start(() => answerOf(shop.of(CAT).save())),
+						6.5,
+					),
+				).to.equal("ok");
+				expect(`${causes.join()} ${shop.warned("is slow")}`).to.equal("trade 1");
+				for (const user of [BOB, CAT]) shop.pay(user);
+				world.wait(4);
+				shop.server.crash();
+				expect(other.owners()).to.equal(`${ANN}`);
+				expect(other.of(CAT).data.coins).to.equal(2);
+			},
+			{ driver: { onMetric } },
+		);
+	});
+
+	it("rule E8: while a commit is stuck, new trades are busy and its players' saves get an answer", () => {
+		playPets((shop, _, world) => {
+			const dan = shop.join(DAN).profile;
+			const outage = shop.outage({ key: keyOf(BOB) });
+			const commit = shop.begin("trade");
+			shop.pay(BOB);
+			expect(answerOf(shop.save(shop.of(BOB)))).to.equal("roblox");
+			const another = () =>
+				answerOf(
+					trade(
+						shop.of(CAT),
+						dan,
+						editing((a) => (a.coins += 1)),
+					),
+				);
+			expect(shop.run(another)).to.equal("busy");
+			world.wait(100);
+			expect(shop.warned("is stuck")).to.equal(2);
+			outage.remove();
+			expect(`${shop.answer(commit)} ${shop.run(another)}`).to.equal("committed committed");
+			expect(shop.coins(keyOf(BOB))).to.equal(1);
+		});
+	});
+
+	it("rule E8: the locks of a stuck commit do not age", () => {
+		playPets(
+			(shop, other, world) => {
+				const outage = shop.outage({ store: MARKER_STORE });
+				const commit = shop.begin("transaction");
+				shop.give(BOB, CAT);
+				world.wait(400);
+				expect(other.arrive(ANN).cause?.type).to.equal("profile_locked");
+				outage.remove();
+				expect(shop.answer(commit)).to.equal("committed");
+			},
+			{ driver: { handoff: false } },
+		);
+	});
+
+	for (const kind of ["purchase", "transaction"] as const) {
+		it(`rule E8: a ${kind} that has answered undecided still takes edits, and a release waits for them`, () => {
+			playPets((shop, other, world) => {
+				const outage = shop.outage(kind === "purchase" ? {} : { store: MARKER_STORE });
+				expect(shop.answer(shop.begin(kind))).to.equal("undecided");
+				world.wait(100);
+				for (let clicks = 0; clicks < 5; clicks++) shop.give(BOB, CAT, petOf(kind));
+				expect(answerOf(shop.save(shop.of(BOB)))).to.equal("undecided");
+				for (const user of [ANN, BOB]) shop.leave(user);
+				world.wait(100);
+				outage.remove();
+				shop.desert();
+				expect(other.owners(petOf(kind))).to.equal(`${CAT}`);
+			});
+		});
+	}
+
+	it("rule E9: without edits on top an abort is undone at once, and edits go on from there", () => {
+		playPets((shop, other, world) => {
+			const outage = shop.outage({ store: STORE, nth: 2 });
+			const commit = shop.begin("trade");
+			const seen = new Array<string>();
+			shop.of(ANN).onChanged.connect(({ pets }) => seen.push(pets.join()));
+			world.waitUntil(() => !seen.isEmpty(), 20);
+			expect(`${seen.join()} ${commit.answer}`).to.equal("dragon nil");
+			for (const giver of [BOB, ANN]) shop.give(giver, CAT);
+			world.wait(200);
+			outage.remove();
+			expect(`${shop.answer(commit)} ${shop.ended.size()}`).to.equal("aborted 0");
+			expect(other.owners()).to.equal(`${CAT}`);
+		});
+	});
+
+	for (const kind of ["trade", "transaction"] as const) {
+		it(`rule E10: if a ${kind} loses a lock, only an edited participant's session ends, with a warning`, () => {
+			for (const isEdited of [true, false]) {
+				playPets((shop, other, world) => {
+					const record = shop.record(keyOf(ANN))!;
+					world
+						.store(STORE)
+						.set(keyOf(ANN), { ...record, Lock: undefined, Meta: { ...record.Meta, Turn: 9 } });
+					shop.pay(BOB, 5);
+					const commit = shop.begin(kind);
+					if (isEdited) shop.pay(BOB);
+					const saved = shop.start(() => answerOf(shop.of(BOB).save()));
+					expect(shop.answer(commit)).to.equal("aborted");
+					expect(shop.answer(saved)).to.equal(isEdited ? "unresolved_transaction" : "ok");
+					expect(shop.ended.includes(`${BOB} transaction_unfinished`)).to.equal(isEdited);
+					expect(shop.warned("edits are dropped")).to.equal(isEdited ? 1 : 0);
+					expect(`${other.owners()} ${other.of(BOB).data.coins}`).to.equal(`${ANN} 5`);
+				});
+			}
+		});
+	}
+
+	it("rule E10: a server that closes with a stuck commit leaves all or none to the last release", () => {
+		for (const nth of [1, 2]) {
+			playPets(
+				(shop, other) => {
+					shop.outage({ key: keyOf(BOB), nth });
+					shop.begin("trade");
+					for (const user of [ANN, BOB]) shop.pay(user);
+					shop.desert();
+					// A record that is settled takes its edits.
+					expect(shop.warned("edits are dropped")).to.equal(nth === 1 ? 2 : 1);
+					expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
+						nth === 1 ? `${ANN} 0` : `${BOB} 1`,
+					);
+				},
+				{ release: "47c3ce2" },
+			);
+		}
+	});
+};
