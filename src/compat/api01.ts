@@ -122,7 +122,7 @@ export function trade01<T extends object>(
 	let hasRun = false;
 	const watched: typeof mutate = (dataA, dataB) => {
 		hasRun = true;
-		return forPair(mutate)(dataA, dataB);
+		return forPair(mutate, a.context.store.platform)(dataA, dataB);
 	};
 	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? watched : mutate, named);
 	if (!result.success) return tradeError01(result.error, a, hasRun);

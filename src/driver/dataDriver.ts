@@ -10,6 +10,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { idOrKey, UserLike } from "../platform/user";
 import { listVersions } from "../repair/history";
 import { err, ok, Result } from "../result";
+import { forOne } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { Transactable } from "../transaction/context";
@@ -198,7 +199,8 @@ export class DataDriver<T extends object> {
 			);
 		if (this.sessions !== undefined) error(`Baton: define the message "${name}" before driver.attach`, 2);
 		const { context, messages } = this.parts;
-		if (!context.messages.define(name, apply)) error(`Baton: "${name}" is defined already`, 2);
+		if (!context.messages.define(name, forOne(apply, this.platform)))
+			error(`Baton: "${name}" is defined already`, 2);
 		return new OpenMessage<M>(name, messages.messenger);
 	}
 

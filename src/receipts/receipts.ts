@@ -1,4 +1,5 @@
 import { DataDriver } from "../driver/dataDriver";
+import { forOne } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError, signed } from "../errors";
@@ -106,7 +107,9 @@ function process<T extends object>(
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	return grant(profile, id, `the function of ${product}`, (data) =>
-		handler !== undefined ? handler(data, receipt) : error(`receipts has no function for ${product}`, 0),
+		handler !== undefined
+			? forOne(handler, driver.platform)(data, receipt)
+			: error(`receipts has no function for ${product}`, 0),
 	);
 }
 

@@ -2,6 +2,7 @@ import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Platform } from "../platform/platform";
+import { warnOfIgnoredData } from "./ignoredData";
 
 /** `T` with all its fields writable, also those of tables inside it: what the function of `edit` gets. */
 export type Draft<T> = T extends string | number | boolean | undefined | buffer
@@ -51,12 +52,14 @@ function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 	return keys === undefined ? draftOf(data, sources) : draftAlong(data, keys, sources);
 }
 
-/** The data after an edit. What its function returns is ignored. Throws what it throws. */
-export function edited<D>(edit: Edit, data: D, second?: unknown): D {
+/** The data after an edit. What its function returns is ignored; `platform` warns if that is a slip. Throws what it throws. */
+export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, second?: unknown): D {
 	const sources: Sources = new Map();
 	const draft = draftFor(edit, data as object, sources);
-	edit.change(draft, second);
-	return fold(draft, data as object, sources) as D;
+	const returned = edit.change(draft, second);
+	const changed = fold(draft, data as object, sources) as D;
+	if (changed === data && platform !== undefined) warnOfIgnoredData(platform, edit.change, returned, data as object);
+	return changed;
 }
 
 /** Several data after one edit, which `call` runs on their drafts; false if it returns false. */
@@ -64,11 +67,20 @@ export function editedTogether(
 	edit: Edit,
 	all: ReadonlyArray<object>,
 	call: (drafts: Array<object>) => unknown,
+	platform: Platform,
 ): Array<object> | false {
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
-	if (call(drafts) === false) return false;
-	return all.map((data, index) => fold(drafts[index], data, sources));
+	const returned = call(drafts);
+	if (returned === false) return false;
+	const changed = all.map((data, index) => fold(drafts[index], data, sources));
+	if (typeIs(returned, "table") && changed.every((data, index) => data === all[index])) {
+		// The function of `ctx.edit` would return one profile's data, the others a list.
+		all.forEach((data, index) =>
+			warnOfIgnoredData(platform, edit.change, rawget(returned, index + 1) ?? returned, data),
+		);
+	}
+	return changed;
 }
 
 /** What {@link editing} has wrapped. Its arguments do not tell a trade's second data from a message: the caller does. */
@@ -85,23 +97,31 @@ export function editing<D, M = defined | void, R = D>(
 ): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
 	// The call that takes the result decides `R`. Only that of a trade or transaction can be false.
 	const edit = readEdit("editing", change, path);
-	const update = (data: unknown, second: unknown): R => edited(edit, data, second) as R;
+	const update = (data: unknown, second: unknown): R => edited(edit, data, undefined, second) as R;
 	wrapped.set(update, edit);
 	return update;
 }
 
-/** The function for a trade: one of {@link editing} gets two drafts, any other is returned as it is. */
-export function forPair<F extends Callback>(change: F): F {
+/** The function for a message or a receipt: one of {@link editing} warns on `platform`, any other is returned as it is. */
+export function forOne<F extends Callback>(change: F, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((a: object, b: object) => editedTogether(edit, [a, b], (drafts) => edit.change(drafts[0], drafts[1]))) as F;
+	return ((data: object, second: unknown) => edited(edit, data, platform, second)) as F;
+}
+
+/** The function for a trade: one of {@link editing} gets two drafts, any other is returned as it is. */
+export function forPair<F extends Callback>(change: F, platform: Platform): F {
+	const edit = wrapped.get(change);
+	if (edit === undefined) return change;
+	return ((a: object, b: object) =>
+		editedTogether(edit, [a, b], (drafts) => edit.change(drafts[0], drafts[1]), platform)) as F;
 }
 
 /** The same for `driver.transaction`, whose function gets a list of drafts. */
-export function forList<F extends Callback>(change: F): F {
+export function forList<F extends Callback>(change: F, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, edit.change)) as F;
+	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, edit.change, platform)) as F;
 }
 
 function explain(): never {
@@ -124,10 +144,11 @@ const advised = new WeakSet<Platform>();
 
 /** The function for `update` that makes a profile's edit. In Studio, the first slow one without a path warns. */
 export function updateFor(edit: Edit, platform: Platform): <D>(data: D) => D {
-	if (!platform.isStudio || edit.keys !== undefined || advised.has(platform)) return (data) => edited(edit, data);
+	if (!platform.isStudio || edit.keys !== undefined || advised.has(platform))
+		return (data) => edited(edit, data, platform);
 	return (data) => {
 		const since = platform.clock();
-		const changed = edited(edit, data);
+		const changed = edited(edit, data, platform);
 		const seconds = platform.clock() - since;
 		if (seconds > SLOW_SECONDS && !advised.has(platform)) {
 			advised.add(platform);

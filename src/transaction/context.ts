@@ -82,12 +82,17 @@ export class Staging implements TransactionContext {
 		change: (data: Draft<T>) => defined | void,
 		path?: EditPath,
 	): void {
-		const { handle, key } = this.find(profile, "edit");
+		const { handle, key, context } = this.find(profile, "edit");
 		const edit = readEdit("ctx.edit", change, path);
 		// Nothing will be committed, and refused data may have a cycle.
 		if (this.refused !== undefined || this.isCancelled) return;
 		const staged = this.staged.get(handle);
-		const changed = editedTogether(edit, [this.get(profile)], ([draft]) => edit.change(draft));
+		const changed = editedTogether(
+			edit,
+			[this.get(profile)],
+			([draft]) => edit.change(draft),
+			context.store.platform,
+		);
 		if (this.staged.get(handle) !== staged)
 			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		if (changed === false) this.isCancelled = true;

@@ -71,7 +71,9 @@ export function trade<T extends object>(
 	}
 	const id = options.id ?? a.context.store.platform.http.GenerateGUID(false);
 	if (a === b) return err(sameProfile(a));
-	return whileReserved(a.context.store.platform, [a, b], busy, () => tradeReserved(a, b, forPair(mutate), id));
+	return whileReserved(a.context.store.platform, [a, b], busy, () =>
+		tradeReserved(a, b, forPair(mutate, a.context.store.platform), id),
+	);
 }
 
 function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {

@@ -6,6 +6,7 @@ import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { Admission } from "../../data/check/storable";
 import { Delivered, isKept } from "./inbox";
+import { detached, writableCopy } from "../../data/copies";
 import { StoredMessage, StoredRecord } from "../types";
 
 /** Largest message, in bytes of its JSON text. */
@@ -51,11 +52,12 @@ export class MessageRules<T extends object> {
 		return true;
 	}
 
-	/** Checks what a message carries, and deep-freezes it. Errors: `invalid_data`. Does not yield. */
+	/** Checks what a message carries, and returns a frozen copy. Errors: `invalid_data`. Does not yield. */
 	public admit(key: string, store: string, value: unknown): Result<unknown> {
 		if (value === undefined) return ok(undefined);
-		const admitted = this.admission.admit(value, "message");
-		if (admitted.ok) return ok(this.admission.copy(value));
+		const copy = detached(value);
+		const admitted = this.admission.admit(copy, "message");
+		if (admitted.ok) return ok(copy);
 		const message = `Baton: a message to "${key}" in store "${store}" was not sent: ${admitted.path} ${admitted.reason}.`;
 		return err(new BatonError("invalid_data", message, { store, key, path: admitted.path }));
 	}
@@ -132,8 +134,8 @@ export class MessageRules<T extends object> {
 	}
 
 	private run(kind: Apply, data: object, value: unknown) {
-		this.admission.admit(value);
-		return noYield(() => kind(this.gate.forGame(data), this.admission.copy(value)), this.platform.task.cancel);
+		// The function may put the message into its draft and change it there, and may run again.
+		return noYield(() => kind(this.gate.forGame(data), writableCopy(value)), this.platform.task.cancel);
 	}
 
 	private kindOf(message: StoredMessage): Apply | undefined {
