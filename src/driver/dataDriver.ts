@@ -85,6 +85,7 @@ export class DataDriver<T extends object> {
 			handOver: (profile, isForNobody) => this.sessions?.handOver(profile, isForNobody),
 			hasLeft: (player) => this.sessions?.hasLeft(player) === true,
 			onLost: (profile) => this.sessions?.profileLost(profile),
+			onReacquire: (profile, failure) => this.sessions?.afterReacquire(profile, failure),
 			onBarred: (profile) => this.profileBarred(profile),
 		});
 		this.parts = parts;

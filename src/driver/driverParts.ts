@@ -18,7 +18,7 @@ import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
 import { DriverSettings } from "./options";
 import { MessageLink } from "./messageLink";
-import { ProfileOpener } from "./profileOpener";
+import { OpenerParts, ProfileOpener } from "./profileOpener";
 import { ServerState } from "./serverState";
 import { SharingLink } from "./sharingLink";
 import { storePlace } from "./storePlace";
@@ -37,6 +37,7 @@ export interface PartsListener<T extends object> {
 	readonly hasLeft: (player: Player) => boolean;
 	/** The lock of a profile is another server's. */
 	readonly onLost: (profile: OpenProfile<T>) => void;
+	readonly onReacquire: OpenerParts<T>["onReacquire"];
 	/** A trade left a profile to the next load. */
 	readonly onBarred: (profile: OpenProfile<T>) => void;
 }
@@ -160,6 +161,7 @@ export class DriverParts<T extends object> {
 				this.tellLost(profile);
 				hears.onLost(profile);
 			},
+			onReacquire: hears.onReacquire,
 			onBarred: hears.onBarred,
 		});
 	}

@@ -1,8 +1,9 @@
-import { BatonError } from "../errors";
+import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { Signal } from "../util/signal";
 import { Waiter } from "../util/waiter";
+import { isStranded } from "../session/adoption";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
@@ -10,6 +11,9 @@ import { DriverParts } from "./driverParts";
 import { isHere } from "./isHere";
 import { Kernel } from "./kernel";
 import { loadFailedMessage, SESSION_END_MESSAGES, SessionEndReason } from "./sessionEnd";
+
+/** Seconds that a game has to get a profile back after a failed `reacquire`. */
+const STRANDED_SECONDS = 15;
 
 /** One stay of one Player instance on this server. */
 interface PlayerSession<T extends object> {
@@ -20,6 +24,8 @@ interface PlayerSession<T extends object> {
 	/** Whether the game's server was told of the player; one who was asked for may come before that. */
 	announced: boolean;
 	profile?: OpenProfile<T>;
+	/** The first failure of `reacquire` since the player last had the profile. */
+	strandedBy?: BatonError;
 	readonly loaded: Waiter<Result<OpenProfile<T>>>;
 }
 
@@ -86,6 +92,25 @@ export class PlayerSessions<T extends object> {
 		const { state } = profile;
 		const reason = state.kind === "lost" ? state.reason : undefined;
 		this.finish(session, reason === "restored" ? "restored" : reason === "gone" ? "erased" : "lock_lost");
+	}
+
+	/** Ends the session of a player whom a failed `reacquire` leaves without data, unless they come back. Does not yield. */
+	public afterReacquire(profile: OpenProfile<T>, failure: BatonError | undefined): void {
+		const session = profile.player !== undefined ? this.sessions.get(profile.player) : undefined;
+		if (session?.profile !== profile) return;
+		if (failure === undefined) session.strandedBy = undefined;
+		if (failure === undefined || session.strandedBy !== undefined || !isStranded(profile, failure)) return;
+		session.strandedBy = failure;
+		this.platform.task.delay(STRANDED_SECONDS, () => {
+			if (session.strandedBy !== failure) return;
+			session.strandedBy = undefined;
+			const { context, opener } = this.parts;
+			if (!session.present || context.isClosing || opener.active(session.key) !== undefined) return;
+			this.platform.warn(
+				signed(`the session of ${session.player.Name} ends, since reacquire has failed: ${failure.message}`),
+			);
+			this.finish(session, "load_failed");
+		});
 	}
 
 	/** A trade of the profile is unsettled: the session ends, the lock alone is released, and the next load settles it. */

@@ -34,6 +34,8 @@ export interface OpenerParts<T extends object> {
 	readonly hasLeft: (player: Player) => boolean;
 	/** A profile was closed since its lock is another server's. */
 	readonly onLost: (profile: OpenProfile<T>) => void;
+	/** A call of `reacquire` has ended. */
+	readonly onReacquire: (profile: OpenProfile<T>, failure: BatonError | undefined) => void;
 	/** A trade left a profile to the next load. */
 	readonly onBarred: (profile: OpenProfile<T>) => void;
 }
@@ -264,6 +266,7 @@ export class ProfileOpener<T extends object> {
 				return inOwnThread(context.store.platform, () => {
 					const taken = reacquire(profile, hooks);
 					reacquiring = undefined;
+					this.parts.onReacquire(profile, taken.success ? undefined : taken.error);
 					shared.resolve(taken);
 					return taken;
 				});

@@ -53,6 +53,7 @@ export class StoreDriver {
 			handOver: ignore,
 			hasLeft: () => false,
 			onLost: ignore,
+			onReacquire: ignore,
 			onBarred: ignore,
 		});
 		this.parts = parts;

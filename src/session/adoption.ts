@@ -37,6 +37,7 @@ export function adopt<T extends object>(profile: OpenProfile<T>, seconds: number
 
 /** As `Profile.reacquire`, for one caller at a time. Yields. */
 export function reacquire<T extends object>(profile: OpenProfile<T>, hooks: ReacquireHooks): Result<undefined> {
+	let isHurried = false;
 	for (;;) {
 		const { state } = profile;
 		if (state.kind === "open") return ok(undefined);
@@ -53,9 +54,21 @@ export function reacquire<T extends object>(profile: OpenProfile<T>, hooks: Reac
 				// Another server may have the record, and the store has not answered.
 				return err(profile.closedError() ?? releasedProfile(profile.name));
 			}
+			// An earlier call has failed, and its lock is given up first: not after a pause of up to 30 s.
+			if (!state.withData && !isHurried) {
+				isHurried = true;
+				profile.queue.hurry();
+				continue;
+			}
 		}
 		profile.changes.wait();
 	}
+}
+
+/** Whether this failure of `reacquire` leaves the game without data, and not by its own release or load. */
+export function isStranded<T extends object>({ active, state }: OpenProfile<T>, failure: BatonError): boolean {
+	if (active || failure.type === "already_loaded") return false;
+	return failure.type !== "released" || (state.kind === "leaving" && state.isMarked === true);
 }
 
 /** The lock was given up: one write finds out whether somebody had the record since. */

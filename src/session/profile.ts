@@ -84,6 +84,8 @@ export interface Profile<T extends object> {
 	 * has had the profile since the player left. `profile_closed`. `roblox` if the data store fails: the profile stays
 	 * released. `undecided` and `unresolved_transaction` if its last trade or transaction was not finished: use
 	 * `driver.load`.
+	 *
+	 * If the store or an unfinished trade makes it fail, and the key is not open again 15 s later, the player is kicked.
 	 */
 	reacquire(): Result<undefined>;
 
