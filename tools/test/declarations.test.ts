@@ -91,7 +91,7 @@ test("a game of any release can match its error types exhaustively", () => {
 	};
 	for (const release of RELEASES) {
 		const errors = execFileSync("git", ["show", `${release}:src/errors.ts`], { cwd: root, encoding: "utf8" });
-		const released = `type Released =${/type ErrorType =([^;]+;)/.exec(errors)![1]}`;
+		const released = `type Released =${/type (?:Default)?ErrorType =(?! ErrorTypeOf)([^;]+;)/.exec(errors)![1]}`;
 		const path = entry.replace("index.d.ts", "game.ts");
 		const game = [GAME, games[release], released, EXHAUSTIVE, INFERRED].join("\n");
 		const program = programOf([path], { ...options, noUnusedLocals: false }, new Map([...files, [path, game]]));
