@@ -45,11 +45,15 @@ export class RequestBudget {
 		return left >= math.min(RESERVE.base + RESERVE.each * this.claims, RESERVE.most) + spare;
 	}
 
+	/** Whether commits need what is left. Does not yield. */
+	public isShort(): boolean {
+		return (this.claims > 0 || !this.isCounted) && !this.hasRoom(LEAD);
+	}
+
 	/** Yields while commits need what is left, and `goesOn` agrees. Returns false if they still do. */
 	public giveWay(goesOn?: () => boolean): boolean {
-		if (this.claims === 0 && this.isCounted) return true;
 		const deadline = this.platform.clock() + GIVE_WAY_SECONDS;
-		while (!this.hasRoom(LEAD)) {
+		while (this.isShort()) {
 			if (this.platform.clock() >= deadline || goesOn?.() === false) return false;
 			this.platform.task.wait(POLL_SECONDS);
 		}

@@ -27,7 +27,7 @@ export interface LocklessProfile<T extends object> {
 
 	/**
 	 * Reads the data that are stored now, and adds the updates that wait here. Gives the defaults if nothing is stored.
-	 * Writes nothing. If another server is in the middle of a transaction with this record, `fetch` waits for it. Yields.
+	 * Writes nothing. If any server is in the middle of a transaction with this record, `fetch` waits for it. Yields.
 	 *
 	 * Errors: `invalid_record`, `outdated`, `migration_mismatch`, `migration_failed`, `invalid_data`,
 	 * `unresolved_transaction`, `tx_marker_invalid`, `roblox`, `profile_closed`.

@@ -1,6 +1,7 @@
 import { Answer } from "../backend/backend";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { unresolvedTransaction } from "../record/recordErrors";
 import { asTransform, Decided } from "../record/shape";
 import { StoredMeta, StoredRecord } from "../record/types";
 import { KeyMemory } from "../recovery/clearing";
@@ -193,6 +194,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	/** Whether the outcome of a transaction of this server is not known. Does not yield. */
 	public setUndecided(isUndecided: boolean): void {
 		this.isUndecided = isUndecided;
+		if (!isUndecided) this.context.store.platform.task.defer(() => this.changes.tell());
 	}
 
 	/**
@@ -342,12 +344,17 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		const { context, key, memory } = this;
 		const deadline = context.store.platform.clock() + WAIT_SECONDS;
 		let length = FIRST_PENDING_PAUSE;
+		// This server's own commit may be retried for longer than a reader waits before it aborts one.
+		const awaitOwnCommit = (): boolean =>
+			this.changes.until(() => this.commit === undefined && !this.isUndecided, deadline);
 		const pause = (why: BatonError): BatonError | undefined => {
 			if (context.store.platform.clock() >= deadline) return why;
 			this.changes.wait(length);
 			length = math.min(length * 2, LAST_PENDING_PAUSE);
+			if (!awaitOwnCommit()) return why;
 		};
 		for (let look = 0; look < LOOKS; look++) {
+			if (!awaitOwnCommit()) return err(unresolvedTransaction(context.store.name, key));
 			const before = this.bases;
 			const found = readThrough(context, key, { purpose: "fetch", memory, retry: context.retry, pause });
 			const closed = this.closedError();

@@ -84,7 +84,8 @@ export function editedTogether(
 }
 
 /** What {@link editing} has wrapped. Its arguments do not tell a trade's second data from a message: the caller does. */
-const wrapped = new WeakMap<Callback, Edit>();
+// The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
+const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
 
 /**
  * Lets the function of a trade, a message, a receipt or `driver.transaction` change its data in place, as in

@@ -102,6 +102,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const { before, base } = this.marks;
 		const kept = this.stableVersion === base.version ? base : before;
 		if (kept !== base || !canSave) this.rollBack(kept);
+		if (!canSave) this.commit!.isDeserted = true;
 		this.commit = undefined;
 		this.marks = undefined;
 		this.backlog.leave(this);

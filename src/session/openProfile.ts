@@ -278,7 +278,10 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 
 	/** Edits go on top of a commit, also of an undecided one, until a release is asked for. */
 	private editError(): BatonError | undefined {
-		if (this.live.commit === undefined) return this.closedError();
+		const { commit } = this.live;
+		// A refusal is better than a first edit on an outcome that another server is about to abort.
+		const isDoomed = this.state.kind === "unsure" && commit?.isDeserted === true && !commit.hasEditsOnTop();
+		if (commit === undefined || isDoomed) return this.closedError();
 		return this.active ? undefined : releasedProfile(this.name);
 	}
 
@@ -441,12 +444,15 @@ export class OpenProfile<T extends object> implements Profile<T>, QueueHost, Com
 		const { context, state } = this;
 		const hasData = kind === "save" || kind === "release";
 		const releases = isRelease(kind);
-		if (hasData) context.store.budget?.giveWay(() => this.state === state);
+		const { budget } = context.store;
+		const hadRoom = hasData && budget?.giveWay(() => this.due(true) === kind) === true;
 		const repeated = kind === "save" ? this.sender.toRepeat() : undefined;
 		const part =
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
 		// Writing the tails has taken time, and the session may be in another state now.
 		if (this.state !== state && this.due(true) !== kind) return { kind: "interrupted" };
+		// All saves that have waited for the same generation start now, and may have used up the requests.
+		if (hadRoom && budget.isShort()) return { kind: "interrupted" };
 		const body = part !== undefined ? saving(part) : this.unsaved.withoutData(this.state, this.live.stable);
 		const started = context.store.platform.clock();
 		const answer = this.sender.send(

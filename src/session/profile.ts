@@ -49,7 +49,7 @@ export interface Profile<T extends object> {
 	 * Does not yield: during a trade, transaction or purchase the change goes on top of its outcome. Baton warns of refusals.
 	 *
 	 * Errors: `invalid_data` (with `path`; the profile keeps its data and stays usable), `released`, `lock_lost`,
-	 * `undecided` and `unresolved_transaction` if the session ends with an unfinished trade or transaction.
+	 * `undecided` if a partner has left an undecided transaction, `unresolved_transaction` after an unfinished trade.
 	 */
 	update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>>;
 

@@ -171,6 +171,20 @@ export = () => {
 		}
 	});
 
+	it("rule E14: a server's own fetch aborts none of its commits, however long that takes", () => {
+		playPets((shop, other, world) => {
+			const guild = shop.guild();
+			shop.outage({ key: keyOf(BOB), until: world.now() + 100 });
+			const commit = shop.begin("guild");
+			shop.give(BOB, CAT);
+			const stop = shop.click(() => guild.fetch());
+			world.wait(99);
+			shop.desert();
+			stop();
+			expect(`${commit.answer} ${other.owners()}`).to.equal(`committed ${CAT}`);
+		});
+	});
+
 	it("a small record counts no traffic, and a broken count keeps nobody out", () => {
 		playPets((shop, _, world) => {
 			const record = shop.record(keyOf(DAN))!;

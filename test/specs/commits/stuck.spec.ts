@@ -87,6 +87,21 @@ export = () => {
 		});
 	}
 
+	it("rule E9: once a partner has left an undecided transaction, edits are refused and not dropped", () => {
+		playPets((shop, other, world) => {
+			const outage = shop.outage({ store: MARKER_STORE });
+			expect(shop.answer(shop.begin("transaction"))).to.equal("undecided");
+			shop.leave(ANN);
+			world.wait(0.1);
+			shop.pay(BOB);
+			other.join(ANN);
+			outage.remove();
+			world.wait(40);
+			expect(`${shop.warned("an update was refused")} ${shop.ended.size()}`).to.equal("1 0");
+			expect(other.owners()).to.equal(`${ANN}`);
+		});
+	});
+
 	it("rule E9: without edits on top an abort is undone at once, and edits go on from there", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ store: STORE, nth: 2 });

@@ -132,7 +132,7 @@ export = () => {
 		withArena({}, (arena, world) => {
 			const [a, b] = [arena.join(1), arena.join(2)];
 			world.wait(70);
-			arena.fault({ op: "RemoveAsync", effect: "delay", seconds: 8 });
+			arena.fault({ op: "UpdateAsync", keyPrefix: "CKTxn", nth: 2, effect: "delay", seconds: 8 });
 			arena.start(() => trade(a.profile, b.profile, () => [{ coins: 0 }, { coins: 1 }]));
 			world.wait(2);
 			arena.send(1, 9);

@@ -197,12 +197,12 @@ export = () => {
 			});
 		});
 
-		it("a closing server forces it at once", () => {
+		it("a closing server forces it after 12 s", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				hall.give(guild, "a", 1).unwrap();
 				hall.server.shutdown();
-				must(world.now() < 3, `the shutdown took ${world.now()} s`);
+				must(world.now() > 12 && world.now() < 15, `the shutdown took ${world.now()} s`);
 				same(world.store("CKMarkers").get("x1"), "aborted", "the marker");
 				same(logOf(world), "a", "stored");
 				same(stored(world)?.Pending, undefined, "Pending");

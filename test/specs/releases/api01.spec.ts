@@ -109,7 +109,7 @@ export = () => {
 				const { host, a, b } = scene;
 				host.fault({ store: "CKMarkers", effect: "failBefore" });
 				const paid = shown(host.run(() => host.pay(a, b)));
-				return `${paid} ${shown(host.run(() => a.update((data) => plus(data, 1))))} ${deal(scene)} `;
+				return `${paid} ${shown(host.run(() => a.save()))} ${deal(scene)} `;
 			});
 		});
 

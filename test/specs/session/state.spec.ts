@@ -404,6 +404,17 @@ function textOf(state: SessionState): string {
 }
 
 export = () => {
+	it("an undecided session that leaves waits for the decision if edits are on top", () => {
+		expect(textOf(transition({ kind: "unsure", why: old }, { kind: "leave", hasEditsOnTop: true }))).to.equal(
+			"frozen sent left",
+		);
+	});
+
+	it("a commit that only cleans up no longer keeps the data from the record", () => {
+		const writing: SessionState = { kind: "reserved", phase: "frozen", sent: true, leaveAsked: false };
+		expect(textOf(transition(writing, { kind: "phase", phase: "shared" }))).to.equal("shared");
+	});
+
 	for (const row of TABLE) {
 		const { state } = row;
 		describe(`a session that is "${textOf(state)}"`, () => {
