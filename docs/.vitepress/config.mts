@@ -38,6 +38,7 @@ export default defineConfig({
 				items: [
 					{ text: "Trades", link: "/trades" },
 					{ text: "Transactions", link: "/transactions" },
+					{ text: "Play during a trade", link: "/during-commits" },
 					{ text: "Messages", link: "/reach" },
 					{ text: "Lockless profiles", link: "/lockless" },
 					{ text: "Leaderboards", link: "/leaderboards" },
