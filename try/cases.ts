@@ -7,8 +7,8 @@ export interface ShownCase {
 	readonly name: string;
 	/** What is at stake, in one sentence: it stands over the first picture. */
 	readonly danger: string;
-	/** The verdict if the players get in, where the usual one does not fit. */
-	readonly joined?: string;
+	/** The verdict if it ends as promised, where the usual one does not fit. */
+	readonly verdict?: string;
 	/** Virtual seconds shown before its operation begins. */
 	readonly lead: number;
 	/** How fast it plays unless the viewer chooses. */
@@ -61,7 +61,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "crash-inventory",
 				name: "Crash: four players with 200 pets each",
 				danger: "S1 is about to crash, with new pets and gifts that are not saved yet.",
-				joined: ONE_INSTANT,
+				verdict: ONE_INSTANT,
 				lead: 7,
 				speed: 4,
 			},
@@ -69,7 +69,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "crash-after-many-servers",
 				name: "Crash: after 40 earlier servers",
 				danger: "40 servers have used the game's MemoryStore before, and now S41 is about to crash.",
-				joined: ONE_INSTANT,
+				verdict: ONE_INSTANT,
 				lead: 7,
 				speed: 4,
 			},
@@ -162,6 +162,22 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "trade-committed",
 				name: "Trade: nothing goes wrong",
 				danger: "Two players trade: if only one side were saved, coins would be doubled or lost.",
+				lead: 0.3,
+				speed: 0.25,
+			},
+			{
+				id: "shop-during-trade",
+				name: "Trade: a trader shops meanwhile",
+				danger: "Player 8 has coins for one pet from the shop, and clicks Buy ten times a second during a trade.",
+				verdict: "The trade counts, and the coins for one pet have bought one.",
+				lead: 0.3,
+				speed: 0.25,
+			},
+			{
+				id: "gift-during-trade",
+				name: "Trade: both give the pet away meanwhile",
+				danger: "Player 7 sells a pet to Player 8. Both try to give it to a friend during the trade: it could be doubled.",
+				verdict: "The trade counts, and the pet exists once: Player 10 has it from Player 8.",
 				lead: 0.3,
 				speed: 0.25,
 			},

@@ -78,7 +78,7 @@ export class GameServer {
 		this.world.trace.note(this.server.name, `${profile.key} earns ${coins} coins`);
 	}
 
-	/** The user does something. Does not yield, but while a trade or transaction has the profile. */
+	/** The user does something. Does not yield. */
 	public play(profile: Profile<GameData>): void {
 		const played = this.now();
 		this.server.run(() => profile.update((data) => ({ ...data, played })));

@@ -1,6 +1,7 @@
 import { crashCases } from "./crash";
 import { foundationCases } from "./foundation";
 import { handoffCases } from "./handoff";
+import { impatientCases } from "./impatient";
 import { petCases } from "./petGame";
 import { reachCases } from "./reach";
 import { receiptCases } from "./receipt";
@@ -15,6 +16,7 @@ export const cases: ReadonlyArray<StoryCase> = [
 	...crashCases,
 	...petCases,
 	...tradeCases,
+	...impatientCases,
 	...transactionCases,
 	...receiptCases,
 	...reachCases,

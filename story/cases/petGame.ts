@@ -18,11 +18,15 @@ const BACK: Promised = { outcome: "joined", fastMaxSeconds: 12, maxSeconds: 14, 
 
 let record: unknown;
 
+/** The stored record of a player with 200 pets. */
+export function petRecord(): unknown {
+	record ??= firstRecord(openBaton, workloads.pets);
+	return record;
+}
+
 /** Players with 200 pets each, who hatch more, and give each other a gem every second. Yields until they are in. */
 function playPets(host: Host, firstUser = FIRST_USER): Crowd {
-	const workload = workloads.pets;
-	record ??= firstRecord(openBaton, workload);
-	const crowd = new Crowd(host, { workload, record, players: PLAYERS, firstUser });
+	const crowd = new Crowd(host, { workload: workloads.pets, record: petRecord(), players: PLAYERS, firstUser });
 	if (crowd.enter(1) > 0) error("a player was kicked at the first join", 0);
 	host.server.spawn(() => {
 		while (crowd.give() !== undefined) host.server.world.wait(1);

@@ -145,11 +145,12 @@ function unknownMarker(world: World): Ending {
 	const outage = world.faults.add({ service: "DataStore", store: MARKER_STORE, effect: "loseAnswer" });
 	const result = host.pay(a, b, PRICE);
 	const upTo = world.now();
-	const isClosed = !host.server.run(() => a.update((data) => data)).success;
+	const playsOn = host.server.run(() => a.update((data) => ({ ...data, coins: data.coins + 1 }))).success;
 	outage.remove();
 	world.wait(60);
-	const isSettled = a.data.coins === 100 - PRICE && b.data.coins === 100 + PRICE;
-	return { outcome: isClosed && isSettled ? outcomeOf(result) : "refused", waitSeconds: upTo - since, since, upTo };
+	const isSaved = host.server.run(() => a.save()).success;
+	const isSettled = isSaved && a.data.coins === 101 - PRICE && b.data.coins === 100 + PRICE;
+	return { outcome: playsOn && isSettled ? outcomeOf(result) : "refused", waitSeconds: upTo - since, since, upTo };
 }
 
 /** Two servers pay into the same bank at once: both are served. */
@@ -217,7 +218,7 @@ export const transactionCases = [
 	storyCase(
 		"transaction-unknown-marker",
 		GROUP,
-		"The marker does not answer: the profiles take no changes until it does",
+		"The marker does not answer: the players play on, and keep that once it does",
 		{ outcome: "unknown", minSeconds: 14, maxSeconds: 30 },
 		unknownMarker,
 	),

@@ -64,6 +64,12 @@ function guid(random: SeededRandom): string {
 	return `${hex(random)}-${a.sub(1, 4)}-${a.sub(5)}-${b.sub(1, 4)}-${b.sub(5)}${hex(random)}`;
 }
 
+/** The least that keeps a player busy: coins four times a second. */
+export const coinCounter = workload(
+	() => ({ coins: 0 }),
+	() => [earn(0.25)],
+);
+
 const obby = workload(
 	() => ({ coins: 0, seconds: 0, deaths: 0, stage: 1 }),
 	() => [
@@ -81,7 +87,7 @@ interface Pet {
 	readonly locked: boolean;
 }
 
-interface PetData extends Wallet {
+export interface PetData extends Wallet {
 	readonly pets: Map<string, Pet>;
 	readonly equipped: ReadonlyArray<string>;
 }
@@ -89,7 +95,7 @@ interface PetData extends Wallet {
 const PETS = 200;
 const PET_KINDS = ["Golden Dragon", "Shadow Cat", "Frost Penguin", "Lava Hound"];
 
-function newPet(random: SeededRandom): Pet {
+export function newPet(random: SeededRandom): Pet {
 	const kind = PET_KINDS[anyIndex(PET_KINDS, random)];
 	return { kind, level: 1, xp: 0, rarity: random.integer(1, 9), locked: false };
 }

@@ -81,6 +81,12 @@ function read(players: Map<string, Known>, { at, server, text }: TimelineEntry):
 		earner.note = `plays, and has earned ${earner.earned} coins`;
 		return;
 	}
+	const deed = /^Player_(\d+) (clicks .*|gets the pet)$/.exec(text);
+	const doer = deed !== null ? players.get(deed[1]!) : undefined;
+	if (deed !== null && doer?.state === "in") {
+		doer.note = deed[2]!;
+		return;
+	}
 	const answer = /^Player(\d+) is (in, with .*|refused: .*)$/.exec(text);
 	const player = answer !== null ? players.get(answer[1]!) : undefined;
 	if (answer === null || player === undefined || player.server !== server || player.state !== "waiting") return;

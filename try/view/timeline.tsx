@@ -59,8 +59,8 @@ export function Timeline({ recording, range, at, onSeek }: Props) {
 				value={at}
 				onInput={({ currentTarget }) => {
 					const to = Number(currentTarget.value);
-					// A slider stops at the last whole step.
-					onSeek(to > range.end - STEP ? range.end : to);
+					// A slider stops at the last whole step, which rounding can put a full step before the end.
+					onSeek(to > range.end - STEP - 1e-9 ? range.end : to);
 				}}
 			/>
 		</section>

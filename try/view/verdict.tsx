@@ -50,7 +50,7 @@ export function Verdict({ recording, trace, info, latency, isOver }: Props) {
 				<p class="what">
 					{measured === undefined
 						? `The case could not go on: ${(failure ?? "").split("\n")[0]}`
-						: ((measured.outcome === "joined" ? caseOf(info.id).joined : undefined) ??
+						: ((measured.outcome === info.promised.outcome ? caseOf(info.id).verdict : undefined) ??
 							WORDS[measured.outcome] ??
 							measured.outcome)}
 				</p>
