@@ -40,3 +40,29 @@ export interface ChurnFigures {
 	failedWrites: number;
 	kicked: number;
 }
+
+/** What one game came to at one rate of trades. */
+export interface TradeFigures extends Pick<CrashFigures, "lostSeconds" | "gifts" | "torn" | "corrupt" | "kicked"> {
+	crashes: number;
+	/** The longest that edits held up the game's loop. */
+	editSeconds: number;
+	/** Torn gifts of crashes before which Baton reported no pass. */
+	tornUnreported: number;
+	tornTrades: number;
+	/** Trades and saves that answered with an error. */
+	failedCalls: number;
+	/** The rest is of the session with saves. */
+	trades: number;
+	/** How often the other players' changes went past a slow trade. */
+	passes: number;
+	saveP95Seconds: number;
+	saveMaxSeconds: number;
+}
+
+/** What an outage with a stuck trade came to. */
+export interface OutageFigures extends Pick<TradeFigures, "editSeconds" | "kicked"> {
+	/** By how much the heap was larger than before the outage, at its least in each period. */
+	readonly grownKb: Array<number>;
+	/** Whether the trade waited for the end of the outage, and then committed. */
+	isCommitted: boolean;
+}

@@ -1,5 +1,6 @@
 import { CrashPlan } from "./crashes";
-import { ChurnFigures, CrashFigures } from "./figures";
+import { ChurnFigures, CrashFigures, OutageFigures, TradeFigures } from "./figures";
+import { TradePlan } from "./trades";
 
 type Goal = readonly [what: string, value: number, most: number];
 
@@ -42,6 +43,33 @@ export function churnMisses({ quarters, untidy, failedWrites, kicked }: ChurnFig
 		["spills left in the last quarter", last.spills, math.max(first.spills, second.spills) + 2],
 		["closed servers that left something", untidy, 0],
 		["failed writes of the game", failedWrites, 0],
+		["kicks", kicked, 0],
+	]);
+}
+
+/** The same for a server with trades. Above 12 a minute, only the longest save has a bound. */
+export function tradeMisses({ tradesPerMinute }: TradePlan, figures: TradeFigures): Array<string> {
+	const isUsual = tradesPerMinute <= 12;
+	return missed([
+		["seconds lost", figures.lostSeconds, tradesPerMinute === 0 ? 4 : isUsual ? 7 : math.huge],
+		["seconds of a save, p95", figures.saveP95Seconds, isUsual ? 4 : math.huge],
+		["seconds of the longest save", figures.saveMaxSeconds, 10],
+		["seconds that an edit waited", figures.editSeconds, 0],
+		["torn gifts without a reported pass", figures.tornUnreported, 0],
+		["torn trades", figures.tornTrades, 0],
+		["failed trades and saves", figures.failedCalls, 0],
+		["kicks", figures.kicked, 0],
+		["players with data that they never had", figures.corrupt, 0],
+	]);
+}
+
+/** The same for an outage. Its last period may take a tenth more heap than the one before, and 300 KB of noise. */
+export function outageMisses({ grownKb, isCommitted, editSeconds, kicked }: OutageFigures): Array<string> {
+	const [earlier, last] = [grownKb[grownKb.size() - 2], grownKb[grownKb.size() - 1]];
+	return missed([
+		["KB of growth in the last period", last - earlier, 300 + math.abs(earlier) / 10],
+		["trades that did not outlast the outage", isCommitted ? 0 : 1, 0],
+		["seconds that an edit waited", editSeconds, 0],
 		["kicks", kicked, 0],
 	]);
 }

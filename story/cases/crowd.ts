@@ -16,10 +16,10 @@ interface Counters {
 }
 
 /** A player, and every update since the join. */
-class Member {
+export class Member {
 	/** When each update was made, by its step. */
-	public readonly times = new Map<number, number>();
-	public readonly versions = new Map<number, object>();
+	public times = new Map<number, number>();
+	public versions = new Map<number, object>();
 	public step: number;
 	public hasLeft = false;
 	private oldest: number;
@@ -36,12 +36,24 @@ class Member {
 
 	/** Numbers a fresh root table, and hands it to the library. */
 	public write(data: Counters, now: number): void {
+		this.session.write(this.stamp(data, now));
+	}
+
+	/** Numbers a fresh root table as the next update. */
+	public stamp<T extends object>(data: T, now: number): T {
 		this.step += 1;
-		data.step = this.step;
+		(data as Counters).step = this.step;
 		this.times.set(this.step, now);
 		this.versions.set(this.step, data);
 		while (this.times.get(this.oldest)! < now - HISTORY_SECONDS) this.versions.delete(this.oldest++);
-		this.session.write(data);
+		return data;
+	}
+
+	/** Drops the updates so far, with the room that they took. */
+	public forgetPast(): void {
+		this.times = new Map();
+		this.versions = new Map();
+		this.oldest = this.step + 1;
 	}
 }
 
@@ -59,6 +71,8 @@ export interface Comeback {
 	readonly corrupt: number;
 	/** Gifts of which exactly one update came back. */
 	readonly torn: ReadonlyArray<Gift>;
+	/** The same question for any two updates. */
+	readonly isTorn: (updates: Gift) => boolean;
 }
 
 function stepOf(data: object): number {
@@ -100,6 +114,8 @@ export interface CrowdOptions {
 /** The players of one server, who play a workload from their join until they leave. */
 export class Crowd {
 	public readonly gifts = new Array<Gift>();
+	/** The longest that one round of all players' updates took: 0 unless an update yields. */
+	public longestTickSeconds = 0;
 	private readonly members = new Array<Member>();
 	private readonly world: World;
 	private readonly random: SeededRandom;
@@ -134,9 +150,19 @@ export class Crowd {
 		return players - this.members.size();
 	}
 
+	/** Those whose data can be changed now. */
+	public playing(): Array<Member> {
+		return this.members.filter(({ hasLeft, session }) => !hasLeft && session.active());
+	}
+
+	/** Frees what {@link comeBack} would need of the play so far. */
+	public forgetPast(): void {
+		for (const member of this.members) member.forgetPast();
+	}
+
 	/** One player gives another a gem, in two updates without a yield. Undefined without two players. */
 	public give(): Gift | undefined {
-		const here = this.members.filter(({ hasLeft, session }) => !hasLeft && session.active());
+		const here = this.playing();
 		if (here.size() < 2) return undefined;
 		const pay = (gems: number): Gift[number] => {
 			const member = here.remove(this.random.integer(0, here.size() - 1))!;
@@ -177,7 +203,8 @@ export class Crowd {
 			else if (!sameData(data, versions.get(step) ?? data)) found.corrupt += 1;
 		});
 		const isBack = ({ userId, step }: Gift[number]): boolean => steps.get(userId)! >= step;
-		return { ...found, torn: this.gifts.filter(([from, to]) => isBack(from) !== isBack(to)) };
+		const isTorn = ([from, to]: Gift): boolean => isBack(from) !== isBack(to);
+		return { ...found, torn: this.gifts.filter(isTorn), isTorn };
 	}
 
 	private joinAll(
@@ -208,6 +235,7 @@ export class Crowd {
 					member.write(entry.action.apply(member.session.read(), this.random), now);
 				}
 			}
+			this.longestTickSeconds = math.max(this.longestTickSeconds, this.world.now() - now);
 			this.world.wait(TICK_SECONDS);
 		}
 	}

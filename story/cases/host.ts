@@ -1,4 +1,5 @@
 import { Profile } from "../../src/session/profile";
+import { MetricHandler } from "../../src/util/metrics";
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { Bag, levelUp } from "./bag";
@@ -65,6 +66,8 @@ export interface HostOptions {
 	readonly handoff?: false;
 	/** Seconds between saves, where the library can be told. */
 	readonly autosaveSeconds?: number;
+	/** Hears the metrics, where the library has any. */
+	readonly onMetric?: MetricHandler;
 }
 
 /** Boots a server with the game on it. Yields. */

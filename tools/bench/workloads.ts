@@ -24,7 +24,7 @@ export interface ChurnJob {
 	readonly seed: number;
 }
 
-interface Judged {
+export interface Judged {
 	/** The goals that were missed, in words. */
 	readonly misses: ReadonlyArray<string>;
 }
@@ -55,14 +55,14 @@ export function crashJobs(filter: Filter): Array<CrashJob> {
 }
 
 /** Plays the jobs on so many threads, and hands over each result as it comes. */
-export async function playJobs(
+export async function playJobs<R extends Judged = Result>(
 	place: string,
-	jobs: ReadonlyArray<CrashJob | ChurnJob>,
+	jobs: ReadonlyArray<NoInfer<Partial<R>>>,
 	workers: number,
-	onResult: (result: Result) => void,
+	onResult: (result: R) => void,
 ): Promise<void> {
 	const waiting = jobs.map((job) => JSON.stringify(job));
-	await workOn<{ readonly type: string; readonly result?: Result }>(Math.min(workers, jobs.length), {
+	await workOn<{ readonly type: string; readonly result?: R }>(Math.min(workers, jobs.length), {
 		places: [place],
 		folder: fromRoot("tools", "host", "luau"),
 		program: "bench",

@@ -3,14 +3,17 @@ import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { writeTableTo } from "./document.ts";
 import { churnTable, headlineTable, matrixTable, titleOf } from "./showWorkloads.ts";
+import { benchTrades } from "./trades.ts";
 import { crashJobs, LIBRARIES, playJobs, type Result, WORKLOADS } from "./workloads.ts";
 
 export const WORKLOADS_USAGE = `npm run bench -- --workloads   crashes servers of real games, and fails if Baton misses a goal; takes --json and --write
     --workload pets,rpg   --players 1,12,50   --library Baton,Baton.ProfileStore,ProfileStore,Lapis   --crashes 20   --seed 1   --workers 2
-npm run bench -- --churn 2000  runs so many servers in a row, and fails if what they leave behind grows`;
+npm run bench -- --churn 2000  runs so many servers in a row, and fails if what they leave behind grows
+npm run bench -- --trades  plays only the busy servers with trades, and fails if Baton misses a goal; takes --json, --write, --seed, --workers`;
 
 export const WORKLOADS_OPTIONS = {
 	workloads: { type: "boolean" },
+	trades: { type: "boolean" },
 	workload: { type: "string" },
 	players: { type: "string" },
 	library: { type: "string" },
@@ -20,8 +23,8 @@ export const WORKLOADS_OPTIONS = {
 } as const;
 
 type Arguments = Partial<
-	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, "workloads"> | "crashes", string> &
-		Record<"workloads" | "json" | "write", boolean>
+	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, "workloads" | "trades"> | "crashes", string> &
+		Record<"workloads" | "trades" | "json" | "write", boolean>
 >;
 
 /** A mistake on the command line. */
@@ -38,7 +41,7 @@ function names(flag: string, text: string | undefined, known: ReadonlyArray<stri
 	return text?.split(",");
 }
 
-/** Runs `--workloads` and `--churn`. Returns whether every goal was met. */
+/** Runs `--workloads`, `--churn` and `--trades`. Returns whether every goal was met. */
 export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const seed = whole("seed", given.seed ?? "1");
 	const workers = whole("workers", given.workers ?? String(Math.min(2, availableParallelism())));
@@ -49,6 +52,11 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		crashes: given.crashes === undefined ? undefined : whole("crashes", given.crashes),
 	};
 	const isWhole = Object.values(filter).every((value) => value === undefined);
+	if (given.trades === true) {
+		if (!isWhole || given.workloads === true || given.churn !== undefined)
+			throw new UsageError("--trades takes only --json, --write, --seed and --workers");
+		return benchTrades(await makeTestPlace(), { ...given, seed, workers });
+	}
 	const jobs = [
 		...(given.churn === undefined ? [] : [{ servers: whole("churn", given.churn), seed }]),
 		...(given.churn === undefined || given.workloads === true ? crashJobs({ ...filter, seed }) : []),

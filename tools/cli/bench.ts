@@ -7,12 +7,13 @@ import { writeTableTo } from "../bench/document.ts";
 import { benchRecordServer, rateLines } from "../bench/recordServer.ts";
 import { benchServerScale } from "../bench/serverScale.ts";
 import { benchJson, benchMarkdown, benchTable, crashesText, markdownTable } from "../bench/show.ts";
+import { benchTrades } from "../bench/trades.ts";
 import { benchWorkloads, UsageError, WORKLOADS_OPTIONS, WORKLOADS_USAGE } from "../bench/workloadsCommand.ts";
 import { textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 
-const USAGE = `npm run bench              counts requests and waits on the emulated cloud, then measures CPU
+const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays servers with trades, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into docs/cost.md
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
@@ -100,6 +101,7 @@ async function main(): Promise<void> {
 	const bench = await step("count requests and waits", (onProgress) =>
 		playBench(place, { seed: 1, onProgress, onLog: note }),
 	);
+	if (!(await benchTrades(place, { seed: 1, workers: 2, write, json }))) process.exitCode = 1;
 	const cpu = await step("measure CPU", (onProgress) => playCpu(place, { seed: 1, onProgress, onLog: note }));
 	if (write === true) {
 		writeTable("the requests and waits", benchMarkdown(bench));

@@ -1,6 +1,7 @@
 import { measureChurn } from "../../../bench/workloads/churn";
 import { CrashPlan, measureWorkload } from "../../../bench/workloads/crashes";
-import { churnMisses, crashMisses } from "../../../bench/workloads/goals";
+import { churnMisses, crashMisses, tradeMisses } from "../../../bench/workloads/goals";
+import { measureTrades, TradePlan } from "../../../bench/workloads/trades";
 import { openBaton, OpenHost } from "../../../story/cases/host";
 import { workloads } from "../../../story/cases/workloads";
 import { expectText } from "../assertions";
@@ -9,7 +10,7 @@ function missesOf(open: OpenHost, plan: CrashPlan): string {
 	return crashMisses(plan, measureWorkload(open, plan)).join("; ");
 }
 
-// A small sample of `npm run bench -- --workloads --churn 2000`.
+// A small sample of `npm run bench -- --workloads --churn 2000`, and of `--trades`.
 export = () => {
 	for (const [workload] of pairs(workloads)) {
 		it(`rule T1.5: ${workload} meets the goals for a crash, with 1 player and with 12`, () => {
@@ -22,6 +23,13 @@ export = () => {
 		const open: OpenHost = (world) => openBaton(world, { handoff: false });
 		const misses = missesOf(open, { workload: "obby", players: 4, seed: 1, sessions: [70, 70] });
 		expectText(misses, "seconds lost: ", "torn gifts: ", "kicks: ");
+	});
+
+	it("a busy server with 12 trades a minute meets the goals for crashes and saves", () => {
+		const plan: TradePlan = { game: "coins", tradesPerMinute: 12, seed: 1, savingSeconds: 120, shortSessions: 1 };
+		const figures = measureTrades(plan);
+		expect(figures.trades > 0).to.equal(true);
+		expect(tradeMisses(plan, figures).join("; ")).to.equal("");
 	});
 
 	it("servers in a row leave nothing until one crashes", () => {

@@ -1,0 +1,84 @@
+import type { OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
+import { note, print, step } from "../lib/report.ts";
+import { writeTableTo } from "./document.ts";
+import { markdownTable } from "./show.ts";
+import { type Judged, playJobs } from "./workloads.ts";
+
+/** The games of `bench/workloads/tradingServer.ts`. */
+const GAMES = ["coins", "pets"];
+const TRADES_PER_MINUTE = [0, 12, 60];
+const SESSIONS = { savingSeconds: 600, shortSessions: 10 };
+const OUTAGE_MINUTES = [20, 40, 60];
+
+interface Job {
+	readonly game: string;
+	readonly seed: number;
+}
+
+type TradeResult = Job & { readonly tradesPerMinute: number } & TradeFigures & Judged;
+type OutageResult = Job & { readonly minutes: ReadonlyArray<number> } & OutageFigures & Judged;
+type Result = TradeResult | OutageResult;
+
+export interface TradesOptions {
+	readonly seed: number;
+	readonly workers: number;
+	readonly write?: boolean;
+	readonly json?: boolean;
+}
+
+function titleOf(result: Result): string {
+	return `${result.game}, ${"grownKb" in result ? "outage" : `${result.tradesPerMinute} trades a minute`}`;
+}
+
+function tradesTable(results: ReadonlyArray<TradeResult>): string {
+	return markdownTable([
+		["20 players", "Lost, s", "Torn gifts", "Save, p95, s", "Save, at most, s", "Trades passed"],
+		...results.map((result) => [
+			titleOf(result),
+			result.lostSeconds.toFixed(1),
+			`${result.torn} of ${result.gifts}`,
+			result.saveP95Seconds.toFixed(1),
+			result.saveMaxSeconds.toFixed(1),
+			`${result.passes} of ${result.trades}`,
+		]),
+	]);
+}
+
+function outageTable(results: ReadonlyArray<OutageResult>): string {
+	return markdownTable([
+		[
+			"More heap than before the outage, KB",
+			...OUTAGE_MINUTES.map((end, index) => `Minute ${OUTAGE_MINUTES[index - 1] ?? 0} to ${end}`),
+		],
+		...results.map(({ game, grownKb }) => [game, ...grownKb.map(String)]),
+	]);
+}
+
+/** Plays busy servers with trades, and prints the tables. Returns whether every goal was met. */
+export async function benchTrades(place: string, { seed, workers, write, json }: TradesOptions): Promise<boolean> {
+	const results: Array<Result> = [];
+	await step("play servers with trades", async (progress) => {
+		const onResult = (result: Result): void => {
+			results.push(result);
+			progress(titleOf(result));
+			for (const miss of result.misses) note(`missed by ${titleOf(result)}: ${miss}`);
+		};
+		const jobs = GAMES.flatMap((game) =>
+			TRADES_PER_MINUTE.map((tradesPerMinute) => ({ game, tradesPerMinute, seed, ...SESSIONS })),
+		);
+		await playJobs(place, jobs, workers, onResult);
+		// A VM for each, so that the heap holds nothing of another job.
+		for (const game of GAMES) await playJobs(place, [{ game, seed, minutes: OUTAGE_MINUTES }], 1, onResult);
+	});
+	results.sort((a, b) => titleOf(a).localeCompare(titleOf(b), "en", { numeric: true }));
+	const tables = {
+		"the servers of --trades": tradesTable(results.filter((result) => "tradesPerMinute" in result)),
+		"the outage of --trades": outageTable(results.filter((result) => "grownKb" in result)),
+	};
+	for (const [what, table] of Object.entries(tables)) {
+		if (write === true) writeTableTo("docs/cost.md", what, table);
+		if (json !== true) print(`${table}\n`);
+	}
+	if (json === true) print(JSON.stringify(results));
+	return results.every(({ misses }) => misses.length === 0);
+}
