@@ -36,6 +36,7 @@ export default tseslint.config(
 			"build/**",
 			"include/**",
 			"test/consumer/**",
+			"test/impatient/**",
 			"test/pitfalls/**",
 			"example/**",
 			"**/node_modules/**",

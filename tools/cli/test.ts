@@ -5,6 +5,7 @@ import { checkDesk } from "../cloud/checkDesk.ts";
 import { checkReleasedExample } from "../compat/examples.ts";
 import { runSpecs } from "../host/runSpecs.ts";
 import { checkDocCode } from "../docs/check.ts";
+import { checkImpatientPlayer } from "../docs/impatient.ts";
 import { checkPictures } from "../docs/picture.ts";
 import { checkFormat, checkToolTypes, lint } from "../lib/checks.ts";
 import { compilePackage } from "../lib/compile.ts";
@@ -101,6 +102,7 @@ async function placeLane(): Promise<void> {
 		whilePacked(async (packed) => {
 			await check("consumer", (progress) => checkConsumer(packed, testPlace, progress));
 			await check("example", (progress) => checkExample(packed, progress));
+			await check("examples with an impatient player", (progress) => checkImpatientPlayer(packed, progress));
 			for (const release of RELEASES) {
 				await check(`example of ${release}`, (progress) => checkReleasedExample(release, packed, progress));
 			}

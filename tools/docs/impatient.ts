@@ -1,0 +1,78 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { StepFailure } from "../lib/failure.ts";
+import { makeGame, type Packed, runKit } from "../lib/packedGame.ts";
+import { fromRoot } from "../lib/root.ts";
+import { makeModel } from "../release/model.ts";
+import { type SpendingExample, spendingExamples } from "./spending.ts";
+
+/** The fields of `ServerNames` and `ClickNames` in `test/impatient/src/scene.ts`. */
+const SERVER_NAMES = ["Baton", "playerData", "payment"];
+const CLICK_NAMES = ["player", "userId", "friend", "profile", "owner", "buyer", "seller", "guild", "listing"];
+
+type Code = Pick<SpendingExample, "clickFrom" | "call"> & { readonly code: string };
+
+function partsOf({ code, clickFrom, call = "" }: Code): Record<"imports" | "start" | "click", string> {
+	const all = code.split("\n");
+	const imports = all.filter((line) => line.startsWith("import "));
+	const lines = all.filter((line) => !imports.includes(line));
+	const cut = clickFrom === undefined ? lines.length : lines.findIndex((line) => clickFrom.test(line));
+	if (cut < 0) throw new StepFailure(`no line matches ${String(clickFrom)}`, code);
+	return {
+		imports: imports.join("\n"),
+		start: lines.slice(0, cut).join("\n"),
+		click: [...lines.slice(cut), call].join("\n"),
+	};
+}
+
+/** The inner braces let a block make a name of its own, such as `playerData`. */
+function typeScriptModule(example: Code): string {
+	const { imports, start, click } = partsOf(example);
+	return `${imports}
+import type { ClickNames, ServerNames } from "../scene";
+export = ({ ${SERVER_NAMES.join(", ")} }: ServerNames) => {{
+${start}
+return { playerData, click: ({ ${CLICK_NAMES.join(", ")} }: ClickNames) => {{
+${click}
+}}};
+}};
+`;
+}
+
+function luauModule(example: Code): string {
+	const { start, click } = partsOf(example);
+	const locals = (names: Array<string>): string => names.map((name) => `local ${name} = names.${name}`).join("\n");
+	return `return function(names)
+${locals(SERVER_NAMES)}
+${start}
+return { playerData = playerData, click = function(names)
+${locals(CLICK_NAMES)}
+${click}
+end }
+end
+`;
+}
+
+/** The server code of both example games, with their scripts as modules that hand out the driver. */
+function exampleSources(): Record<string, string> {
+	const read = (...path: Array<string>): string => readFileSync(fromRoot("example", ...path), "utf8");
+	const modules = readdirSync(fromRoot("example", "src", "server")).filter((name) => /^\w+\.ts$/.test(name));
+	// A module has to return, so the script's last loop gets a thread.
+	const code = read("luau", "src", "Main.server.luau").replace(/^while true do.*/ms, "task.spawn(function()\n$&end)");
+	return {
+		...Object.fromEntries(modules.map((name) => [`example/${name}`, read("src", "server", name)])),
+		"example/main.ts": `${read("src", "server", "main.server.ts")}export = () => ({ playerData });\n`,
+		"example/luauMain.luau": luauModule({ code }),
+	};
+}
+
+/** Plays every example of the documentation and of `example/` that spends or gives something, in `test/impatient`. */
+export async function checkImpatientPlayer(packed: Packed, progress: (text: string) => void): Promise<void> {
+	const sources = exampleSources();
+	for (const example of spendingExamples("ts")) sources[`ts/${example.name}.ts`] = typeScriptModule(example);
+	for (const example of spendingExamples("luau")) sources[`luau/${example.name}.luau`] = luauModule(example);
+	await makeModel(packed.folder);
+	const { game } = await makeGame(packed, ["test", "impatient"], progress, sources);
+	progress("play");
+	const { code, output } = await runKit(game, "test");
+	if (code !== 0) throw new StepFailure("an example does not survive the impatient player", output);
+}

@@ -1,0 +1,76 @@
+import { StepFailure } from "../lib/failure.ts";
+import { type CodeBlock, GROWING_PAGE, growingPrograms, singleBlocks, textOfProgram } from "./blocks.ts";
+
+/** Names a block in both languages. */
+interface Place {
+	readonly page: string;
+	/** Matches that block of the page, and no other that changes data. */
+	readonly has: RegExp;
+}
+
+/** How an example is played. Without `clickFrom`, the whole block runs once, at the server's start. */
+export interface SpendingExample extends Place {
+	/** The first line of the part that runs at each click. */
+	readonly clickFrom?: RegExp;
+	/** What a click calls. */
+	readonly call?: string;
+}
+
+const WHOLE = /^/;
+const GIVE = "give(player, friend, 60)";
+
+/** Each has a scene of the same name in `test/impatient/src/docScenes.ts`. */
+const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
+	readmeBonus: { page: "README.md", has: /onReady/ },
+	indexBonus: { page: "docs/index.md", has: /onReady/ },
+	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
+	buyPet: { page: GROWING_PAGE, has: /function buyPet/ },
+	sellPet: { page: GROWING_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
+	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
+	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
+	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
+	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.update/s, call: GIVE },
+	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
+	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
+	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
+	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
+	receipts: { page: "docs/receipts.md", has: /ProcessReceipt/ },
+	boundReceipts: { page: "docs/receipts.md", has: /boundReceipts/ },
+	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
+	tradeSword: { page: "docs/trades.md", has: /"sword"/, clickFrom: WHOLE },
+	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
+};
+
+const NOT_PLAYED: ReadonlyArray<Place> = [
+	// These neither spend nor give.
+	{ page: "docs/data.md", has: /hotbar/ },
+	{ page: "docs/recipes.md", has: /SHARES/ },
+	{ page: "docs/support.md", has: /bannedUntil/ },
+	// A test without players.
+	{ page: "docs/testing.md", has: /MemoryRecords/ },
+	// The README's bonus again, in a form that needs Flamework.
+	{ page: "docs/recipes.md", has: /DailyCoins/ },
+];
+
+const CHANGES_DATA =
+	/\b(edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync)\(|\.Data\.\w+ [-+]?= /;
+
+/** The examples with their code in one language. Throws if a block changes data and is not listed here. */
+export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
+	const growing = growingPrograms(language).at(-1)!;
+	const blocks = [...growing, ...singleBlocks(language).flat()].filter(({ code }) => CHANGES_DATA.test(code));
+	const at = ({ page, has }: Place): Array<CodeBlock> =>
+		blocks.filter((block) => block.page === page && has.test(block.code));
+	const known = [...Object.values(EXAMPLES), ...NOT_PLAYED].flatMap(at);
+	const unknown = blocks.filter((block) => !known.includes(block)).map(({ page, line }) => `${page}:${line}`);
+	if (unknown.length > 0)
+		throw new StepFailure(`${unknown.join(", ")} changes data: list it in tools/docs/spending.ts`);
+	return Object.entries(EXAMPLES).map(([name, example]) => {
+		const found = at(example);
+		if (found.length !== 1)
+			throw new StepFailure(
+				`${name} of tools/docs/spending.ts matches ${found.length} ${language} blocks of ${example.page}`,
+			);
+		return { ...example, name, code: textOfProgram(example.page === GROWING_PAGE ? growing : found) };
+	});
+}
