@@ -1,4 +1,5 @@
 import { StoredLock } from "../../src/record/types";
+import { TraceCall } from "../../kit/cloud/trace";
 import { World } from "../../kit/cloud/world";
 import { StoredTails, TAILS } from "./tailLog";
 
@@ -62,14 +63,14 @@ export class GivenUp {
 	}
 }
 
-/** When the update of a record was sent that a server has made right now. */
-export function takenSince(world: World, key: string, writer: string | undefined): number {
+/** The update of a record that a server has made right now. */
+export function landingNow(world: World, key: string, writer: string | undefined): TraceCall | undefined {
 	const now = world.now();
 	const { calls } = world.trace;
 	for (let index = calls.size() - 1; index >= 0; index--) {
 		const call = calls[index];
 		if (call.service !== "DataStore" || call.key !== key || call.server !== writer) continue;
-		if (call.op === "UpdateAsync" && call.appliedAt === now) return call.at;
+		if (call.op === "UpdateAsync" && call.appliedAt === now) return call;
 	}
-	return now;
+	return undefined;
 }

@@ -18,6 +18,9 @@ export const WALLETS = "Wallets";
 /** The store of the guilds', which all servers share. */
 export const GUILDS = "Guilds";
 
+/** A key that may be erased, which the rules forbid for all others. */
+export const UNJUDGED = "Unjudged";
+
 /** A late decision of something whose record of it is gone. */
 export const MADE_ANEW = "a decision made anew after its end, that nothing points at";
 
@@ -25,6 +28,7 @@ export const MADE_ANEW = "a decision made anew after its end, that nothing point
 export interface Deposit extends Gift {
 	readonly key: string;
 	readonly server: Server;
+	readonly at: number;
 	/** Number of the profile object that took it. */
 	readonly session: number;
 	/** Queued on a lockless profile, and so written under no session's lock. */
@@ -123,8 +127,8 @@ export class Book {
 	}
 
 	/** Enters a deposit; its number. */
-	public deposit(deposit: Deposit): number {
-		this.deposits.push(deposit);
+	public deposit(deposit: Omit<Deposit, "at">): number {
+		this.deposits.push({ ...deposit, at: this.world.now() });
 		return this.deposits.size();
 	}
 
@@ -205,7 +209,7 @@ export class Book {
 		if (store === MARKER_STORE) return this.pushMarker(key, version);
 		if (key.sub(1, 6) === "CKTxn_") return this.pushJournal(key, version);
 		// The store's clock and probes.
-		if (key.sub(1, 2) === "CK") return;
+		if (key.sub(1, 2) === "CK" || key === UNJUDGED) return;
 		const page = this.page(key);
 		page.push(version);
 		this.judge([page], version.writer);

@@ -1,16 +1,10 @@
 import { SeededRandom } from "../../kit/cloud/random";
 import { World } from "../../kit/cloud/world";
 import { EverydayGame } from "./everydayGame";
-
-/** What the {@link EverydayGame} of a seed came to. */
-export interface EverydayReport {
-	/** The rule that was broken; undefined if all were kept. */
-	readonly failure?: string;
-	readonly trace: () => string;
-}
+import { SideReport } from "./sideGame";
 
 /** Plays the {@link EverydayGame} of a seed, in a world of its own. */
-export function playEveryday(seed: number): EverydayReport {
+export function playEveryday(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("everyday");
 	const profile = random.chance(0.5) ? "fast" : "live";
 	const world = new World({ seed, profile, switches: { deferredSignals: random.chance(0.7) } });

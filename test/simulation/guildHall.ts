@@ -77,7 +77,16 @@ export class GuildHall {
 		const since = book.world.now();
 		const answer = profile.fetch();
 		if (answer.success) {
-			book.expectRead(key, answer.value, since, opening.taken, `a fetch on ${this.lobby.server.name}`);
+			// During a commit of this server it gives that outcome, which rests on an earlier read.
+			const { market } = this.lobby;
+			const readAt = market.shownOn(key).reduce((first, { startedAt }) => math.min(first, startedAt), since);
+			book.expectRead(
+				key,
+				market.withoutShown(key, answer.value),
+				readAt,
+				opening.taken,
+				`a fetch on ${this.lobby.server.name}`,
+			);
 			return;
 		}
 		book.count(`guild not fetched: ${answer.error.type}`);

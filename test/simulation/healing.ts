@@ -105,6 +105,8 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		const id = index + 1;
 		if (deposit.isRefused === true || book.page(deposit.key).has(id)) return;
 		const owner = lobbies.find((lobby) => lobby.server === deposit.server);
+		if (!rules.isCalm && book.comebacks.commits.hasDropped(deposit))
+			return book.count("edits dropped with a commit");
 		const isTold = deposit.isQueued ? owner?.crashed === true || owner?.hall.explains(deposit.key) : undefined;
 		if (isTold ?? owner?.explains(deposit.session, deposit.key) === true)
 			return book.count("deposits lost and told");

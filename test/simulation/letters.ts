@@ -1,6 +1,7 @@
 import { StoredMessage } from "../../src/record/types";
 import { Server } from "../../kit/cloud/server";
 import type { Book } from "./book";
+import { KeptLetters } from "./keptLetters";
 import type { Page } from "./page";
 import type { Operation } from "./operations";
 
@@ -34,8 +35,11 @@ export class Letters {
 	private readonly transactions = new Map<number, string>();
 	/** Transactions whose members have run again. */
 	private readonly voided = new Set<string>();
+	private readonly kept: KeptLetters;
 
-	public constructor(private readonly book: Book) {}
+	public constructor(private readonly book: Book) {
+		this.kept = new KeptLetters(book.evidence);
+	}
 
 	/** One is about to be sent. */
 	public begin(fields: Omit<Letter, "id" | "told">): Letter {
@@ -72,7 +76,7 @@ export class Letters {
 	/** Rules 9.1, 9.5 and 10.2: judges what one durable write has done to the letters of a record. */
 	public judge({ key, record, view, taken }: Page, writer: string | undefined): void {
 		const letters = view?.letters ?? [];
-		const inbox = this.withoutVoided(key, record?.Meta.Inbox ?? []);
+		const inbox = this.withoutVoided(key, this.kept.sort(key, record?.Meta.Inbox ?? []));
 		const before = this.places.get(key) ?? new Map<number, Place>();
 		if (before.isEmpty() && letters.isEmpty() && inbox.isEmpty()) return;
 		const now = new Map<number, Place>();
@@ -105,20 +109,22 @@ export class Letters {
 		return pages.filter(({ record }) => record?.Meta.Inbox?.some(({ Tx }) => Tx === tx) === true);
 	}
 
-	/** Whether a message still waits for its transaction. */
+	/** Whether a message still waits for its transaction, or with its sender. */
 	public hasBound(): boolean {
 		for (const [, places] of this.places) for (const [, place] of places) if (place === "bound") return true;
-		return false;
+		return !this.kept.waiting.isEmpty();
 	}
 
 	/** Everything is over: what was sent has come, and of what was called off nothing is left. */
 	public judgeEnd(): void {
+		for (const [key, ids] of this.kept.waiting) this.book.broken(key, `letter ${ids[0]} is still kept`);
 		for (const letter of this.all) {
 			const { id, key, told, operation } = letter;
 			const place = this.placeOf(letter);
 			if (place === "waiting") this.book.count("letter still waits");
 			if (place === "bound") this.book.broken(key, `letter ${id} still waits for its transaction`);
-			const isWanted = told === "sent" || this.hasCommitted(id);
+			if (this.kept.isOwed(id)) this.book.count("letter kept by its sender");
+			const isWanted = told === "sent" || this.kept.isOwed(id) || this.hasCommitted(id);
 			const isUnwanted = told === "failed" || operation?.told === "failed";
 			if (isWanted && place === undefined) this.book.broken(key, `letter ${id} was sent, and has never come`);
 			if (isUnwanted && place !== undefined) this.book.broken(key, `letter ${id} was not sent, and has come`);

@@ -6,6 +6,7 @@ import { BatonError } from "../../src/errors";
 import { Message } from "../../src/message/message";
 import { SeededRandom } from "../../kit/cloud/random";
 import { Server, ServerOptions } from "../../kit/cloud/server";
+import { runsAtOnce } from "./atOnce";
 import { changed } from "./belongings";
 import { Book, GUILDS, isWallet, WALLETS } from "./book";
 import { GuildHall } from "./guildHall";
@@ -43,7 +44,8 @@ export interface Game {
 	readonly isCalm: boolean;
 	/** Clocks may drift here. */
 	readonly isRich: boolean;
-	readonly autosaveSeconds: number;
+	/** Undefined leaves it to Baton. */
+	readonly autosaveSeconds?: number;
 	readonly lockWaitSeconds: number;
 	readonly lockTtlSeconds: number;
 	readonly lockSkewSeconds: number;
@@ -167,6 +169,7 @@ export class Lobby {
 					player.Kick(message);
 				},
 				onMetric: (name, _value, tags) => {
+					if (name === "tails.uncovered") book.comebacks.notices.push(this.server, tags.cause);
 					if (name === "lock.taken") book.count(`lock taken: ${tags.verdict}`);
 					if (name === "lock.adopted" || name === "lock.lost" || name === "save.failing") book.count(name);
 				},
@@ -362,7 +365,8 @@ export class Lobby {
 		// A profile that goes on for a player who is back is handed out even where the store did not answer.
 		if (isHeld || before === undefined) book.expectAcknowledged(key, deposits, since, who);
 		else book.count("went on unanswered");
-		if (isHeld && before === undefined) book.expectSame(key, profile.data, who);
+		// A purchase that has waited for the load is shown already.
+		if (isHeld && before === undefined) book.expectSame(key, this.market.withoutShown(key, profile.data), who);
 		page.view?.deposits.forEach((id, index) => {
 			if (isHeld && deposits[index] !== id) this.broken(key, `${who} does not see deposit ${id}`);
 		});
@@ -395,7 +399,11 @@ export class Lobby {
 		if (record?.Lock === undefined && record?.Meta.ReleasedToken === token) {
 			this.broken(key, "a profile was told that its lock is lost, and nobody had the record since");
 		}
-		const isStored = profile.data.deposits.every((id) => this.rules.book.page(key).has(id));
+		// Not by `profile.data`: edits on top of a commit have left those with it.
+		const { book } = this.rules;
+		const isStored = book.deposits.every(
+			(each, index) => each.session !== session.id || book.page(key).has(index + 1),
+		);
 		const saysLost = cause.message.find("changes since its last save are lost", 1, true)[0] !== undefined;
 		if (saysLost && isStored) this.broken(key, "changes are called lost that are stored");
 		if (session.isReturning !== true) this.expectCalm(key, cause, []);
@@ -435,6 +443,10 @@ export class Lobby {
 	}
 
 	private deposit(profile: Profile<Holdings>): void {
+		if (!runsAtOnce(this.server, () => this.update(profile))) this.broken(profile.key, "an update yields");
+	}
+
+	private update(profile: Profile<Holdings>): void {
 		const session = this.sessions.get(profile);
 		if (session === undefined) return;
 		const { book, random } = this.rules;
@@ -458,7 +470,7 @@ export class Lobby {
 		const belongings = bulk !== undefined ? changed(data.belongings, id, bulk, random) : undefined;
 		if (book.page(key).isHeldBy(token)) {
 			const update = { id, key, server, token, belongings, at: this.now(), isAlone: server.playerCount() <= 1 };
-			book.comebacks.made(this.hasTails ? update : { ...update, autosaveSeconds });
+			book.comebacks.made({ ...update, autosaveSeconds, hasTails: this.hasTails && this.handoff });
 		}
 		return { ...data, belongings };
 	}

@@ -6,6 +6,7 @@ import { trade } from "../../src/transaction/trade";
 import { TransactionOptions } from "../../src/transaction/options";
 import { Transactable } from "../../src/transaction/context";
 import { transaction } from "../../src/transaction/transaction";
+import { Answer, CommitSpan } from "./commitSpans";
 import { handedRound, Holdings } from "./holdings";
 import type { Lobby } from "./lobby";
 import { Operation } from "./operations";
@@ -30,6 +31,7 @@ export class Market {
 	/** Those that have not answered, on this server. */
 	public readonly open = new Set<Operation>();
 
+	private readonly spans = new Map<Operation, CommitSpan>();
 	private callback?: (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision;
 
 	public constructor(private readonly lobby: Lobby) {}
@@ -44,12 +46,13 @@ export class Market {
 			(dataA, dataB) => {
 				if (random.chance(0.05) || dataA.coins < 1) return false;
 				operation.keys = [a.key, b.key];
+				this.shown(operation);
 				const [nextA, nextB] = handedRound([dataA, dataB], operation.id);
 				return [nextA, nextB];
 			},
 			{ id: `T${operation.id}` },
 		);
-		this.open.delete(operation);
+		this.answered(operation, answer);
 		if (answer.success) {
 			if (answer.value === "cancelled") return this.cancelled("trade", operation);
 			if ([a, b].some((profile) => isLeftToLoad(profile))) book.count("trade committed, not settled");
@@ -71,12 +74,13 @@ export class Market {
 			(dataA, dataB) => {
 				if (dataA.coins < 1) return false;
 				isMade = true;
+				this.shown(operation);
 				const [nextA, nextB] = handedRound([dataA, dataB], operation.id);
 				return [nextA, nextB];
 			},
 			{ id: `T${operation.id}` },
 		);
-		this.open.delete(operation);
+		this.answered(operation, answer);
 		if (!answer.success || answer.value === "cancelled") return;
 		book.count(`trade ${isMade ? "made" : "known"} on the second asking`);
 		book.operations.tell(operation, "committed");
@@ -127,6 +131,10 @@ export class Market {
 					if (whim < 0.08 || payer.coins < changes - 1) return false;
 					const changed = profiles.filter((_, index) => index < changes);
 					operation.keys = changed.map(({ key }) => key);
+					this.shown(
+						operation,
+						profiles.map(({ key }) => key),
+					);
 					const handed = handedRound(
 						all.filter((_, index) => index < changes),
 						operation.id,
@@ -141,7 +149,7 @@ export class Market {
 				{ ...options, rerun: whim < 0.8 },
 			),
 		);
-		this.open.delete(operation);
+		this.answered(operation, fine ? answer : undefined);
 		if (!fine) {
 			if (answer !== THROWN) error(answer, 0);
 			return this.cancelled("transaction", operation);
@@ -171,10 +179,11 @@ export class Market {
 		const { book } = this.lobby.rules;
 		const [key] = operation.keys;
 		this.callback ??= receipts(this.lobby.driver, {
-			[PRODUCT]: (data, { PurchaseId }) => ({
-				...data,
-				operations: [...data.operations, tonumber(PurchaseId.sub(2))!],
-			}),
+			[PRODUCT]: (data, { PurchaseId }) => {
+				const id = tonumber(PurchaseId.sub(2))!;
+				this.shown(book.operations.all[id - 1]);
+				return { ...data, operations: [...data.operations, id] };
+			},
 		});
 		this.open.add(operation);
 		const decision = this.callback({
@@ -182,10 +191,23 @@ export class Market {
 			ProductId: PRODUCT,
 			PlayerId: tonumber(key.match("%d+")[0])!,
 		} as ReceiptInfo);
-		this.open.delete(operation);
+		this.answered(operation, decision === Enum.ProductPurchaseDecision.PurchaseGranted ? undefined : "put off");
 		if (decision !== Enum.ProductPurchaseDecision.PurchaseGranted) return book.count("purchase not granted yet");
 		book.count(operation.told === "committed" ? "purchase granted before" : "purchase granted");
 		book.operations.tell(operation, "committed");
+	}
+
+	/** The operations on a key whose outcome this server shows, while it does not know whether they are durable. */
+	public shownOn(key: string): ReadonlyArray<Operation> {
+		return [...this.spans].mapFiltered(([operation, { keys, to }]) =>
+			to === math.huge && keys.includes(key) ? operation : undefined,
+		);
+	}
+
+	/** The data without the numbers of those that no reader finds yet. */
+	public withoutShown(key: string, data: Holdings): Holdings {
+		const early = this.shownOn(key).filter((each) => !this.lobby.rules.book.operations.hasCommitted(each));
+		return { ...data, operations: data.operations.filter((id) => !early.some((each) => each.id === id)) };
 	}
 
 	private begin(kind: Operation["kind"]): Operation {
@@ -193,6 +215,22 @@ export class Market {
 		const operation = rules.book.operations.begin(kind, server, server.world.now());
 		this.open.add(operation);
 		return operation;
+	}
+
+	/** Its function is about to return an outcome for these keys. */
+	private shown(operation: Operation, keys = operation.keys): void {
+		const { server, rules } = this.lobby;
+		server.world.trace.note(
+			server.name,
+			`operation ${operation.id} (${operation.kind}) is shown: ${keys.join(", ")}`,
+		);
+		if (this.spans.get(operation)?.to !== math.huge)
+			this.spans.set(operation, rules.book.comebacks.commits.begin(server, keys));
+	}
+
+	private answered(operation: Operation, answer: Answer): void {
+		this.open.delete(operation);
+		this.lobby.rules.book.comebacks.commits.answered(this.spans.get(operation), answer);
 	}
 
 	/** An unknown transaction's profiles take changes again once a retry has found out. */

@@ -1,8 +1,9 @@
 import { StoredLock, StoredRecord } from "../../src/record/types";
 import { StoredVersion } from "../../kit/cloud/datastore/key-history";
-import { beatsBetween, cannotTell, takenSince } from "./beats";
+import { beatsBetween, cannotTell, landingNow } from "./beats";
 import type { Book } from "./book";
 import { Holdings } from "./holdings";
+import { KEPT } from "./keptLetters";
 import { Fence, refusedPrepares } from "./latePrepares";
 
 /** A lock that was on the record. */
@@ -234,8 +235,7 @@ export class Page {
 		const holder = taken && this.book.serverOf(taken.JobId);
 		const stopped = holder?.name;
 		const isByGeneration = taken !== undefined && !this.book.givenUp.has(this.key, taken);
-		if (holder !== undefined && this.book.speaks(writer))
-			this.book.comebacks.taken(taken!, holder, writer, this.view!);
+		if (holder !== undefined) this.book.comebacks.taken(this.key, taken!, holder, writer, this.view!);
 		if (taken !== undefined && !added.isEmpty()) this.book.count("play came back after a crash");
 		for (const id of added) {
 			if (this.inStore.has(id)) this.broken(`deposit ${id} was stored twice`);
@@ -311,7 +311,10 @@ export class Page {
 		if (isStale && !book.speaks(version.writer)) {
 			return book.count("taken by age from a living server, by one without handoff");
 		}
-		const from = math.max(takenSince(book.world, this.key, version.writer) - PROOF_SECONDS, holder.startedAt);
+		const from = math.max(
+			(landingNow(book.world, this.key, version.writer)?.at ?? now) - PROOF_SECONDS,
+			holder.startedAt,
+		);
 		const beats = beatsBetween(book.world, holder.jobId, from - SILENT_SECONDS, now);
 		let silence = 0;
 		let latest = math.max(from - SILENT_SECONDS, holder.startedAt);
@@ -388,9 +391,15 @@ export class Page {
 	}
 }
 
-/** Whether only a message has come, was freed, or was taken back: that leaves the data. */
+/** Whether only a message has come, was freed, was claimed for forwarding, or was taken back: that leaves the data. */
 function isPostedTo(before: StoredRecord, after: StoredRecord): boolean {
-	const inboxOf = ({ Meta }: StoredRecord) => (Meta.Inbox ?? []).map(({ Id, Tx = "" }) => `${Id} ${Tx}`).join();
+	const inboxOf = ({ Meta }: StoredRecord) =>
+		(Meta.Inbox ?? [])
+			.map(
+				({ Id, Tx = "", Name, Value }) =>
+					`${Id} ${Tx} ${Name === KEPT ? (Value as { readonly Via?: string }).Via : ""}`,
+			)
+			.join();
 	const dataOf = ({ Data }: StoredRecord) => {
 		const { coins, deposits, operations, letters } = Data as Holdings;
 		return `${coins} ${deposits.size()} ${operations.size()} ${letters.size()}`;

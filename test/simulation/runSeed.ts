@@ -1,9 +1,11 @@
 import { SeededRandom } from "../../kit/cloud/random";
 import { World } from "../../kit/cloud/world";
 import { Book, Violation } from "./book";
+import { playCalmCrash } from "./calmCrash";
 import { playEveryday } from "./everydaySeed";
 import { drawSize } from "./gameSize";
 import { heal } from "./healing";
+import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
 import { Game, Lobby } from "./lobby";
 import { failureText } from "./timeline";
@@ -24,7 +26,7 @@ export interface SeedReport {
 	readonly serverSeconds: number;
 	/** How many values were stored. */
 	readonly writes: number;
-	/** How often each fault hit, and how often each rare thing came about; in the order of the names. */
+	/** How often each fault hit, and how often each rare thing came about. Each game has its own rows. */
 	readonly counts: ReadonlyArray<readonly [what: string, times: number]>;
 	/** Everything that crossed the cloud, as text. */
 	readonly trace: () => string;
@@ -37,20 +39,51 @@ export interface SeedReport {
  */
 const FIRST_RICH = 1_000_000;
 
-/** Every so many seeds also play an everyday game, which takes about as long as their own. */
-const EVERYDAY_EVERY = 5;
+/** The games that every so many seeds play after their main one. An everyday game takes about as long as that. */
+const SIDE_GAMES = [
+	{ name: "impatient", every: 1, play: playImpatient },
+	{ name: "crash", every: 1, play: playCalmCrash },
+	{ name: "everyday", every: 5, play: playEveryday },
+];
 
 /** How a seed is to be played. */
 export interface SeedOptions {
 	/** What is left out of what goes wrong: names and sources of injections. */
 	readonly spared?: ReadonlySet<string>;
+	/** The only game to play: `main`, or the name of a side game. */
+	readonly only?: string;
+}
+
+/** Plays the games of a seed, up to the first that breaks a rule. */
+export function playSeed(seed: number, { spared = new Set(), only }: SeedOptions = {}): SeedReport {
+	let report: SeedReport =
+		(only ?? "main") === "main"
+			? playMain(seed, spared)
+			: {
+					seed,
+					mood: "calm",
+					violations: [],
+					injections: [],
+					serverSeconds: 0,
+					writes: 0,
+					counts: [],
+					trace: () => "",
+				};
+	for (const { name, every, play } of SIDE_GAMES) {
+		if (report.failure !== undefined || !spared.isEmpty()) break;
+		if (only !== undefined ? only !== name : seed % every !== 0) continue;
+		const { failure, trace, counts = new Map<string, number>() } = play(seed);
+		report = { ...report, counts: [...report.counts, ...counts] };
+		if (failure !== undefined || only !== undefined) report = { ...report, failure, trace };
+	}
+	return report;
 }
 
 /**
  * Plays a game drawn from `seed` (servers, users, what they do, what goes wrong), then lets everything work again, and
  * judges every change of the store and every answer on the way. The same seed plays the same rules.
  */
-export function playSeed(seed: number, { spared = new Set() }: SeedOptions = {}): SeedReport {
+function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	const random = new SeededRandom(seed).fork("simulation");
 	const world = new World({
 		seed,
@@ -77,7 +110,11 @@ export function playSeed(seed: number, { spared = new Set() }: SeedOptions = {})
 				injections,
 				isCalm: drawn.mood === "calm",
 				isRich,
-				autosaveSeconds: random.chance(0.5) ? 60 : random.integer(5, 30),
+				autosaveSeconds: random.chance(0.5)
+					? tails.fork("autosave").chance(0.5)
+						? undefined
+						: 60
+					: random.integer(5, 30),
 				lockWaitSeconds: drawn.mood === "calm" || random.chance(0.7) ? 15 : random.integer(5, 15),
 				lockTtlSeconds: soonStale ? 20 : 180,
 				lockSkewSeconds: soonStale ? 10 : 60,
@@ -109,16 +146,13 @@ export function playSeed(seed: number, { spared = new Set() }: SeedOptions = {})
 		counts,
 		trace,
 	};
-	if (fine && book.violations.isEmpty()) {
-		const everyday = seed % EVERYDAY_EVERY === 0 && spared.isEmpty() ? playEveryday(seed) : undefined;
-		return everyday?.failure !== undefined ? { ...report, ...everyday } : report;
-	}
+	if (fine && violations.isEmpty()) return report;
 	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, book, fine ? undefined : cause) };
 }
 
-/** The same; throws where a rule was broken, with the seed and a timeline. */
-export function runSeed(seed: number): SeedReport {
-	const report = playSeed(seed);
+/** As {@link playSeed}; throws where a rule was broken, with the seed and a timeline. */
+export function runSeed(seed: number, only?: string): SeedReport {
+	const report = playSeed(seed, { only });
 	if (report.failure !== undefined) {
 		error(
 			`${report.failure}\nnpm run simulate -- --seed ${seed} plays it again, with as little as possible going wrong.`,

@@ -49,6 +49,24 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
+		// Both traders and a bystander play on during a trade. The bystander saves, and a trader changes servers.
+		name: "edits",
+		users: 3,
+		guilds: 0,
+		prepare: (first) => {
+			for (const userId of [1, 2, 3]) arrive(first, userId);
+		},
+		play: (first, second, begin) => {
+			const [a, b] = first.openProfiles();
+			const players = first.server.players();
+			begin(first, () => first.market.trade(a, b));
+			for (const player of players) begin(first, () => first.earn(player));
+			begin(first, () => first.save(players[2]));
+			first.leave(players[0]);
+			second.join(1);
+		},
+	},
+	{
 		// One transaction of a user and a guild, one read of the guild elsewhere.
 		name: "transaction",
 		users: 1,

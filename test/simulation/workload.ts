@@ -168,7 +168,7 @@ export class Workload {
 			],
 			[6, () => this.transact(this.anyOpen())],
 			[this.hasUnknownTrade() ? 8 : 0, () => this.tradeAgain()],
-			[3, at(home, (each, who) => each.server.spawn(() => each.market.buy(who.UserId)))],
+			[3, at(home, (each, who) => this.buy(each, who))],
 			[2, () => this.askAgain()],
 			[0.3, () => world.wait(random.between(0, 20))],
 			[lobby.letter !== undefined ? 6 : 0, () => this.write(lobby)],
@@ -218,6 +218,7 @@ export class Workload {
 		if (this.maybeAmbush(lobby, pair)) this.maybeHoldBack(lobby, pair);
 		else this.maybeOvertake(lobby, pair);
 		lobby.server.spawn(() => lobby.market.trade(profiles[0], profiles[1]));
+		this.maybeClick(lobby, profiles);
 	}
 
 	/** Users and guilds of a server, up to five in all. */
@@ -252,6 +253,36 @@ export class Workload {
 			for (let count = random.integer(1, 2); count > 0; count--) getters.push(this.anyGetter());
 		}
 		lobby.server.spawn(() => lobby.market.transact(parties, changes, config, getters));
+		this.maybeClick(lobby, wallets);
+	}
+
+	private buy(lobby: Lobby, player: Player): void {
+		lobby.server.spawn(() => lobby.market.buy(player.UserId));
+		this.maybeClick(
+			lobby,
+			lobby.openProfiles().filter((each) => each.player === player),
+		);
+	}
+
+	/** While a commit begins, the first three of these users click ten times a second, and one may save or leave. */
+	private maybeClick(lobby: Lobby, profiles: ReadonlyArray<Profile<Holdings>>): void {
+		this.events += 1;
+		const random = this.random.fork(`event ${this.events}`);
+		if (profiles.isEmpty() || !random.chance(0.3)) return;
+		const { server } = lobby;
+		const from = random.chance(0.6) ? 0 : random.between(0, 2);
+		const last = random.integer(0, 4);
+		for (let click = 0; click <= last; click++) {
+			const userId = userOf(profiles[random.integer(0, math.min(2, profiles.size() - 1))].key);
+			server.task.delay(from + click * 0.1, () => {
+				const [player] = lobby.playersOf(userId);
+				if (player === undefined || this.isOver) return;
+				lobby.earn(player);
+				if (click < last) return;
+				if (random.chance(0.2)) lobby.leave(player);
+				else if (random.chance(0.2)) lobby.save(player);
+			});
+		}
 	}
 
 	/** A server sends a few letters to somebody, wherever that one is. */

@@ -9,10 +9,13 @@ import { playOrders, type OrdersOptions } from "../simulate/playOrders.ts";
 import { failureText, fleetFailureText, neverReached, searchText } from "../simulate/show.ts";
 import { orderFailureText, ordersText } from "../simulate/showOrders.ts";
 
+const GAMES = ["main", "impatient", "crash", "everyday"];
+
 const USAGE = `npm run simulate                    plays random games on the emulated cloud for 60 s, on every core
 npm run simulate -- --seconds <s>   for so long; --first <n>: from this seed on
 npm run simulate -- --count <n>     so many seeds, or fewer if --seconds are over first
 npm run simulate -- --seed <n>      plays one seed; --trace prints everything that crosses the cloud
+npm run simulate -- --game <name>   plays only one game of each seed: ${GAMES.join(", ")}
 npm run simulate -- --fleet         plays servers on ProfileStore, ProfileService and Baton together, then a rollback
 npm run simulate -- --small [case]  plays small cases in every order of arrive, apply and respond that differs from the
                                     plain one in at most 2 decisions; --depth <n>: in so many
@@ -33,6 +36,7 @@ function readArguments() {
 				count: { type: "string" },
 				first: { type: "string", default: "1" },
 				seed: { type: "string" },
+				game: { type: "string" },
 				fleet: { type: "boolean" },
 				small: { type: "boolean" },
 				depth: { type: "string", default: "2" },
@@ -51,6 +55,8 @@ function readArguments() {
 		for (const [name, value] of Object.entries(numbers)) {
 			if (!Number.isFinite(value)) throw new UsageError(`--${name} takes a number`);
 		}
+		if (values.game !== undefined && !GAMES.includes(values.game))
+			throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
 		const [only, ...others] = positionals;
 		if (only !== undefined && (values.small !== true || others.length > 0))
 			throw new UsageError(`"${others[0] ?? only}" is one argument too many`);
@@ -85,7 +91,7 @@ async function playSmall(
 }
 
 async function main(): Promise<boolean> {
-	const { seconds, count, first, seed, isSingle, small, fleet, trace, help, ...orders } = readArguments();
+	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, help, ...orders } = readArguments();
 	if (help === true) {
 		print(USAGE);
 		return true;
@@ -105,6 +111,7 @@ async function main(): Promise<boolean> {
 			shrinkSeconds: 60,
 			hash: isSingle,
 			fleet,
+			game,
 			trace,
 			onReport: (report) => {
 				reports.push(report);

@@ -13,6 +13,8 @@ export interface SearchOptions {
 	readonly trace?: boolean;
 	/** Plays mixed fleets in place of the usual games. */
 	readonly fleet?: boolean;
+	/** Plays only this game of each seed. */
+	readonly game?: string;
 	readonly onReport: (report: SeedReport) => void;
 	readonly onLog: (text: string) => void;
 }
@@ -28,6 +30,7 @@ export async function search(place: string, options: SearchOptions): Promise<Rea
 			hash: options.hash === true ? "yes" : "",
 			trace: options.trace === true ? "yes" : "",
 			fleet: options.fleet === true ? "yes" : "",
+			game: options.game ?? "",
 			shrinkSeconds: String(options.shrinkSeconds),
 		},
 		next: () => options.next()?.toString(),

@@ -1,18 +1,18 @@
 import type { SeedReport } from "../host/protocol.ts";
 
+/** How the counts of crashes with unsaved play begin; the bound follows. */
+const HELD = "crash held to ";
+
 /** A failing seed: what broke, what had to go wrong for it, and what happened. */
 export function failureText(report: SeedReport): string {
 	const { seed, failure = "", injections = [], injectionsBefore, games, hash } = report;
 	const list = injections.length > 0 ? injections.join("\n") : "  nothing: what the players do is enough";
 	const before =
 		injectionsBefore !== undefined ? `, ${injections.length} of ${injectionsBefore}, found in ${games} games` : "";
-	return [
-		`seed ${seed} breaks a rule. Trace hash ${hash}. Again: npm run simulate -- --seed ${seed}`,
-		`What has to go wrong${before}:`,
-		list,
-		"Its timeline then:",
-		failure,
-	].join("\n");
+	const title = `seed ${seed} breaks a rule. Trace hash ${hash}. Again: npm run simulate -- --seed ${seed}`;
+	// Only the main game is shrunk.
+	if (report.injections === undefined) return `${title} --trace\n${failure}`;
+	return [title, `What has to go wrong${before}:`, list, "Its timeline then:", failure].join("\n");
 }
 
 export function fleetFailureText({ seed, failure = "" }: SeedReport): string {
@@ -25,7 +25,9 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	const sum = (of: (report: SeedReport) => number): number => reports.reduce((total, each) => total + of(each), 0);
 	const row = (what: string): string =>
 		`${String(counts.get(what) ?? 0).padStart(8)}  ${what.replace(/^fault /, "")}`;
-	const others = [...counts.keys()].filter((what) => !rareStates.includes(what) && !what.startsWith("fault ")).sort();
+	const others = [...counts.keys()]
+		.filter((what) => !rareStates.includes(what) && !what.startsWith("fault ") && !what.startsWith(HELD))
+		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
 	return [
 		"Faults that hit a call:",
@@ -37,9 +39,23 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		...others.map(row),
 		"Rare states reached:",
 		...rareStates.map(row),
+		...crashLines(counts),
 		`${reports.length} seeds, ${(sum(({ serverSeconds }) => serverSeconds) / 3600).toFixed(1)} simulated server-hours, ` +
 			`${sum(({ writes }) => writes)} durable writes; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");
+}
+
+/** How strictly the crashes were judged. */
+function crashLines(counts: ReadonlyMap<string, number>): Array<string> {
+	const rows = [...counts].filter(([what]) => what.startsWith(HELD)).sort((a, b) => b[1] - a[1]);
+	const all = rows.reduce((total, [, times]) => total + times, 0);
+	if (all === 0) return [];
+	const strict = counts.get(`${HELD}4 s`) ?? 0;
+	return [
+		"Crashes with unsaved play, by the most that they were allowed to lose:",
+		...rows.map(([what, times]) => `${String(times).padStart(8)}  ${what.slice(HELD.length)}`),
+		`${strict} of ${all} crashes with unsaved play (${Math.floor((100 * strict) / all)} %) were held to 4 s`,
+	];
 }
 
 /** The rare states that no game came by. */

@@ -1,8 +1,31 @@
 import { runSeed } from "../../simulation/runSeed";
 
-// Seeds of long searches that have found a fault.
+type Found = readonly [game: string, seeds: ReadonlyArray<number>, what: string];
+
+/** Seeds that have found a fault, and what has to hold. */
+const FAULTS: ReadonlyArray<Found> = [
+	["main", [28003909], "a committed message that the loading server cannot apply is freed from its transaction"],
+	["impatient", [3, 4, 7], "clicks during a commit spend no coin twice and copy no pet"],
+	["impatient", [46, 65, 243, 898, 957], "neither a full inbox nor an outage drops the edits on top of a send"],
+	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
+	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
+];
+
+/** Seeds whose alarm was false, and why. The judge allows each of these cases since. */
+const FALSE_ALARMS: ReadonlyArray<Found> = [
+	["main", [5, 8, 9, 26, 49, 58], "a join sees a purchase that has waited for the load, before it is durable"],
+	["main", [163], "a fetch shows the outcome of its own server's commit"],
+	["main", [23, 40], "edits are dropped, with the warning, when their commit cannot finish"],
+	["main", [95, 1000034], "a trade is fenced by whoever took the partner's lock, which counts as a lost lock"],
+	["main", [28000040, 28000065, 28000145], "the warning came from the server whose tails failed, not from the taker"],
+	["main", [1000258], "changes are rightly called lost that an undo has taken out of the data"],
+	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
+];
+
 export = () => {
-	it("a committed message that the loading server cannot apply is freed from its transaction", () => {
-		runSeed(28003909);
-	});
+	for (const [name, seeds, what] of [...FAULTS, ...FALSE_ALARMS]) {
+		it(what, () => {
+			for (const seed of seeds) runSeed(seed, name);
+		});
+	}
 };

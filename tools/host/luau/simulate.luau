@@ -5,6 +5,7 @@ local encode = import("json")
 local servers = import("servers")
 
 local SHRINK_SECONDS = tonumber(hostArgument("shrinkSeconds"))
+local ONLY = if hostArgument("game") ~= "" then hostArgument("game") else nil
 
 local function emit(event)
 	hostEmit(encode(event))
@@ -28,7 +29,7 @@ if hostArgument("fleet") ~= "" then
 	end
 end
 
-emit({ type = "rareStates", names = rareStates })
+emit({ type = "rareStates", names = if ONLY then {} else rareStates })
 
 local function describe(injections)
 	local lines = {}
@@ -44,7 +45,7 @@ while true do
 		break
 	end
 	local began = os.clock()
-	local report = playSeed(tonumber(seed))
+	local report = playSeed(tonumber(seed), { only = ONLY })
 	local event = {
 		seed = report.seed,
 		mood = report.mood,

@@ -1,0 +1,248 @@
+import { Server } from "../../../kit/cloud/server";
+import { DeepReadonly } from "../../../src/data/deepReadonly";
+import { DataDriver } from "../../../src/driver/dataDriver";
+import { LocklessProfile } from "../../../src/lockless/locklessProfile";
+import { Message } from "../../../src/message/message";
+import { receipts } from "../../../src/receipts/receipts";
+import { Result } from "../../../src/result";
+import { editing } from "../../../src/session/editing";
+import { Profile } from "../../../src/session/profile";
+import { Transactable } from "../../../src/transaction/context";
+import { trade } from "../../../src/transaction/trade";
+import { transaction } from "../../../src/transaction/transaction";
+import { runsAtOnce } from "../atOnce";
+import { CommitSpan } from "../commitSpans";
+import { keyOf, userOf } from "../lobby";
+import { Act, Ledger } from "./ledger";
+import { apply, GUILD, JUNK, Move, NEW_PURSE, Purse, PURSES } from "./purse";
+
+const PET_PRICE = 60;
+const GIFT_COINS = 35;
+const PRODUCT = 1;
+
+/** A server of a game in plain code: it checks `profile.data`, then edits, and leaves all results to the ledger. */
+export class PetShop {
+	public readonly driver: DataDriver<Purse>;
+	public readonly guild: LocklessProfile<Purse>;
+	/** How many of its calls have not answered. */
+	public running = 0;
+	private readonly parcel: Message<Move>;
+	private readonly processReceipt: (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision;
+	private readonly spans = new Map<Act, CommitSpan>();
+
+	public constructor(
+		public readonly server: Server,
+		private readonly ledger: Ledger,
+		knowsJunk: boolean,
+	) {
+		const { platform, world } = server;
+		this.driver = new DataDriver<Purse>({
+			name: PURSES,
+			defaults: NEW_PURSE,
+			platform,
+			onMetric: (name, _value, { cause }) => {
+				if (name === "tails.uncovered") ledger.notices.push(server, cause);
+			},
+		});
+		this.parcel = this.driver.message<Move>(
+			"parcel",
+			editing((data, move) => apply(data, move)),
+		);
+		if (knowsJunk) this.driver.message(JUNK, (data) => data);
+		this.driver.onReady.connect((_player, { key, onLockLost }) => {
+			onLockLost.connect(() => ledger.lostLocks.push({ server, key, at: world.now() }));
+		});
+		this.driver.attach();
+		this.guild = this.driver.lockless(GUILD).unwrap();
+		this.processReceipt = receipts<Purse>(this.driver, {
+			[PRODUCT]: editing((data, { PurchaseId }) => {
+				const act = ledger.acts[tonumber(PurchaseId)! - 1];
+				apply(data, act.moves[0]);
+				this.shown(act);
+			}),
+		});
+	}
+
+	public playerOf(userId: number): Player | undefined {
+		return this.server.players().find(({ UserId }) => UserId === userId);
+	}
+
+	public profileOf(userId: number): Profile<Purse> | undefined {
+		const player = this.playerOf(userId);
+		return player && this.driver.profileOf(player);
+	}
+
+	public leave(userId: number): void {
+		const player = this.playerOf(userId);
+		if (player !== undefined) this.server.leave(player);
+	}
+
+	/** Handles a click in a thread of its own, as Roblox does. */
+	public click(handler: () => void): void {
+		this.server.spawn(() => {
+			this.running += 1;
+			handler();
+			this.running -= 1;
+		});
+	}
+
+	public buyPet(profile: Profile<Purse>): void {
+		if (profile.data.coins < PET_PRICE) return;
+		const act = this.ledger.begin("pet", this.server, false);
+		this.edit(profile, this.ledger.move(act, profile.key, { coins: -PET_PRICE, gains: act.id }));
+	}
+
+	/** Two plain edits. */
+	public give(giver: Profile<Purse>, getter: Profile<Purse> | LocklessProfile<Purse>, addsFirst: boolean): void {
+		if (!hasGift(giver.data)) return;
+		const act = this.ledger.begin("gift", this.server, false);
+		const [taken, added] = this.handOver(act, giver.data, giver.key, getter.key);
+		if (addsFirst) this.edit(getter, added);
+		this.edit(giver, taken);
+		if (!addsFirst) this.edit(getter, added);
+	}
+
+	/** The game itself pays into the guild. Yields. */
+	public sponsor(): void {
+		const act = this.ledger.begin("prize", this.server, false);
+		this.edit(this.guild, this.ledger.move(act, GUILD, { coins: 1 }));
+		if (this.guild.save().success) act.saved.add(GUILD);
+	}
+
+	/** One round of the paying loop. */
+	public payAll(): void {
+		const { server, ledger } = this;
+		for (const player of server.players()) {
+			const profile = this.driver.profileOf(player);
+			if (profile === undefined) continue;
+			ledger.wages.push({ server, key: profile.key, at: server.world.now() });
+			this.expectAtOnce(profile.key, () =>
+				profile.update((data) => ({ ...data, coins: data.coins + 1, wages: data.wages + 1 })),
+			);
+		}
+	}
+
+	/** Yields. */
+	public save(profile: Profile<Purse>): void {
+		const { acts } = profile.data;
+		if (profile.save().success) for (const id of acts) this.ledger.acts[id - 1].saved.add(profile.key);
+	}
+
+	/** Yields. */
+	public trade(giver: Profile<Purse>, getter: Profile<Purse>): void {
+		const act = this.ledger.begin("trade", this.server, true);
+		const answer = trade(
+			giver,
+			getter,
+			editing((from, to) => {
+				if (!hasGift(from)) return false;
+				const [taken, added] = this.handOver(act, from, giver.key, getter.key);
+				apply(from, taken);
+				apply(to, added);
+				this.shown(act);
+			}),
+		);
+		this.tell(act, answer);
+	}
+
+	/** A transaction. A user id as `getter` is reached by `ctx.send`. Yields. */
+	public transfer(
+		kind: string,
+		giver: Transactable<Purse>,
+		getter: Transactable<Purse> | number,
+		rerun = false,
+	): void {
+		const act = this.ledger.begin(kind, this.server, true);
+		const answer = transaction(
+			typeIs(getter, "number") ? [giver] : [giver, getter],
+			(ctx) => {
+				act.moves.clear();
+				const data = ctx.get(giver);
+				if (!hasGift(data)) return false;
+				const [taken, added] = this.handOver(
+					act,
+					data,
+					giver.key,
+					typeIs(getter, "number") ? keyOf(getter) : getter.key,
+				);
+				ctx.edit(giver, (draft) => apply(draft, taken));
+				if (typeIs(getter, "number")) ctx.send(this.parcel, getter, added);
+				else ctx.edit(getter, (draft) => apply(draft, added));
+				this.shown(act, typeIs(getter, "number") ? [giver.key] : undefined);
+			},
+			{ rerun },
+		);
+		this.tell(act, answer);
+	}
+
+	/** Yields. */
+	public buyCoins({ key }: Profile<Purse>): void {
+		const act = this.ledger.begin("purchase", this.server, true);
+		this.ledger.move(act, key, { coins: PET_PRICE });
+		this.askFor(act);
+	}
+
+	/** Roblox asks whether a purchase is granted. Yields. */
+	public askFor(act: Act): void {
+		const receipt = { PurchaseId: `${act.id}`, ProductId: PRODUCT, PlayerId: userOf(act.moves[0].key) };
+		const isGranted = this.processReceipt(receipt as ReceiptInfo) === Enum.ProductPurchaseDecision.PurchaseGranted;
+		this.ledger.commits.answered(this.spans.get(act), isGranted ? undefined : "put off");
+		this.server.world.trace.note(this.server.name, `purchase ${act.id} is ${isGranted ? "granted" : "put off"}`);
+		if (!isGranted || act.told !== undefined) return;
+		act.told = "committed";
+		this.ledger.count("purchase committed");
+	}
+
+	/** The newest pet, which a commit may just have brought, or else coins. */
+	private handOver(act: Act, { pets }: DeepReadonly<Purse>, from: string, to: string): [Move, Move] {
+		const pet = pets[pets.size() - 1] as number | undefined;
+		const coins = pet === undefined ? GIFT_COINS : 0;
+		return [
+			this.ledger.move(act, from, { coins: 0 - coins, loses: pet }),
+			this.ledger.move(act, to, { coins, gains: pet }),
+		];
+	}
+
+	private edit(profile: Profile<Purse> | LocklessProfile<Purse>, move: Move): void {
+		this.expectAtOnce(profile.key, () => {
+			const answer = profile.edit((data) => apply(data, move));
+			const { data, key } = profile;
+			if (!answer.success || data === undefined) return answer;
+			if (!data.acts.includes(move.act)) this.ledger.breaks(`an edit of ${key} is not shown`);
+			if (data.coins < 0) this.ledger.breaks(`${key} spends coins that it does not have`);
+			return answer;
+		});
+	}
+
+	private expectAtOnce(key: string, edit: () => Result<unknown>): void {
+		const { ledger, server } = this;
+		const now = server.world.now();
+		ledger.count(
+			ledger.commits.below(server, now, now, key) !== undefined ? "edit on top of a commit" : "other edit",
+		);
+		const isOver = runsAtOnce(server, () => {
+			const answer = edit();
+			if (!answer.success) ledger.breaks(`an edit of ${key} is refused: ${answer.error.type}`);
+		});
+		if (!isOver) ledger.breaks(`an edit of ${key} yields`);
+	}
+
+	private shown(act: Act, keys = act.moves.map(({ key }) => key)): void {
+		if (!this.spans.has(act)) this.spans.set(act, this.ledger.commits.begin(this.server, keys));
+	}
+
+	private tell(act: Act, answer: Result<string>): void {
+		const said = answer.success ? answer.value : answer.error.type;
+		act.told = said === "committed" ? "committed" : said === "undecided" ? "unknown" : "failed";
+		this.ledger.commits.answered(this.spans.get(act), answer);
+		this.ledger.count(`${act.kind} ${act.told}`);
+		this.server.world.trace.note(
+			this.server.name,
+			`${act.kind} ${act.id}: ${answer.success ? said : answer.error}`,
+		);
+	}
+}
+
+function hasGift({ pets, coins }: DeepReadonly<Purse>): boolean {
+	return !pets.isEmpty() || coins >= GIFT_COINS;
+}
