@@ -58,7 +58,8 @@ export class Crash {
 			const isWarned =
 				this.hasToldFailing(at) ||
 				hasNoTrace ||
-				this.hasTakerWarned(key, take, take.readsTails ? "may be lost" : "took the lock");
+				this.hasTakerWarned(key, take, take.readsTails ? "may be lost" : "took the lock") ||
+				this.hasSweepWarned();
 			const bound = this.bySaves(update, name, autosaveSeconds ?? LOST_SECONDS.missing);
 			return { ...bound, unwarned: isWarned ? undefined : LOST_SECONDS.usual };
 		}
@@ -122,6 +123,12 @@ export class Crash {
 		return (
 			this.troubles.has(this.server.jobId, from, to) || this.facts.flushes.some((at) => at >= from && at <= to)
 		);
+	}
+
+	/** A sweep leaves later takers nothing to go by, so it has to warn in their place. */
+	private hasSweepWarned(): boolean {
+		const { world, jobId, endedAt } = this.server;
+		return world.servers.some((other) => hasWarned(other, endedAt!, `crashed server ${jobId}`, "may be lost"));
 	}
 
 	private hasTakerWarned(key: string, { by, at, isHeard }: Take, part: string): boolean {

@@ -279,8 +279,8 @@ export class Workload {
 				if (player === undefined || this.isOver) return;
 				lobby.earn(player);
 				if (click < last) return;
-				if (random.chance(0.2)) lobby.leave(player);
-				else if (random.chance(0.2)) lobby.save(player);
+				if (random.chance(0.2)) return lobby.leave(player);
+				if (random.chance(0.2)) lobby.save(player);
 			});
 		}
 	}
