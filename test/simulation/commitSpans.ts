@@ -39,7 +39,10 @@ export class CommitSpans {
 		if (span?.to !== math.huge) return;
 		const problem = answer !== "put off" && answer?.success === false ? answer.error : undefined;
 		const isDecided = answer !== "put off" && problem?.type !== "undecided";
-		span.mayDrop = !isDecided || span.server.closing || OVERRULED.includes((problem?.cause ?? problem)?.type ?? "");
+		// With `rerun`, a member of a failed shared commit hears only that its session has ended since.
+		const isRerun = problem?.type === "released";
+		span.mayDrop =
+			!isDecided || isRerun || span.server.closing || OVERRULED.includes((problem?.cause ?? problem)?.type ?? "");
 		if (isDecided) span.to = span.server.world.now();
 		else this.undecided.add(span);
 	}

@@ -267,10 +267,12 @@ export class Page {
 		}
 	}
 
-	/** A lock that was given up goes with everything that its session has accepted. */
+	/** A lock that was given up goes with everything that its session has accepted, and not dropped with a commit. */
 	private judgeGivenUp(session: number | undefined): void {
-		this.book.deposits.forEach(({ session: of, key, isRefused }, index) => {
-			if (of === session && key === this.key && isRefused !== true && !this.inStore.has(index + 1))
+		this.book.deposits.forEach((deposit, index) => {
+			const { session: of, key, isRefused } = deposit;
+			if (of !== session || key !== this.key || isRefused === true || this.inStore.has(index + 1)) return;
+			if (!this.book.comebacks.commits.hasDropped(deposit))
 				this.broken(`the lock was given up, and deposit ${index + 1} is lost`);
 		});
 	}

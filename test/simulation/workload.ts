@@ -16,6 +16,8 @@ import { JOURNALS } from "./weather";
 const orders: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const services: ReadonlyArray<ServiceName | undefined> = ["DataStore", "Messaging", "MemoryStore", undefined];
 const HOUR = 3600;
+/** Longer than a trade tries to store its decision. */
+const UNDECIDED_SECONDS = 35;
 /** Where the tempers of what happens to servers begin, after those of what players do. */
 const FIRST_OF_SERVERS = 24;
 
@@ -215,10 +217,34 @@ export class Workload {
 		const profiles = this.shuffled(lobby.openProfiles());
 		if (profiles.size() < 2) return;
 		const pair = profiles.filter((_, index) => index < 2);
+		if (this.maybeLeaveUndecided(lobby, pair)) return;
 		if (this.maybeAmbush(lobby, pair)) this.maybeHoldBack(lobby, pair);
 		else this.maybeOvertake(lobby, pair);
 		lobby.server.spawn(() => lobby.market.trade(profiles[0], profiles[1]));
 		this.maybeClick(lobby, profiles);
+	}
+
+	/**
+	 * A trade's decision gets no answer, and the game asks again afterwards. Yields meanwhile, since a trade with edits on
+	 * top never answers `undecided`. False if nothing happens.
+	 */
+	private maybeLeaveUndecided({ server, market }: Lobby, [a, b]: ReadonlyArray<Profile<Holdings>>): boolean {
+		const { rules, world } = this;
+		const random = this.random.fork(`undecided ${world.now()}`);
+		if (rules.isCalm || [a, b].some((each) => (each as OpenProfile<Holdings>).isHeld()) || !random.chance(0.04))
+			return false;
+		const effect = random.chance(0.5) ? "failBefore" : "loseAnswer";
+		if (!rules.injections.happens("undecided", `${effect} of ${server.name}'s decision of a trade`)) return false;
+		const fault = world.faults.add({ service: "DataStore", server, keyPrefix: JOURNALS, nth: 2, effect });
+		server.spawn(() => market.trade(a, b));
+		world.wait(UNDECIDED_SECONDS);
+		fault.remove();
+		// The first round brings both users back.
+		for (let round = 0; round < 2 && !this.open().isEmpty(); round++) {
+			this.tradeAgain();
+			world.wait(5);
+		}
+		return true;
 	}
 
 	/** Users and guilds of a server, up to five in all. */

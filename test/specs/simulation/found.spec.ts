@@ -19,6 +19,8 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [95, 1000034], "a trade is fenced by whoever took the partner's lock, which counts as a lost lock"],
 	["main", [28000040, 28000065, 28000145], "the warning came from the server whose tails failed, not from the taker"],
 	["main", [1000258], "changes are rightly called lost that an undo has taken out of the data"],
+	["impatient", [37001197], "one member's lost lock aborts a shared commit, and a rerun answers `released`"],
+	["main", [37004443], "a lock that is given up goes without the edits that were dropped before"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
