@@ -12,6 +12,8 @@ const SAVING_SECONDS = 5;
 const BACK_OFF_SECONDS = 35;
 /** The next heartbeat makes up for a generation that has failed. */
 const BEAT_SECONDS = 3;
+/** A throttled server leaves its entry alone for so long, and reports each generation that it skips. */
+const THROTTLED_SECONDS = 12;
 /** A server reports the second generation in a row that fails. A crash before that comes unannounced. */
 const NOTICE_SECONDS = 10;
 /** The backlog holds a bystander's change for so long. */
@@ -120,8 +122,10 @@ export class Crash {
 	}
 
 	private isTroubled(from: number, to = this.troubles.stoppedAt): boolean {
+		const rest = this.facts.notices.has(this.server, from, "entry") ? THROTTLED_SECONDS : 0;
 		return (
-			this.troubles.has(this.server.jobId, from, to) || this.facts.flushes.some((at) => at >= from && at <= to)
+			this.troubles.has(this.server.jobId, from - rest, to) ||
+			this.facts.flushes.some((at) => at >= from && at <= to)
 		);
 	}
 

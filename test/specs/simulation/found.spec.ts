@@ -21,6 +21,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [1000258], "changes are rightly called lost that an undo has taken out of the data"],
 	["impatient", [37001197], "one member's lost lock aborts a shared commit, and a rerun answers `released`"],
 	["main", [37004443], "a lock that is given up goes without the edits that were dropped before"],
+	["main", [37005469], "a server that MemoryStore throttles writes no entry for 12 s, and says so"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
