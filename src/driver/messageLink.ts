@@ -29,7 +29,7 @@ export class MessageLink<T extends object> implements Reach {
 
 	/** The store is this driver's: from now on it forwards the kept messages that it meets. Does not yield. */
 	public start(): void {
-		new Keeper(this.messenger as unknown as Messenger<object>).start();
+		new Keeper(this.messenger).start();
 	}
 
 	public keyOf(to: number | string | UserLike): Result<string> {
