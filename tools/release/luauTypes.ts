@@ -330,7 +330,9 @@ export class LuauTypeWriter {
 		}
 		if (ts.isLiteralTypeNode(node)) {
 			if (ts.isStringLiteral(node.literal)) return JSON.stringify(node.literal.text);
-			return ts.isNumericLiteral(node.literal) ? "number" : node.literal.getText();
+			// Luau has no types for single numbers. A negative one is a literal behind a sign.
+			const isNumber = ts.isNumericLiteral(node.literal) || ts.isPrefixUnaryExpression(node.literal);
+			return isNumber ? "number" : node.literal.getText();
 		}
 		if (ts.isFunctionTypeNode(node)) return this.signature(node, file);
 		if (ts.isUnionTypeNode(node) || ts.isIntersectionTypeNode(node)) return this.combined(node, file);
