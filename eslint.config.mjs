@@ -19,7 +19,7 @@ const luauFiles = [
 	"kit/api/**/*.ts",
 	"kit/chaos/**/*.ts",
 ];
-const toolFiles = ["tools/**/*.ts", "story/results/*.ts", "kit/host/**/*.ts", "kit/cli/**/*.ts"];
+const toolFiles = ["tools/**/*.ts", "models/**/*.ts", "story/results/*.ts", "kit/host/**/*.ts", "kit/cli/**/*.ts"];
 const serverFiles = ["server/**/*.ts"];
 const pageFiles = ["try/**/*.ts", "try/**/*.tsx"];
 

@@ -1,0 +1,98 @@
+import { isSame } from "../engine/values.ts";
+import type { Batch, Commit, Data, Outcome, Running, Server, Setup, Share } from "./state.ts";
+import type { Player } from "./stories.ts";
+
+function commitOf(server: Server, player: Player): Commit | undefined {
+	const { commit } = server.sessions[player];
+	return commit === undefined ? undefined : server.commits[commit];
+}
+
+/** Makes stable what no commit holds back; with `passes`, all but the participants' own changes. */
+export function drain({ on, story }: Setup, world: Running, passes = false): void {
+	const { server } = world;
+	for (; server.backlog.length > 0; server.backlog.shift()) {
+		const head = server.backlog[0]!;
+		if (typeof head === "number") {
+			const commit = server.commits[head];
+			if (commit !== undefined) commit.stage = "writing";
+			continue;
+		}
+		const changed = story.players.filter((player) => head[player] !== undefined);
+		const blockers = changed.filter((player) => on.hold && commitOf(server, player)?.stage === "writing");
+		if (blockers.length > 0 && !passes) return;
+		for (const player of blockers) {
+			commitOf(server, player)!.stage = "passed";
+			world.mayTear ??= "forNow";
+		}
+		for (const player of changed) {
+			const isParked = (commitOf(server, player)?.stage ?? "queued") !== "queued";
+			server.sessions[player][isParked ? "parked" : "stable"] = head[player]!;
+		}
+	}
+}
+
+export function edit(setup: Setup, world: Running, player: Player, change: Partial<Data> = {}): void {
+	const { backlog, sessions } = world.server;
+	const session = sessions[player];
+	session.live = { ...session.live, ...change, edits: session.live.edits + 1 };
+	if (typeof backlog.at(-1) !== "object") backlog.push({});
+	(backlog.at(-1) as Batch)[player] = session.live;
+	if (!setup.on.whole) drain(setup, world);
+}
+
+function isEdited(server: Server, commit: Commit, { player, before, after }: Share): boolean {
+	return !isSame(server.sessions[player].live, commit.isUndone ? before : after);
+}
+
+export function hasEditsOnTop(server: Server, commit: Commit): boolean {
+	return commit.shares.some((share) => isEdited(server, commit, share));
+}
+
+/** Takes the outcome out of the live data, with the edits on top. `isSessionOver`: the caller ends the sessions. */
+function undo({ on }: Setup, world: Running, commit: Commit, isSessionOver: boolean): void {
+	const { server } = world;
+	for (const share of commit.shares) {
+		const session = server.sessions[share.player];
+		const dropsEdits = isEdited(server, commit, share);
+		if (dropsEdits && !on.drop) continue;
+		for (const batch of server.backlog) if (typeof batch === "object") batch[share.player] = undefined;
+		session.parked = undefined;
+		if (on.undo) session.live = session.stable;
+		if (!dropsEdits) continue;
+		world.mayTear = "forGood";
+		if (on.end) session.ending ??= "leaving";
+		if (!world.mayDrop) world.violation = "an edit is dropped without a lost lock or an outage";
+		if (session.ending === undefined && !isSessionOver) world.violation = "a session goes on without its edits";
+	}
+	commit.isUndone = true;
+}
+
+/** A commit's abort is certain. It keeps its profiles until that is stored, and they take edits meanwhile. */
+export function callOff(setup: Setup, world: Running, number: number): void {
+	const commit = world.server.commits[number]!;
+	commit.isOff = true;
+	if (setup.on.undoAtOnce) undo(setup, world, commit, false);
+}
+
+/** A commit is over. `unknown`: S leaves it to the next loads. */
+export function finish(setup: Setup, world: Running, number: number, outcome: Outcome | "unknown"): void {
+	const { server } = world;
+	const commit = server.commits[number]!;
+	if (commit.stage === "queued") drain(setup, world, true);
+	if (outcome !== "unknown") world.told[number] = outcome;
+	if (outcome === "unknown" || (outcome === "aborted" && !commit.isUndone)) {
+		undo(setup, world, commit, outcome === "unknown");
+	}
+	const parked: Batch = {};
+	for (const { player, after } of commit.shares) {
+		const session = server.sessions[player];
+		if (outcome === "committed") session.stable = after;
+		if (outcome === "unknown" && session.ending !== "gone") session.ending = session.frozen ? "barred" : "leaving";
+		if (session.ending !== "barred") session.frozen = undefined;
+		parked[player] = session.parked;
+		session.parked = undefined;
+		session.commit = undefined;
+	}
+	server.backlog.unshift(parked);
+	server.commits[number] = undefined;
+}

@@ -1,0 +1,36 @@
+import type { Data, Setup, World } from "./state.ts";
+
+function itemsIn(all: ReadonlyArray<Data>): number {
+	return all.reduce((sum, { items }) => sum + items, 0);
+}
+
+/** A torn gift may be excused. Half a commit and a false answer never are. */
+export function judge({ story }: Setup, world: World): string | undefined {
+	const { server, loaded, told, saved, mayTear } = world;
+	const live = server === undefined ? [] : story.players.map((player) => server.sessions[player].live);
+	if (server !== undefined && mayTear !== "forGood" && itemsIn(live) !== 1) {
+		return "the item is doubled or gone without a crash";
+	}
+
+	const trades = story.steps.filter((step) => step.kind === "trade");
+	for (const [number, who] of world.participants.entries()) {
+		const hasIt = (data: Data): boolean => (data.commits & (1 << number)) !== 0;
+		const back = who.flatMap((player) => loaded[player] ?? []);
+		const [someHave, someLack] = [back.some(hasIt), !back.every(hasIt)];
+		if (someHave && someLack) return "half a trade";
+		// A message counts by the marker alone.
+		if (someHave && trades[number]!.sends && world.decisions[number] !== "committed") {
+			return "a transaction counts without its message";
+		}
+		if (told[number] === "committed" && someLack) return "a committed trade is lost";
+		if (told[number] === "aborted" && (someHave || live.some(hasIt)))
+			return "an aborted trade has changed something";
+	}
+
+	if (story.players.some((player) => (loaded[player]?.edits ?? Infinity) < saved[player])) {
+		return "an answered save lacks an edit";
+	}
+	const back = story.players.flatMap((player) => loaded[player] ?? []);
+	const isTorn = back.length === story.players.length && itemsIn(back) !== 1;
+	return isTorn && mayTear === undefined ? "a gift is torn" : undefined;
+}

@@ -1,0 +1,56 @@
+import type { Model, Move } from "../engine/model.ts";
+import { drain } from "./backlog.ts";
+import { awaitsWill, heirMoves } from "./handover.ts";
+import { judge } from "./judge.ts";
+import { quotaMoves } from "./quota.ts";
+import { serverMoves } from "./server.ts";
+import { initialOf, type Running, type Setup, type World } from "./state.ts";
+import { canLand, land, load } from "./stores.ts";
+
+/**
+ * Edits during a commit. Server S has three or four players, plays a story, and may crash at any moment. Then each player
+ * loads on another server. Not modelled: time, lockless keys, ids, purchases, and journals beside markers.
+ */
+export function instantModel(setup: Setup): Model<World> {
+	const isDrained = ({ server }: World): boolean => server === undefined || server.backlog.length === 0;
+	const otherwise = "other players wait as long as the commit hangs";
+	return {
+		initial: initialOf(setup),
+		moves: (world, move) => moves(setup, world, move),
+		tidy(world) {
+			if (isRunning(world)) drain(setup, world);
+			world.late = world.late.filter((write) => canLand(world, write));
+		},
+		judge: (world) => judge(setup, world),
+		goal: setup.budget.pass ? { isReached: isDrained, otherwise } : undefined,
+	};
+}
+
+function isRunning(world: World): world is Running {
+	return world.server !== undefined;
+}
+
+function moves(setup: Setup, world: World, move: Move<World>): void {
+	const away = setup.story.players.filter((player) => world.loaded[player] === undefined);
+	if (away.length === 0) return;
+	world.late.forEach((write, index) =>
+		move(`a late ${write.kind} lands`, (next) => {
+			next.late.splice(index, 1);
+			land(next, write);
+		}),
+	);
+	if (world.budget.loss && world.entry !== undefined) {
+		move("MemoryStore loses the entry", (next) => {
+			next.budget.loss! -= 1;
+			next.entry = undefined;
+			next.will = undefined;
+			if (next.spill === undefined) next.mayTear = "forGood";
+		});
+	}
+	quotaMoves(setup, world, move);
+	if (isRunning(world)) return serverMoves(setup, world, move as Move<Running>);
+	heirMoves(setup, world, move);
+	for (const player of away) {
+		if (!awaitsWill(world, player)) move(`${player} loads elsewhere`, (next) => load(setup, next, player));
+	}
+}

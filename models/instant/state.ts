@@ -1,0 +1,192 @@
+import { each, type State, type Switches } from "../engine/model.ts";
+import type { Player, Story } from "./stories.ts";
+import type { Switch } from "./switches.ts";
+
+/** How often each kind of thing may happen. */
+export interface Budget {
+	save?: number;
+	leave?: number;
+	/** A write lands, and its answer is lost. */
+	lose?: number;
+	/** A write is not answered, and lands at any later time or never. */
+	late?: number;
+	/** MemoryStore loses the entry. */
+	loss?: number;
+	/** Whether the backlog ever waits long enough to pass. Not used up. */
+	pass?: number;
+	/** A commit's step reaches its time limit. */
+	limit?: number;
+	/** Another server takes a participant's lock. */
+	steal?: number;
+	/** S closes during an outage of the data store. */
+	cut?: number;
+}
+
+export interface Setup {
+	readonly on: Switches<Switch>;
+	readonly story: Story;
+	readonly by: "journal" | "marker";
+	readonly budget: Budget;
+	/** Whether A's key has a quota of writes. */
+	readonly hasQuota?: boolean;
+	/** A rejected design: see handover.ts. */
+	readonly handover?: "entry" | "spill" | "will";
+	/** Whether a loader may be of a release that knows no will. */
+	readonly hasOldServers?: boolean;
+	/** Judges a handover only by whether commits are all or none. */
+	readonly excusesGifts?: boolean;
+}
+
+export interface Data {
+	readonly items: number;
+	/** One bit for each commit whose outcome the data have. */
+	readonly commits: number;
+	readonly edits: number;
+}
+
+export type ByPlayer<T> = Record<Player, T>;
+export type Batch = Partial<ByPlayer<Data>>;
+export type Outcome = "committed" | "aborted";
+
+/** Holds whole data. Patches, the spill and the proof of death have models of their own. */
+export interface Tail {
+	readonly data: Data;
+	readonly from: number;
+	readonly to: number;
+}
+
+export type Tails = Partial<ByPlayer<Tail>>;
+
+/** A marker's `Pending`, or a pointer with the journal's data. */
+export interface Pending {
+	readonly commit: number;
+	readonly data: Data;
+}
+
+/** A record under the lock of S. */
+export interface LockedRecord {
+	readonly data: Data;
+	readonly seq: number;
+	readonly pending?: Pending;
+	/** S has given up the lock. */
+	readonly isFree?: true;
+}
+
+export type RecordWrite =
+	| { readonly kind: "save" | "release" | "prepare" | "settle"; readonly data: Data; readonly pending?: Pending }
+	/** Gives up the lock alone, and stores the tail. */
+	| { readonly kind: "unlock"; readonly tail: Tail };
+
+export type Write =
+	| { readonly kind: "generation"; readonly tails: Tails }
+	| { readonly kind: "decision"; readonly commit: number; readonly outcome: Outcome }
+	| (RecordWrite & { readonly player: Player; readonly seq: number });
+
+export interface Session {
+	live: Data;
+	stable: Data;
+	/** The numbers of its last write, and of its last answered one. */
+	sent: number;
+	answered: number;
+	/** Its tail while a commit writes the record. */
+	frozen?: Tail;
+	commit?: number;
+	/** Its last change, once the backlog has passed its commit. */
+	parked?: Data;
+	/** It takes no more edits. `leaving`: a release is due. `barred`: an unlock is due. */
+	ending?: "leaving" | "barred" | "gone";
+}
+
+export interface Share {
+	readonly player: Player;
+	readonly before: Data;
+	readonly after: Data;
+	progress?: "prepared" | "settled";
+}
+
+export interface Commit {
+	readonly shares: ReadonlyArray<Share>;
+	stage: "queued" | "writing" | "passed";
+	/** Its message is neither bound nor kept yet. `refused`: it has to be kept. */
+	message?: "unsent" | "refused";
+	/** Its abort is certain. */
+	isOff?: true;
+	isUndone?: true;
+	/** A journal's answered decision. */
+	decision?: Outcome;
+}
+
+/** The memory of S. */
+export interface Server {
+	/** How many steps of the story it has played. */
+	played: number;
+	readonly sessions: ByPlayer<Session>;
+	/** By their numbers; undefined once they are over. */
+	readonly commits: Array<Commit | undefined>;
+	/** Batches, and the numbers of commits. */
+	readonly backlog: Array<Batch | number>;
+	/** The data of the newest generation, once that is answered. */
+	confirmed?: ByPlayer<Data>;
+}
+
+/** What a closing server leaves of a commit, for the next server to finish. */
+export interface Will {
+	readonly commit: number;
+	/** The writes that prepare each participant, with the edits on top. */
+	readonly prepares: ReadonlyArray<{ readonly player: Player; readonly record: LockedRecord }>;
+}
+
+export interface World extends State {
+	/** Undefined once S has ended. */
+	server?: Server;
+	/** Undefined once another server has loaded it. */
+	readonly records: Partial<ByPlayer<LockedRecord>>;
+	readonly decisions: Array<Outcome | undefined>;
+	entry?: Tails;
+	spill?: Tails;
+	will?: Will;
+	isEntryClosed?: true;
+	/** How many copies of A's record its key's quota still takes. */
+	room?: number;
+	late: Array<Write>;
+	budget: Budget;
+
+	// What only the judge knows.
+	readonly participants: Array<ReadonlyArray<Player>>;
+	/** What the game was told of each commit. */
+	readonly told: Array<Outcome | undefined>;
+	/** How many edits each player had at the last answered save. */
+	readonly saved: ByPlayer<number>;
+	readonly loaded: Partial<ByPlayer<Data>>;
+	/** A gift may tear from a pass until the next whole generation, or for good. */
+	mayTear?: "forNow" | "forGood";
+	/** A lost lock or an outage excuses dropped edits. */
+	mayDrop?: true;
+}
+
+/** A state in which S runs. */
+export type Running = World & { server: Server };
+
+export function initialOf({ story, budget }: Setup): World {
+	const { players, owner } = story;
+	const first = each(players, (player): Data => ({ items: player === owner ? 1 : 0, commits: 0, edits: 0 }));
+	const sessions = each(players, (player) => ({ live: first[player], stable: first[player], sent: 0, answered: 0 }));
+	return {
+		server: { played: 0, sessions, commits: [], backlog: [], confirmed: first },
+		records: each(players, (player) => ({ data: first[player], seq: 0 })),
+		decisions: [undefined, undefined],
+		late: [],
+		budget,
+		participants: [],
+		told: [undefined, undefined],
+		saved: each(players, () => 0),
+		loaded: {},
+	};
+}
+
+/** S crashes, or has closed. */
+export function endServer(world: World): void {
+	world.server = undefined;
+	world.mayDrop = undefined;
+	world.budget = { loss: world.budget.loss };
+}

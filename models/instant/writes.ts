@@ -1,0 +1,84 @@
+import { each, type Move } from "../engine/model.ts";
+import { isSame } from "../engine/values.ts";
+import { hasRoom, spend } from "./quota.ts";
+import type { ByPlayer, Data, RecordWrite, Running, Server, Setup, Tails, Write } from "./state.ts";
+import { land } from "./stores.ts";
+import type { Player } from "./stories.ts";
+
+/** How S sends its writes. Each is answered, or lands unanswered, or may land late. */
+export class Writer {
+	public constructor(
+		private readonly setup: Setup,
+		private readonly world: Running,
+		private readonly move: Move<Running>,
+	) {}
+
+	/** `begin` makes the write, and notes in memory that it was sent. */
+	public send(
+		label: string,
+		begin: (next: Running) => Write,
+		onAnswer: (next: Running, hasLanded: boolean) => void,
+	): void {
+		const { move } = this;
+		const { lose = 0, late = 0 } = this.world.budget;
+		move(`${label}: answered`, (next) => onAnswer(next, land(next, begin(next))));
+		if (lose > 0) {
+			move(`${label}: lands, unanswered`, (next) => {
+				next.budget.lose = lose - 1;
+				land(next, begin(next));
+			});
+		}
+		if (late > 0) {
+			move(`${label}: unanswered, may land late`, (next) => {
+				next.budget.late = late - 1;
+				next.late.push(begin(next));
+			});
+		}
+	}
+
+	/** A session's next numbered write, unless its key is throttled. One that is refused ends the session. */
+	public write(
+		player: Player,
+		write: RecordWrite,
+		onAnswer: (next: Running, hasLanded: boolean) => void,
+		onSend?: (next: Running) => void,
+	): void {
+		const copies = copiesOf(this.setup, write.kind);
+		if (!hasRoom(this.world, player, copies)) return;
+		const begin = (next: Running): Write => {
+			onSend?.(next);
+			spend(this.setup, next, player, copies);
+			return { ...write, player, seq: (next.server.sessions[player].sent += 1) };
+		};
+		this.send(`${write.kind} of ${player}`, begin, (next, hasLanded) => {
+			const session = next.server.sessions[player];
+			if (hasLanded) session.answered = session.sent;
+			else session.ending = "gone";
+			onAnswer(next, hasLanded);
+		});
+	}
+}
+
+/** What a write takes of its key's quota. A record with `Pending` holds the data twice. */
+export function copiesOf({ by }: Setup, kind: RecordWrite["kind"] | "keep"): number {
+	return by === "marker" && (kind === "prepare" || kind === "keep") ? 2 : 1;
+}
+
+/** The data that a generation would hold now. */
+export function loggedOf({ on, story }: Setup, { sessions }: Server): ByPlayer<Data> {
+	return each(story.players, (player) => (on.park ? sessions[player].stable : sessions[player].live));
+}
+
+/** Whether the tails are ahead of every record, so that records may be written. */
+export function isAhead(setup: Setup, server: Server): boolean {
+	return isSame(server.confirmed, loggedOf(setup, server));
+}
+
+export function tailsOf(setup: Setup, server: Server): Tails {
+	const logged = loggedOf(setup, server);
+	return each(setup.story.players, (player) => {
+		const { ending, frozen, answered, sent } = server.sessions[player];
+		if (ending === "gone") return undefined;
+		return setup.on.park && frozen !== undefined ? frozen : { data: logged[player], from: answered, to: sent };
+	});
+}
