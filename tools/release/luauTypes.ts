@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import ts from "typescript";
 import { StepFailure } from "../lib/failure.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -119,7 +119,7 @@ export class LuauTypeWriter {
 
 	/** The types and values that `src/index.ts` exports, and what they refer to. */
 	public write(entry = "index.ts"): LuauTypes {
-		const index = this.open(fromRoot("src", entry));
+		const index = this.open(resolve(fromRoot("src"), entry));
 		const fields = new Array<ModuleField>();
 		for (const statement of index.statements) {
 			if (!ts.isExportDeclaration(statement) || statement.exportClause === undefined) continue;
