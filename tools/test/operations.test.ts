@@ -27,48 +27,50 @@ async function serve(t: TestContext, database: string, options: Partial<Options>
 }
 
 for (const kind of databases) {
-	test(`${kind}: a database of release 70559e7 is migrated with all that it holds; a newer one is refused`, async (t) => {
-		const database = await newPlace(kind);
-		const row = (key: string, users: string) =>
-			`('s', 'g', '${key}', 'tag', ${Date.now() - 9000}, ${users}, '{"value":"é${key}"}')`;
-		await runSql(
-			database,
-			`${readFileSync(fromRoot("tools", "test", "released", `${kind}.sql`), "utf8")}
+	for (const release of ["70559e7", "47c3ce2"]) {
+		test(`${kind}: a database of release ${release} opens with all that it holds; a newer one is refused`, async (t) => {
+			const database = await newPlace(kind);
+			const row = (key: string, users: string) =>
+				`('s', 'g', '${key}', 'tag', ${Date.now() - 9000}, ${users}, '{"value":"é${key}"}')`;
+			await runSql(
+				database,
+				`${readFileSync(fromRoot("tools", "test", "released", `${kind}-${release}.sql`), "utf8")}
 			INSERT INTO baton_records VALUES ${[row("own", "7, NULL"), row("guild", "NULL, ',7,8,'"), row("trade", "NULL, ',8,7,'"), row("other", "NULL, ',77,8,'")].join()};
 			DELETE FROM baton_records WHERE key IN ('trade', 'other')`,
-		);
-		const [ask] = await Promise.all([serve(t, database), serve(t, database)]);
-		assert.deepEqual(await ask("GET", "/records/s/g/own"), {
-			status: 200,
-			etag: '"tag"',
-			text: '{"value":"éown"}',
-		});
-		const earlier = (key: string) =>
-			ask("GET", `/records/s/g/${key}?versions=5`).then(({ text }) => text.includes('"tag"'));
-		assert.ok(await earlier("trade"));
-		// What a server of that release writes from now on is indexed, too.
-		await runSql(
-			database,
-			`INSERT INTO baton_records VALUES ${row("late", "NULL, ',7,7,'")}; DELETE FROM baton_records WHERE key = 'late'`,
-		);
-		const erase = async () => JSON.parse((await ask("DELETE", "/users/7")).text) as unknown;
-		assert.deepEqual(await erase(), {
-			records: 1,
-			versions: 2,
-			shared: [{ store: "s", scope: "g", key: "guild" }],
-		});
-		assert.deepEqual([await earlier("trade"), await earlier("other")], [false, true]);
+			);
+			const [ask] = await Promise.all([serve(t, database), serve(t, database)]);
+			assert.deepEqual(await ask("GET", "/records/s/g/own"), {
+				status: 200,
+				etag: '"tag"',
+				text: '{"value":"éown"}',
+			});
+			const earlier = (key: string) =>
+				ask("GET", `/records/s/g/${key}?versions=5`).then(({ text }) => text.includes('"tag"'));
+			assert.ok(await earlier("trade"));
+			// What a server of that release writes from now on is indexed, too.
+			await runSql(
+				database,
+				`INSERT INTO baton_records VALUES ${row("late", "NULL, ',7,7,'")}; DELETE FROM baton_records WHERE key = 'late'`,
+			);
+			const erase = async () => JSON.parse((await ask("DELETE", "/users/7")).text) as unknown;
+			assert.deepEqual(await erase(), {
+				records: 1,
+				versions: 2,
+				shared: [{ store: "s", scope: "g", key: "guild" }],
+			});
+			assert.deepEqual([await earlier("trade"), await earlier("other")], [false, true]);
 
-		await runSql(database, `UPDATE baton_records SET body = '{"value":0}', several_users = ',8,9,'`);
-		assert.equal((await ask("PUT", "/records/s/g/guild", { "if-match": '"tag"' }, '{"value":1}')).status, 412);
-		assert.deepEqual(await erase(), { records: 0, versions: 0, shared: [] });
+			await runSql(database, `UPDATE baton_records SET body = '{"value":0}', several_users = ',8,9,'`);
+			assert.equal((await ask("PUT", "/records/s/g/guild", { "if-match": '"tag"' }, '{"value":1}')).status, 412);
+			assert.deepEqual(await erase(), { records: 0, versions: 0, shared: [] });
 
-		await runSql(database, "ALTER TABLE baton_records RENAME COLUMN body TO other");
-		assert.equal((await ask("GET", "/health")).status, 503);
-		await assert.rejects(serve(t, database), /cannot be used.*body/);
-		await runSql(database, "UPDATE baton_schema SET version = 3");
-		await assert.rejects(serve(t, database), /schema 3.*Update/);
-	});
+			await runSql(database, "ALTER TABLE baton_records RENAME COLUMN body TO other");
+			assert.equal((await ask("GET", "/health")).status, 503);
+			await assert.rejects(serve(t, database), /cannot be used.*body/);
+			await runSql(database, "UPDATE baton_schema SET version = 3");
+			await assert.rejects(serve(t, database), /schema 3.*Update/);
+		});
+	}
 
 	test(`${kind}: keys come in pages, pruning in batches, and no erasure scans a table`, async (t) => {
 		const place = await newPlace(kind);

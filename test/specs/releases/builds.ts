@@ -2,8 +2,12 @@
 import { ReplicatedStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 
-/** The commit of an earlier release. `tools/lib/releases.ts` compiles it into the test place. */
-export type Release = "0c1bb75" | "70559e7" | "47c3ce2";
+/** The commits of the earlier releases, oldest first. `tools/lib/releases.ts` compiles them into the test place. */
+export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2"] as const;
+export type Release = (typeof RELEASES)[number];
+
+/** Those that have tails, messages and leaderboards. */
+export const LATER_RELEASES = RELEASES.filter((release) => release !== "0c1bb75");
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;
@@ -14,11 +18,12 @@ export function released(release: Release): typeof Baton {
 	return releasedModule(release) as typeof Baton;
 }
 
-/** A module of a release, by its path below `src`. */
+/** A module of a release, by its path below `src`. Call it inside an `it`, so that only that spec needs the release. */
 export function releasedModule(release: Release, ...path: Array<string>): unknown {
 	const include = ReplicatedStorage.FindFirstChild("include")!;
 	const build = include.FindFirstChild("earlier")?.FindFirstChild(release);
-	if (build === undefined) error(`the place has no build of release ${release}; npm test makes it`, 2);
+	// By these words `npm test` knows a spec that it has to skip without the git history.
+	if (build === undefined) error(`release ${release} is missing in this place`, 2);
 	// The modules of a package get their runtime from the importer.
 	// eslint-disable-next-line @typescript-eslint/no-require-imports -- Roblox's require
 	const runtime = require(include.FindFirstChild("RuntimeLib") as ModuleScript) as Runtime;

@@ -1,10 +1,6 @@
-import { Build, crashAtEachWrite, MixedGame, plus } from "./mixedGame";
+import { BOTH_WAYS, Build, crashAtEachWrite, MixedGame, plus } from "./mixedGame";
 
-const PAIRS: ReadonlyArray<readonly [Build, Build]> = [
-	["0c1bb75", "today"],
-	["70559e7", "today"],
-	["today", "70559e7"],
-];
+const PAIRS: ReadonlyArray<readonly [Build, Build]> = [["0c1bb75", "today"], ...BOTH_WAYS];
 
 function partnerCoins(host: MixedGame): number {
 	const { profile } = host.joinUntilIn(8, 900);

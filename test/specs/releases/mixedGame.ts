@@ -3,9 +3,15 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { must, same, textOf } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
-import { Release, released } from "./builds";
+import { LATER_RELEASES, Release, released } from "./builds";
 
 export type Build = Release | "today";
+
+/** Each release that has tails and messages with today's build, in both orders. */
+export const BOTH_WAYS: ReadonlyArray<readonly [Build, Build]> = [
+	...LATER_RELEASES.map((release) => [release, "today"] as const),
+	...LATER_RELEASES.map((release) => ["today", release] as const),
+];
 
 export interface Inventory {
 	readonly coins: number;

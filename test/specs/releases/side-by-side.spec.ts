@@ -1,13 +1,9 @@
 import { must, same } from "../assertions";
-import { Build, plus, sameData, withBuilds } from "./mixedGame";
-
-const BOTH_WAYS: ReadonlyArray<readonly [Build, Build]> = [
-	["70559e7", "today"],
-	["today", "70559e7"],
-];
+import { LATER_RELEASES, RELEASES } from "./builds";
+import { BOTH_WAYS, plus, sameData, withBuilds } from "./mixedGame";
 
 export = () => {
-	for (const release of ["0c1bb75", "70559e7"] as const) {
+	for (const release of RELEASES) {
 		it(`a player hops between ${release} and today's build within seconds, and loses nothing`, () => {
 			withBuilds([release, "today"], (old, fresh, world) => {
 				for (const hop of $range(0, 7)) {
@@ -59,18 +55,20 @@ export = () => {
 		});
 	}
 
-	it("transactions of 70559e7 and of today's build contend for one lockless record", () => {
-		withBuilds(BOTH_WAYS[0], (old, fresh, world) => {
-			const payers = [old, fresh].map((host, place) => {
-				const [{ profile }, bank] = [host.join(7 + place), host.bank()];
-				return () =>
-					host.start(() => {
-						while (profile.data.coins > 50) host.pay(profile, bank).unwrap();
-					});
+	for (const release of LATER_RELEASES) {
+		it(`transactions of ${release} and of today's build contend for one lockless record`, () => {
+			withBuilds([release, "today"], (old, fresh, world) => {
+				const payers = [old, fresh].map((host, place) => {
+					const [{ profile }, bank] = [host.join(7 + place), host.bank()];
+					return () =>
+						host.start(() => {
+							while (profile.data.coins > 50) host.pay(profile, bank).unwrap();
+						});
+				});
+				const started = payers.map((pay) => pay());
+				world.waitUntil(() => started.every(({ answeredAt }) => answeredAt !== undefined), 300);
+				sameData([old.bankCoins(), fresh.bankCoins()], [200, 200]);
 			});
-			const started = payers.map((pay) => pay());
-			world.waitUntil(() => started.every(({ answeredAt }) => answeredAt !== undefined), 300);
-			sameData([old.bankCoins(), fresh.bankCoins()], [200, 200]);
 		});
-	});
+	}
 };

@@ -2,6 +2,7 @@ import { Migration } from "../../../src";
 import { simulate } from "../../../kit/cloud/simulate";
 import { must, same } from "../assertions";
 import { KEY } from "../game";
+import { LATER_RELEASES, RELEASES } from "./builds";
 import { Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
 
 const RICH: Inventory = {
@@ -20,7 +21,7 @@ const migration = (name: string, coins: number): Migration => ({
 });
 
 export = () => {
-	for (const release of ["0c1bb75", "70559e7"] as const) {
+	for (const release of RELEASES) {
 		describe(`today's build opens what ${release} has stored`, () => {
 			for (const ending of ["shutdown", "crash"] as const) {
 				it(`a record, after a ${ending}`, () => {
@@ -70,105 +71,113 @@ export = () => {
 		});
 	}
 
-	describe("today's build opens what only 70559e7 has stored", () => {
-		const builds = ["70559e7", "today"] as const;
+	for (const release of LATER_RELEASES) {
+		describe(`today's build opens what ${release} has stored, and the first release could not`, () => {
+			const builds = [release, "today"] as const;
 
-		it("an inbox, and the ids of its messages", () => {
-			withBuilds(builds, (old, fresh, world) => {
-				const holder = new MixedGame(world, "70559e7").attach();
-				holder.join();
-				world.wait(20);
-				holder.server.crash();
-				same(old.run(() => old.gift!.send(7, 5, { id: "once" })).unwrap(), "queued", "the message");
-				const { profile } = fresh.join();
-				expect(profile.data.coins).to.equal(105);
-				fresh.run(() => fresh.gift!.send(7, 5, { id: "once" })).unwrap();
-				world.wait(5);
-				expect(profile.data.coins).to.equal(105);
+			it("an inbox, and the ids of its messages", () => {
+				withBuilds(builds, (old, fresh, world) => {
+					const holder = new MixedGame(world, release).attach();
+					holder.join();
+					world.wait(20);
+					holder.server.crash();
+					same(old.run(() => old.gift!.send(7, 5, { id: "once" })).unwrap(), "queued", "the message");
+					const { profile } = fresh.join();
+					expect(profile.data.coins).to.equal(105);
+					fresh.run(() => fresh.gift!.send(7, 5, { id: "once" })).unwrap();
+					world.wait(5);
+					expect(profile.data.coins).to.equal(105);
+				});
 			});
-		});
 
-		it("a tail with each kind of change", () => {
-			const changes: ReadonlyArray<(data: Inventory) => Inventory> = [
-				(data) => ({ ...data, coins: 1, flags: { ...data.flags, off: undefined, added: [true] } }),
-				(data) => ({ ...data, pets: [...data.pets, { name: "New", level: 1 }] }),
-				(data) => ({ ...data, pets: [data.pets[0], data.pets[2]] }),
-				(data) => ({ ...data, pets: [data.pets[0], { name: "Mid", level: 2 }, data.pets[2]] }),
-				(data) => ({ ...data, pets: [], flags: { ...data.flags, deep: { grid: "gone" } } }),
-			];
-			for (const change of changes) {
+			it("a tail with each kind of change", () => {
+				const changes: ReadonlyArray<(data: Inventory) => Inventory> = [
+					(data) => ({ ...data, coins: 1, flags: { ...data.flags, off: undefined, added: [true] } }),
+					(data) => ({ ...data, pets: [...data.pets, { name: "New", level: 1 }] }),
+					(data) => ({ ...data, pets: [data.pets[0], data.pets[2]] }),
+					(data) => ({ ...data, pets: [data.pets[0], { name: "Mid", level: 2 }, data.pets[2]] }),
+					(data) => ({ ...data, pets: [], flags: { ...data.flags, deep: { grid: "gone" } } }),
+				];
+				for (const change of changes) {
+					withBuilds(builds, (old, fresh, world) => {
+						const { profile } = old.join();
+						old.change(profile, () => RICH);
+						old.save(profile).unwrap();
+						old.change(profile, change);
+						world.wait(5);
+						old.server.crash();
+						sameData(old.record()!.Data, RICH);
+						sameData(fresh.join().profile.data, change(RICH));
+					});
+				}
+			});
+
+			it("buffers, in a record and in a tail", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const { profile } = old.join();
-					old.change(profile, () => RICH);
+					const put = (name: string) =>
+						old.change(profile, (data) => ({
+							...data,
+							flags: { ...data.flags, [name]: buffer.fromstring(name) },
+						}));
+					put("saved");
 					old.save(profile).unwrap();
-					old.change(profile, change);
+					put("unsaved");
 					world.wait(5);
 					old.server.crash();
-					sameData(old.record()!.Data, RICH);
-					sameData(fresh.join().profile.data, change(RICH));
+					const { flags } = fresh.join().profile.data;
+					for (const name of ["saved", "unsaved"])
+						expect(buffer.tostring(flags[name] as buffer)).to.equal(name);
+				});
+			});
+
+			it("the further tail entries of a large server", () => {
+				withBuilds(builds, (old, fresh, world) => {
+					const users = new Array<number>();
+					for (const user of $range(1, 100)) users.push(user);
+					const joinAll = (host: MixedGame) =>
+						users.map((user) => host.coming(user)).map((each) => each.wait().profile!);
+					const played = (place: number) => ({ coins: place, pets: [], flags: { note: "x".rep(300) } });
+					const profiles = joinAll(old);
+					world.wait(10);
+					profiles.forEach((profile, place) => old.change(profile, () => played(place)));
+					const since = world.now();
+					world.wait(7);
+					old.server.crash();
+					const calls = world.trace.select({
+						service: "MemoryStore",
+						server: old.server,
+						since,
+						outcome: "ok",
+					});
+					must(new Set(calls.mapFiltered(({ key }) => key)).size() > 1, "the tails took one entry");
+					same(old.writes({ since }), 0, "the number of saves");
+					joinAll(fresh).forEach((profile, place) => sameData(profile.data, played(place)));
+				});
+			});
+
+			for (const weekly of [false, true]) {
+				it(`${weekly ? "a weekly" : "an all-time"} leaderboard, which both go on writing`, () => {
+					simulate({}, (world) => {
+						const tops = builds.map((build, place) => {
+							const host = new MixedGame(world, build);
+							const board = host.run(() =>
+								host.baton.leaderboard(host.driver, "Coins", (data) => data.coins, { weekly }),
+							);
+							const { player, profile } = host.attach().join(7 + place);
+							host.change(profile, (data) => plus(data, place + 1));
+							host.server.leave(player);
+							return () => host.run(() => board.top(10)).unwrap();
+						});
+						world.wait(30);
+						for (const top of tops)
+							sameData(
+								top().map(({ userId, value }) => `${userId}: ${value}`),
+								["8: 102", "7: 101"],
+							);
+					});
 				});
 			}
 		});
-
-		it("buffers, in a record and in a tail", () => {
-			withBuilds(builds, (old, fresh, world) => {
-				const { profile } = old.join();
-				const put = (name: string) =>
-					old.change(profile, (data) => ({
-						...data,
-						flags: { ...data.flags, [name]: buffer.fromstring(name) },
-					}));
-				put("saved");
-				old.save(profile).unwrap();
-				put("unsaved");
-				world.wait(5);
-				old.server.crash();
-				const { flags } = fresh.join().profile.data;
-				for (const name of ["saved", "unsaved"]) expect(buffer.tostring(flags[name] as buffer)).to.equal(name);
-			});
-		});
-
-		it("the further tail entries of a large server", () => {
-			withBuilds(builds, (old, fresh, world) => {
-				const users = new Array<number>();
-				for (const user of $range(1, 100)) users.push(user);
-				const joinAll = (host: MixedGame) =>
-					users.map((user) => host.coming(user)).map((each) => each.wait().profile!);
-				const played = (place: number) => ({ coins: place, pets: [], flags: { note: "x".rep(300) } });
-				const profiles = joinAll(old);
-				world.wait(10);
-				profiles.forEach((profile, place) => old.change(profile, () => played(place)));
-				const since = world.now();
-				world.wait(7);
-				old.server.crash();
-				const calls = world.trace.select({ service: "MemoryStore", server: old.server, since, outcome: "ok" });
-				must(new Set(calls.mapFiltered(({ key }) => key)).size() > 1, "the tails took one entry");
-				same(old.writes({ since }), 0, "the number of saves");
-				joinAll(fresh).forEach((profile, place) => sameData(profile.data, played(place)));
-			});
-		});
-
-		for (const weekly of [false, true]) {
-			it(`${weekly ? "a weekly" : "an all-time"} leaderboard, which both go on writing`, () => {
-				simulate({}, (world) => {
-					const tops = builds.map((build, place) => {
-						const host = new MixedGame(world, build);
-						const board = host.run(() =>
-							host.baton.leaderboard(host.driver, "Coins", (data) => data.coins, { weekly }),
-						);
-						const { player, profile } = host.attach().join(7 + place);
-						host.change(profile, (data) => plus(data, place + 1));
-						host.server.leave(player);
-						return () => host.run(() => board.top(10)).unwrap();
-					});
-					world.wait(30);
-					for (const top of tops)
-						sameData(
-							top().map(({ userId, value }) => `${userId}: ${value}`),
-							["8: 102", "7: 101"],
-						);
-				});
-			});
-		}
-	});
+	}
 };

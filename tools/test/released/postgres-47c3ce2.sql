@@ -1,0 +1,27 @@
+-- The schema that the record server of release 47c3ce2 creates. Never edit it.
+CREATE TABLE baton_records (store TEXT COLLATE "C" NOT NULL, scope TEXT COLLATE "C" NOT NULL, key TEXT COLLATE "C" NOT NULL, tag TEXT NOT NULL,
+		written BIGINT NOT NULL, user_id BIGINT, several_users TEXT, body TEXT NOT NULL, PRIMARY KEY (store, scope, key));
+CREATE INDEX baton_records_user ON baton_records (user_id) WHERE user_id IS NOT NULL;
+CREATE INDEX baton_records_users ON baton_records (store, scope, key) WHERE several_users IS NOT NULL;
+CREATE TABLE baton_versions (store TEXT COLLATE "C" NOT NULL, scope TEXT COLLATE "C" NOT NULL, key TEXT COLLATE "C" NOT NULL, tag TEXT NOT NULL,
+		written BIGINT NOT NULL, user_id BIGINT, several_users TEXT, body TEXT NOT NULL, ended BIGINT NOT NULL, removed INTEGER NOT NULL,
+			PRIMARY KEY (store, scope, key, written, tag));
+CREATE INDEX baton_versions_ended ON baton_versions (ended);
+CREATE INDEX baton_versions_user ON baton_versions (user_id) WHERE user_id IS NOT NULL;
+CREATE INDEX baton_versions_users ON baton_versions (store, scope, key) WHERE several_users IS NOT NULL;
+CREATE FUNCTION baton_keep_replaced() RETURNS trigger LANGUAGE plpgsql AS $$
+		BEGIN INSERT INTO baton_versions (store, scope, key, tag, written, user_id, several_users, body, ended, removed) VALUES (OLD.store, OLD.scope, OLD.key, OLD.tag, OLD.written, OLD.user_id, OLD.several_users, OLD.body, NEW.written, 0); RETURN NULL; END $$;
+CREATE FUNCTION baton_keep_removed() RETURNS trigger LANGUAGE plpgsql AS $$
+		BEGIN INSERT INTO baton_versions (store, scope, key, tag, written, user_id, several_users, body, ended, removed) VALUES (OLD.store, OLD.scope, OLD.key, OLD.tag, OLD.written, OLD.user_id, OLD.several_users, OLD.body, CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT), 1); RETURN NULL; END $$;
+CREATE TRIGGER baton_records_replaced AFTER UPDATE ON baton_records FOR EACH ROW
+		WHEN (OLD.written / 3600000 <> NEW.written / 3600000) EXECUTE FUNCTION baton_keep_replaced();
+CREATE TRIGGER baton_records_removed AFTER DELETE ON baton_records FOR EACH ROW EXECUTE FUNCTION baton_keep_removed();
+CREATE TABLE baton_schema (version INTEGER NOT NULL);
+INSERT INTO baton_schema (version) VALUES (2);
+LOCK baton_records, baton_versions IN SHARE ROW EXCLUSIVE MODE;
+CREATE INDEX baton_records_shared ON baton_records USING gin (string_to_array(several_users, ',')) WITH (fastupdate = off) WHERE several_users IS NOT NULL;
+CREATE INDEX baton_versions_shared ON baton_versions USING gin (string_to_array(several_users, ',')) WITH (fastupdate = off) WHERE several_users IS NOT NULL;
+CREATE FUNCTION baton_retag() RETURNS trigger LANGUAGE plpgsql AS $$
+			BEGIN NEW.tag := md5(random()::text || OLD.tag); RETURN NEW; END $$;
+CREATE TRIGGER baton_records_edited BEFORE UPDATE OF body ON baton_records FOR EACH ROW
+			WHEN (OLD.tag = NEW.tag) EXECUTE FUNCTION baton_retag();
