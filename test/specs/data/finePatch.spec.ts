@@ -12,10 +12,12 @@ const SLACK_BYTES = 220;
 
 // Tails 1.4.
 export = () => {
-	const old = releasedModule("70559e7", "record", "patch") as { patched: typeof patched; patchOf: typeof patchOf };
-
 	/** Applies the patch to each base as a store returns both, with today's code and that of 70559e7. Returns its size. */
 	function check(now: defined, bases: ReadonlyArray<defined>, patch = patchOf(now, bases)): number {
+		const old = releasedModule("70559e7", "record", "patch") as {
+			patched: typeof patched;
+			patchOf: typeof patchOf;
+		};
 		const stored = copyThroughJson(patch ?? new Map<string, Patch>());
 		const ofOld = copyThroughJson(old.patchOf(now, bases) ?? new Map<string, Patch>());
 		for (const base of bases.map((each) => copyThroughJson(each))) {
