@@ -35,7 +35,7 @@ export type FromWorker =
 
 export interface SpecResult {
 	readonly name: string;
-	readonly status: "passed" | "failed" | "skipped";
+	readonly status: "passed" | "failed" | "skipped" | "leftOut";
 	readonly message?: string;
 	readonly trace?: string;
 	readonly seconds?: number;

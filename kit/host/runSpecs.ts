@@ -26,6 +26,8 @@ export interface SpecOptions {
 	readonly place: string;
 	/** Which spec modules to run, by their path in the place. */
 	readonly accepts?: (path: string) => boolean;
+	/** The Luau file that chooses specs to leave out. They count neither as passed nor as skipped. */
+	readonly leavesOut?: string;
 	/** Spec modules run at once, each in a worker and VM of its own. */
 	readonly workers?: number;
 	/** Real seconds that a spec (or the loading of a module) may take. */
@@ -40,6 +42,8 @@ export interface SpecOptions {
 	readonly start?: (input: WorkerInput, listener: WorkerListener<SpecEvent>) => WorkerHandle;
 	readonly onLog?: (text: string, isWarning: boolean) => void;
 	readonly onNotice?: (notice: Notice) => void;
+	/** Hears how each spec of a module has ended. */
+	readonly onResults?: (path: string, results: ReadonlyArray<SpecResult>) => void;
 	readonly onProgress?: (done: number, total: number, path: string) => void;
 }
 
@@ -85,12 +89,13 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		for (const result of results) {
 			if (result.status === "passed") passed += 1;
 			else if (result.status === "skipped") skipped += 1;
-			else {
+			else if (result.status === "failed") {
 				const { name, message = "", trace = "" } = result;
 				failures.push({ path, name, message, trace });
 			}
 			if (result.seconds !== undefined) slowest.push({ name: result.name, seconds: result.seconds });
 		}
+		options.onResults?.(path, results);
 		options.onProgress?.(files, total, path);
 	};
 
@@ -144,7 +149,11 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 				{
 					places: options.kit === undefined ? [options.place] : [options.place, options.kit],
 					program: options.program ?? "specs",
-					argument: { globals: options.globals ?? "", kit: options.kit === undefined ? "" : "2" },
+					argument: {
+						globals: options.globals ?? "",
+						kit: options.kit === undefined ? "" : "2",
+						leavesOut: options.leavesOut ?? "",
+					},
 				},
 				{
 					onEvent: (event) => {

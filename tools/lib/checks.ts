@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { StepFailure } from "./failure.ts";
 import { runNode } from "./process.ts";
 import { fromRoot } from "./root.ts";
@@ -7,9 +8,18 @@ async function check(what: string, script: ReadonlyArray<string>, args: Readonly
 	if (code !== 0) throw new StepFailure(what, output);
 }
 
-/** ESLint over everything, warnings count. */
+const LINTED = fromRoot("node_modules", ".cache", "eslint", "results");
+
+/** ESLint over the files whose text or rules have changed since it last saw them; warnings count. Needs no git. */
+export function lintChanged(): Promise<void> {
+	const cache = ["--cache", "--cache-strategy", "content", "--cache-location", LINTED];
+	return check("ESLint found problems", ["eslint", "bin", "eslint.js"], [".", "--max-warnings", "0", ...cache]);
+}
+
+/** The same over everything: a changed type or import can break a rule in a file that has not changed. */
 export function lint(): Promise<void> {
-	return check("ESLint found problems", ["eslint", "bin", "eslint.js"], [".", "--max-warnings", "0"]);
+	rmSync(LINTED, { force: true });
+	return lintChanged();
 }
 
 /** Prettier over everything; it remembers which files were fine, in node_modules/.cache. */

@@ -4,11 +4,28 @@ import { dirname, join } from "node:path";
 import { compile } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
 import { runProgram } from "./process.ts";
+import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The commits of the earlier releases, oldest first. */
 export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2"] as const;
 export type Release = (typeof RELEASES)[number];
+
+/** Whether the git history has a release: a shallow clone may not, and a ZIP download has no history. */
+export async function isInHistory(release: Release): Promise<boolean> {
+	const found = await runProgram("git", ["cat-file", "-e", `${release}^{commit}`]).catch(() => undefined);
+	return found?.code === 0;
+}
+
+/** Why a comparison cannot run. */
+export function lackOf(release: Release): string {
+	return `release ${release} is missing. Clone the whole history, or run: git fetch --unshallow`;
+}
+
+/** The release that a text misses, in the words of {@link lackOf} or of `test/specs/releases/builds.ts`. */
+export function lackedIn(text: string): Release | undefined {
+	return RELEASES.find((release) => text.includes(`release ${release} is missing`));
+}
 
 /** Writes these paths of a release into `folder`, from the repository's history. */
 export async function checkOut(release: Release, paths: ReadonlyArray<string>, folder: string): Promise<void> {
@@ -19,13 +36,9 @@ export async function checkOut(release: Release, paths: ReadonlyArray<string>, f
 		"git",
 		["--work-tree", folder, "restore", "--overlay", "--source", release, "--", ...paths],
 		{ env: { ...process.env, GIT_INDEX_FILE: index } },
-	).catch((error: unknown) => ({ code: 1, output: String(error) }));
-	rmSync(index, { force: true });
-	if (code === 0) return;
-	throw new StepFailure(
-		`The tests need release ${release} from the git history. In a shallow clone, run: git fetch --unshallow`,
-		output,
 	);
+	rmSync(index, { force: true });
+	if (code !== 0) throw new StepFailure(`git cannot check out release ${release}`, output);
 }
 
 /** The compiled package of a release, with its declarations. The test place includes it if it is there. */
@@ -52,7 +65,13 @@ async function compileRelease(release: Release): Promise<void> {
 	}
 }
 
-/** Compiles each earlier release, once for a checkout. */
-export async function compileReleases(): Promise<void> {
-	for (const release of RELEASES) if (!existsSync(releaseBuild(release))) await compileRelease(release);
+/** Compiles each earlier release that the history has, once for a checkout. Answers those that have no build. */
+export async function compileReleases(): Promise<ReadonlyArray<Release>> {
+	const missing: Array<Release> = [];
+	for (const release of RELEASES) {
+		if (existsSync(releaseBuild(release))) continue;
+		if (await isInHistory(release)) await step(`compile release ${release}`, () => compileRelease(release));
+		else missing.push(release);
+	}
+	return missing;
 }

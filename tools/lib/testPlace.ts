@@ -1,5 +1,6 @@
 import { compileTests } from "./compile.ts";
-import { compileReleases } from "./releases.ts";
+import { StepFailure } from "./failure.ts";
+import { compileReleases, lackOf, type Release } from "./releases.ts";
 import { step } from "./report.ts";
 import { buildPlace } from "../../kit/host/rojo.js";
 import { fromRoot } from "./root.ts";
@@ -14,9 +15,16 @@ export async function makeTestPlace(): Promise<string> {
 	return TEST_PLACE;
 }
 
-/** The same with the builds of the earlier releases, which specs need. They come from the git history. */
+/** The same with the builds of the earlier releases, which specs need, as far as the git history has them. */
+export async function makePlaceWithReleases(): Promise<{ place: string; missing: ReadonlyArray<Release> }> {
+	const missing = await compileReleases();
+	return { place: await makeTestPlace(), missing };
+}
+
+/** The same with all of them, for commands that cannot skip a spec: its failure would count as a caught mutant, say. */
 export async function makeSpecPlace(): Promise<string> {
-	await step("compile the earlier releases", compileReleases);
+	const [missing] = await compileReleases();
+	if (missing !== undefined) throw new StepFailure(`This command needs the earlier releases, and ${lackOf(missing)}`);
 	return makeTestPlace();
 }
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import ts from "typescript";
 import { findBreaks } from "../compat/breaks.ts";
 import { type Declarations, declarationsOf, programOf } from "../compat/declarations.ts";
-import { checkOut, type Release, RELEASES } from "../lib/releases.ts";
+import { checkOut, isInHistory, lackOf, type Release, RELEASES } from "../lib/releases.ts";
 import { fromRoot, root } from "../lib/root.ts";
 
 /** The interfaces that programs supply. */
@@ -44,13 +44,21 @@ const PACKAGES = [
 	},
 ];
 
+const todays = new Map<string, Declarations>();
+
+/** Today's declarations of a package, made once. */
+function todayOf(tsconfig: string, entry: string): Declarations {
+	if (!todays.has(entry)) todays.set(entry, declarationsOf(fromRoot(tsconfig), root, entry));
+	return todays.get(entry)!;
+}
+
 for (const { name, tsconfig, entry, sources, since } of PACKAGES) {
-	let today: Declarations | undefined;
 	for (const release of RELEASES.slice(since)) {
-		test(`no name or signature of @rbxts/${name} has gone or narrowed since ${release}`, async () => {
+		test(`no name or signature of @rbxts/${name} has gone or narrowed since ${release}`, async (t) => {
+			if (!(await isInHistory(release))) return t.skip(lackOf(release));
 			const folder = fromRoot("build", "sources", release);
 			await checkOut(release, sources, folder);
-			today ??= declarationsOf(fromRoot(tsconfig), root, entry);
+			const today = todayOf(tsconfig, entry);
 			const breaks = findBreaks(declarationsOf(fromRoot(tsconfig), folder, entry), today, INPUTS)
 				.filter((each) => EXCEPTIONS[release]?.includes(each.name) !== true)
 				.map((each) => `${each.name}: ${each.reason}`);
@@ -82,26 +90,27 @@ if (!paid.success && paid.error.type === "tx_unknown") report(paid);
 if (!moved.success && moved.error.type === "tx_aborted") report(moved);
 report(traded);`;
 
-test("a game of any release can match its error types exhaustively", () => {
-	const { entry, files, options } = declarationsOf(fromRoot("tsconfig.json"), root, "src/index.ts");
-	const games: Record<Release, string> = {
-		"0c1bb75": 'declare module "./index" { interface BatonError extends Api01 {} }',
-		"70559e7": "",
-		"47c3ce2": "",
-	};
-	for (const release of RELEASES) {
+/** What a game of a release has to add. */
+const ADDED: Partial<Record<Release, string>> = {
+	"0c1bb75": 'declare module "./index" { interface BatonError extends Api01 {} }',
+};
+
+for (const release of RELEASES) {
+	test(`a game of ${release} can match its error types exhaustively`, async (t) => {
+		if (!(await isInHistory(release))) return t.skip(lackOf(release));
+		const { entry, files, options } = todayOf("tsconfig.json", "src/index.ts");
 		const errors = execFileSync("git", ["show", `${release}:src/errors.ts`], { cwd: root, encoding: "utf8" });
 		const released = `type Released =${/type (?:Default)?ErrorType =(?! ErrorTypeOf)([^;]+;)/.exec(errors)![1]}`;
 		const path = entry.replace("index.d.ts", "game.ts");
-		const game = [GAME, games[release], released, EXHAUSTIVE, INFERRED].join("\n");
+		const game = [GAME, ADDED[release] ?? "", released, EXHAUSTIVE, INFERRED].join("\n");
 		const program = programOf([path], { ...options, noUnusedLocals: false }, new Map([...files, [path, game]]));
 		const problems = [path, ...files.keys()].flatMap((name) => {
 			const file = program.getSourceFile(name);
 			return file === undefined ? [] : program.getSemanticDiagnostics(file);
 		});
 		assert.ok(problems.length === 0, `${release}: ${ts.formatDiagnostics(problems, ts.createCompilerHost({}))}`);
-	}
-});
+	});
+}
 
 const SAMPLE = `export type Reason = "a" | "b";
 export interface OpenOptions { name: string; wait?: number | boolean }

@@ -10,6 +10,8 @@ local threads = import("threads")
 local LEFTOVER_SECONDS = 60
 local LEFTOVER_RESUMPTIONS = 10000
 
+export type Spec = { name: string, callback: () -> (), node: any }
+
 export type Options = {
 	-- The instances of the place.
 	place: { any },
@@ -21,6 +23,8 @@ export type Options = {
 	emit: (event: any) -> (),
 	-- Whether to run the spec of this full name, asked when its turn has come; by default all run.
 	chooses: ((name: string) -> boolean)?,
+	-- Gets all specs of a module, and answers those that are not to run. They are reported as left out.
+	leavesOut: ((specs: { Spec }) -> { Spec })?,
 }
 
 local function pathOf(module)
@@ -217,6 +221,7 @@ return function(options: Options)
 		local raised = {}
 		local durations = {}
 		local names = {}
+		local specs: { Spec } = {}
 		plan:visitAllNodes(function(node)
 			names[node] = node:getFullName()
 			if node.modifier == "Focus" then
@@ -227,6 +232,9 @@ return function(options: Options)
 				return
 			end
 			local isSpec = node.type == "It"
+			if isSpec and node.modifier == "None" then
+				table.insert(specs, { name = names[node], callback = original, node = node })
+			end
 			local wrapper = function(context)
 				if isSpec and options.chooses and not options.chooses(names[node]) then
 					return
@@ -273,6 +281,12 @@ return function(options: Options)
 			node.callback = setfenv(wrapper, getfenv(original))
 		end)
 
+		local leftOut = {}
+		for _, spec in if options.leavesOut then options.leavesOut(specs) else {} do
+			leftOut[spec.node] = true
+			spec.node.modifier = "Skip"
+		end
+
 		local ran, tree = pcall(TestRunner.runPlan, plan)
 		if not ran then
 			fail("(running the specs)", threads.describe(tree), "")
@@ -286,7 +300,7 @@ return function(options: Options)
 				if node.status == "Success" then
 					table.insert(results, { name = name, status = "passed", seconds = durations[planNode] })
 				elseif node.status == "Skipped" then
-					table.insert(results, { name = name, status = "skipped" })
+					table.insert(results, { name = name, status = if leftOut[planNode] then "leftOut" else "skipped" })
 				elseif outcome then
 					fail(name, outcome.message, outcome.trace)
 				else

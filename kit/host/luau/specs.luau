@@ -18,6 +18,7 @@ local runner = newSpecRunner({
 	end,
 	globals = if hostArgument("globals") == "" then {} else import(hostArgument("globals")),
 	kit = tonumber(hostArgument("kit")),
+	leavesOut = if hostArgument("leavesOut") == "" then nil else import(hostArgument("leavesOut")),
 	emit = emit,
 })
 emit({ type = "specs", paths = runner.paths, testez = runner.hasTestez })

@@ -1,10 +1,19 @@
 import { readdirSync } from "node:fs";
 import { run } from "node:test";
-import { type Failure, skip } from "./report.ts";
-import { fromRoot } from "./root.ts";
+import { lackedIn } from "../lib/releases.ts";
+import { type Failure, skip } from "../lib/report.ts";
+import { fromRoot } from "../lib/root.ts";
+import type { Tally } from "./tally.ts";
 
-/** Runs the tests of the tools themselves (`tools/test/*.test.ts`) with Node's test runner. */
-export function runNodeTests(progress: (text: string) => void): Promise<{ passed: number; failures: Array<Failure> }> {
+function countSkip(tally: Tally, name: string, why: string): void {
+	const release = lackedIn(why);
+	if (release !== undefined) return tally.lack(release, name);
+	tally.skipped += 1;
+	skip(name, "it cannot run on this computer");
+}
+
+/** Runs the tests of the tools themselves (`tools/test/*.test.ts`) with Node's test runner, and counts them. */
+export function runNodeTests(tally: Tally, progress: (text: string) => void): Promise<void> {
 	const files = readdirSync(fromRoot("tools", "test"))
 		.filter((name) => name.endsWith(".test.ts"))
 		.map((name) => fromRoot("tools", "test", name));
@@ -17,7 +26,7 @@ export function runNodeTests(progress: (text: string) => void): Promise<{ passed
 		const isGroup = (data: { name: string; details: { type?: string } }): boolean =>
 			files.includes(data.name) || data.details.type === "suite";
 		stream.on("test:pass", (data) => {
-			if (data.skip !== undefined) skip(data.name, "it cannot run on this computer");
+			if (data.skip !== undefined) countSkip(tally, data.name, String(data.skip));
 			if (isGroup(data) || data.skip !== undefined) return;
 			passed += 1;
 			progress(`${passed} passed`);
@@ -34,7 +43,9 @@ export function runNodeTests(progress: (text: string) => void): Promise<{ passed
 			if (passed === 0 && failures.length === 0) {
 				failures.push({ path: "tools/test", name: "(all)", message: "no test of the tools ran", trace: "" });
 			}
-			resolve({ passed, failures });
+			tally.passed += passed;
+			tally.fail(...failures);
+			resolve();
 		});
 		stream.resume();
 	});

@@ -1,0 +1,36 @@
+import { checkFormat, checkToolTypes, lintChanged } from "../lib/checks.ts";
+import { note, print } from "../lib/report.ts";
+import { makePlaceWithReleases } from "../lib/testPlace.ts";
+import { finish } from "../suite/finish.ts";
+import { emptyAreas, leftOutText, unmarkedLines } from "../suite/leftOut.ts";
+import { checkSpecs, type Results, selectionOf } from "../suite/specs.ts";
+import { Tally } from "../suite/tally.ts";
+
+// `npm run test:quick` checks all types, lints what has changed since the last run, and runs the specs but for those that
+// tools/host/luau/quick.luau leaves out. It takes the words and --times of `npm test`; they narrow only the specs.
+const selection = { ...selectionOf(process.argv.slice(2)), leavesOut: "quick" };
+const tally = new Tally();
+
+/** Compiling the place checks the types of all that becomes Luau. */
+async function specLane(): Promise<Results | undefined> {
+	const { place, missing } = await makePlaceWithReleases();
+	const results = await checkSpecs(tally, place, missing, selection);
+	for (const area of selection.words.length === 0 ? emptyAreas(results) : []) {
+		const message = "Every area needs a spec without [long].";
+		tally.fail({ path: `test/specs/${area}`, name: "no spec of this area has run", message, trace: "" });
+	}
+	for (const line of unmarkedLines(results)) note(line);
+	return results;
+}
+
+async function toolLane(): Promise<void> {
+	await tally.check("lint what has changed", lintChanged);
+	await tally.check("format", checkFormat);
+	await tally.check("types of the tools and the page", checkToolTypes);
+}
+
+const [results] = await Promise.all([tally.guard("specs", specLane), toolLane()]);
+if (results !== undefined) {
+	print(`Left to npm test: ${leftOutText(results)}, the tools' tests, the docs, the packages and the example games.`);
+}
+finish(tally);

@@ -1,0 +1,29 @@
+-- Which specs of a module `npm run test:quick` leaves out.
+
+-- In the title of an `it` or a `describe`: each of its specs takes long.
+local LONG = "[long]"
+
+type Spec = { name: string, callback: () -> () }
+
+return function(specs: { Spec }): { Spec }
+	local leftOut = {}
+	-- The cases of an enumeration are those that one `it` makes in a loop: their functions begin at the same line.
+	local enumerations: { [string]: { Spec } } = {}
+	for _, spec in specs do
+		if string.find(spec.name, LONG, 1, true) then
+			table.insert(leftOut, spec)
+		else
+			local origin = table.concat({ debug.info(spec.callback, "sl") }, ":")
+			enumerations[origin] = enumerations[origin] or {}
+			table.insert(enumerations[origin], spec)
+		end
+	end
+	for _, cases in enumerations do
+		for index = 2, #cases - 1 do
+			if index ~= (#cases + 1) // 2 then
+				table.insert(leftOut, cases[index])
+			end
+		end
+	end
+	return leftOut
+end

@@ -1,0 +1,69 @@
+import { availableParallelism } from "node:os";
+import type { SpecResult } from "../../kit/host/protocol.js";
+import { runSpecs } from "../host/runSpecs.ts";
+import { lackedIn, type Release } from "../lib/releases.ts";
+import { note, step } from "../lib/report.ts";
+import { sourceOf } from "../lib/testPlace.ts";
+import type { Tally } from "./tally.ts";
+
+/** The results of each spec file, by its source. */
+export type Results = ReadonlyMap<string, ReadonlyArray<SpecResult>>;
+
+export interface Selection {
+	/** Parts of a spec file's path that all have to be there. */
+	readonly words: ReadonlyArray<string>;
+	/** Whether to tell how long each file took. */
+	readonly tellsTimes: boolean;
+	/** The file of `tools/host/luau` that chooses specs to leave out. */
+	readonly leavesOut?: string;
+}
+
+const TIMES = "--times";
+const SLOW_SECONDS = 5;
+
+/** Reads the arguments of a test command. */
+export function selectionOf(args: ReadonlyArray<string>): Selection {
+	const words = args.filter((word) => word !== TIMES).map((word) => word.toLowerCase());
+	return { words, tellsTimes: args.includes(TIMES) };
+}
+
+/** Runs the specs of a place that lacks the builds of the `missing` releases, and counts them. */
+export async function checkSpecs(
+	tally: Tally,
+	place: string,
+	missing: ReadonlyArray<Release>,
+	{ words, tellsTimes, leavesOut }: Selection,
+): Promise<Results> {
+	const results = new Map<string, ReadonlyArray<SpecResult>>();
+	const run = await step("specs", (progress) =>
+		runSpecs({
+			place,
+			accepts: (path) => words.every((word) => sourceOf(path).toLowerCase().includes(word)),
+			leavesOut,
+			workers: Math.min(2, availableParallelism()),
+			limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
+			onLog: (text, isWarning) => {
+				note(isWarning ? `warning: ${text}` : text);
+			},
+			onResults: (path, ofFile) => results.set(sourceOf(path), ofFile),
+			onProgress: (done, total, path) => {
+				progress(`${done}/${total} ${sourceOf(path)}`);
+			},
+		}),
+	);
+	tally.passed += run.passed;
+	tally.skipped += run.skipped;
+	for (const failure of run.failures) {
+		// A spec ends where it asks for a build that is not there. So it needs no mark, and cannot pass without it.
+		const release = lackedIn(failure.message);
+		if (release !== undefined && missing.includes(release)) tally.lack(release, sourceOf(failure.path));
+		else tally.fail({ ...failure, path: sourceOf(failure.path) });
+	}
+	if (run.skipped > 0) note(`${run.skipped} specs are skipped`);
+	if (tellsTimes)
+		for (const { path, seconds } of run.times) note(`${seconds.toFixed(1).padStart(6)} s  ${sourceOf(path)}`);
+	// The quick run has a stricter limit of its own.
+	for (const { name, seconds } of leavesOut === undefined ? run.slowest : [])
+		if (seconds > SLOW_SECONDS) note(`slow: ${seconds.toFixed(1)} s ${name}`);
+	return results;
+}
