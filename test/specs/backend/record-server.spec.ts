@@ -83,7 +83,7 @@ export = () => {
 	describe("the option recordServer", () => {
 		for (const kind of GOOD_SERVERS) {
 			if (kind === "enforcing") continue;
-			itReal(`gives versions and the store's time: ${kind}`, () => goBack(__BATON_LOOPBACK!(kind)));
+			itReal(`gives versions and the store's time: ${kind} [long]`, () => goBack(__BATON_LOOPBACK!(kind)));
 		}
 
 		itReal("is refused over any other API, and nothing is written", () => {
@@ -104,10 +104,10 @@ export = () => {
 
 	describe("trades of several game servers over Baton's record server", () => {
 		for (const kind of GOOD_SERVERS) {
-			if (kind !== "enforcing") itReal(`on ${kind}`, () => tradeOver(__BATON_LOOPBACK!(kind)));
+			if (kind !== "enforcing") itReal(`on ${kind} [long]`, () => tradeOver(__BATON_LOOPBACK!(kind)));
 		}
 
-		itReal("that is killed in the middle of writes, again and again", () => {
+		itReal("that is killed in the middle of writes, again and again [long]", () => {
 			tradeOver(__BATON_LOOPBACK!("killed"));
 		});
 	});

@@ -7,7 +7,7 @@ interface Saved {
 
 export = () => {
 	describe("speed: an hour of one server", () => {
-		it("with 100 players joining, playing, autosaving every 60 s and leaving, well within the time limit", () => {
+		it("with 100 players joining, playing, autosaving every 60 s and leaving, well within the time limit [long]", () => {
 			const world = simulate({ profile: "live" }, (running) => {
 				const server = running.startServer();
 				const { task, players, dataStores } = server.platform;

@@ -34,7 +34,7 @@ export = () => {
 				}
 			});
 
-			it("rule E3, E4, E5: a crash at any moment tears no gift, also for the last release", () => {
+			it("rule E3, E4, E5: a crash at any moment tears no gift, also for the last release [long]", () => {
 				for (const action of ["saves", "leaves", "trades"]) {
 					for (let seconds = 0.2; seconds < 4.5; seconds += 0.35) {
 						playPets(
@@ -70,7 +70,7 @@ export = () => {
 				}
 			});
 
-			it("rule E8: a loop pays 600 of 600 coins through an outage of five minutes", () => {
+			it("rule E8: a loop pays 600 of 600 coins through an outage of five minutes [long]", () => {
 				for (const seconds of [0, 0.7, 1.2, 1.7]) {
 					playPets((shop, other, world) => {
 						shop.begin(kind);

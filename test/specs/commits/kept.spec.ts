@@ -80,7 +80,7 @@ export = () => {
 		});
 	});
 
-	it("rule E11: a sender with three kept messages is refused before anything changes, until they have arrived", () => {
+	it("rule E11: a sender with three kept messages is refused before anything changes, until they have arrived [long]", () => {
 		playPets((shop, _, world) => {
 			shop.setInbox(true);
 			const send = () => {
@@ -101,7 +101,7 @@ export = () => {
 	});
 
 	for (const effect of ["crashAfter", "loseAnswer", "landLate", "duplicate"] as const) {
-		it(`rule E11: it arrives once with ${effect} at each write of the forwarding, though its id is forgotten`, () => {
+		it(`rule E11: it arrives once with ${effect} at each write of the forwarding, though its id is forgotten [long]`, () => {
 			for (let nth = 1; nth <= 5; nth++) {
 				playPets((shop, other, world) => {
 					keepOne(shop);
@@ -121,7 +121,7 @@ export = () => {
 		});
 	}
 
-	it("rule E11: two servers that forward it deliver it once", () => {
+	it("rule E11: two servers that forward it deliver it once [long]", () => {
 		for (let seed = 1; seed <= 8; seed++) {
 			playPets(
 				(shop, other, world) => {

@@ -25,7 +25,7 @@ const FLOODS: ReadonlyArray<[string, (by: PetShop) => unknown]> = [
 export = () => {
 	for (const [name, flood] of FLOODS) {
 		for (const isHere of [true, false]) {
-			it(`rule E13: the ${name} of ${isHere ? "its own" : "another"} server leave a commit the key's quota`, () => {
+			it(`rule E13: the ${name} of ${isHere ? "its own" : "another"} server leave a commit the key's quota [long]`, () => {
 				for (const kind of KINDS) {
 					playPets(
 						(shop, other, world) => {
@@ -41,7 +41,7 @@ export = () => {
 		}
 	}
 
-	it("rule E13: so do 200 reads in one frame", () => {
+	it("rule E13: so do 200 reads in one frame [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				for (let count = 0; count < 200; count++) other.start(() => other.driver.peek(BOB));
@@ -52,7 +52,7 @@ export = () => {
 		);
 	});
 
-	it("rule E13: a commit waits for the quota that saves have used, also those on the server before", () => {
+	it("rule E13: a commit waits for the quota that saves have used, also those on the server before [long]", () => {
 		for (const kind of KINDS) {
 			for (const hops of [false, true]) {
 				playPets(
@@ -72,7 +72,7 @@ export = () => {
 		}
 	});
 
-	it("rule E13: saves without a pause drop no edit", () => {
+	it("rule E13: saves without a pause drop no edit [long]", () => {
 		for (const seconds of [5, 9, 45, 62, 70]) {
 			playPets(
 				(shop, other, world) => {
@@ -98,7 +98,7 @@ export = () => {
 		);
 	});
 
-	it("rule E13: a flooded recipient and a flooded sender drop no edit", () => {
+	it("rule E13: a flooded recipient and a flooded sender drop no edit [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				const stop = other.click(() => other.tip.send(DAN, 0));
@@ -113,7 +113,7 @@ export = () => {
 	});
 
 	for (const what of ["messages", "reads", "saves"]) {
-		it(`rule E13: ${what} leave a commit the server's requests`, () => {
+		it(`rule E13: ${what} leave a commit the server's requests [long]`, () => {
 			for (const kind of KINDS) {
 				playPets((shop, other, world) => {
 					for (let user = 10; what === "saves" && user < 40; user++) shop.join(user);

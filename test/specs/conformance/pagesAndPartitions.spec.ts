@@ -36,7 +36,7 @@ export = () => {
 		});
 	});
 
-	it("a key of a hash map takes 5,000 writes and 15,000 reads a minute; an update is both [docs: memory-stores]", () => {
+	it("a key of a hash map takes 5,000 writes and 15,000 reads a minute; an update is both [docs: memory-stores] [long]", () => {
 		onServer({ switches: { otherPlayers: 1000 } }, (_, server, world) => {
 			const map = server.memoryStores.GetHashMap("map");
 			const refused = (times: number, call: () => unknown) => {

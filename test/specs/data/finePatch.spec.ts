@@ -80,7 +80,7 @@ export = () => {
 		expect(check(edited, [text]) < 2500).to.equal(true);
 	});
 
-	it("a patch that goes on from the one before stays right through sorts, ticks and changes of type", () => {
+	it("a patch that goes on from the one before stays right through sorts, ticks and changes of type [long]", () => {
 		const turns: Array<(list: typeof pets) => typeof pets> = [
 			(list) => [...list].sort((a, b) => a.id < b.id),
 			(list) => list.map((pet) => ({ ...pet, level: pet.level + 1 })),

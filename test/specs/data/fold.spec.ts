@@ -71,7 +71,7 @@ function eachPair(a: unknown, b: unknown, visit: (a: object, b: object) => void)
 }
 
 export = () => {
-	it("random edits, with and without a path, equal the same steps on plain tables, and share what is unchanged", () => {
+	it("random edits, with and without a path, equal the same steps on plain tables, and share what is unchanged [long]", () => {
 		playWith<object>({ driver: { defaults: {} } }, (lobby) => {
 			const { profile } = lobby.join();
 			const random = new SeededRandom(3);

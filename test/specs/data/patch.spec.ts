@@ -65,7 +65,7 @@ export = () => {
 		}
 	});
 
-	it("a patch of admitted updates, made from the last patch, is right, too", () => {
+	it("a patch of admitted updates, made from the last patch, is right, too [long]", () => {
 		const random = new SeededRandom(11);
 		for (let history = 0; history < 3000; history++) {
 			const admission = new Admission();

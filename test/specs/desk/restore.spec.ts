@@ -192,7 +192,7 @@ export = () => {
 		});
 	});
 
-	it("a restoration takes away all that came before it, and so does an erasure, whatever fails", () => {
+	it("a restoration takes away all that came before it, and so does an erasure, whatever fails [long]", () => {
 		for (let seed = 1; seed <= 10; seed++) forget(seed, seed % 2 === 0);
 	});
 

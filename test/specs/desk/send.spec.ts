@@ -171,7 +171,7 @@ export = () => {
 			});
 		});
 
-		it("is never lost and never counts twice, whatever fails", () => {
+		it("is never lost and never counts twice, whatever fails [long]", () => {
 			const wanted = new Array<string>();
 			for (let letter = 1; letter <= LETTERS; letter++) wanted.push(`${letter}`);
 			for (let seed = 1; seed <= 12; seed++) same(correspondence(seed), wanted.join(" "), `seed ${seed}`);

@@ -56,7 +56,7 @@ function sweepAround(nth: number, gap: number, isAfter: boolean, trouble = 0): v
 
 export = () => {
 	describe("a sweep", () => {
-		it("takes nothing that a returning player needs, and in the end everything", () => {
+		it("takes nothing that a returning player needs, and in the end everything [long]", () => {
 			for (let nth = 1; nth <= WRITES; nth++) {
 				for (const gap of [0, 0.3, 2]) sweepAround(nth, gap, true);
 				sweepAround(nth, 0.1, false);

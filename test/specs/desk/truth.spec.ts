@@ -54,7 +54,7 @@ export = () => {
 	});
 
 	describe("a restore by the desk", () => {
-		it("names the version's own time and what it takes back, and can be undone once", () => {
+		it("names the version's own time and what it takes back, and can be undone once [long]", () => {
 			withOffice((office, post, world) => {
 				const began = world.cloudTime();
 				const at = exploit(world);
@@ -86,7 +86,7 @@ export = () => {
 			});
 		});
 
-		it("replaces nothing before its copy is stored, and the game's erasure takes the copy along", () => {
+		it("replaces nothing before its copy is stored, and the game's erasure takes the copy along [long]", () => {
 			withOffice((office, post, world) => {
 				const at = exploit(world);
 				office.cloud.intercept = ({ path }) =>
@@ -109,7 +109,7 @@ export = () => {
 			});
 		});
 
-		it("says so if it drops what a server has not saved, and otherwise keeps that for the undo", () => {
+		it("says so if it drops what a server has not saved, and otherwise keeps that for the undo [long]", () => {
 			for (const crashes of [false, true]) {
 				withOffice((office, post, world) => {
 					const at = exploit(world);

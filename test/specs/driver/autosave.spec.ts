@@ -41,7 +41,7 @@ export = () => {
 	describe("Autosave: every autosaveSeconds per dirty profile; prior fault: autosave hit every profile in the same second", () => {
 		// 22.9 s is what makes phases that count from the join fall together.
 		for (const spacing of [0, 1, 22.918]) {
-			it(`spreads ${COUNT} profiles, loaded ${spacing} s apart, over the period`, () => {
+			it(`spreads ${COUNT} profiles, loaded ${spacing} s apart, over the period [long]`, () => {
 				playWith({ attach: false }, (lobby, world) => {
 					const profiles = loadMany(world, lobby, COUNT, spacing);
 					for (let round = 0; round < 3; round++) {

@@ -194,7 +194,7 @@ export = () => {
 	});
 
 	describe("over 4 MB is refused, just under it really saves", () => {
-		it("a text that fills the limit to the byte saves, loads again elsewhere, and one byte more is refused", () => {
+		it("a text that fills the limit to the byte saves, loads again elsewhere, and one byte more is refused [long]", () => {
 			scene((profile, lobby, world) => {
 				// {"coins":00000,"value":"…"} by the driver's own, careful count.
 				const over = failureOf(
@@ -215,7 +215,7 @@ export = () => {
 			});
 		});
 
-		it("values whose JSON is longer than they look are counted by their JSON", () => {
+		it("values whose JSON is longer than they look are counted by their JSON [long]", () => {
 			scene((profile, lobby) => {
 				for (const unit of ['"', "\\", "\n", "\0"]) {
 					const cause = failureOf(

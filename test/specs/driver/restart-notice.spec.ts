@@ -8,7 +8,7 @@ const PLAYERS = 100;
 
 // DataModel.ServerRestartScheduled: the players of a server are sent to one new server together.
 export = () => {
-	it("100 players of a server that restarts are all in on the next one within 8 s, with everything", () => {
+	it("100 players of a server that restarts are all in on the next one within 8 s, with everything [long]", () => {
 		for (const profile of ["fast", "live"] as const) {
 			simulate({ seed: 1, profile }, (world) => {
 				const old = new Game(world).attach();

@@ -125,11 +125,11 @@ export = () => {
 			play(story, ["slow", "answerLost", "answerLost"], expectStoredInPlay);
 		});
 
-		it("a save and a transaction of that profile alone", () => {
+		it("a save and a transaction of that profile alone [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 60 }, 3, expectStoredInPlay);
 		});
 
-		it("the same, while the lock is renewed since the server cannot beat", () => {
+		it("the same, while the lock is renewed since the server cannot beat [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 60, losesPresence: true }, 3, expectStoredInPlay);
 		});
 
@@ -141,7 +141,7 @@ export = () => {
 			playAll({ asks: "trade", outageSeconds: 3 }, 2, expectStoredInPlay);
 		});
 
-		it("a save, a transaction and a release: the key is free, and the release says whether all is stored", () => {
+		it("a save, a transaction and a release: the key is free, and the release says whether all is stored [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 3, isReleased: true }, 3, (scene) => {
 				const answer = scene.released?.answer;
 				must(answer !== undefined, "the release has no answer");

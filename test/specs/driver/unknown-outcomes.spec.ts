@@ -165,7 +165,7 @@ export = () => {
 			[1, 4],
 			[2, 4],
 		]) {
-			it(`writes ${early} and ${late} both go wrong, each in every way`, () => {
+			it(`writes ${early} and ${late} both go wrong, each in every way [long]`, () => {
 				for (const before of OPEN_CUTS) {
 					for (const after of OPEN_CUTS) {
 						const cuts = [

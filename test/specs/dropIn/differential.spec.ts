@@ -75,7 +75,7 @@ export = () => {
 	if (boot === undefined) return;
 	for (const library of LIBRARIES) {
 		for (const seed of $range(1, library.seeds)) {
-			it(`gives the answers, signals and records of ${library.original} in program ${seed}`, () => {
+			it(`gives the answers, signals and records of ${library.original} in program ${seed} [long]`, () => {
 				const wanted = play(
 					library,
 					seed,

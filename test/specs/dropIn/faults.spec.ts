@@ -65,7 +65,7 @@ export = () => {
 				same(lobby.save(back).coins, 11, "coins");
 			}));
 
-		it("if the data with its effect are too large", () =>
+		it("if the data with its effect are too large [long]", () =>
 			play((lobby, world) => {
 				send(lobby, 5);
 				takeGifts(lobby, lobby.start()).Data.odd = "x".rep(4_200_000);

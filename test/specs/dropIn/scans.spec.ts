@@ -48,7 +48,7 @@ export = () => {
 		same(warnings, 1, "warnings");
 	});
 
-	it("stores what the data store would, after any changes in place", () => {
+	it("stores what the data store would, after any changes in place [long]", () => {
 		simulate({}, (world) => {
 			for (const seed of $range(1, 60)) {
 				const random = new SeededRandom(seed);

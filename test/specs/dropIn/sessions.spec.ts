@@ -120,7 +120,7 @@ export = () => {
 				same(canonical(fresh.save(back)), wanted, "stored");
 			}));
 
-		it("keep their last good value if they cannot be stored, and are named once", () =>
+		it("keep their last good value if they cannot be stored, and are named once [long]", () =>
 			play((lobby) => {
 				const profile = lobby.start();
 				profile.Data.odd = "good";

@@ -78,7 +78,7 @@ export = () => {
 				}
 			});
 
-			it("row 2, same server, leave save failed: one adoption attempt, the same object", () => {
+			it("row 2, same server, leave save failed: one adoption attempt, the same object [long]", () => {
 				for (const result of seeds(20, (seed) =>
 					measured(profile, seed, (servers, world) => {
 						const before = servers.settle(servers.s1, 5, 1);
@@ -160,12 +160,12 @@ export = () => {
 	}
 
 	describe("row 3, another server, player still connected there", () => {
-		it("fast: under 1.5 s with its latest data", () => {
+		it("fast: under 1.5 s with its latest data [long]", () => {
 			const figures = sorted(seeds(30, (seed) => staleConnection("fast", seed)));
 			below(figures[figures.size() - 1], 1.5, "stale connection");
 		});
 
-		it("live: under 6 s at the 99th percentile of 200 seeds, never over 7 s", () => {
+		it("live: under 6 s at the 99th percentile of 200 seeds, never over 7 s [long]", () => {
 			const figures = sorted(seeds(SEEDS, (seed) => staleConnection("live", seed)));
 			below(figures[math.floor(SEEDS * 0.99) - 1], 6, "stale connection, 99th percentile");
 			below(figures[SEEDS - 1], 7, "stale connection, worst");
@@ -173,14 +173,14 @@ export = () => {
 	});
 
 	describe("row 5, another server crashed", () => {
-		it("fast: taken between 10 and 16 s after the last beat", () => {
+		it("fast: taken between 10 and 16 s after the last beat [long]", () => {
 			for (const { sinceBeat } of seeds(30, (seed) => crash("fast", seed))) {
 				must(sinceBeat >= 10, `taken ${sinceBeat} s after the last beat`);
 				below(sinceBeat, 16, "crash");
 			}
 		});
 
-		it("live, crashed right after a beat: the expiry of the beat that was seen is not missed by a poll", () => {
+		it("live, crashed right after a beat: the expiry of the beat that was seen is not missed by a poll [long]", () => {
 			const waits = sorted(
 				seeds(100, (seed) =>
 					measured("live", seed, (servers) => {
@@ -199,7 +199,7 @@ export = () => {
 			below(waits[49], 15.1, "crash right after a beat, median");
 		});
 
-		it("live: under 18 s over 200 seeds, never before the beat has expired", () => {
+		it("live: under 18 s over 200 seeds, never before the beat has expired [long]", () => {
 			for (const { sinceBeat, waited } of seeds(SEEDS, (seed) => crash("live", seed))) {
 				must(sinceBeat >= 10, `taken ${sinceBeat} s after the last beat`);
 				below(sinceBeat, 18, "crash");

@@ -7,7 +7,7 @@ const TEXT = "Your data are being looked after. Please rejoin in a minute.";
 
 export = () => {
 	describe("a tool on another server asks for the record of a player who is here", () => {
-		it("the player does not read that he joined another server, by load and by restoreAt", () => {
+		it("the player does not read that he joined another server, by load and by restoreAt [long]", () => {
 			play((lobby, world) => {
 				const tool = new Game(world).attach();
 				const first = lobby.join().player;

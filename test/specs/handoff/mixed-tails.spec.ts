@@ -73,7 +73,7 @@ export = () => {
 		});
 	});
 
-	it("both crash in turn with the same player: nothing that was saved is undone", () => {
+	it("both crash in turn with the same player: nothing that was saved is undone [long]", () => {
 		playWith(WITHOUT, (_, world) => {
 			let coins = 0;
 			for (let round = 1; round <= 4; round++) {
@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("tails of an unknown form are passed over: the lock is taken by its age alone, with what was saved", () => {
+	it("tails of an unknown form are passed over: the lock is taken by its age alone, with what was saved [long]", () => {
 		playWith({}, (second, world) => {
 			const host = crashed(world, 9);
 			const { memory } = world.services.memory;

@@ -251,7 +251,7 @@ export = () => {
 	});
 
 	describe("a stale lock whose holder lives, while the map of beats is lost", () => {
-		it("is kept: an emptied map says nothing, whoever reads it and whenever", () => {
+		it("is kept: an emptied map says nothing, whoever reads it and whenever [long]", () => {
 			for (let offset = 0; offset < 3.2; offset += 0.4) {
 				play((first, world) => {
 					const second = new Game(world, { driver: { lockWaitSeconds: 5 } }).attach();
@@ -270,7 +270,7 @@ export = () => {
 	});
 
 	describe("a stale lock whose holder lives, asked for by a server that has just begun, in a lost map", () => {
-		it("is kept, too: who cannot judge others yet knows a lost map all the same", () => {
+		it("is kept, too: who cannot judge others yet knows a lost map all the same [long]", () => {
 			for (let offset = 0; offset < 3.2; offset += 0.4) {
 				play((first, world) => {
 					first.join(7);
@@ -326,7 +326,7 @@ export = () => {
 
 	// Protocol 3.2, scenario 4.
 	describe("a server that lives keeps its locks", () => {
-		it("when the map is lost and its beats fail for 20 s, whatever SetAsync tells", () => {
+		it("when the map is lost and its beats fail for 20 s, whatever SetAsync tells [long]", () => {
 			for (const memorySetTellsCreation of [true, false]) {
 				for (const offset of [0, 0.7, 1.5, 2.2, 2.9]) {
 					playWith({ switches: { memorySetTellsCreation } }, (first, world) => {

@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.5: after the crash of a large server, all of its players have what they had at the last beat", () => {
+	it("rule T1.5: after the crash of a large server, all of its players have what they had at the last beat [long]", () => {
 		play((first, world) => {
 			const users = new Array<number>();
 			for (let user = 1000000001; user <= 1000000400; user++) users.push(user);
@@ -48,7 +48,7 @@ export = () => {
 		});
 	});
 
-	it("if MemoryStore has lost the entry of a large server, the next beat covers all players again", () => {
+	it("if MemoryStore has lost the entry of a large server, the next beat covers all players again [long]", () => {
 		playWith<Noted>({}, (first, world) => {
 			const users = new Array<number>();
 			for (let user = 1; user <= 80; user++) users.push(user);

@@ -137,7 +137,7 @@ export = () => {
 		});
 	});
 
-	it("rule T3.1: a gift in two updates right before a crash is neither doubled nor lost", () => {
+	it("rule T3.1: a gift in two updates right before a crash is neither doubled nor lost [long]", () => {
 		for (let seed = 1; seed <= 40; seed++) {
 			simulate({ seed, profile: seed % 2 === 0 ? "fast" : "live" }, (world) => {
 				const first = new Game(world).attach();
@@ -207,7 +207,7 @@ export = () => {
 		});
 	});
 
-	it("on a large server, saves that begin within half a second share one generation", () => {
+	it("on a large server, saves that begin within half a second share one generation [long]", () => {
 		play((first, world) => {
 			const profiles = new Array<ReturnType<typeof first.join>["profile"]>();
 			for (const coming of new Array<number>(500, 0).map((_, index) => first.coming(index + 1))) {

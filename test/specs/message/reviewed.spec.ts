@@ -298,7 +298,7 @@ export = () => {
 		});
 	}
 
-	it("9.14: a version that is put back has the messages that waited beside it, once", () => {
+	it("9.14: a version that is put back has the messages that waited beside it, once [long]", () => {
 		withPosts({}, ([here, there], world) => {
 			const { player } = there.join();
 			// The store keeps the last version of every hour.

@@ -81,7 +81,7 @@ export = () => {
 			});
 		});
 
-		it("9.14: restoreAt puts older data back, and messages that still waited count on top", () => {
+		it("9.14: restoreAt puts older data back, and messages that still waited count on top [long]", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const time = world.cloudTime();

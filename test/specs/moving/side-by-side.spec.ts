@@ -208,7 +208,7 @@ export = () => {
 				}
 			}
 
-			it("an old server that was taken for dead wakes up: its saves change nothing", () => {
+			it("an old server that was taken for dead wakes up: its saves change nothing [long]", () => {
 				scene(oldGame, (world, old) => {
 					const session = sessionOf(old.join(7));
 					session.earn(5);
@@ -237,7 +237,7 @@ export = () => {
 				});
 			});
 
-			it("a leave save of the old server that lands after the move changes nothing", () => {
+			it("a leave save of the old server that lands after the move changes nothing [long]", () => {
 				scene(oldGame, (world, old) => {
 					const arrival = old.join(7);
 					const session = sessionOf(arrival);
@@ -291,7 +291,7 @@ export = () => {
 				});
 			});
 
-			it("an old server neither steals nor outwaits a session of the new game", () => {
+			it("an old server neither steals nor outwaits a session of the new game [long]", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -306,7 +306,7 @@ export = () => {
 				});
 			});
 
-			it("nor one whose new server has crashed, however long ago", () => {
+			it("nor one whose new server has crashed, however long ago [long]", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -381,7 +381,7 @@ export = () => {
 				}
 			});
 
-			it("peek and restoreAt read what the old game stored", () => {
+			it("peek and restoreAt read what the old game stored [long]", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					world.wait(5);

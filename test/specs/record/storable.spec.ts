@@ -354,7 +354,7 @@ export = () => {
 		});
 	});
 
-	it("a table in many places ends the walk before it has taken all memory", () => {
+	it("a table in many places ends the walk before it has taken all memory [long]", () => {
 		const admission = new Admission();
 		const before = { a: 1 };
 		admission.admit(before);

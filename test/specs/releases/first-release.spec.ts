@@ -20,7 +20,7 @@ const withText = (bytes: number) => (data: Inventory) => ({ ...data, flags: { te
 
 // What a game of 0c1bb75 does, without the option `api`.
 export = () => {
-	it("its largest data load, save and shrink, and then have today's limit", () => {
+	it("its largest data load, save and shrink, and then have today's limit [long]", () => {
 		withBuilds(["0c1bb75", "today"], (old, fresh, world) => {
 			const first = old.load();
 			old.change(first, withText(4_161_000));

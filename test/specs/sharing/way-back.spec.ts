@@ -9,7 +9,7 @@ export = () => {
 	for (const library of LIBRARIES) {
 		describe(`going back to ${library}`, () => {
 			for (const asTransaction of [false, true]) {
-				it(`rules S23 and S24: tears no ${asTransaction ? "transaction" : "trade"}, wherever it crashes`, () => {
+				it(`rules S23 and S24: tears no ${asTransaction ? "transaction" : "trade"}, wherever it crashes [long]`, () => {
 					const seen = new Set<string>();
 					for (let nth = 1; nth <= 5; nth++) {
 						mixed(library, (scene) => {

@@ -4,7 +4,7 @@ import { boot } from "../sharing/scene";
 export = () => {
 	if (boot === undefined) return;
 
-	it("mixed fleets and their rollbacks keep every rule, and reach every rare state", () => {
+	it("mixed fleets and their rollbacks keep every rule, and reach every rare state [long]", () => {
 		const missed = new Set(RARE_STATES);
 		for (let seed = 1; seed <= 120; seed++) {
 			const { failure, counts } = playFleet(seed, boot!);

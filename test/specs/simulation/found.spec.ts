@@ -27,7 +27,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 
 export = () => {
 	for (const [name, seeds, what] of [...FAULTS, ...FALSE_ALARMS]) {
-		it(what, () => {
+		it(`${what} [long]`, () => {
 			for (const seed of seeds) runSeed(seed, name);
 		});
 	}

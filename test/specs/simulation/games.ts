@@ -14,7 +14,7 @@ export function games(file: number): () => void {
 		describe("games with random faults", () => {
 			const first = (file % 2 === 0 ? RICH : 0) + ((file - 1) * SEEDS) / FILES + 1;
 			for (let from = first; from < first + SEEDS / FILES; from += CHUNK) {
-				it(`keep every rule, seeds ${from} to ${from + CHUNK - 1}`, () => {
+				it(`keep every rule, seeds ${from} to ${from + CHUNK - 1} [long]`, () => {
 					for (let seed = from; seed < from + CHUNK; seed++) runSeed(seed);
 				});
 			}

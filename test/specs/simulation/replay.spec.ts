@@ -36,7 +36,7 @@ function namesOf({ injections }: SeedReport): string {
 
 // What a failing seed tells: the same game again, and as little as possible of what has to go wrong in it.
 export = () => {
-	it("the same seed plays the same game, call by call", () => {
+	it("the same seed plays the same game, call by call [long]", () => {
 		for (const seed of [3, 8]) {
 			const hash = hashOf(playSeed(seed).trace());
 			expect(hash).to.equal(hashOf(playSeed(seed).trace()));
@@ -44,7 +44,7 @@ export = () => {
 		}
 	});
 
-	it("what is spared does not happen", () => {
+	it("what is spared does not happen [long]", () => {
 		const whole = playSeed(2);
 		const [first] = whole.injections;
 		expect(first).to.be.ok();

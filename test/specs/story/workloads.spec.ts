@@ -13,7 +13,7 @@ function missesOf(open: OpenHost, plan: CrashPlan): string {
 // A small sample of `npm run bench -- --workloads --churn 2000`, and of `--trades`.
 export = () => {
 	for (const [workload] of pairs(workloads)) {
-		it(`rule T1.5: ${workload} meets the goals for a crash, with 1 player and with 12`, () => {
+		it(`rule T1.5: ${workload} meets the goals for a crash, with 1 player and with 12 [long]`, () => {
 			expect(missesOf(openBaton, { workload, players: 1, seed: 1, sessions: [40] })).to.equal("");
 			expect(missesOf(openBaton, { workload, players: 12, seed: 1, sessions: [20, 15] })).to.equal("");
 		});
@@ -25,14 +25,14 @@ export = () => {
 		expectText(misses, "seconds lost: ", "torn gifts: ", "kicks: ");
 	});
 
-	it("a busy server with 12 trades a minute meets the goals for crashes and saves", () => {
+	it("a busy server with 12 trades a minute meets the goals for crashes and saves [long]", () => {
 		const plan: TradePlan = { game: "coins", tradesPerMinute: 12, seed: 1, savingSeconds: 120, shortSessions: 1 };
 		const figures = measureTrades(plan);
 		expect(figures.trades > 0).to.equal(true);
 		expect(tradeMisses(plan, figures).join("; ")).to.equal("");
 	});
 
-	it("servers in a row leave nothing until one crashes", () => {
+	it("servers in a row leave nothing until one crashes [long]", () => {
 		const figures = measureChurn(40, 1);
 		expect(churnMisses(figures).join("; ")).to.equal("");
 		expect(figures.quarters[0].memoryBytes + figures.quarters[0].spills).to.equal(0);

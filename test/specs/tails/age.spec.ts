@@ -28,7 +28,7 @@ function worstLoss(town: Town, seconds: number, onTenth: (tenth: number) => void
 export = () => {
 	describe("a lone player's save in place of a generation", () => {
 		for (const effect of ["hang", "failBefore", "landLate"] as const) {
-			it(`is made up for within a second, with a warning: ${effect}`, () => {
+			it(`is made up for within a second, with a warning: ${effect} [long]`, () => {
 				for (let seed = 1; seed <= 4; seed++) {
 					const body = (town: Town) => {
 						town.fault({ op: "UpdateAsync", effect, nth: 2 + seed, count: 2 });
@@ -53,7 +53,7 @@ export = () => {
 	});
 
 	describe("an erasure on a server that spills", () => {
-		it("costs the other players nothing, whenever it comes", () => {
+		it("costs the other players nothing, whenever it comes [long]", () => {
 			for (let at = 1; at <= 30; at += 4) {
 				const body = (town: Town) => {
 					const tool = new Town(town.world);

@@ -142,7 +142,7 @@ export = () => {
 			}
 		});
 
-		it("takes nothing from a server that was cut off for a while, which is covered again afterwards", () => {
+		it("takes nothing from a server that was cut off for a while, which is covered again afterwards [long]", () => {
 			withSpill((town, world) => {
 				new Town(world);
 				town.server.partition();

@@ -18,7 +18,7 @@ export = () => {
 		}, LIVE);
 	});
 
-	it("rule T5.1: give, leave and crash copies nothing, whenever the crash comes", () => {
+	it("rule T5.1: give, leave and crash copies nothing, whenever the crash comes [long]", () => {
 		for (let tenths = 0; tenths <= 16; tenths += 2) {
 			withSpill((town, world) => {
 				const [giver, friend] = town.profiles;
@@ -269,7 +269,7 @@ export = () => {
 			);
 		});
 
-		it("generations beyond the key's throughput come less often, with a warning, and are never throttled", () => {
+		it("generations beyond the key's throughput come less often, with a warning, and are never throttled [long]", () => {
 			withTown(CROWD, (town, world) => {
 				for (let round = 1; round <= 40; round++) {
 					town.build(round, 5000);

@@ -33,7 +33,7 @@ function withServers(
 
 export = () => {
 	describe("a key takes 4 MB of writes a minute", () => {
-		it("a trade of 1.1 MB each commits within 2 s, once for its id", () => {
+		it("a trade of 1.1 MB each commits within 2 s, once for its id [long]", () => {
 			withServers((host, _, world) => {
 				store(world, 1.1);
 				const [a, b] = [7, 8].map((user) => host.join(user).profile);
@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("right after a change of servers it waits for room, while updates go on", () => {
+		it("right after a change of servers it waits for room, while updates go on [long]", () => {
 			withServers((first, second, world) => {
 				store(world, 1.1);
 				const { player } = first.join(7);
@@ -61,7 +61,7 @@ export = () => {
 		});
 
 		for (const megabytes of [0.45, 0.6]) {
-			it(`trades and transactions of ${megabytes} MB each, 5 s apart, all commit`, () => {
+			it(`trades and transactions of ${megabytes} MB each, 5 s apart, all commit [long]`, () => {
 				withServers((host, _, world) => {
 					store(world, megabytes);
 					const [a, b] = [7, 8].map((user) => host.join(user).profile);
@@ -74,7 +74,7 @@ export = () => {
 			});
 		}
 
-		it("a wait for room ends with nothing written when a player leaves, or saves keep the key full", () => {
+		it("a wait for room ends with nothing written when a player leaves, or saves keep the key full [long]", () => {
 			for (const wanted of ["released", "busy"]) {
 				withServers((host, _, world) => {
 					store(world, 1.5);
@@ -90,7 +90,7 @@ export = () => {
 		});
 
 		for (const build of ["today", "70559e7"] as const) {
-			it(`a server of ${build} finishes a large trade after a crash at each write`, () => {
+			it(`a server of ${build} finishes a large trade after a crash at each write [long]`, () => {
 				crashAtEachWrite(
 					["today", build],
 					(host, payer) => {
@@ -103,7 +103,7 @@ export = () => {
 			});
 		}
 
-		it("what can never fit is refused before the first write", () => {
+		it("what can never fit is refused before the first write [long]", () => {
 			withServers((host, _, world) => {
 				store(world, 2.2, [KEY, "Bank"]);
 				const [a, b] = [7, 8].map((user) => host.join(user).profile);
@@ -114,7 +114,7 @@ export = () => {
 			});
 		});
 
-		it("a lockless key of 1.5 MB is refused before any prepare", () => {
+		it("a lockless key of 1.5 MB is refused before any prepare [long]", () => {
 			withServers((host, _, world) => {
 				store(world, 1.5, ["Bank"]);
 				const [{ profile }, bank] = [host.join(), host.bank()];
@@ -131,7 +131,7 @@ export = () => {
 				[2.2, 5, 150],
 				[1.5, 20, 55],
 			]) {
-				it(`a player with ${megabytes} MB changes servers after ${visit} s (throttled writes ${mode})`, () => {
+				it(`a player with ${megabytes} MB changes servers after ${visit} s (throttled writes ${mode}) [long]`, () => {
 					withServers((first, second, world) => {
 						store(world, megabytes, [KEY]);
 						const { player, profile } = first.join();

@@ -586,7 +586,7 @@ export = () => {
 		// Studio reaches no web server of its machine.
 		const itReal = start !== undefined ? it : itSKIP;
 
-		itReal("Http over real HTTP, with preconditions enforced: interrupted after each write", () => {
+		itReal("Http over real HTTP, with preconditions enforced: interrupted after each write [long]", () => {
 			for (let writes = 0; writes <= 6; writes++) {
 				const url = start!("enforcing");
 				simulate({ seed: 1 }, (world) => {

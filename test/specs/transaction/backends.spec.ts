@@ -174,7 +174,7 @@ export = () => {
 		const itReal = start !== undefined ? it : itSKIP;
 
 		for (const kind of GOOD_SERVERS) {
-			itReal(`Http over real HTTP: ${kind}`, () => {
+			itReal(`Http over real HTTP: ${kind} [long]`, () => {
 				for (let writes = 0; writes <= 5; writes++) {
 					const url = start!(kind);
 					simulate({ seed: 1 }, (world) => {

@@ -27,12 +27,12 @@ export = () => {
 		must(figures.committed === 20 && figures.p95 <= 5, textOf(figures));
 	});
 
-	it("200 players on 10 servers commit within 25 s", () => {
+	it("200 players on 10 servers commit within 25 s [long]", () => {
 		const figures = measureCrowd({ servers: 10, players: 20 }, 2);
 		must(figures.committed === 200 && figures.longest <= 25, textOf(figures));
 	});
 
-	it("10 servers without a pause take turns, and none is busy", () => {
+	it("10 servers without a pause take turns, and none is busy [long]", () => {
 		const figures = measureCrowd({ servers: 10, players: 1, seconds: 120 }, 2);
 		must(figures.failed === 0 && figures.longest <= 30 && figures.updates <= 8, textOf(figures));
 	});

@@ -94,7 +94,7 @@ export = () => {
 		}
 	}
 
-	describe("one participant leaves at any moment of a transaction", () => {
+	describe("one participant leaves at any moment of a transaction [long]", () => {
 		for (const [name, cast] of CASTS) {
 			cast.forEach((party, index) => {
 				it(`${name}: ${party.key}`, () => {
@@ -106,13 +106,13 @@ export = () => {
 
 	describe("two drivers, one of which closes at any moment", () => {
 		for (const store of ["Players", "Guilds", "Market"]) {
-			it(`that of ${store}`, () => {
+			it(`that of ${store} [long]`, () => {
 				atEveryMoment(FIVE, MOMENTS, ({ host }) => host.server.spawn(() => host.driver(store).close()));
 			});
 		}
 	});
 
-	describe("a participant is asked for by another server at any moment", () => {
+	describe("a participant is asked for by another server at any moment [long]", () => {
 		for (const cast of [TWO_LOCKED, MIXED]) {
 			it(`${cast.map(({ key }) => key).join(" and ")}`, () => {
 				for (const moment of MOMENTS) {
@@ -137,7 +137,7 @@ export = () => {
 		}
 	});
 
-	it("rule 7.2: released and taken back in the middle of it, the profile goes on with what became of it", () => {
+	it("rule 7.2: released and taken back in the middle of it, the profile goes on with what became of it [long]", () => {
 		atEveryMoment(TWO_LOCKED, MOMENTS, ({ host, profiles }, world) => {
 			const [player] = profiles as ReadonlyArray<Profile<Purse>>;
 			let taken: Result<undefined> | undefined;

@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("Http: saves that shorten tails leave requests for joins", () => {
+	it("Http: saves that shorten tails leave requests for joins [long]", () => {
 		overHttp(50, (town, world) => {
 			for (let coins = 1; coins <= 25; coins++) {
 				town.build(coins, 6000);
@@ -51,7 +51,7 @@ export = () => {
 		});
 	});
 
-	it("a migration of large records leaves no gap on a new server whose players play at once", () => {
+	it("a migration of large records leaves no gap on a new server whose players play at once [long]", () => {
 		for (const joinsAt of [0, 2.7])
 			simulate({ profile: "live" }, (world) => {
 				const migrate = (data: unknown) => ({ ...(data as Plot), coins: 2 });
