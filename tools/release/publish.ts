@@ -84,7 +84,8 @@ export function problemsOf(
 			problems.push(`${other.name} has another "repository" in its package.json`);
 	}
 	if (!changelog.includes(`\n## ${version}\n`)) problems.push(`docs/changelog.md has no heading "${version}"`);
-	if (/^## Next$/m.test(changelog)) problems.push('docs/changelog.md still has the heading "Next"');
+	if (/^## (Next|Unreleased)$/m.test(changelog))
+		problems.push('docs/changelog.md still has the heading "Next" or "Unreleased"');
 	if (tag !== undefined && tag !== `v${version}`) problems.push(`the tag is ${tag}, not v${version}`);
 	return problems;
 }
