@@ -131,7 +131,7 @@ export = () => {
 				});
 			});
 
-			it("the further tail entries of a large server", () => {
+			it("the tails of a large server, which exceed one entry", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const users = new Array<number>();
 					for (const user of $range(1, 100)) users.push(user);
@@ -144,13 +144,13 @@ export = () => {
 					const since = world.now();
 					world.wait(7);
 					old.server.crash();
-					const calls = world.trace.select({
-						service: "MemoryStore",
-						server: old.server,
-						since,
-						outcome: "ok",
-					});
-					must(new Set(calls.mapFiltered(({ key }) => key)).size() > 1, "the tails took one entry");
+					const sent = { server: old.server, since, outcome: "ok" } as const;
+					const entries = world.trace
+						.select({ ...sent, service: "MemoryStore" })
+						.mapFiltered(({ key }) => key);
+					// 70559e7 splits them over further entries. Later releases spill them into a data store.
+					if (release === "70559e7") must(new Set(entries).size() > 1, "the tails took one entry");
+					else must(world.trace.durableWrites(sent) > 0, "the tails were not spilled");
 					same(old.writes({ since }), 0, "the number of saves");
 					joinAll(fresh).forEach((profile, place) => sameData(profile.data, played(place)));
 				});
