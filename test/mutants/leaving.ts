@@ -3,7 +3,7 @@ import { drivers } from "./game";
 import { RuleMutant } from "./mutant";
 import { changeTransforms, isRecord, onStores, replace, writesRecord } from "./seam";
 
-/** Section 7: leaving. */
+/** Rules 7.1 to 7.3: leaving. */
 export const leaving: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a release drops the trade or transaction that is on the record",

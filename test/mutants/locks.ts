@@ -16,7 +16,7 @@ function withForeignLock(
 	return { ...record, Lock: change(Lock) };
 }
 
-/** Section 2: session locks, age and life. */
+/** Rules 2.1 to 2.6: session locks, age and life. */
 export const locks: ReadonlyArray<RuleMutant> = [
 	{
 		name: "another server's lock is passed over",

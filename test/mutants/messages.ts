@@ -48,7 +48,7 @@ const HELD: StoredRecord = {
 	Meta: { Turn: 1, Migrations: [] },
 };
 
-/** Section 9: messages; section 10: those of transactions. */
+/** Rules 9.1 to 9.16: messages; rules 10.1 to 10.5: those of transactions. */
 export const messages: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a message stays in the inbox when the data have its effect",

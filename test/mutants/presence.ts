@@ -4,7 +4,7 @@ import { onMaps, onPlatforms, replace, seesRecord, writesRecord } from "./seam";
 /** The map of all servers' presence keys. */
 const MAP = "CKPresence";
 
-/** Section 3: presence and takeover. */
+/** Rules 3.1 to 3.4: presence and takeover. */
 export const presence: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a lock says that its server beats although it does not",

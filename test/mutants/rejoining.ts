@@ -5,7 +5,7 @@ import { all, changeTransforms, isRecord, onPlatforms, onStores, replace, seesRe
 /** Seconds from a failed write to the next of its key. */
 const PAUSE_SECONDS = 5;
 
-/** Section 4: rejoins on the same server, adoption, and requests of other servers. */
+/** Rules 4.1 to 4.6: rejoins on the same server, adoption, and requests of other servers. */
 export const rejoining: ReadonlyArray<RuleMutant> = [
 	{
 		name: "nothing cuts the pause after a failed write short",

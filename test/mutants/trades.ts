@@ -17,7 +17,7 @@ export function removesAtOnce(store: Store, isOver: (value: unknown) => boolean)
 	});
 }
 
-/** Section 5: trades. */
+/** Rules 5.1 to 5.8: trades. */
 export const trades: ReadonlyArray<RuleMutant> = [
 	{
 		name: "misuse of trade is answered and not thrown",

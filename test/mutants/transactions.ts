@@ -3,7 +3,7 @@ import { RuleMutant } from "./mutant";
 import { onLostAnswers, onPlatforms, onStores, seesRecord, writesRecord } from "./seam";
 import { removesAtOnce } from "./trades";
 
-/** Section 6: transactions and lockless keys. */
+/** Rules 6.1 to 6.9: transactions and lockless keys. */
 export const transactions: ReadonlyArray<RuleMutant> = [
 	{
 		name: "misuse of transaction is answered and not thrown",

@@ -1,7 +1,7 @@
 import { RuleMutant } from "./mutant";
 import { onLostAnswers, seesRecord } from "./seam";
 
-/** Section 1 of the protocol: writes of one session. */
+/** Rules 1.1 to 1.4: writes of one session. */
 export const writes: ReadonlyArray<RuleMutant> = [
 	{
 		name: "an older write of a session lands over a newer one",

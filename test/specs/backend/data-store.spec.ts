@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("scenario 28: the last of several runs is the one that is reported", () => {
+		it("the last of several runs is the one that is reported", () => {
 			scene(({ world, backend }) => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "conflict", times: 3, count: 1 });
 				let runs = 0;

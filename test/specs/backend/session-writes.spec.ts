@@ -102,7 +102,7 @@ function scene(body: (world: World, s1: Session, s2: Session, fault: DisturbNext
 
 export = () => {
 	describe("writes of sessions on the emulated data store", () => {
-		it("scenario 10: an acquire whose answer was lost is recognized, and holds the key once", () => {
+		it("an acquire whose answer was lost is recognized, and holds the key once", () => {
 			scene((world, s1, _s2, fault) => {
 				fault("loseAnswer");
 				expect(outcomeOf(s1.acquire())).to.equal("failed");
@@ -135,7 +135,7 @@ export = () => {
 			});
 		});
 
-		it("scenario 2: a save that lands after a release and another server's acquire changes nothing", () => {
+		it("a save that lands after a release and another server's acquire changes nothing", () => {
 			scene((world, s1, s2, fault) => {
 				s1.acquire();
 				fault("landLate");

@@ -208,7 +208,7 @@ export = () => {
 			expect(appliedAndAnswered({ effect: "delay", durableOnly: true })).to.equal("true true");
 		});
 
-		it("scenario 2: a save that is delayed after its transform runs it again when another server wrote in between", () => {
+		it("a save that is delayed after its transform runs it again when another server wrote in between", () => {
 			const runs = { count: 0 };
 			faulty({ effect: "delay", durableOnly: true, seconds: 20, count: 1 }, (server, world) => {
 				server.spawn(() => increment(server, runs));
@@ -237,7 +237,7 @@ export = () => {
 			}
 		});
 
-		it("scenario 1: a paused server's update waits for it with its transform, and then sees what was written meanwhile", () => {
+		it("a paused server's update waits for it with its transform, and then sees what was written meanwhile", () => {
 			withServer({}, (server, world) => {
 				const other = world.startServer();
 				world.store("Coins").set("k", 10);

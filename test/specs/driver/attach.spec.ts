@@ -106,7 +106,7 @@ export = () => {
 			}
 		});
 
-		it("scenario 16: one who left while waiting for another server's lock takes no lock and makes no further call", () => {
+		it("one who left while waiting for another server's lock takes no lock and makes no further call", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, lockedRecord(3));
 				const player = lobby.server.join(7);

@@ -284,7 +284,7 @@ export = () => {
 			}
 		});
 
-		it("scenario 11: a load that failed after it took the lock gives it back, however often that fails", () => {
+		it("a load that failed after it took the lock gives it back, however often that fails", () => {
 			playWith({ driver: { check: (value) => (value as Coins).coins >= 0 } }, (lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(-3));
 				const outage = lobby.fault({ nth: 2, effect: "failBefore" });

@@ -51,7 +51,7 @@ function heardAfter(coins: number, begin: (profile: Profile<Coins>, other: Profi
 	return heard;
 }
 
-// Nothing is called lost that is stored, or may be: protocol 1.2 (an unanswered write is unknown) and 5.7 (answers are true).
+// Nothing is called lost that is stored, or may be: rule 1.2 (an unanswered write is unknown) and rule 5.7 (answers are true).
 export = () => {
 	it("the single write of a transaction that landed unanswered: the changes are called stored", () => {
 		const heard = heardAfter(50, (profile) =>

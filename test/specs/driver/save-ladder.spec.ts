@@ -267,7 +267,7 @@ export = () => {
 		});
 	});
 
-	describe("Save: non-retryable errors; protocol 4.6", () => {
+	describe("Save: non-retryable errors; rule 4.6", () => {
 		for (const message of REJECTIONS) {
 			it(`"${message.sub(1, 32)}…": reported, tried at the slow rate, and the profile stays usable`, () => {
 				playWith({ attach: false }, (lobby, world) => {

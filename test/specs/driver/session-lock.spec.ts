@@ -218,7 +218,7 @@ export = () => {
 		});
 	});
 
-	describe("Age rule: stale at lockTtlSeconds + lockSkewSeconds on the store's clock; protocol 2.2; scenario 9", () => {
+	describe("Age rule: stale at lockTtlSeconds + lockSkewSeconds on the store's clock; rule 2.2", () => {
 		for (const [holderSkew, takerSkew] of [
 			[0, 0],
 			[3600, -3600],
@@ -341,7 +341,7 @@ export = () => {
 		});
 	});
 
-	describe("protocol 1.4: no orphan locks", () => {
+	describe("rule 1.4: no orphan locks", () => {
 		/** An acquire that lands when its load has been given up, the key was in use elsewhere, and is free again. */
 		function leaveOrphan(lobby: Game): void {
 			lobby.fault({ key: KEY, effect: "landLate", seconds: 40, durableOnly: true, nth: 1, count: 1 });
@@ -432,12 +432,12 @@ export = () => {
 		});
 	});
 
-	describe("scenarios 1, 2, 11 and 16, as far as locks go by age", () => {
-		/** Wall clocks that agree, and scenario 9: an hour apart either way, stepping in mid-session (I16). */
+	describe("pauses, late saves and failed loads, as far as locks go by age", () => {
+		/** Wall clocks that agree, and ones an hour apart either way, stepping in mid-session (I16). */
 		const CLOCKS = [
 			["", 0, 0],
-			[", S1 an hour ahead and S2 an hour behind, both stepping (scenario 9)", 3600, -3600],
-			[", S1 an hour behind and S2 an hour ahead, both stepping (scenario 9)", -3600, 3600],
+			[", S1 an hour ahead and S2 an hour behind, both stepping", 3600, -3600],
+			[", S1 an hour behind and S2 an hour ahead, both stepping", -3600, 3600],
 		] as const;
 
 		function stepClocks(first: Game, second: Game, skew: number): void {
@@ -448,7 +448,7 @@ export = () => {
 
 		for (const [clocks, firstSkew, secondSkew] of CLOCKS) {
 			for (const by of ["age", "silence"] as const) {
-				it(`scenario 1: S1 pauses, S2 takes over by ${by}, S1 resumes and saves: nothing changes, S1 ends that session (I1, I3)${clocks}`, () => {
+				it(`S1 pauses, S2 takes over by ${by}, S1 resumes and saves: nothing changes, S1 ends that session (I1, I3)${clocks}`, () => {
 					simulate({}, (world) => {
 						const options = { handoff: by === "silence" };
 						const first = new Game(world, { driver: options, server: { skew: firstSkew } }).attach();
@@ -478,7 +478,7 @@ export = () => {
 
 		for (const how of ["paused", "crashed", "partitioned"] as const) {
 			for (const [clocks, firstSkew, secondSkew] of CLOCKS) {
-				it(`scenario 2: a save is in flight when S1 is ${how}, and lands after S2's takeover: refused (I1)${clocks}`, () => {
+				it(`a save is in flight when S1 is ${how}, and lands after S2's takeover: refused (I1)${clocks}`, () => {
 					simulate({}, (world) => {
 						const first = new Game(world, { server: { skew: firstSkew } });
 						const second = new Game(world, { server: { skew: secondSkew } });
@@ -512,7 +512,7 @@ export = () => {
 			}
 		}
 
-		it("scenario 5 without handoff: a living server whose writes fail for 3 minutes keeps its lock and loses nothing", () => {
+		it("without handoff: a living server whose writes fail for 3 minutes keeps its lock and loses nothing", () => {
 			simulate({}, (world) => {
 				const first = new Game(world);
 				const second = new Game(world);
@@ -533,7 +533,7 @@ export = () => {
 
 		for (const why of ["check", "migration", "player gone"] as const) {
 			for (const trouble of [undefined, "failBefore", "loseAnswer"] as const) {
-				it(`scenario 11: a load that fails after it wrote the lock (${why}, ${trouble ?? "no fault"}) leaves none`, () => {
+				it(`a load that fails after it wrote the lock (${why}, ${trouble ?? "no fault"}) leaves none`, () => {
 					simulate({}, (world) => {
 						const second = new Game(world);
 						second.release(second.load()).unwrap();
@@ -567,7 +567,7 @@ export = () => {
 			}
 		}
 
-		it("scenario 16: the load of a player who left lasts; its lock is not left behind, and the next server gets in", () => {
+		it("the load of a player who left lasts; its lock is not left behind, and the next server gets in", () => {
 			simulate({}, (world) => {
 				const first = new Game(world).attach();
 				const second = new Game(world);

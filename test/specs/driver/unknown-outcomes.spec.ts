@@ -98,7 +98,7 @@ function play(world: World, cuts: ReadonlyArray<readonly [nth: number, cut: Cut,
 	const other = insist("the second server's load", 2, () => {
 		const answer = second.tryLoad(KEY, { waitForLock: true });
 		if (answer.success || cuts.size() < 2) return answer;
-		// Protocol 1.4: an acquire that was given up landed after the release. Its server clears it when it meets it.
+		// Rule 1.4: an acquire that was given up landed after the release. Its server clears it when it meets it.
 		same(answer.error.type, "profile_locked", "the error");
 		first.release(insist("the load that meets the orphan", 3, () => first.tryLoad())).unwrap();
 		return answer;
@@ -145,7 +145,7 @@ function changedSinceSave(world: World) {
 }
 
 export = () => {
-	describe("Unknown outcomes; protocol 1.1 to 1.3; scenario 10", () => {
+	describe("Unknown outcomes; rules 1.1 to 1.3", () => {
 		for (const [nth, operation] of OPERATIONS) {
 			for (const [name, cuts] of CUTS) {
 				it(`${operation} ${name}: recognized, not doubled, nothing lost, every answer true`, () => {

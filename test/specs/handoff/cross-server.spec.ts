@@ -50,7 +50,7 @@ export = () => {
 				});
 			});
 
-			it("scenario 16: a request for a key that is still being loaded is acted for as soon as that has ended", () => {
+			it("a request for a key that is still being loaded is acted for as soon as that has ended", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const slow = { effect: "delay", stage: "respond", seconds: 3, count: 1 } as const;

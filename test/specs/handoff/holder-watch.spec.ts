@@ -70,7 +70,7 @@ export = () => {
 		});
 	});
 
-	// Protocol 3.3.
+	// Rule 3.3.
 	it("without an entry the silence has to be as long as this very lock, and begins anew with every write of it", () => {
 		for (const other of [{ Token: "t2" }, { Turn: 2 }, { Seq: 1 }, { Time: 1003 }]) {
 			watching((watch, holder, pause, clock) => {

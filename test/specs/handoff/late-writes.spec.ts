@@ -75,7 +75,7 @@ function failing(s1: Game, nth: number): void {
 	s1.fault({ op: "UpdateAsync", key: KEY, effect: "failBefore", nth, count: 1 });
 }
 
-// Protocol 4.2 and 8: every write of an adoption lands late, once and twice, at every later step.
+// Rules 4.2 and 8.1: every write of an adoption lands late, once and twice, at every later step.
 export = () => {
 	describe("rule 4.2: the release that an adoption goes on from lands late", () => {
 		for (const seconds of LANDS_AFTER) {

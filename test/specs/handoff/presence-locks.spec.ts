@@ -19,7 +19,7 @@ function save(host: Game, profile: Profile<Coins>, coins: number): void {
 
 const flagOf = (host: Game, key = KEY) => host.lock(key)?.Presence;
 
-// Protocol 3.1: a server that cannot beat withdraws its flag within 10 s.
+// Rule 3.1: a server that cannot beat withdraws its flag within 10 s.
 export = () => {
 	describe("withdrawal", () => {
 		it("rewrites every held lock once, from 6 s on and within 10 s of the last answered beat, spread", () => {
@@ -308,7 +308,7 @@ export = () => {
 		});
 	});
 
-	describe("a stale lock whose holder's presence cannot be read (scenario 3)", () => {
+	describe("a stale lock whose holder's presence cannot be read", () => {
 		it("is taken by age: an unknown answer does not protect it", () => {
 			play((first, world) => {
 				const second = new Game(world).attach();
@@ -324,7 +324,7 @@ export = () => {
 		});
 	});
 
-	// Protocol 3.2, scenario 4.
+	// Rule 3.2.
 	describe("a server that lives keeps its locks", () => {
 		it("when the map is lost and its beats fail for 20 s, whatever SetAsync tells [long]", () => {
 			for (const memorySetTellsCreation of [true, false]) {

@@ -144,7 +144,7 @@ export = () => {
 		});
 	});
 
-	// Protocol 3.1.
+	// Rule 3.1.
 	describe("the flag", () => {
 		it("is up while the last answered beat is under 6 s old, and back after 13 s of good beats", () => {
 			simulate({ seed: 1 }, (world) => {
@@ -227,7 +227,7 @@ export = () => {
 		});
 	});
 
-	// Protocol 3.2: a lost map is no proof.
+	// Rule 3.2: a lost map is no proof.
 	describe("an empty read", () => {
 		/** A server that beats, and what it knows of beats. */
 		function beatingAlone(world: World): { readonly server: Server; readonly presence: Presence } {

@@ -45,7 +45,7 @@ function edit(servers: Servers, world: World, change: (record: StoredRecord) => 
 	world.store(STORE).set(KEY, change(servers.s2.record(KEY)!));
 }
 
-// Protocol 3.3.
+// Rule 3.3.
 export = () => {
 	for (const profile of PROFILES) {
 		describe(`rule 3.3: the proof is about this very lock, in the profile ${profile}`, () => {

@@ -9,7 +9,7 @@ export = () => {
 			["holder -1 h, taker +1 h", [-HOUR, HOUR, -HOUR], -HOUR],
 		] as const) {
 			for (const { number, title, run } of LOCK_SCENARIOS) {
-				it(`scenario 9: ${name}, scenario ${number} again: ${title}`, () => run({ skews, step }));
+				it(`${name}, scenario ${number} again: ${title}`, () => run({ skews, step }));
 			}
 		}
 	});

@@ -8,7 +8,7 @@ const FAILING_LOADS = ["the check refuses the data", "a migration throws", "the 
 export = () => {
 	for (const profile of PROFILES) {
 		describe(`locks, answers and loads that go wrong, in the profile ${profile}`, () => {
-			it("scenario 10: an acquire whose answer was lost recognizes its own token and holds the key once", () => {
+			it("an acquire whose answer was lost recognizes its own token and holds the key once", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					servers.visit(s1, 5);
@@ -24,7 +24,7 @@ export = () => {
 
 			for (const why of FAILING_LOADS) {
 				for (const failing of [0, 3]) {
-					it(`scenario 11: a load fails after it wrote the lock (${why}), giving it back fails ${failing} times: the lock ends free`, () => {
+					it(`a load fails after it wrote the lock (${why}), giving it back fails ${failing} times: the lock ends free`, () => {
 						withServers({ profile }, (servers, world) => {
 							const { s1, s2 } = servers;
 							servers.visit(s1, 5);
@@ -64,7 +64,7 @@ export = () => {
 		});
 
 		describe(`messages and handoff, in the profile ${profile}`, () => {
-			it("scenario 12: five copies of a request for an earlier lock, one 10 minutes late, are answered and end nothing", () => {
+			it("five copies of a request for an earlier lock, one 10 minutes late, are answered and end nothing", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const first = servers.settle(s1, 5);
@@ -86,7 +86,7 @@ export = () => {
 				});
 			});
 
-			it("scenario 13: a lost reply costs a poll: the lock is found gone within 2 s, and nothing is saved twice", () => {
+			it("a lost reply costs a poll: the lock is found gone within 2 s, and nothing is saved twice", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -105,7 +105,7 @@ export = () => {
 				});
 			});
 
-			it("scenario 14: a reply that comes before the release is on the record decides nothing; the record does", () => {
+			it("a reply that comes before the release is on the record decides nothing; the record does", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -130,7 +130,7 @@ export = () => {
 				});
 			});
 
-			it("scenario 15: the requester crashes; the released key is loaded at once by a third server", () => {
+			it("the requester crashes; the released key is loaded at once by a third server", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2, s3 } = servers;
 					servers.settle(s1, 5, 1);
@@ -145,7 +145,7 @@ export = () => {
 			});
 
 			for (const answer of ["slow", "lost"] as const) {
-				it(`scenario 16: a request meets a load for a player who left (its answer is ${answer}): answered when it settles, no lock left`, () => {
+				it(`a request meets a load for a player who left (its answer is ${answer}): answered when it settles, no lock left`, () => {
 					withServers({ profile }, (servers, world) => {
 						const { s1, s2 } = servers;
 						servers.visit(s1, 5);

@@ -15,7 +15,7 @@ function isThere(world: World, host: Game): boolean {
 	return world.services.memory.memory.inspect(PRESENCE_MAP, host.server.jobId) !== undefined;
 }
 
-// Protocol 3.4.
+// Rule 3.4.
 export = () => {
 	describe("a shutdown that has saved everything", () => {
 		it("removes the presence key once, after all calls but those that remove the tails, in every order of events", () => {

@@ -11,7 +11,7 @@ function readyToGo(lobby: Game) {
 	return { ...joined, released };
 }
 
-// Protocol 7.2: a failed teleport takes the profile back.
+// Rule 7.2: a failed teleport takes the profile back.
 export = () => {
 	describe("releaseForTeleport", () => {
 		it("saves and releases in one write, so that the next server loads at once", () => {

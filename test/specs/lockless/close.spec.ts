@@ -189,7 +189,7 @@ export = () => {
 			});
 		});
 
-		it("7.1: a transaction here that does not end is waited for until the bound; then what is queued lands all the same", () => {
+		it("rule 7.1: a transaction here that does not end is waited for until the bound; then what is queued lands all the same", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				must(

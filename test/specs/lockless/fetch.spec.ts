@@ -103,7 +103,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: fetch resolves what it finds (6.4), and the next flush clears it", () => {
+	describe("lockless: fetch resolves what it finds (rule 6.4), and the next flush clears it", () => {
 		for (const [outcome, bank] of [
 			["committed", 100],
 			["aborted", 0],
@@ -163,7 +163,7 @@ export = () => {
 			}
 		});
 
-		it("2.2: one that is old by the store's own time is not waited for by a reader who sees it for the first time", () => {
+		it("rule 2.2: one that is old by the store's own time is not waited for by a reader who sees it for the first time", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending() });
 				world.wait(100);
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("messages 9.4: it grows no younger where somebody else has written the record of a dead session since", () => {
+		it("rule 9.4: it grows no younger where somebody else has written the record of a dead session since", () => {
 			simulate({}, (world) => {
 				const Lock = foreignTxLock({ Tx: undefined });
 				put(world, { Pending: foreignPending(), Lock });

@@ -32,7 +32,7 @@ export = () => {
 			expect(written(decision).write.Meta.Flushed?.w1).to.equal(1_000_000);
 		});
 
-		it("keeps everything else of the record, but for ReleasedToken (4.3)", () => {
+		it("keeps everything else of the record, but for ReleasedToken (rule 4.3)", () => {
 			const meta = {
 				Turn: 4,
 				TransactionIds: ["i1"],
@@ -69,7 +69,7 @@ export = () => {
 			expect(written(flush(record({ Lock: txLock() }), 1000, expired)).write.Lock).to.equal(undefined);
 		});
 
-		it("scenario 28: run again on other bases, it answers as if it ran once", () => {
+		it("run again on other bases, it answers as if it ran once", () => {
 			const request = flushing({ updates: [add(5, 1), refusing(5)] });
 			flush(record({ Data: { n: 100 } }), 1000, request);
 			flush(undefined, undefined, request);
@@ -81,7 +81,7 @@ export = () => {
 		});
 	});
 
-	describe("flush: 6.6, lanes", () => {
+	describe("flush: rule 6.6, lanes", () => {
 		it("applies those above the writer's entry only", () => {
 			const stored = record({}, { Flushed: { w1: 5 } });
 			expect(numberIn(flush(stored, 1000, flushing({ updates: [add(4, 100), add(5, 10), add(6, 1)] })))).to.equal(
@@ -157,7 +157,7 @@ export = () => {
 		});
 	});
 
-	describe("flush: 2.3 and 6.3, locks and undecided outcomes are not passed over", () => {
+	describe("flush: rules 2.3 and 6.3, locks and undecided outcomes are not passed over", () => {
 		const updates = [add(5, 1)];
 
 		it("a live session lock keeps it out", () => {
@@ -187,7 +187,7 @@ export = () => {
 			expect(keepOf(record({ Lock: txLock() }), seen)).to.equal("wrote");
 		});
 
-		it("1.4: a lock of this server that nothing here owns is taken only once it was named; a running one's never", () => {
+		it("rule 1.4: a lock of this server that nothing here owns is taken only once it was named; a running one's never", () => {
 			const own = record({ Lock: txLock({ JobId: "S2" }) });
 			expect(keepOf(own, flushing({ updates }))).to.equal("orphan");
 			expect(keepOf(own, flushing({ updates, takeOrphan: "t9" }))).to.equal("orphan");
@@ -255,7 +255,7 @@ export = () => {
 		});
 	});
 
-	describe("flush with a lock: 6.5, flush, lock and snapshot are one write", () => {
+	describe("flush with a lock: rule 6.5, flush, lock and snapshot are one write", () => {
 		it("opens a turn, with the updates applied and the data as locked", () => {
 			const decision = written(flush(record(), 1000, locking({ updates: [add(5, 1)], lock: { expires: 20 } })));
 			expect(textOf(decision.write.Lock)).to.equal(
@@ -273,7 +273,7 @@ export = () => {
 			expect(decision.write.Meta.Flushed).to.equal(undefined);
 		});
 
-		it("1.2: its own token there is its own earlier run, before any refusal: nothing is written", () => {
+		it("rule 1.2: its own token there is its own earlier run, before any refusal: nothing is written", () => {
 			const stored = record({ Lock: txLock({ JobId: "S2", Token: "t2" }) }, { Migrations: ["newer"] });
 			const decision = flush(stored, 1000, locking({ updates: [add(5, 1)] }));
 			expect(decision.write === undefined && decision.keep).to.equal("mine");
@@ -282,7 +282,7 @@ export = () => {
 			);
 		});
 
-		it("1.1: its own token in ReleasedToken was given back: it takes nothing", () => {
+		it("rule 1.1: its own token in ReleasedToken was given back: it takes nothing", () => {
 			expect(keepOf(record({}, { ReleasedToken: "t2" }), locking({ updates: [add(5, 1)] }))).to.equal("released");
 		});
 

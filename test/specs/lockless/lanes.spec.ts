@@ -12,7 +12,7 @@ function textOf({ Flushed, FlushFloor }: Lanes): string {
 	return `${entries.join(",")} floor ${FlushFloor}`;
 }
 
-// Protocol 6.6.
+// Rule 6.6.
 export = () => {
 	it("a write keeps every other writer's entry, and sets its own", () => {
 		expect(textOf(lanesAfter({ Flushed: { a: 5, b: 6 } }, { writer: "a", stamp: 9 }))).to.equal(

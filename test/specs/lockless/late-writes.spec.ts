@@ -60,7 +60,7 @@ const STEPS: ReadonlyArray<[name: string, step: (world: World, hall: Hall) => vo
 ];
 
 export = () => {
-	describe("lockless: 6.6 and section 8, every write lands late, once and twice, at every later step", () => {
+	describe("lockless: rules 6.6 and 8.1, every write lands late, once and twice, at every later step", () => {
 		for (const [name, step] of STEPS) {
 			for (const effect of ["duplicate", "landLate"] as const) {
 				it(`a flush (${effect}), ${name}`, () => {
@@ -140,7 +140,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: 6.6, lanes that are closed or a day old", () => {
+	describe("lockless: rule 6.6, lanes that are closed or a day old", () => {
 		it("a writer whose first number is not above the floor takes a new one, and its update lands once", () => {
 			simulate({}, (world) => {
 				const floor = (world.cloudTime() + 5000) * 1000;
@@ -191,7 +191,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a flush that is not answered for an hour is unknown (6.6), and says so", () => {
+	describe("lockless: a flush that is not answered for an hour is unknown (rule 6.6), and says so", () => {
 		it("its updates are dropped with a warning, those that were not sent that long ago are kept, and land once", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 10 });

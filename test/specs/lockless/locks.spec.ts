@@ -5,7 +5,7 @@ import { failureOf as errorOf, must as check, near, same } from "../assertions";
 import { donation, foreignPending, foreignTxLock, Hall, KEY, logOf, mark, put, stored, STORE, USUAL } from "./guilds";
 
 export = () => {
-	describe("lockless: 2.3, a session lock", () => {
+	describe("lockless: rule 2.3, a session lock", () => {
 		it("a live one answers lockless_locked at once, with its holder; the update lands once that server has released", () => {
 			simulate({}, (world) => {
 				const owner = new Hall(world);
@@ -132,7 +132,7 @@ export = () => {
 			});
 		});
 
-		it("1.4: one of this server's own that nothing here owns is cleared at once", () => {
+		it("rule 1.4: one of this server's own that nothing here owns is cleared at once", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				put(world, { Lock: foreignTxLock({ JobId: hall.server.jobId }) });
@@ -162,7 +162,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: 6.3, a foreign Pending is a lock for flushes", () => {
+	describe("lockless: rule 6.3, a foreign Pending is a lock for flushes", () => {
 		it("an undecided one is waited for; decided, it is settled and the update is replayed on it, in one write", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending() });
@@ -227,7 +227,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a session load meets a transaction's lock (2.3)", () => {
+	describe("lockless: a session load meets a transaction's lock (rule 2.3)", () => {
 		it("that waits: no request is sent, and it takes the key once the lock is given back", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 100 }) });

@@ -68,7 +68,7 @@ export = () => {
 			});
 		});
 
-		it("scenario 27: flushes that lose their answers; each update lands once, in its source's order, none lost", () => {
+		it("flushes that lose their answers; each update lands once, in its source's order, none lost", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 1000 });
 				const guild = hall.open();

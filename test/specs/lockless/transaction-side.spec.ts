@@ -16,7 +16,7 @@ import {
 } from "./guilds";
 
 export = () => {
-	describe("lockless: 6.5, flush, transaction lock and snapshot are one update", () => {
+	describe("lockless: rule 6.5, flush, transaction lock and snapshot are one update", () => {
 		it("the snapshot is what is stored, with everything that was queued before; the lock is on it", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { bank: 5, log: [] } });
@@ -100,7 +100,7 @@ export = () => {
 			});
 		});
 
-		it("6.3: a foreign Pending is resolved first", () => {
+		it("rule 6.3: a foreign Pending is resolved first", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending({ Expires: 5 }) });
 				const hall = new Hall(world);
@@ -172,7 +172,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: decided transactions are named until the record is seen clean (6.2, 6.3)", () => {
+	describe("lockless: decided transactions are named until the record is seen clean (rules 6.2, 6.3)", () => {
 		it("onClean comes once, after an answered write, and the profile is dirty until then", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending({ Id: "mine" }) });
@@ -216,7 +216,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: 6.7, while an outcome is unknown old data are not written over it", () => {
+	describe("lockless: rule 6.7, while an outcome is unknown old data are not written over it", () => {
 		it("updates queue, save answers undecided, nothing is flushed; afterwards everything lands", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 5 });

@@ -87,7 +87,7 @@ class Bench {
 }
 
 export = () => {
-	describe("lockless: 6.6, how a queue and the lanes go together", () => {
+	describe("lockless: rule 6.6, how a queue and the lanes go together", () => {
 		it("what was pushed while a flush is out is not answered by it", () => {
 			const bench = new Bench("w");
 			bench.add(1);

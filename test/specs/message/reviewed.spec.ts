@@ -21,7 +21,7 @@ function afterCrash(body: (here: Post, world: World) => void): void {
 
 // Faults that reading the code has found, each by its rule.
 export = () => {
-	it("9.5: messages that are sent before the server knows the store's time keep their order", () => {
+	it("rule 9.5: messages that are sent before the server knows the store's time keep their order", () => {
 		withPosts({}, ([here], world) => {
 			for (const text of ["a", "b", "c"]) here.start(() => here.letter.send(USER, text));
 			world.waitUntil(() => here.letters().size() === 5, 20);
@@ -30,7 +30,7 @@ export = () => {
 		});
 	});
 
-	it("9.3: who gets a message every 20 s after leaving gets them all", () => {
+	it("rule 9.3: who gets a message every 20 s after leaving gets them all", () => {
 		withPosts({}, ([here], world) => {
 			here.release(here.join().profile).unwrap();
 			for (let sent = 0; sent < 60; sent++) {
@@ -42,7 +42,7 @@ export = () => {
 		});
 	});
 
-	it("9.7: a full inbox makes room by itself where nobody has the record", () => {
+	it("rule 9.7: a full inbox makes room by itself where nobody has the record", () => {
 		withPosts({}, ([here], world) => {
 			const Inbox = new Array<{ Id: string; Name: string; Value: number }>();
 			for (let id = 0; id < 50; id++) Inbox.push({ Id: `1~${id}`, Name: "grant", Value: 1 });
@@ -83,7 +83,7 @@ export = () => {
 		});
 	});
 
-	it("9.16: a message that the game has undone does not count again after a crash", () => {
+	it("rule 9.16: a message that the game has undone does not count again after a crash", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			const { profile } = there.join();
@@ -97,7 +97,7 @@ export = () => {
 		});
 	});
 
-	it("10.3: a payment that could not be freed in time arrives in play, also on the payer's own server", () => {
+	it("rule 10.3: a payment that could not be freed in time arrives in play, also on the payer's own server", () => {
 		withPosts({}, ([here], world) => {
 			world.store(STORE).set(KEY, recordOf(10));
 			const { profile } = here.join();
@@ -130,7 +130,7 @@ export = () => {
 		});
 	});
 
-	it("9.5: a message to a full inbox comes before those that are sent while the inbox is emptied", () => {
+	it("rule 9.5: a message to a full inbox comes before those that are sent while the inbox is emptied", () => {
 		afterCrash((here, world) => {
 			for (let sent = 0; sent < 50; sent++) here.write(".").unwrap();
 			here.start(() => here.letter.send(USER, "first"));
@@ -142,7 +142,7 @@ export = () => {
 		});
 	});
 
-	it("9.5: a small message does not go past a large one that is sent again", () => {
+	it("rule 9.5: a small message does not go past a large one that is sent again", () => {
 		afterCrash((here, world) => {
 			const large = string.rep("x", 3600);
 			for (let sent = 0; sent < 4; sent++) here.write(large).unwrap();
@@ -284,7 +284,7 @@ export = () => {
 		["a", 70],
 		["a".rep(3500), 12],
 	] as const) {
-		it(`9.7: somebody in play gets ${times} messages of ${text.size()} bytes, one a second`, () => {
+		it(`rule 9.7: somebody in play gets ${times} messages of ${text.size()} bytes, one a second`, () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = there.join();
@@ -298,7 +298,7 @@ export = () => {
 		});
 	}
 
-	it("9.14: a version that is put back has the messages that waited beside it, once [long]", () => {
+	it("rule 9.14: a version that is put back has the messages that waited beside it, once [long]", () => {
 		withPosts({}, ([here, there], world) => {
 			const { player } = there.join();
 			// The store keeps the last version of every hour.
@@ -321,7 +321,7 @@ export = () => {
 		});
 	});
 
-	it("10.2: a payment whose outcome is long unknown arrives by itself", () => {
+	it("rule 10.2: a payment whose outcome is long unknown arrives by itself", () => {
 		withPosts({}, ([here], world) => {
 			const { profile } = here.join();
 			world.store(STORE).set("Player_8", recordOf(5));

@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("9.15: on another server: within three seconds, without a kick, stored by the next save", () => {
+		it("rule 9.15: on another server: within three seconds, without a kick, stored by the next save", () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = there.join();
 				there.set(profile, 10).unwrap();
@@ -59,7 +59,7 @@ export = () => {
 			});
 		});
 
-		it("9.6: the same id counts once, from any server, also after it was applied", () => {
+		it("rule 9.6: the same id counts once, from any server, also after it was applied", () => {
 			withPosts({}, ([here, there]) => {
 				here.send(3, { id: "sorry" }).unwrap();
 				there.send(3, { id: "sorry" }).unwrap();
@@ -81,7 +81,7 @@ export = () => {
 			});
 		});
 
-		it("9.14: restoreAt puts older data back, and messages that still waited count on top [long]", () => {
+		it("rule 9.14: restoreAt puts older data back, and messages that still waited count on top [long]", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const time = world.cloudTime();

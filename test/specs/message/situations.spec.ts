@@ -11,7 +11,7 @@ const OTHER = 8;
 // What a message may meet on its way.
 export = () => {
 	describe("a message meets", () => {
-		it("9.8: a trade: it counts after the trade, and the trade counts", () => {
+		it("rule 9.8: a trade: it counts after the trade, and the trade counts", () => {
 			withPosts({}, ([here, there], world) => {
 				const [a, b] = [here.join().profile, here.join(OTHER).profile];
 				here.fault({
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("9.15: a player who changes servers: it is there on the next one, once", () => {
+		it("rule 9.15: a player who changes servers: it is there on the next one, once", () => {
 			simulate({}, (world) => {
 				const posts = [new Post(world), new Post(world), new Post(world)];
 				const [sender, from, to] = posts;
@@ -53,7 +53,7 @@ export = () => {
 			});
 		});
 
-		it("9.13: a server of the last version, which does not know it: it waits for the next load on a new one", () => {
+		it("rule 9.13: a server of the last version, which does not know it: it waits for the next load on a new one", () => {
 			withPosts({}, ([here], world) => {
 				const old = new Game<Mail>(world).attach();
 				const { profile } = old.join();
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("9.3: a record with newer migrations: it waits for a server that knows them", () => {
+		it("rule 9.3: a record with newer migrations: it waits for a server that knows them", () => {
 			withPosts({}, ([here], world) => {
 				const Meta = { Turn: 1, Migrations: ["newer"] };
 				world.store(STORE).set(KEY, recordOf(5, { Meta }));
@@ -112,7 +112,7 @@ export = () => {
 		});
 
 		for (const service of ["Messaging", "MemoryStore"] as const) {
-			it(`9.15: an outage of ${service}: it comes at once, or with the next write of the lock`, () => {
+			it(`rule 9.15: an outage of ${service}: it comes at once, or with the next write of the lock`, () => {
 				withPosts({}, ([here, there], world) => {
 					world.wait(SETTLE_SECONDS);
 					const { profile } = there.join();
@@ -142,7 +142,7 @@ export = () => {
 			});
 		});
 
-		it("9.13: a function that throws: it waits with one warning, later ones go past it, also in play", () => {
+		it("rule 9.13: a function that throws: it waits with one warning, later ones go past it, also in play", () => {
 			withPosts({}, ([here, there], world) => {
 				expect(here.write("torn").unwrap()).to.equal("queued");
 				expect(here.write("a").unwrap()).to.equal("applied");
@@ -169,7 +169,7 @@ export = () => {
 		});
 	});
 
-	it("9.3: a released profile is not taken back over a gift that was applied since", () => {
+	it("rule 9.3: a released profile is not taken back over a gift that was applied since", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile, player } = here.join();
 			here.set(profile, 5).unwrap();
@@ -181,7 +181,7 @@ export = () => {
 		});
 	});
 
-	it("9.4: messages do not keep the lock of a dead server alive", () => {
+	it("rule 9.4: messages do not keep the lock of a dead server alive", () => {
 		withPosts({}, ([here], world) => {
 			const old = new Post(world, { driver: { handoff: false } });
 			old.join();
@@ -194,7 +194,7 @@ export = () => {
 		});
 	});
 
-	it("9.5: a send that was given up does not land behind the next one", () => {
+	it("rule 9.5: a send that was given up does not land behind the next one", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile } = there.join();
 			const late = here.fault({ key: KEY, durableOnly: true, count: 1, effect: "landLate", seconds: 110 });
@@ -209,7 +209,7 @@ export = () => {
 		});
 	});
 
-	it("9.10: a message that comes while a save is under way is taken out by the next one", () => {
+	it("rule 9.10: a message that comes while a save is under way is taken out by the next one", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile } = there.join();
 			there.set(profile, 5).unwrap();
@@ -224,7 +224,7 @@ export = () => {
 		});
 	});
 
-	it("9.7: an inbox takes 16 KB", () => {
+	it("rule 9.7: an inbox takes 16 KB", () => {
 		withPosts({}, ([here, there]) => {
 			there.join();
 			const text = string.rep("a", 3900);
@@ -236,7 +236,7 @@ export = () => {
 		});
 	});
 
-	it("9.11: a message that was not saved yet counts, however a transaction ends", () => {
+	it("rule 9.11: a message that was not saved yet counts, however a transaction ends", () => {
 		for (const outage of [0, 100]) {
 			withPosts({}, ([here], world) => {
 				const [a, b] = [here.join().profile, here.join(OTHER).profile];
@@ -273,7 +273,7 @@ export = () => {
 			});
 		});
 
-		it("10.1: to a full inbox: it is aborted, and nobody gets anything", () => {
+		it("rule 10.1: to a full inbox: it is aborted, and nobody gets anything", () => {
 			withPosts({}, ([here, there]) => {
 				const { profile } = here.join();
 				there.join(OTHER);
@@ -293,7 +293,7 @@ export = () => {
 			});
 		});
 
-		it("10.2: and its decision is not answered: the message goes the way of the data", () => {
+		it("rule 10.2: and its decision is not answered: the message goes the way of the data", () => {
 			for (const effect of ["failBefore", "loseAnswer"] as const) {
 				withPosts({}, ([here, there], world) => {
 					const { profile } = here.join();

@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("10.1: cancelled or aborted: nobody gets anything", () => {
+		it("rule 10.1: cancelled or aborted: nobody gets anything", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
@@ -63,7 +63,7 @@ export = () => {
 			});
 		});
 
-		it("10.5: an id: asked twice, done once", () => {
+		it("rule 10.5: an id: asked twice, done once", () => {
 			withPosts({}, ([here, there], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("10.2, 10.3: its server crashes after the commit: whoever meets the message finishes it", () => {
+		it("rules 10.2, 10.3: its server crashes after the commit: whoever meets the message finishes it", () => {
 			withPosts({}, ([here, there], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				here.join();

@@ -79,7 +79,7 @@ export = () => {
 			}
 		});
 
-		it("protocol 2.2: without the store's time it is never taken by age, and the time is asked for where there is one", () => {
+		it("rule 2.2: without the store's time it is never taken by age, and the time is asked for where there is one", () => {
 			for (const [hasStoreTime, asks] of [
 				[true, true],
 				[false, false],
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	// Protocol 1.1 and 1.3: an acquire that was given back writes nothing when it lands later.
+	// Rules 1.1 and 1.3: an acquire that was given back writes nothing when it lands later.
 	describe("giving back an acquire that was not answered", () => {
 		const give = (value: unknown, importLegacy: ImportLegacy<unknown>) =>
 			giveBack(value, { token: "t2", fresh: { defaults: { n: 0 }, migrations: [], importLegacy } }).write;

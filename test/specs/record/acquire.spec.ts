@@ -72,7 +72,7 @@ export = () => {
 			expect(decision.write !== undefined && decision.entered.took?.lock.Token).to.equal("t1");
 		});
 
-		it("scenario 10: recognizes its own earlier write, before any refusal, and writes nothing", () => {
+		it("recognizes its own earlier write, before any refusal, and writes nothing", () => {
 			const mine = record({ Lock: lock({ JobId: "S2", Token: "t2" }) }, { Migrations: ["newer"] });
 			expect(keepOf(mine, 1000, acquisition())).to.equal("mine");
 			const blocked = record({ Lock: lock({ JobId: "S2", Token: "t2" }) }, { PendingTransaction: pointer });
@@ -122,7 +122,7 @@ export = () => {
 		});
 	});
 
-	describe("orphan locks (protocol 1.4)", () => {
+	describe("orphan locks (rule 1.4)", () => {
 		const orphaned = record({ Lock: lock({ JobId: "S2" }) });
 
 		it("are taken only by an acquire that names the token", () => {

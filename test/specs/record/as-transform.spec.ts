@@ -17,7 +17,7 @@ function written(stored: StoredRecord, updatedTime: number, change: StoredRecord
 }
 
 export = () => {
-	describe("messages 9.4: a lock's age goes by its holder's last write, whoever has written since", () => {
+	describe("rule 9.4: a lock's age goes by its holder's last write, whoever has written since", () => {
 		const held = record({ Lock: lock({ Seq: 4 }) });
 
 		it("a write by somebody else notes when that was, and so does the next one", () => {

@@ -4,9 +4,9 @@ import { record } from "./records";
 const pending = { Id: "x1", Data: { n: 3 }, Migrations: ["a", "b"], JobId: "S1" };
 const prepared = record({ Pending: pending }, { Migrations: ["a"] });
 
-// Protocol 6.3 and 6.4: a write clears the decided transactions that it names, and nothing else.
+// Rules 6.3 and 6.4: a write clears the decided transactions that it names, and nothing else.
 export = () => {
-	it("a committed Pending becomes the data, with its own migrations (protocol 0)", () => {
+	it("a committed Pending becomes the data, with its own migrations (rule 0.1)", () => {
 		const settled = settleDecided(prepared, [{ id: "x1", outcome: "committed" }]);
 		expect(settled.Data).to.equal(pending.Data);
 		expect(settled.Meta.Migrations).to.equal(pending.Migrations);

@@ -28,7 +28,7 @@ function landing(value: unknown, token: string) {
 }
 
 export = () => {
-	describe("giving back an acquisition; protocol 1.3: an unknown outcome is closed by writing", () => {
+	describe("giving back an acquisition; rule 1.3: an unknown outcome is closed by writing", () => {
 		it("removes its lock and stamps it, and leaves the data", () => {
 			const given = giveBack(record(LOCK), { token: "t1" });
 			expect(given.write!.Lock).to.equal(undefined);

@@ -113,7 +113,7 @@ function disturbed(base: ReadonlyArray<Write>, by: ReadonlyArray<Disturbance>): 
 }
 
 export = () => {
-	describe("protocol 1: writes of two sessions landing late, once and twice (I1, I4)", () => {
+	describe("rule 1.1: writes of two sessions landing late, once and twice (I1, I4)", () => {
 		it("an undisturbed hand-over ends unlocked with the last data", () => {
 			for (const byAge of [false, true]) {
 				const last = run(twoSessions(byAge));

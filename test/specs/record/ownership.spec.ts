@@ -22,7 +22,7 @@ export = () => {
 			expect(verdict(lock(), 1001, claim({ storeNow: 1240.001 }))).to.equal("held");
 		});
 
-		it("scenario 9: wall clocks and the lock's own time change nothing where the store has a clock", () => {
+		it("wall clocks and the lock's own time change nothing where the store has a clock", () => {
 			for (const skew of [-3600, 3600]) {
 				expect(verdict(lock({ Time: 1000 + skew }), 1000, claim({ wallNow: 1000 - skew }))).to.equal("held");
 				const late = claim({ storeNow: 1300, wallNow: 1000 - skew });

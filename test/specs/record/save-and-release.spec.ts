@@ -47,7 +47,7 @@ export = () => {
 			expect(keepOf(save(held, { ...id, seq: 3, time: 1100, part }))).to.equal("superseded");
 		});
 
-		it("scenarios 1 and 2: changes nothing under another's lock, and names the thief", () => {
+		it("changes nothing under another's lock, and names the thief", () => {
 			const stolen = record({ Lock: lock({ JobId: "S2", Token: "t2", Turn: 2 }) }, { Turn: 2 });
 			const decision = save(stolen, { ...id, seq: 9, time: 1100, part });
 			expect(keepOf(decision)).to.equal("lost");

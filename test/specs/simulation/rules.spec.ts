@@ -503,7 +503,7 @@ export = () => {
 			desk.write(desk.record(desk.lock("a"), {}, inbox(letter(desk), letter(desk))));
 		};
 
-		it("9.1: one that is lost, that counts twice, or that counts and still waits", () => {
+		it("rule 9.1: one that is lost, that counts twice, or that counts and still waits", () => {
 			breaks("letter 2 is lost", waits, (desk) => desk.write(desk.record(desk.lock("a"), {}, inbox(1))));
 			const taken = (letters: ReadonlyArray<number>, ...left: ReadonlyArray<number>) => {
 				return (desk: Desk) => desk.write(desk.record(desk.lock("a", { Seq: 1 }), { letters }, inbox(...left)));
@@ -512,13 +512,13 @@ export = () => {
 			breaks("letter 1 waits, and counts already", waits, taken([1], 1, 2));
 		});
 
-		it("9.5: one that overtakes an earlier one of its sender", () => {
+		it("rule 9.5: one that overtakes an earlier one of its sender", () => {
 			breaks("letter 1 comes after a later one of its sender", waits, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { letters: [2, 1] })),
 			);
 		});
 
-		it("9.2: one that is called sent and is not there, or called failed and is", () => {
+		it("rule 9.2: one that is called sent and is not there, or called failed and is", () => {
 			breaks("letter 3 was called sent, and is not", waits, (desk) => {
 				letter(desk);
 				desk.book.letters.tell(desk.book.letters.all[2], "sent");
@@ -528,7 +528,7 @@ export = () => {
 			);
 		});
 
-		it("10.2, 10.3: one that counts without its transaction, or waits for a marker that is gone", () => {
+		it("rules 10.2, 10.3: one that counts without its transaction, or waits for a marker that is gone", () => {
 			const bound = (desk: Desk): void => {
 				const Inbox = [{ Id: "1~1", Name: "letter", Value: letter(desk, false), Tx: "tx" }];
 				desk.write(desk.record(desk.lock("a"), {}, { Inbox }));

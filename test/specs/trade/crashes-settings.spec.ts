@@ -6,15 +6,15 @@ const HOUR = 3600;
 
 const SETTINGS: ReadonlyArray<readonly [title: string, setting: Setting]> = [
 	["with the latencies of live servers", { profile: "live", seed: 2 }],
-	["the traders' clock an hour ahead, the others' an hour behind (scenario 9)", { skew: HOUR, seed: 2 }],
-	["the traders' clock an hour behind, the others' an hour ahead (scenario 9)", { skew: -HOUR, seed: 2 }],
+	["the traders' clock an hour ahead, the others' an hour behind", { skew: HOUR, seed: 2 }],
+	["the traders' clock an hour behind, the others' an hour ahead", { skew: -HOUR, seed: 2 }],
 ];
 
-// Scenario 17 where time goes otherwise (I16): each write and each way to be interrupted, in fewer ways to go on.
+// The crashes of a trade where time goes otherwise (I16): each write and each way to be interrupted, in fewer ways to go on.
 export = () => {
 	const [AB, BA, APART, TWICE] = FOLLOWS;
 	for (const [title, setting] of SETTINGS) {
-		describe(`scenario 17, ${title}`, () => {
+		describe(`a crash at each write, ${title}`, () => {
 			for (const write of WRITES) {
 				for (const follow of [BA, APART]) {
 					it(`the server dies right before ${write.title}; then ${follow.title}`, () =>

@@ -36,7 +36,7 @@ function diePrepared(traders: Traders): void {
 }
 
 export = () => {
-	describe("scenario 18: the answer to the decision is lost", () => {
+	describe("the answer to the decision is lost", () => {
 		for (const count of [1, 2, 5]) {
 			it(`${count} times: the trade finds out that it is committed`, () => {
 				withTraders((traders, fresh, world) => {
@@ -81,7 +81,7 @@ export = () => {
 		});
 	});
 
-	describe("scenario 19: an abort races the commit", () => {
+	describe("an abort races the commit", () => {
 		const verdicts = new Set<boolean>();
 		for (const seconds of [0, 0.02, 0.04, 0.06, 0.08, 0.1, 0.12, 0.14, 0.16, 0.18, 0.2, 0.25, 0.3]) {
 			it(`${seconds} s after the trade began: one decision, both sides`, () => {
@@ -126,7 +126,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 20: a prepare that lands after the abort", () => {
+	describe("a prepare that lands after the abort", () => {
 		for (const side of SIDES) {
 			for (const seconds of [0.3, 2, 16, 17, 20, 40]) {
 				it(`${side}'s, ${seconds} s late, changes nothing`, () => {
@@ -152,7 +152,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 21: a prepare lands a second time after commit and settle", () => {
+	describe("a prepare lands a second time after commit and settle", () => {
 		for (const side of SIDES) {
 			for (const seconds of [0.1, 0.2, 0.5, 2, 10, 60]) {
 				it(`${side}'s, ${seconds} s later, with another trade made since`, () => {
@@ -174,7 +174,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 22: a lock is taken between its prepare and the decision", () => {
+	describe("a lock is taken between its prepare and the decision", () => {
 		for (const side of SIDES) {
 			it(`${side}'s new holder sees the trade resolved, and the coordinator follows`, () => {
 				withTraders((traders, fresh, world) => {
@@ -196,7 +196,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 23: a cached read of the journal says Preparing", () => {
+	describe("a cached read of the journal says Preparing", () => {
 		for (const follow of FOLLOWS.filter((each) => each.needsHost !== true)) {
 			it(`recovery decides by the record itself: ${follow.title}`, () => {
 				withTraders((traders, fresh, world) => {
@@ -220,7 +220,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 24: trades that cross", () => {
+	describe("trades that cross", () => {
 		it("A-B with B-A: each commits or is refused, none waits for the other", () => {
 			withTraders((traders, fresh, world) => {
 				const { A, B } = traders.profiles;

@@ -154,11 +154,11 @@ function refusedTwice(late: Side): void {
 	});
 }
 
-// Scenario 20, rule 5.3: a prepare that lands after a real recovery has aborted its trade.
+// Rule 5.3: a prepare that lands after a real recovery has aborted its trade.
 export = () => {
 	for (const late of SIDES) {
 		for (const recovered of RECOVERED) {
-			describe(`scenario 20: ${sibling(late)} is recovered as aborted, ${recovered.title}`, () => {
+			describe(`${sibling(late)} is recovered as aborted, ${recovered.title}`, () => {
 				for (const [title, fault] of MOMENTS) {
 					it(`${late}'s prepare, ${title} meanwhile, changes nothing`, () => lands(late, fault, recovered));
 				}
@@ -166,7 +166,7 @@ export = () => {
 					landsAfterDeath(late, recovered));
 			});
 		}
-		it(`section 8: the refusal of ${late}'s prepare stands, also where that of an earlier trade lands again after it`, () =>
+		it(`rule 8.1: the refusal of ${late}'s prepare stands, also where that of an earlier trade lands again after it`, () =>
 			refusedTwice(late));
 	}
 };

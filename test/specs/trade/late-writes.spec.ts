@@ -49,7 +49,7 @@ function check(
 	});
 }
 
-// Protocol section 8: every write of a trade lands late, once and twice, at every later step.
+// Rule 8.1: every write of a trade lands late, once and twice, at every later step.
 export = () => {
 	for (const { title, where } of WRITES) {
 		for (const [effect, how] of [
@@ -57,7 +57,7 @@ export = () => {
 			["duplicate", "lands a second time"],
 			["both", "lands late, and its second try too"],
 		] as const) {
-			describe(`section 8: ${title} ${how}`, () => {
+			describe(`rule 8.1: ${title} ${how}`, () => {
 				for (const seconds of LANDS_AFTER) it(`${seconds} s later`, () => check(where, effect, seconds));
 			});
 		}

@@ -251,7 +251,7 @@ export = () => {
 			expect(keptOf(fencePeer(newer, POINTER, newer))).to.equal("points");
 		});
 
-		it("stamps nothing that a holder has written since it was seen: a later trade's stamp stands (section 8)", () => {
+		it("stamps nothing that a holder has written since it was seen: a later trade's stamp stands (rule 8.1)", () => {
 			const later = record({ Lock: lock({ Seq: 5 }) }, { RefusedTransaction: "j2" });
 			for (const seen of [
 				record({ Lock: lock({ Seq: 4 }) }),

@@ -41,11 +41,11 @@ function loseAnswer(cut: Cut, index: number, follow: Follow): void {
 	});
 }
 
-// Section 8 for recovery's own writes: every one of them, none left out.
+// Rule 8.1 for recovery's own writes: every one of them, none left out.
 export = () => {
 	for (const cut of CUTS) {
 		const { title, writes } = cut;
-		describe(`section 8, a trade cut ${title}, and its recovery`, () => {
+		describe(`rule 8.1, a trade cut ${title}, and its recovery`, () => {
 			it("writes what the table says, and nothing else", () => {
 				withCut(cut, (traders, recoverer) => {
 					const since = traders.world.now();

@@ -67,13 +67,13 @@ function check(cut: Cut, index: number, effect: "landLate" | "duplicate", afterW
 	});
 }
 
-// Section 8 for recovery's own writes: late and doubled, at every later step.
+// Rule 8.1 for recovery's own writes: late and doubled, at every later step.
 export = () => {
 	for (const cut of CUTS) {
 		cut.writes.forEach((write, index) => {
 			// The locks are those of any load.
 			if (holds(write.title, "lock")) return;
-			describe(`section 8, a trade cut ${cut.title}: ${write.title} of its recovery`, () => {
+			describe(`rule 8.1, a trade cut ${cut.title}: ${write.title} of its recovery`, () => {
 				it("lands again after every later write", () =>
 					check(cut, index, "duplicate", upTo(following(cut, index))));
 				it("is late, and lands after its second try and every later write", () =>

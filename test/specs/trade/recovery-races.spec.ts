@@ -103,11 +103,11 @@ function silent(where: Partial<Fault>, { fault }: Moment, sides: ReadonlyArray<S
 	});
 }
 
-// Scenarios 19 and 22, rules 5.4, 5.6 and 5.7: a real recovery at every step of a coordinator that goes on afterwards.
+// Rules 5.4, 5.6 and 5.7: a real recovery at every step of a coordinator that goes on afterwards.
 export = () => {
 	for (const { title, where } of WRITES) {
 		for (const moment of MOMENTS) {
-			describe(`scenario 19: ${title} ${moment.title}: one decision, a true answer, nobody half`, () => {
+			describe(`${title} ${moment.title}: one decision, a true answer, nobody half`, () => {
 				for (const sides of WHO) {
 					const who = sides.size() === 1 ? `${sides[0]} is` : "both are, on two servers at once,";
 					it(`its server stands still, and ${who} recovered`, () => paused(where, moment, sides));

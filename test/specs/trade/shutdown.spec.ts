@@ -228,7 +228,7 @@ function closeAt(shop: Shop, world: World, fault: FaultHandle): Running {
 	return running;
 }
 
-// Protocol 7.1: a closing server waits for a trade, bounded; then it gives up the lock alone, and the next load finishes it.
+// Rule 7.1: a closing server waits for a trade, bounded; then it gives up the lock alone, and the next load finishes it.
 export = () => {
 	const elsewhere = FOLLOWS.filter((follow) => follow.needsHost !== true).filter((_, index) => index < 3);
 	JOURNALS.forEach((seconds, index) => {

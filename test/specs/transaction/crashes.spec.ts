@@ -80,7 +80,7 @@ function outage(
 	});
 }
 
-// Section 6 and the seed's protocol: every durable step, every cast, every reader; none left out.
+// Rules 6.1 to 6.7: every durable step, every cast, every reader; none left out.
 export = () => {
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {

@@ -53,7 +53,7 @@ function check(cast: ReadonlyArray<Party>, step: Step, effect: Effect, seconds: 
 	});
 }
 
-// Protocol section 8: every write of a transaction lands late, once and twice, at every later step.
+// Rule 8.1: every write of a transaction lands late, once and twice, at every later step.
 export = () => {
 	const effects: ReadonlyArray<readonly [Effect & Fault["effect"], string] | readonly ["both", string]> = [
 		["landLate", "lands late, after its caller heard an error"],
@@ -63,7 +63,7 @@ export = () => {
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {
 			for (const [effect, how] of effects) {
-				describe(`section 8, ${name}: ${step.title} ${how}`, () => {
+				describe(`rule 8.1, ${name}: ${step.title} ${how}`, () => {
 					for (const seconds of LANDS_AFTER)
 						it(`${seconds} s later`, () => check(cast, step, effect, seconds));
 				});

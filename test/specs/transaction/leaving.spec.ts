@@ -79,7 +79,7 @@ function atEveryMoment(
 
 const MOMENTS: ReadonlyArray<number> = [0, 0.05, 0.1, 0.15, 0.2, 0.3, 0.4, 0.5, 0.6, 0.8, 1, 1.3];
 
-// Rule 7.1 and section 8: whoever leaves in the middle, at whichever step, all or none, and nothing is left.
+// Rules 7.1 and 8.1: whoever leaves in the middle, at whichever step, all or none, and nothing is left.
 export = () => {
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {

@@ -8,7 +8,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 const TX: Tx = { id: "tx", retry: { attempts: 1, base: 1 } };
 
 export = () => {
-	// Rule 6.5 and scenario 24: who waits holds only locks that come before, so nobody waits for anybody in a ring.
+	// Rule 6.5: who waits holds only locks that come before, so nobody waits for anybody in a ring.
 	it("rule 6.5: of the locks that others have, the first in the order is waited for, with all later ones given back", () => {
 		simulate({}, (world) => {
 			const server = world.startServer();

@@ -46,7 +46,7 @@ export = () => {
 		}
 	});
 
-	describe("section 0: user ids and metadata go with every write of a transaction", () => {
+	describe("rule 0.2: user ids and metadata go with every write of a transaction", () => {
 		for (const changed of [0, 1, 5]) {
 			it(`of one that changes ${changed} of five, at every write of it`, () => {
 				withParties(FIVE, (parties, _fresh, world) => {
@@ -73,7 +73,7 @@ export = () => {
 		}
 	});
 
-	it("section 0: one changed profile is a plain write, so its size is that of one, and no marker", () => {
+	it("rule 0.3: one changed profile is a plain write, so its size is that of one, and no marker", () => {
 		withParties(TWO_LOCKED, (parties) => {
 			const { host, profiles, world } = parties;
 			const [profile] = profiles;

@@ -31,7 +31,7 @@ function finishAt(parties: Parties, fresh: House, guild: Parties["cast"][number]
 }
 
 export = () => {
-	describe("scenario 25: a reader's abort races the coordinator's commit, three of five prepared", () => {
+	describe("a reader's abort races the coordinator's commit, three of five prepared", () => {
 		for (let tenths = 2; tenths <= 80; tenths += 6) {
 			it(`the reader comes ${tenths / 10} s after the start: all or none, and the answer is true`, () => {
 				withParties(FIVE, (parties, [fresh], world) => {
@@ -56,7 +56,7 @@ export = () => {
 		}
 	});
 
-	it("scenario 26: its lock expires while the owner stalls and another writer goes ahead: tx_lock_lost, and it aborts", () => {
+	it("its lock expires while the owner stalls and another writer goes ahead: tx_lock_lost, and it aborts", () => {
 		withParties(MIXED, (parties, [fresh], world) => {
 			const [, guild] = MIXED;
 			const { store, key } = guild;
@@ -89,7 +89,7 @@ export = () => {
 		});
 	});
 
-	describe("scenario 27: u1 to u9, a transaction between u4 and u5, the flushes of u4 and u6 lose their answers", () => {
+	describe("u1 to u9, a transaction between u4 and u5, the flushes of u4 and u6 lose their answers", () => {
 		const effects: ReadonlyArray<FaultEffect> = [
 			"loseAnswer",
 			"landLate",
@@ -138,7 +138,7 @@ export = () => {
 		}
 	});
 
-	describe("scenario 28: transforms run three times on different bases: the result equals one application", () => {
+	describe("transforms run three times on different bases: the result equals one application", () => {
 		for (const [name, cast] of CASTS) {
 			for (const step of stepsOf(cast)) {
 				if (step.where.op === "RemoveAsync") continue;
@@ -318,7 +318,7 @@ export = () => {
 			});
 		});
 
-		it("6.7, I5: one that does not answer for a while is waited for: the load shows what it says then, whatever it was told to abandon", () => {
+		it("rule 6.7, I5: one that does not answer for a while is waited for: the load shows what it says then, whatever it was told to abandon", () => {
 			for (const tells of [false, true]) {
 				broken(TWO_LOCKED, (parties, fresh, id) => {
 					const [a] = TWO_LOCKED;
@@ -374,7 +374,7 @@ export = () => {
 		});
 	});
 
-	describe("scenario 24's neighbour: transactions over the same lockless keys in opposite orders never deadlock", () => {
+	describe("transactions over the same lockless keys in opposite orders never deadlock", () => {
 		for (const profile of ["fast", "live"] as const) {
 			it(`on three servers (${profile})`, () => {
 				withParties(

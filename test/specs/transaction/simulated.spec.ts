@@ -28,7 +28,7 @@ export = () => {
 		});
 	});
 
-	it("2.2: a transaction's lock that was taken anew by its second try has its whole time before it", () => {
+	it("rule 2.2: a transaction's lock that was taken anew by its second try has its whole time before it", () => {
 		withParties([TWO_LOCKLESS[0]], (parties, [fresh], world) => {
 			const [guild] = TWO_LOCKLESS;
 			const { store, key } = guild;

@@ -40,7 +40,7 @@ export = () => {
 	});
 
 	describe("while a transaction waits for others' locks, a session-locked participant is as any other profile", () => {
-		it("rules 3.1 and 2 (I2): its presence flag is withdrawn when its server cannot beat, and nobody steals it", () => {
+		it("rule 3.1 (I2): its presence flag is withdrawn when its server cannot beat, and nobody steals it", () => {
 			waiting((parties, _player, fresh, world) => {
 				parties.host.server.partition("MemoryStore");
 				world.wait(12);
