@@ -2,7 +2,7 @@ import { trade } from "../../../src/transaction/trade";
 import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, must } from "../assertions";
 import { Coming, Game, KEY, play, recordOf, STORE, USER } from "../game";
-import { PROFILES, Servers, withServers } from "./servers";
+import { PROFILES, Servers, withServers } from "../handoff/servers";
 
 const ONE_WRITE = { fast: 0.08, live: 0.5 };
 

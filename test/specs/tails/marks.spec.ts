@@ -4,7 +4,7 @@ import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
 import { must } from "../assertions";
 import { Arrival, Coins, Game, KEY, playWith, STORE } from "../game";
-import { awaitBeat, PROFILES, Servers, withoutTails, withServers } from "./servers";
+import { awaitBeat, PROFILES, Servers, withoutTails, withServers } from "../handoff/servers";
 
 /** How the data store treats the holder's writes. */
 const OUTAGES: ReadonlyArray<readonly [how: string, fault: Pick<Fault, "effect" | "lands" | "seconds">]> = [

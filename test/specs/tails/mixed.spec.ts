@@ -3,7 +3,7 @@ import { topicOf } from "../../../src/handoff/wire";
 import { World } from "../../../kit/cloud/world";
 import { must } from "../assertions";
 import { Game, KEY, playWith, SETTLE_SECONDS, STORE } from "../game";
-import { awaitBeat, withServers } from "./servers";
+import { awaitBeat, withServers } from "../handoff/servers";
 
 /** A server with handoff off neither beats nor writes tails. */
 const WITHOUT = { driver: { handoff: false } };

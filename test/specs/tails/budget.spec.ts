@@ -1,6 +1,6 @@
 import { Generation, TAILS_NAME } from "../../../src/tails/generation";
 import { Game, play, playWith, SETTLE_SECONDS } from "../game";
-import { awaitBeat, loseMap } from "./servers";
+import { awaitBeat, loseMap } from "../handoff/servers";
 
 interface Noted {
 	readonly coins: number;

@@ -7,7 +7,7 @@ import { LatencyProfileName } from "../../../kit/cloud/latency";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Arrival, Coins, Game, KEY, play, playWith, recordOf, SETTLE_SECONDS, STORE } from "../game";
-import { awaitBeat, loseMap, PROFILES, settledPair } from "./servers";
+import { awaitBeat, loseMap, PROFILES, settledPair } from "../handoff/servers";
 
 /** Plays `body` with services of either speed. */
 function inBoth(body: (world: World, profile: LatencyProfileName) => void): void {
