@@ -62,6 +62,16 @@ export interface KeyPage {
 	readonly isAll: boolean;
 }
 
+/** What Baton may assume of a backend. */
+export interface BackendTraits {
+	/** Other servers have the same records. Otherwise nothing is handed over, swept or queued for. */
+	readonly isShared: boolean;
+	/** It is a Roblox data store, so Baton keeps within the quotas of the server and of each key. */
+	readonly isDataStore: boolean;
+	/** Its calls draw on the server's HTTP quota, so polls and early saves are paced. */
+	readonly usesHttp: boolean;
+}
+
 /**
  * One store of records. Values are plain data and may hold buffers. A backend keeps copies of what it gets, and gives
  * copies of what it keeps. All methods may yield. They make one try and never throw. After an error of `update` or
@@ -70,6 +80,8 @@ export interface KeyPage {
 export interface Backend {
 	/** Its name in messages, such as `DataStore`. */
 	readonly name: string;
+	/** Default: those of the built-in backend of this name. With any other name, only `isShared` holds. */
+	readonly traits?: BackendTraits;
 	/** Whether `RecordInfo.updatedTime` is there. */
 	readonly hasStoreTime: boolean;
 	/** Reads the record, runs `transform`, and writes what that returns. Nobody else may write the record in between. */

@@ -5,11 +5,11 @@ import { inOwnThread } from "../util/ownThread";
 import { quickFor, retried } from "../util/retry";
 import { answerWithin } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
-import { Answer, Backend, ReadRecord, Transform } from "./backend";
+import { Answer, Backend, BackendTraits, ReadRecord, Transform } from "./backend";
 import { CLOCK_KEY, clockKeyOf, DEFAULT_SCOPE } from "./limits";
 import { ReadShare } from "./readShare";
 import { RequestBudget, requestBudgetOf } from "./requestBudget";
-import { limitsThroughput } from "./throughput";
+import { traitsOf } from "./traits";
 
 /** How long the write may go unanswered that tells the store's time, in seconds. */
 const CLOCK_SECONDS = 5;
@@ -31,6 +31,7 @@ const REMOVAL_SECONDS = 300;
 export class Store {
 	/** Tells this store from every other one, on this server and in messages between servers. */
 	public readonly place: string;
+	public readonly traits: BackendTraits;
 	/** Hears that a write of a key has ended. One that is not answered may land yet. Must not yield. */
 	public onWrite?: (key: string, isAnswered: boolean) => void;
 	/** The server's budget, if the backend draws on it. */
@@ -50,7 +51,8 @@ export class Store {
 		public readonly scope?: string,
 	) {
 		this.place = placeOf(name, scope);
-		if (!limitsThroughput(backend)) return;
+		this.traits = traitsOf(backend);
+		if (!this.traits.isDataStore) return;
 		this.budget = requestBudgetOf(platform);
 		this.reads = new ReadShare(platform);
 	}

@@ -5,6 +5,7 @@ import { perPlatform } from "../util/perPlatform";
 import { Backend, RecordVersion } from "./backend";
 import { BackendContext } from "./factory";
 import { CLOCK_KEY } from "./limits";
+import { traitsOf } from "./traits";
 
 /**
  * Whether this play test reaches the data stores: all of them or none, since one setting and one place decide for all.
@@ -14,7 +15,8 @@ const access = perPlatform((): { isThere?: boolean } => ({}));
 
 /** Whether a backend keeps its records in memory, by choice or by the fallback. Yields if Studio has not found out yet. */
 export function isInMemory(backend: Backend, platform: Platform): boolean {
-	if (!platform.isStudio || backend.name !== "DataStore") return backend.name === "Memory";
+	const { isDataStore, isShared } = traitsOf(backend);
+	if (!platform.isStudio || !isDataStore) return !isShared;
 	if (access(platform).isThere === undefined) backend.read(CLOCK_KEY, true);
 	return access(platform).isThere === false;
 }
@@ -48,6 +50,7 @@ export function studioFallback(primary: Backend, memory: Backend, { platform }: 
 	}
 	return {
 		name: primary.name,
+		traits: primary.traits,
 		hasStoreTime: primary.hasStoreTime,
 		update(key, transform) {
 			const answer = run((backend) => backend.update(key, transform));

@@ -1,6 +1,5 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { Backend } from "./backend";
 
 // Roblox's limits for one key, over all servers and a rolling minute ("Throughput limits" of data stores).
 
@@ -9,11 +8,6 @@ export const WRITE_BYTES = 4 * 1024 * 1024;
 export const READ_BYTES = 25 * 1024 * 1024;
 /** A value of this size can be written only four times a minute. */
 export const LARGE_BYTES = 1_000_000;
-
-/** Whether a backend has these limits. */
-export function limitsThroughput({ name }: Backend): boolean {
-	return name === "DataStore";
-}
 
 /** What a stored value counts against these limits; 0 if it cannot be encoded. Does not yield. */
 export function jsonBytes(http: Platform["http"], value: unknown): number {

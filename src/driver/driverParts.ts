@@ -85,7 +85,7 @@ export class DriverParts<T extends object> {
 				library: settings.shareWith,
 				jobId,
 				slots: this.slots,
-				hasPeers: raw.backend.name !== "Memory" && (!platform.isStudio || settings.studio === "live"),
+				hasPeers: raw.traits.isShared && (!platform.isStudio || settings.studio === "live"),
 				handOver: hears.handOver,
 			});
 		}

@@ -45,7 +45,7 @@ export class HandoffLink<T extends object> {
 	public enter(): void {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
-		if (context.store.backend.name === "Memory") return;
+		if (!context.store.traits.isShared) return;
 		context.observer!.finishers.set(context.store.place, (key, jobId, tails) =>
 			finishRecord(context, key, jobId, tails),
 		);
@@ -68,7 +68,7 @@ export class HandoffLink<T extends object> {
 		context.handoff = used;
 		if (this.parts.settings.tails !== false) {
 			context.tails = used.tails;
-			used.tails.enable(context.store.backend.name === "Http");
+			used.tails.enable(context.store.traits.usesHttp);
 			// Studio has a MemoryStore of its own, in which no live server beats.
 			if (!platform.isStudio) used.sweep.start();
 			// Those that were loaded before.

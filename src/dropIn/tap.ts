@@ -45,8 +45,7 @@ export class Tap implements KeyValueStore {
 			...context,
 			platform: { ...context.platform, dataStores },
 		});
-		// By this name the driver knows that no other server has its records.
-		if (this.id.isMock) backend.name = "Memory";
+		if (this.id.isMock) backend.traits = { isShared: false, isDataStore: false, usesHttp: false };
 		return backend;
 	}
 

@@ -1,5 +1,5 @@
 import { RecordInfo } from "../backend/backend";
-import { limitsThroughput, WRITE_BYTES } from "../backend/throughput";
+import { WRITE_BYTES } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { asTransform } from "../record/shape";
 import { flush, FlushDecision } from "../record/flush";
@@ -110,7 +110,7 @@ export class Flusher<T extends object> {
 	/** Whether the request has yet to stand in line if the key is contended. */
 	private queues({ skipsLine }: FlushOrder): boolean {
 		const { isClosing, store } = this.parts.context;
-		return skipsLine !== true && !isClosing && store.backend.name !== "Memory" && !this.turnstile.hasTicket();
+		return skipsLine !== true && !isClosing && store.traits.isShared && !this.turnstile.hasTicket();
 	}
 
 	/** Yields until it is this server's turn to poll, or the server closes. False if the request is to be dropped. */
@@ -188,7 +188,7 @@ export class Flusher<T extends object> {
 		const decide = (value: unknown, updatedTime: number | undefined, keyInfo?: RecordInfo): FlushDecision => {
 			const decision = flush(value, updatedTime, { ...inputs, keyInfo });
 			if (decision.write === undefined) return decision;
-			if (request.lock !== undefined && limitsThroughput(store.backend)) {
+			if (request.lock !== undefined && store.traits.isDataStore) {
 				const bytes = storedBytes(context, decision.data as object, WRITE_BYTES / 2);
 				if (bytes > WRITE_BYTES / 2)
 					return { keep: "refused", problem: tooLargeToLock(store.name, key, bytes) };

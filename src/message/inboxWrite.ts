@@ -1,6 +1,6 @@
 import { Answer, RecordInfo } from "../backend/backend";
 import { Store } from "../backend/store";
-import { jsonBytes, limitsThroughput } from "../backend/throughput";
+import { jsonBytes } from "../backend/throughput";
 import { asTransform } from "../record/shape";
 import { COPIES, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
@@ -25,7 +25,7 @@ export function writeInbox<D extends { readonly write?: StoredRecord }>(
 	{ key, decide, userId, isStep, onProposed }: InboxWrite<D>,
 ): Result<D> {
 	const { http, time } = store.platform;
-	const bytesOf = limitsThroughput(store.backend) ? (record: StoredRecord) => jsonBytes(http, record) : undefined;
+	const bytesOf = store.traits.isDataStore ? (record: StoredRecord) => jsonBytes(http, record) : undefined;
 	const update = (onValue: (value: unknown) => void): Result<Answer<D | undefined>> => {
 		const now = store.now() ?? time();
 		return store.update<D | undefined>(key, TRY_SECONDS, (value, info) => {

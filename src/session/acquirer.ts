@@ -271,9 +271,9 @@ export class Acquirer<T extends object> {
 		const left = deadline - this.context.store.platform.clock();
 		this.context.metric("load.retried", 1, { type: why.type });
 		if (left > 0) {
-			const { backend, platform } = this.context.store;
+			const { traits, platform } = this.context.store;
 			// The holder's reply or the proof of its stop ends the pause, so a crowd need not poll.
-			const isPaced = backend.name === "Http" && isLocked && watch !== undefined && watch.prove() === undefined;
+			const isPaced = traits.usesHttp && isLocked && watch !== undefined && watch.prove() === undefined;
 			park(math.min(math.max(spacing, isPaced ? reserveHttpPoll(platform) : 0), left));
 			return undefined;
 		}

@@ -1,5 +1,5 @@
 import { Store } from "../backend/store";
-import { jsonBytes, LARGE_BYTES, limitsThroughput, WINDOW_SECONDS } from "../backend/throughput";
+import { jsonBytes, LARGE_BYTES, WINDOW_SECONDS } from "../backend/throughput";
 import { DataGate } from "../record/dataGate";
 import { COUNTED_BYTES, roomFor, secondsUntilFree, Writes, writesOf } from "../record/traffic";
 import { StoredMeta, StoredRecord } from "../record/types";
@@ -57,7 +57,7 @@ export class KeyTraffic {
 	/** The size of a record with admitted data like these, and like `outcome` in a `Pending`. 0 without a quota. */
 	public recordBytes({ Pending, Meta }: StoredRecord, data: object, outcome: object = data): number {
 		const { store } = this.sizing;
-		if (!limitsThroughput(store.backend)) return 0;
+		if (!store.traits.isDataStore) return 0;
 		const { Inbox, TransactionIds, MessageIds, Flushed } = Meta;
 		let bytes = Inbox !== undefined ? jsonBytes(store.platform.http, Inbox) : 0;
 		bytes += (TransactionIds?.join('","').size() ?? 0) + (MessageIds?.join('","').size() ?? 0);
@@ -79,7 +79,7 @@ export class KeyTraffic {
 	/** Seconds until the key has room for so many copies of a record with `data`. 0 if it never will. */
 	public secondsUntilRoom(data: object, copies: number): number {
 		const { sizing, uncounted, counted } = this;
-		if (!limitsThroughput(sizing.store.backend)) return 0;
+		if (!sizing.store.traits.isDataStore) return 0;
 		const bytes = this.dataBytes(data);
 		const beside = OVERHEAD_BYTES + this.metaBytes;
 		const loads = uncounted?.times.map(
@@ -92,7 +92,7 @@ export class KeyTraffic {
 	public warnIfLarge(data: object): void {
 		const { store, gate } = this.sizing;
 		const bound = gate.roughBytesOf(data);
-		if (bound < this.measuresFrom || !limitsThroughput(store.backend)) return;
+		if (bound < this.measuresFrom || !store.traits.isDataStore) return;
 		const bytes = storedBytes(this.sizing, data, 0);
 		this.measuresFrom = bytes < LARGE_BYTES ? bound + LARGE_BYTES - bytes : math.huge;
 		if (bytes < LARGE_BYTES) return;

@@ -1,5 +1,5 @@
 import { Store } from "../backend/store";
-import { isKeyThrottled, LARGE_BYTES, limitsThroughput, READ_BYTES, WINDOW_SECONDS } from "../backend/throughput";
+import { isKeyThrottled, LARGE_BYTES, READ_BYTES, WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { shapeOf } from "../record/shape";
 
@@ -19,12 +19,12 @@ export class LoadPace {
 	public constructor(private readonly store: Store) {}
 
 	public failed(why: BatonError): void {
-		const { backend, platform } = this.store;
+		const { traits, platform } = this.store;
 		this.failures += 1;
 		this.isThrottled ||= isKeyThrottled(why);
 		const value = this.found?.value;
 		if (this.bytes !== undefined || value === undefined || this.failures < MEASURES_AFTER) return;
-		if (!limitsThroughput(backend)) return;
+		if (!traits.isDataStore) return;
 		const [fine, text] = pcall(() => platform.http.JSONEncode(value));
 		this.bytes = fine ? text.size() : 0;
 	}

@@ -30,6 +30,7 @@ export function sharedBackend(inner: Backend, { translation, onlyShared, onStore
 	};
 	const backend: Backend = {
 		name: inner.name,
+		traits: inner.traits,
 		hasStoreTime: inner.hasStoreTime,
 		update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 			const by = translation();

@@ -1,5 +1,5 @@
 import { ENVELOPE_BYTES, VALUE_BYTES } from "../backend/limits";
-import { limitsThroughput, WINDOW_SECONDS } from "../backend/throughput";
+import { WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
@@ -24,7 +24,7 @@ const BUDGET_SECONDS = 30;
 export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): BatonError | undefined {
 	for (const { participant, data } of changed) {
 		const { key, context, isLockless } = participant;
-		const countsLock = isLockless && limitsThroughput(context.store.backend);
+		const countsLock = isLockless && context.store.traits.isDataStore;
 		const copies = (prepares ? 1 : 0) + (countsLock ? 1 : 0);
 		if (copies === 0) continue;
 		const both = [participant.data(), data];

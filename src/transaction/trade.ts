@@ -7,7 +7,7 @@ import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { VALUE_BYTES } from "../backend/limits";
-import { LARGE_BYTES, limitsThroughput } from "../backend/throughput";
+import { LARGE_BYTES } from "../backend/throughput";
 import { storedBytes } from "../session/keyTraffic";
 import { ID_BYTES } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
@@ -130,7 +130,7 @@ function tradeReserved<T extends object>(
 function isTooLargeForJournal<T extends object>({ context, participants }: Trading<T>): boolean {
 	const exceeds = (enough: number): boolean =>
 		participants.reduce((sum, { outcome }) => sum + storedBytes(context, outcome, enough), 0) > LARGE_BYTES;
-	return limitsThroughput(context.store.backend) && exceeds(math.huge) && exceeds(0);
+	return context.store.traits.isDataStore && exceeds(math.huge) && exceeds(0);
 }
 
 /** The protocol of transactions: each record holds its own outcome, and the decision is a few bytes. */
