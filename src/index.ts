@@ -1,4 +1,14 @@
-export { Answer, Backend, Change, KeyPage, ReadRecord, RecordInfo, RecordVersion, Transform } from "./backend/backend";
+export {
+	Answer,
+	Backend,
+	BackendTraits,
+	Change,
+	KeyPage,
+	ReadRecord,
+	RecordInfo,
+	RecordVersion,
+	Transform,
+} from "./backend/backend";
 export { BackendContext, BackendFactory } from "./backend/factory";
 export { httpBackend } from "./backend/http/http";
 export { HttpOptions, SecretHeader } from "./backend/http/options";
@@ -16,7 +26,9 @@ export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./
 export { Profile } from "./session/profile";
 export { SessionEndHandler, SessionEndReason } from "./driver/sessionEnd";
 export { BatonError, ErrorDetails, ErrorType, LockHolder, LostChanges, RobloxErrorKind } from "./errors";
-export { Handoff, HandoffDriver, HandoffOptions } from "./handoff/handoff";
+export { HandoffDriver } from "./handoff/drivers";
+export { Handoff } from "./handoff/handoff";
+export { HandoffOptions } from "./handoff/serverParts";
 export { PresenceReading, PresenceStore } from "./handoff/presence";
 export { Leaderboard, leaderboard, LeaderboardOptions } from "./leaderboard/leaderboard";
 export { RankedUser } from "./leaderboard/boardStore";

@@ -191,6 +191,11 @@ export class Presence {
 		this.watchdog = undefined;
 	}
 
+	/** Removes this server's key. Yields. */
+	public remove(): void {
+		this.store.remove(this.jobId);
+	}
+
 	private isBeating(): boolean {
 		return this.beatAt !== undefined && this.platform.clock() - this.beatAt < FLAG_SECONDS;
 	}

@@ -30,8 +30,6 @@ export interface SweepContext {
 	readonly isSilent: (jobId: string) => boolean;
 	/** The closed tails of a server that has provably stopped; undefined without a proof. */
 	readonly prove: (jobId: string) => FoundTails | undefined;
-	/** By the names of the drivers that this server has. */
-	readonly finishers: ReadonlyMap<string, Finisher>;
 }
 
 /**
@@ -39,6 +37,8 @@ export interface SweepContext {
  * so the keys of that store are the candidates. Any sweep may stop at any step, and another begin again.
  */
 export class Sweep {
+	/** By the name of each driver of this server, attached or not. */
+	public readonly finishers = new Map<string, Finisher>();
 	private state: "new" | "running" | "stopped" = "new";
 	/** How many hex digits a prefix needs for its keys to fit one page. Removed keys fill pages too, for 30 days. */
 	private digits = 0;
@@ -132,7 +132,7 @@ export class Sweep {
 		if (age < GRACE_SECONDS) return GRACE_SECONDS - age;
 		const left = new Array<string>();
 		for (const { driver, key } of profilesIn(tails)) {
-			const finish = context.finishers.get(driver);
+			const finish = this.finishers.get(driver);
 			if (finish !== undefined && !isSilent()) return undefined;
 			if (finish?.(key, jobId, tails) !== true) left.push(`"${key}" in store "${driver}"`);
 		}

@@ -2,6 +2,7 @@ import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { Metric } from "../util/metrics";
+import { Signal } from "../util/signal";
 import { MOST_SPILL_BYTES, roomFor, STEADY_SPILL_BYTES, WriteBudget } from "./budget";
 import { Coverage, GapCause } from "./coverage";
 import { EntryContext, OwnEntry, TailStore } from "./entry";
@@ -55,6 +56,8 @@ export interface TailsContext extends EntryContext {
  * so that all players of a crashed server come back at one instant.
  */
 export class Tails {
+	/** Fires right before each generation is collected: the last moment for changes that it is to have. */
+	public readonly onCollect: Signal<[]>;
 	private readonly slots: TailSlots;
 	private readonly entry: OwnEntry;
 	private readonly spill: OwnSpill;
@@ -93,6 +96,7 @@ export class Tails {
 		private readonly platform: Platform,
 		private readonly context: TailsContext,
 	) {
+		this.onCollect = new Signal(platform.task);
 		this.changes = new Changes(platform);
 		this.slots = new TailSlots(platform);
 		this.budget = new WriteBudget(platform.clock);
@@ -281,6 +285,7 @@ export class Tails {
 	private writeGeneration(): Outcome {
 		const { slots, entry, round, avoidedUntil } = this;
 		this.context.onCollect();
+		this.onCollect.fire();
 		slots.collect();
 		const isSpillDown = !this.spill.isOpen() || round.at < avoidedUntil.spill;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();

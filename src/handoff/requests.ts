@@ -1,0 +1,145 @@
+import { signed } from "../errors";
+import { Platform } from "../platform/platform";
+import { Drivers } from "./drivers";
+import { HintSender } from "./hintSender";
+import { MessageDriver, Subscription } from "./messageDriver";
+import {
+	AckMessage,
+	HintMessage,
+	isAck,
+	isHint,
+	isReply,
+	isRequest,
+	ReplyMessage,
+	RequestMessage,
+	topicOf,
+} from "./wire";
+
+/** Seconds until a subscription that failed is tried again. */
+const RESUBSCRIBE_SECONDS = 60;
+
+/** Sends a server's requests, replies and hints, and routes those of others to its drivers. `Handoff` documents the calls. */
+export class Requests {
+	private readonly hints: HintSender;
+	/** `<requester> <key>` of unanswered requests that came by an unscoped name. */
+	private readonly unscopedRequests = new Set<string>();
+	private subscription?: Subscription;
+	private isSubscribing = false;
+	private isStopped = false;
+	/** Whether the last message could not be sent. */
+	private isUnheard = false;
+
+	/** @param onMarked Reads the entry of a server that has given up a lock there. May yield. */
+	public constructor(
+		private readonly platform: Platform,
+		private readonly jobId: string,
+		private readonly messages: Pick<MessageDriver, "publish" | "subscribe">,
+		private readonly drivers: Drivers,
+		private readonly onMarked: (jobId: string) => void,
+	) {
+		this.hints = new HintSender(platform, (holder, hint) => this.send(topicOf(holder), hint));
+	}
+
+	/** Subscribes in the background, once. Does not yield. */
+	public listen(): void {
+		if (this.isSubscribing || this.isStopped) return;
+		this.isSubscribing = true;
+		this.platform.task.spawn(() => this.keepSubscribing());
+	}
+
+	/** Does not yield. */
+	public stop(): void {
+		this.isStopped = true;
+		this.hints.stop();
+		this.subscription?.disconnect();
+	}
+
+	public request(driverName: string, key: string, holder: string, token?: string, isForNobody = false): void {
+		const M = isForNobody ? true : undefined;
+		const message: RequestMessage = { T: "Q", D: driverName, K: key, R: this.jobId, L: token, M };
+		this.send(topicOf(holder), message);
+	}
+
+	public requestUnscoped(driverName: string, key: string, holder: string, token: string, isForNobody = false): void {
+		const name = this.drivers.named(driverName)?.unscopedName;
+		if (name !== undefined) this.request(name, key, holder, token, isForNobody);
+	}
+
+	public hint(driverName: string, key: string, holder: string, token: string, isAwaited: boolean): void {
+		const message: HintMessage = {
+			T: "M",
+			D: driverName,
+			K: key,
+			L: token,
+			R: isAwaited ? this.jobId : undefined,
+		};
+		if (isAwaited) this.send(topicOf(holder), message);
+		else this.hints.send(holder, message, this.subscription !== undefined ? this.jobId : undefined);
+	}
+
+	public reply(driverName: string, key: string, requester: string, isMarked = false): void {
+		const message: ReplyMessage = { T: "R", D: driverName, K: key, E: isMarked ? this.jobId : undefined };
+		this.send(topicOf(requester), message);
+		const D = this.drivers.named(driverName)?.unscopedName;
+		if (D !== undefined && this.unscopedRequests.delete(`${requester} ${key}`)) {
+			this.send(topicOf(requester), { ...message, D });
+		}
+	}
+
+	private send(topic: string, message: RequestMessage | ReplyMessage | HintMessage | AckMessage): void {
+		const sent = this.messages.publish(topic, message);
+		if (!sent.success && !this.isUnheard) {
+			const what = "this server cannot ask others for locks or answer them, so changing servers takes longer";
+			this.platform.warn(signed(`${what}: ${sent.error.message}`));
+		}
+		this.isUnheard = !sent.success;
+	}
+
+	/** Tried on at a slow rate: without it, every player who leaves for another server waits out a poll there. */
+	private keepSubscribing(): void {
+		let warned = false;
+		while (!this.isStopped) {
+			const subscribed = this.messages.subscribe(topicOf(this.jobId), (message) => this.receive(message));
+			if (subscribed.success) {
+				this.subscription = subscribed.value;
+				if (this.isStopped) subscribed.value.disconnect();
+				return;
+			}
+			if (!warned) {
+				warned = true;
+				const what =
+					"this server cannot hear requests for its locks, so players who leave it for another server may have to " +
+					"rejoin there; Baton keeps trying";
+				this.platform.warn(signed(`${what}: ${subscribed.error.message}`));
+			}
+			this.platform.task.wait(RESUBSCRIBE_SECONDS);
+		}
+	}
+
+	private receive(data: unknown): void {
+		if (this.isStopped) return;
+		const message = typeIs(data, "string") ? this.decoded(data) : data;
+		if (isRequest(message)) {
+			const driver = this.drivers.named(message.D);
+			if (driver?.unscopedName === message.D) this.unscopedRequests.add(`${message.R} ${message.K}`);
+			driver?.onRequest(message.K, message.R, message.L, message.M === true);
+		} else if (isReply(message)) {
+			// First read what was given up: the load tries again at once.
+			if (message.E !== undefined) this.onMarked(message.E);
+			this.drivers.named(message.D)?.onReply(message.K);
+		} else if (isAck(message)) {
+			this.hints.settle(message.L, message.N);
+		} else if (isHint(message)) {
+			const { A, L, N } = message;
+			if (A !== undefined && N !== undefined)
+				this.platform.task.spawn(() => this.send(topicOf(A), { T: "A", L, N }));
+			this.drivers.named(message.D)?.onMessages?.(message.K, message.L, message.R);
+		}
+	}
+
+	/** A message from outside of Roblox: Open Cloud sends only texts. */
+	private decoded(text: string): unknown {
+		const [fine, message] = pcall(() => this.platform.http.JSONDecode(text));
+		return fine ? message : undefined;
+	}
+}

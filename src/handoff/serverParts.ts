@@ -1,0 +1,119 @@
+import { dataStoreBackend } from "../backend/dataStore";
+import { Store, StoreClock } from "../backend/store";
+import { Platform } from "../platform/platform";
+import { HandoffTails } from "../tails/deprecated";
+import { TailStore } from "../tails/entry";
+import { Generation, TAILS_NAME } from "../tails/generation";
+import { PeerTails } from "../tails/peerTails";
+import { Sweep } from "../tails/sweep";
+import { TailsContext } from "../tails/tails";
+import { Drivers } from "./drivers";
+import { Heartbeat } from "./heartbeat";
+import { tailsOf } from "./lifeWatch";
+import { Lives } from "./lives";
+import { MemoryDriver, MemoryDriverOptions } from "./memoryDriver";
+import { MessageDriver } from "./messageDriver";
+import { Presence, PRESENCE_MAP, PRESENCE_TTL_SECONDS, PresenceStore } from "./presence";
+import { Requests } from "./requests";
+
+/** How a `Handoff` reaches other servers; the defaults are Roblox's services. */
+export interface HandoffOptions {
+	/** This server, as others name it. */
+	readonly jobId: string;
+	/** Default: a `MessageDriver` with one retry after 0.5 s. */
+	readonly messages?: Pick<MessageDriver, "publish" | "subscribe">;
+	/** Default: a `MemoryDriver` over the map `CKPresence` with a lifetime of 10 s and one retry after 0.25 s. */
+	readonly presence?: PresenceStore;
+	/** Default: a `MemoryDriver` over the map `CKTails` with one retry after 0.25 s. */
+	readonly tails?: TailStore;
+}
+
+const MESSAGE_RETRY = { retries: 1, retrySeconds: 0.5 };
+/** The time limit keeps a beat with its retry within its period. */
+const MEMORY_RETRY: MemoryDriverOptions = { retries: 1, retrySeconds: 0.25, timeoutSeconds: 1.2 };
+/** Seconds for which a sweep waits for the proof of a stop. Nobody waits for a sweep. */
+const SWEEP_PROOF_SECONDS = 20;
+
+/** What all drivers of a server share to reach other servers, wired together, and how it ends. */
+export class ServerParts {
+	public readonly drivers = new Drivers();
+	public readonly requests: Requests;
+	public readonly presence: Presence;
+	public readonly heartbeat: Heartbeat;
+	public readonly lives: Lives;
+	public readonly tails: HandoffTails;
+	public readonly peers: PeerTails;
+	public readonly sweep: Sweep;
+	private isStopped = false;
+
+	public constructor(platform: Platform, options: HandoffOptions) {
+		const { jobId } = options;
+		const { drivers } = this;
+		const messages = options.messages ?? new MessageDriver(platform, MESSAGE_RETRY);
+		const beats =
+			options.presence ??
+			new MemoryDriver<number>(platform, PRESENCE_MAP, { ...MEMORY_RETRY, ttlSeconds: PRESENCE_TTL_SECONDS });
+		const entries = options.tails ?? new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY);
+		const backend = dataStoreBackend({ platform, store: TAILS_NAME });
+		const spills = new Store(TAILS_NAME, platform, backend, new StoreClock(platform.clock));
+		const presence = new Presence(
+			platform,
+			jobId,
+			beats,
+			() => drivers.tell("onSilent"),
+			() => drivers.tell("onBack"),
+		);
+		const context: TailsContext = {
+			jobId,
+			entries,
+			spills,
+			isBeating: () => !presence.isFailing,
+			metric: (name, value, tags) => {
+				for (const driver of drivers.all) driver.metric?.(name, value, tags);
+			},
+			onCollect: () => drivers.tell("onCollect"),
+			beat: () => {
+				presence.beat();
+				return !presence.isFailing;
+			},
+			onClosed: () => drivers.tell("onTakenForDead"),
+		};
+		this.presence = presence;
+		this.peers = new PeerTails(jobId, entries, spills);
+		this.tails = new HandoffTails(platform, context, this.peers);
+		this.heartbeat = new Heartbeat(platform, presence, this.tails);
+		const lives = new Lives(platform, jobId, presence, this.peers);
+		this.lives = lives;
+		this.requests = new Requests(platform, jobId, messages, drivers, (other) => lives.watchOf(other).readEntry());
+		this.sweep = new Sweep(platform, this.peers, {
+			jobId,
+			isSilent: (other) => lives.isAlive(other) === false,
+			prove: (other) => {
+				const death = lives.watchOf(other).verdict(SWEEP_PROOF_SECONDS);
+				return typeIs(death, "table") ? tailsOf(death) : undefined;
+			},
+		});
+	}
+
+	/** As `Handoff.destroy`. */
+	public destroy(): void {
+		if (!this.stop()) return;
+		this.drivers.tell("onSilent");
+		this.drivers.all = [];
+	}
+
+	/** As `Handoff.close`. */
+	public close(nothingCanLand: boolean): void {
+		if (this.stop()) this.heartbeat.withdraw(nothingCanLand);
+	}
+
+	/** Returns false if the parts were stopped before. */
+	private stop(): boolean {
+		if (this.isStopped) return false;
+		this.isStopped = true;
+		this.requests.stop();
+		this.heartbeat.stop();
+		this.sweep.stop();
+		return true;
+	}
+}
