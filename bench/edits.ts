@@ -97,7 +97,7 @@ function scanAfter(change: (data: Draft<Data>) => unknown): Action {
 	const scans = new Map<Profile<Data>, () => unknown>();
 	return (profile) => {
 		if (!scans.has(profile)) {
-			const { gate } = (profile as OpenProfile<Data>).context;
+			const { gate } = OpenProfile.commitsOf(profile)!.context;
 			const mirror = new Mirror(
 				profile.data,
 				(data, before) => gate.admit("", data, before).success,

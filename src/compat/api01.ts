@@ -5,7 +5,9 @@ import { SESSION_END_MESSAGES, SessionEndReason } from "../driver/sessionEnd";
 import { BatonError, ErrorDetails, ErrorType } from "../errors";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { Err, err, ok, Result } from "../result";
+import { CommitSide } from "../session/commitSide";
 import { OpenProfile } from "../session/openProfile";
+import { Profile } from "../session/profile";
 import { TransactionOutcome } from "../transaction/options";
 import { trade, TradeOptions } from "../transaction/trade";
 import { tradeError } from "../transaction/txErrors";
@@ -34,7 +36,8 @@ const adaptedProfiles = new WeakSet<object>();
 /** Whether a value is a profile of a driver with the option. */
 export function isProfile01(value: unknown): boolean {
 	if (value instanceof LocklessHandle) return contexts.has(value.shared.context);
-	return value instanceof OpenProfile && contexts.has(value.context);
+	const session = OpenProfile.commitsOf(value);
+	return session !== undefined && contexts.has(session.context);
 }
 
 function renamed(problem: BatonError, kind: ErrorType01, details: ErrorDetails = problem): Err {
@@ -111,35 +114,40 @@ export function outcome01(result: Result<TransactionOutcome>): Result<boolean> {
 
 /** A trade. Yields. */
 export function trade01<T extends object>(
-	a: OpenProfile<T>,
-	b: OpenProfile<T>,
+	a: Profile<T>,
+	b: Profile<T>,
 	mutate: Parameters<typeof trade<T>>[2],
 	options: TradeOptions = {},
 ): Result<TradeResult> {
+	const first = OpenProfile.commitsOf<T>(a)!;
 	const named = typeIs(options, "table")
-		? { id: a.context.store.platform.http.GenerateGUID(false), ...options }
+		? { id: first.context.store.platform.http.GenerateGUID(false), ...options }
 		: options;
 	let hasRun = false;
 	const watched: typeof mutate = (dataA, dataB) => {
 		hasRun = true;
-		return forPair(mutate, a.context.store.platform)(dataA, dataB);
+		return forPair(mutate, first.context.store.platform)(dataA, dataB);
 	};
 	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? watched : mutate, named);
-	if (!result.success) return tradeError01(result.error, a, hasRun);
+	if (!result.success) return tradeError01(result.error, first, hasRun);
 	if (result.value === "cancelled") return ok({ outcome: "cancelled" });
 	const { id } = named;
 	// A commit leaves each profile either with the id or closed. An open one without it: a record knew the id already.
-	const without = [a, b].filter((profile) => !profile.commits.ids.includes(id));
+	const without = [first, OpenProfile.commitsOf<T>(b)!].filter((profile) => !profile.ids.includes(id));
 	if (!hasRun || without.some((profile) => profile.closedError() === undefined)) {
 		return err(
-			tradeError("duplicate_id" as ErrorType, a, `a trade "${id}" has committed already; nothing was changed`),
+			tradeError(
+				"duplicate_id" as ErrorType,
+				first,
+				`a trade "${id}" has committed already; nothing was changed`,
+			),
 		);
 	}
 	const unsettled = without.filter((profile) => profile.closedError()!.type !== "lock_lost");
 	return ok({ outcome: "committed", id, unsettled: unsettled.map(({ key }) => key) });
 }
 
-function tradeError01<T extends object>(problem: BatonError, first: OpenProfile<T>, hasRun: boolean): Err {
+function tradeError01<T extends object>(problem: BatonError, first: CommitSide<T>, hasRun: boolean): Err {
 	const { cause } = problem;
 	const details = { store: first.context.store.name, key: first.key, cause };
 	if (problem.type === "undecided") {

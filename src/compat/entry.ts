@@ -68,12 +68,7 @@ type Trade01 = <T extends object>(
 	options?: TradeOptions,
 ) => Result01<TradeResult>;
 
-export const trade = ((
-	a: OpenProfile<object>,
-	b: OpenProfile<object>,
-	mutate: Mutate<object>,
-	options?: TradeOptions,
-) =>
+export const trade = ((a: Profile<object>, b: Profile<object>, mutate: Mutate<object>, options?: TradeOptions) =>
 	a instanceof OpenProfile && isProfile01(a)
 		? forward(trade01<object>, a, b, mutate, options)
 		: forward(coreTrade<object>, a, b, mutate, options)) as unknown as Trade01 & typeof coreTrade;

@@ -11,8 +11,8 @@ import { idOrKey, UserLike } from "../platform/user";
 import { listVersions } from "../repair/history";
 import { err, ok, Result } from "../result";
 import { forOne } from "../session/editing";
-import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
+import { Session } from "../session/session";
 import { Transactable } from "../transaction/context";
 import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
@@ -82,11 +82,11 @@ export class DataDriver<T extends object> {
 		this.onReady = this.readySignal;
 		this.onLoadFailed = this.failedSignal;
 		const parts = new DriverParts(settings, platform, this.server, jobId, {
-			handOver: (profile, isForNobody) => this.sessions?.handOver(profile, isForNobody),
+			handOver: (session, isForNobody) => this.sessions?.handOver(session, isForNobody),
 			hasLeft: (player) => this.sessions?.hasLeft(player) === true,
-			onLost: (profile) => this.sessions?.profileLost(profile),
-			onReacquire: (profile, failure) => this.sessions?.afterReacquire(profile, failure),
-			onBarred: (profile) => this.profileBarred(profile),
+			onLost: (session) => this.sessions?.profileLost(session),
+			onReacquire: (session, failure) => this.sessions?.afterReacquire(session, failure),
+			onBarred: (session) => this.profileBarred(session),
 		});
 		this.parts = parts;
 		this.onSaved = parts.onSaved;
@@ -138,8 +138,8 @@ export class DataDriver<T extends object> {
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
 		const loaded = request.success ? this.parts.opener.open(request.value) : request;
-		if (!loaded.success)
-			this.parts.context.gate.hints.loadFailed(request.success ? request.value.key : tostring(key), loaded.error);
+		if (loaded.success) return ok(loaded.value.profile);
+		this.parts.context.gate.hints.loadFailed(request.success ? request.value.key : tostring(key), loaded.error);
 		return loaded;
 	}
 
@@ -208,7 +208,7 @@ export class DataDriver<T extends object> {
 	/** The open profile of `key`, a user id or a record's key. Undefined if this server has none. Does not yield. */
 	public get(key: number | string | UserLike): Profile<T> | undefined {
 		const named = this.parts.keys.of(key);
-		return named.success ? this.parts.opener.active(named.value) : undefined;
+		return named.success ? this.parts.opener.active(named.value)?.profile : undefined;
 	}
 
 	/** The player's profile. Undefined while it is not loaded yet, or released. Does not yield. Throws before `attach`. */
@@ -293,7 +293,7 @@ export class DataDriver<T extends object> {
 		const request = this.requestOf(key, readLoadOptions("driver.restoreAt", options));
 		if (!request.success) return request;
 		return inOwnThread(this.platform, () =>
-			restoreAt(this.parts, request.value, unixSeconds, (profile) => this.sessions?.handOver(profile, true)),
+			restoreAt(this.parts, request.value, unixSeconds, (session) => this.sessions?.handOver(session, true)),
 		);
 	}
 
@@ -353,10 +353,10 @@ export class DataDriver<T extends object> {
 	}
 
 	/** The profile's session ends, the lock alone is given up, and the next load, on any server, settles the trade. */
-	private profileBarred(profile: OpenProfile<T>): void {
-		if (this.sessions !== undefined) this.sessions.endUnfinished(profile);
-		else this.platform.task.spawn(() => profile.release());
-		this.kernel?.events.transactionEnded.fire(profile.key, true);
+	private profileBarred(session: Session<T>): void {
+		if (this.sessions !== undefined) this.sessions.endUnfinished(session);
+		else this.platform.task.spawn(() => session.profile.release());
+		this.kernel?.events.transactionEnded.fire(session.key, true);
 	}
 
 	/** What the first load or `attach` starts. */

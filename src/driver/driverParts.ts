@@ -10,7 +10,7 @@ import { Acquirer, LockContext } from "../session/acquirer";
 import { Autosave } from "../session/autosave";
 import { SessionContext } from "../session/context";
 import { KeySlots } from "../session/keySlots";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
@@ -32,14 +32,14 @@ const CUT_SECONDS = 8;
 /** What the parts of a driver tell it. */
 export interface PartsListener<T extends object> {
 	/** Another server asks for a player's profile. `isForNobody`: the player has not joined there. */
-	readonly handOver: (profile: OpenProfile<T>, isForNobody: boolean) => void;
+	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 	/** Whether the session of a player is over for good. */
 	readonly hasLeft: (player: Player) => boolean;
 	/** The lock of a profile is another server's. */
-	readonly onLost: (profile: OpenProfile<T>) => void;
+	readonly onLost: (session: Session<T>) => void;
 	readonly onReacquire: OpenerParts<T>["onReacquire"];
 	/** A trade left a profile to the next load. */
-	readonly onBarred: (profile: OpenProfile<T>) => void;
+	readonly onBarred: (session: Session<T>) => void;
 }
 
 /** What keeps something in step with a driver's records: its leaderboards. */
@@ -157,9 +157,9 @@ export class DriverParts<T extends object> {
 			lockless: this.lockless,
 			link: this.link,
 			hasLeft: hears.hasLeft,
-			onLost: (profile) => {
-				this.tellLost(profile);
-				hears.onLost(profile);
+			onLost: (session) => {
+				this.tellLost(session);
+				hears.onLost(session);
 			},
 			onReacquire: hears.onReacquire,
 			onBarred: hears.onBarred,
@@ -167,8 +167,8 @@ export class DriverParts<T extends object> {
 	}
 
 	/** Somebody has taken, put back or removed the record in play, and what this server does with the data has to follow. */
-	private tellLost({ key, state, userIds }: OpenProfile<T>): void {
-		const userId = this.keys.userOf(key, userIds);
+	private tellLost({ key, state, profile }: Session<T>): void {
+		const userId = this.keys.userOf(key, profile.userIds);
 		if (userId === undefined) return;
 		this.follower?.lost(userId);
 		if (state.kind === "lost" && state.reason === "gone") this.onSaved.fire(userId, undefined);
@@ -190,14 +190,14 @@ export class DriverParts<T extends object> {
 		this.lockless.startClosing();
 		for (const slot of this.slots.all()) {
 			slot.unpark();
-			const { profile } = slot;
-			if (profile === undefined) continue;
-			platform.task.spawn(() => profile.release());
-			profile.queue.close();
+			const { session } = slot;
+			if (session === undefined) continue;
+			platform.task.spawn(() => session.profile.release());
+			session.writes.queue.close();
 		}
 		this.slots.waitUntilEmpty(deadline - CUT_SECONDS);
 		this.lockless.waitUntilEmpty(deadline - CUT_SECONDS);
-		for (const profile of this.slots.profiles()) profile.commits.cut();
+		for (const session of this.slots.sessions()) session.cut();
 		this.lockless.cut();
 		this.slots.waitUntilEmpty(deadline);
 		this.acquirer.waitUntilGivenBack(deadline);

@@ -1,6 +1,6 @@
 import { ClearingContext } from "../recovery/context";
 import { SessionContext } from "../session/context";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 import { SchedulerLike } from "../util/scheduler";
 import { Handoff } from "../handoff/handoff";
 import { finishRecord } from "../recovery/finishing";
@@ -25,7 +25,7 @@ export interface LinkParts<T extends object> {
 	readonly acquirer: Acquirer<T>;
 	readonly messages: MessageLink<T>;
 	/** As in `PartsListener`. */
-	readonly handOver: (profile: OpenProfile<T>, isForNobody: boolean) => void;
+	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 }
 
 /** A driver's side of lock handoff: whether it is on, and what messages and silence do to the driver's profiles. */
@@ -72,10 +72,7 @@ export class HandoffLink<T extends object> {
 			// Studio has a MemoryStore of its own, in which no live server beats.
 			if (!platform.isStudio) used.sweep.start();
 			// Those that were loaded before.
-			for (const { tail } of slots.profiles()) {
-				tail.join(used.tails);
-				tail.touch(true);
-			}
+			for (const { writes } of slots.sessions()) writes.joinTails();
 		}
 		this.parts.server.useHandoff(used);
 		this.requests = new ReleaseRequests({
@@ -99,21 +96,21 @@ export class HandoffLink<T extends object> {
 			onSilent: () =>
 				this.spread(
 					WITHDRAW_SECONDS,
-					(profile) => profile.isFlaggedWrongly(),
-					(profile) => profile.correctPresence(),
+					(session) => session.lock.isFlaggedWrongly(),
+					(session) => session.lock.correctPresence(),
 				),
 			onBack: () =>
 				this.spread(
 					RETURN_SECONDS,
-					({ ledger }) => !ledger.maySayPresent && used.flag(),
-					(profile) => profile.queue.keepUp(),
+					({ lock }) => !lock.maySayPresent() && used.flag(),
+					(session) => session.writes.queue.keepUp(),
 				),
 			onCollect: () => {
 				// Nobody comes back to a closing server. So it gives its locks up before another server asks.
-				if (context.isClosing) for (const profile of slots.profiles()) profile.mark();
+				if (context.isClosing) for (const session of slots.sessions()) session.lock.mark();
 			},
 			onTakenForDead: () => {
-				for (const profile of this.parts.slots.profiles()) profile.queue.renewNow();
+				for (const session of this.parts.slots.sessions()) session.writes.queue.renewNow();
 			},
 		});
 		used.start(scheduler);
@@ -122,14 +119,14 @@ export class HandoffLink<T extends object> {
 	/** Rewrites the locks that are meant, spread over so many seconds. Does not yield. */
 	private spread(
 		seconds: number,
-		isMeant: (profile: OpenProfile<T>) => boolean,
-		rewrite: (profile: OpenProfile<T>) => void,
+		isMeant: (session: Session<T>) => boolean,
+		rewrite: (session: Session<T>) => void,
 	): void {
-		const meant = this.parts.slots.profiles().filter((profile) => isMeant(profile));
-		meant.forEach((profile, index) => {
+		const meant = this.parts.slots.sessions().filter((session) => isMeant(session));
+		meant.forEach((session, index) => {
 			const later = (index / meant.size()) * seconds;
 			this.parts.context.store.platform.task.delay(later, () => {
-				if (isMeant(profile)) rewrite(profile);
+				if (isMeant(session)) rewrite(session);
 			});
 		});
 	}

@@ -6,7 +6,7 @@ import { ClearingContext } from "../recovery/context";
 import { Result } from "../result";
 import { Acquirer } from "../session/acquirer";
 import { KeySlots } from "../session/keySlots";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 import { Keys } from "./keys";
 
 /** What messages need of their driver. */
@@ -16,7 +16,7 @@ export interface MessageParts<T extends object> {
 	readonly acquirer: Acquirer<T>;
 	readonly keys: Keys;
 	/** Opens a key that no living server has. Yields. */
-	readonly open: (key: string) => Result<OpenProfile<T>>;
+	readonly open: (key: string) => Result<Session<T>>;
 }
 
 /** A driver's side of messages: they reach the profiles that are open here, whoever sends them. */
@@ -40,12 +40,12 @@ export class MessageLink<T extends object> implements Reach {
 		const slot = this.parts.slots.get(key);
 		const { Lock } = record;
 		if (slot === undefined || Lock === undefined) return false;
-		const { profile } = slot;
-		if (profile?.ledger.holdsLock(Lock) === true) {
-			profile.receive(record.Meta.Inbox);
+		const { session } = slot;
+		if (session?.lock.is(Lock) === true) {
+			session.inbox.receive(record.Meta.Inbox);
 			return true;
 		}
-		if (profile !== undefined || Lock.JobId !== this.parts.context.jobId) return false;
+		if (session !== undefined || Lock.JobId !== this.parts.context.jobId) return false;
 		// The load may have read the record before the message came.
 		this.parts.context.store.platform.task.spawn(() => this.look(key));
 		return true;
@@ -53,19 +53,15 @@ export class MessageLink<T extends object> implements Reach {
 
 	public takeOver(key: string): boolean {
 		const opened = this.parts.open(key);
-		return opened.success && opened.value.release().success;
+		return opened.success && opened.value.profile.release().success;
 	}
 
 	public look(key: string): void {
-		this.profileOf(key)?.readInbox();
+		this.sessionOf(key)?.inbox.read();
 	}
 
 	public save(key: string, id: string): boolean {
-		const profile = this.profileOf(key);
-		if (profile === undefined) return false;
-		// The load may have read the record before the message came.
-		if (!profile.mailbox.knows(id)) profile.readInbox();
-		return profile.save().success && profile.mailbox.hasStored(id);
+		return this.sessionOf(key)?.inbox.store(id) === true;
 	}
 
 	/**
@@ -74,21 +70,21 @@ export class MessageLink<T extends object> implements Reach {
 	 */
 	public receive(key: string, token: string, requester: string | undefined): void {
 		const { context, acquirer } = this.parts;
-		const profile = this.profileOf(key);
-		if (profile?.ledger.owns(token) === true) {
-			profile.readInbox();
-			if (requester !== undefined) profile.save();
-		} else if (profile === undefined) {
+		const session = this.sessionOf(key);
+		if (session?.lock.owns(token) === true) {
+			session.inbox.read();
+			if (requester !== undefined) session.profile.save();
+		} else if (session === undefined) {
 			// Nobody here would ever give up that lock.
 			acquirer.clearOrphan(key, token);
 		}
 		if (requester !== undefined) context.handoff?.reply(context.store.place, key, requester);
 	}
 
-	/** The profile of a key, once its load has ended. Yields until then. */
-	private profileOf(key: string): OpenProfile<T> | undefined {
+	/** The session of a key, once its load has ended. Yields until then. */
+	private sessionOf(key: string): Session<T> | undefined {
 		const slot = this.parts.slots.get(key);
-		slot?.changes.until(() => slot.profile !== undefined || this.parts.slots.get(key) !== slot);
-		return slot?.profile;
+		slot?.changes.until(() => slot.session !== undefined || this.parts.slots.get(key) !== slot);
+		return slot?.session;
 	}
 }

@@ -31,7 +31,7 @@ export function haveSaved<T extends object>({ context, opener, messages }: Drive
 	const { store, jobId } = context;
 	const open = opener.active(key);
 	if (open !== undefined) {
-		withinSeconds(store.platform, SAVE_SECONDS, () => open.save());
+		withinSeconds(store.platform, SAVE_SECONDS, () => open.profile.save());
 		return;
 	}
 	const shape = lookAt(store, key);

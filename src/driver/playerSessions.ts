@@ -4,9 +4,9 @@ import { err, ok, Result } from "../result";
 import { Signal } from "../util/signal";
 import { Waiter } from "../util/waiter";
 import { isStranded } from "../session/adoption";
-import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
+import { Session } from "../session/session";
 import { DriverParts } from "./driverParts";
 import { isHere } from "./isHere";
 import { Kernel } from "./kernel";
@@ -16,17 +16,17 @@ import { loadFailedMessage, SESSION_END_MESSAGES, SessionEndReason } from "./ses
 const STRANDED_SECONDS = 15;
 
 /** One stay of one Player instance on this server. */
-interface PlayerSession<T extends object> {
+interface Stay<T extends object> {
 	readonly player: Player;
 	readonly key: string;
 	/** Whether the player is still here and not ended. */
 	present: boolean;
 	/** Whether the game's server was told of the player; one who was asked for may come before that. */
 	announced: boolean;
-	profile?: OpenProfile<T>;
+	session?: Session<T>;
 	/** The first failure of `reacquire` since the player last had the profile. */
 	strandedBy?: BatonError;
-	readonly loaded: Waiter<Result<OpenProfile<T>>>;
+	readonly loaded: Waiter<Result<Session<T>>>;
 }
 
 /**
@@ -34,9 +34,9 @@ interface PlayerSession<T extends object> {
  * happens to the old instance no longer touches the new one's session.
  */
 export class PlayerSessions<T extends object> {
-	private readonly sessions = new Map<Player, PlayerSession<T>>();
+	private readonly stays = new Map<Player, Stay<T>>();
 	/** The newest session of each user. */
-	private readonly byUser = new Map<number, PlayerSession<T>>();
+	private readonly byUser = new Map<number, Stay<T>>();
 	/** Players whose session is over for good: they are still listed while PlayerRemoving runs. */
 	private readonly departed = new WeakSet<Player>();
 	private readonly platform: Platform;
@@ -63,79 +63,80 @@ export class PlayerSessions<T extends object> {
 	}
 
 	/** The player's profile, once it is loaded and while it is active. */
-	public profileOf(player: Player): OpenProfile<T> | undefined {
-		const profile = this.sessions.get(player)?.profile;
+	public profileOf(player: Player): Profile<T> | undefined {
+		const profile = this.stays.get(player)?.session?.profile;
 		return profile !== undefined && profile.active && profile.player === player ? profile : undefined;
 	}
 
 	/** Yields until the player's profile is loaded, the load has failed or the player has left. */
-	public waitFor(player: Player): Result<OpenProfile<T>> {
-		const session = this.sessions.get(player) ?? this.begin(player);
-		if (session === undefined) {
+	public waitFor(player: Player): Result<Profile<T>> {
+		const stay = this.stays.get(player) ?? this.begin(player);
+		if (stay === undefined) {
 			const { isClosing } = this.parts.context;
 			return err(isClosing && isHere(player) ? this.closedError(player) : this.leftError(player));
 		}
-		const loaded = session.loaded.wait()!;
+		const loaded = stay.loaded.wait()!;
 		if (!loaded.success) return loaded;
 		// Long after the load, the profile may be gone again, or have gone over to a newer instance or to a load by hand.
 		const gone = loaded.value.goneError();
 		if (gone !== undefined) return err(gone);
-		if (loaded.value.player === player) return loaded;
-		return err(session.present ? releasedProfile({ store: this.store, key: session.key }) : this.leftError(player));
+		const { profile } = loaded.value;
+		if (profile.player === player) return ok(profile);
+		return err(stay.present ? releasedProfile({ store: this.store, key: stay.key }) : this.leftError(player));
 	}
 
 	/** The profile's lock was lost, or its record was changed from outside: its session ends. */
-	public profileLost(profile: OpenProfile<T>): void {
-		const player = profile.player;
-		const session = player !== undefined ? this.sessions.get(player) : undefined;
-		if (session === undefined || session.profile !== profile) return;
-		const { state } = profile;
+	public profileLost(session: Session<T>): void {
+		const player = session.profile.player;
+		const stay = player !== undefined ? this.stays.get(player) : undefined;
+		if (stay === undefined || stay.session !== session) return;
+		const { state } = session;
 		const reason = state.kind === "lost" ? state.reason : undefined;
-		this.finish(session, reason === "restored" ? "restored" : reason === "gone" ? "erased" : "lock_lost");
+		this.finish(stay, reason === "restored" ? "restored" : reason === "gone" ? "erased" : "lock_lost");
 	}
 
 	/** Ends the session of a player whom a failed `reacquire` leaves without data, unless they come back. Does not yield. */
-	public afterReacquire(profile: OpenProfile<T>, failure: BatonError | undefined): void {
-		const session = profile.player !== undefined ? this.sessions.get(profile.player) : undefined;
-		if (session?.profile !== profile) return;
-		if (failure === undefined) session.strandedBy = undefined;
-		if (failure === undefined || session.strandedBy !== undefined || !isStranded(profile, failure)) return;
-		session.strandedBy = failure;
+	public afterReacquire(session: Session<T>, failure: BatonError | undefined): void {
+		const stay = session.profile.player !== undefined ? this.stays.get(session.profile.player) : undefined;
+		if (stay?.session !== session) return;
+		if (failure === undefined) stay.strandedBy = undefined;
+		if (failure === undefined || stay.strandedBy !== undefined || !isStranded(session.state, failure)) return;
+		stay.strandedBy = failure;
 		this.platform.task.delay(STRANDED_SECONDS, () => {
-			if (session.strandedBy !== failure) return;
-			session.strandedBy = undefined;
+			if (stay.strandedBy !== failure) return;
+			stay.strandedBy = undefined;
 			const { context, opener } = this.parts;
-			if (!session.present || context.isClosing || opener.active(session.key) !== undefined) return;
+			if (!stay.present || context.isClosing || opener.active(stay.key) !== undefined) return;
 			this.platform.warn(
-				signed(`the session of ${session.player.Name} ends, since reacquire has failed: ${failure.message}`),
+				signed(`the session of ${stay.player.Name} ends, since reacquire has failed: ${failure.message}`),
 			);
-			this.finish(session, "load_failed");
+			this.finish(stay, "load_failed");
 		});
 	}
 
 	/** A trade of the profile is unsettled: the session ends, the lock alone is released, and the next load settles it. */
-	public endUnfinished(profile: OpenProfile<T>): void {
-		this.endWith(profile, "transaction_unfinished");
+	public endUnfinished(session: Session<T>): void {
+		this.endWith(session, "transaction_unfinished");
 	}
 
 	/**
 	 * Another server asks for the profile, for its player or for nobody: ends the session and releases the profile. Does not
 	 * yield.
 	 */
-	public handOver(profile: OpenProfile<T>, isForNobody: boolean): void {
-		this.endWith(profile, isForNobody ? "maintenance" : "handed_over");
+	public handOver(session: Session<T>, isForNobody: boolean): void {
+		this.endWith(session, isForNobody ? "maintenance" : "handed_over");
 	}
 
-	private endWith(profile: OpenProfile<T>, reason: SessionEndReason): void {
-		const player = profile.player;
-		const session = player !== undefined ? this.sessions.get(player) : undefined;
-		if (session !== undefined && session.profile === profile) this.finish(session, reason);
-		this.platform.task.spawn(() => profile.release());
+	private endWith(session: Session<T>, reason: SessionEndReason): void {
+		const player = session.profile.player;
+		const stay = player !== undefined ? this.stays.get(player) : undefined;
+		if (stay !== undefined && stay.session === session) this.finish(stay, reason);
+		this.platform.task.spawn(() => session.profile.release());
 	}
 
 	private announce(player: Player): void {
-		const session = this.sessions.get(player) ?? this.begin(player, true);
-		if (session !== undefined) session.announced = true;
+		const stay = this.stays.get(player) ?? this.begin(player, true);
+		if (stay !== undefined) stay.announced = true;
 	}
 
 	/** Whether the player's session is over for good. Does not yield. */
@@ -143,9 +144,9 @@ export class PlayerSessions<T extends object> {
 		return this.departed.has(player);
 	}
 
-	private begin(player: Player, announced = false): PlayerSession<T> | undefined {
+	private begin(player: Player, announced = false): Stay<T> | undefined {
 		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
-		const session: PlayerSession<T> = {
+		const stay: Stay<T> = {
 			player,
 			// Where the option "key" fails, the load refuses the key with a message for people.
 			key: this.parts.keys.ofUser(player.UserId, player),
@@ -154,39 +155,39 @@ export class PlayerSessions<T extends object> {
 			loaded: new Waiter(this.platform),
 		};
 		const before = this.byUser.get(player.UserId);
-		this.sessions.set(player, session);
-		if (before !== undefined && this.isOlder(session, before)) {
+		this.stays.set(player, stay);
+		if (before !== undefined && this.isOlder(stay, before)) {
 			// The newer one was asked for early: this one takes nothing away from it, nor from the server that it went on to.
-			this.supersede(session);
-			return session;
+			this.supersede(stay);
+			return stay;
 		}
-		this.byUser.set(player.UserId, session);
-		this.platform.task.spawn(() => this.open(session, before));
-		return session;
+		this.byUser.set(player.UserId, stay);
+		this.platform.task.spawn(() => this.open(stay, before));
+		return stay;
 	}
 
-	private open(session: PlayerSession<T>, before: PlayerSession<T> | undefined): void {
+	private open(stay: Stay<T>, before: Stay<T> | undefined): void {
 		if (before !== undefined && before.present) this.supersede(before);
 		// The user is back before the old instance was announced as gone: the profile goes on with the new one.
-		const open = this.openFor(session);
-		if (open !== undefined) return this.settle(session, ok(open));
-		const loaded = this.load(session);
+		const open = this.openFor(stay);
+		if (open !== undefined) return this.settle(stay, ok(open));
+		const loaded = this.load(stay);
 		// Or it was being taken back for the old instance, which is what this load waited for.
-		const back = loaded.success || !session.present ? undefined : this.openFor(session);
-		this.settle(session, back !== undefined ? ok(back) : loaded);
+		const back = loaded.success || !stay.present ? undefined : this.openFor(stay);
+		this.settle(stay, back !== undefined ? ok(back) : loaded);
 	}
 
 	/** Waits for other servers' locks and for this server's own work on the key, all by one deadline. */
-	private load(session: PlayerSession<T>): Result<OpenProfile<T>> {
+	private load(stay: Stay<T>): Result<Session<T>> {
 		const { context, opener, settings } = this.parts;
-		const { player, key } = session;
+		const { player, key } = stay;
 		const started = this.platform.clock();
 		const loaded = opener.open({
 			key,
 			userIds: [player.UserId],
 			waitsForLock: true,
 			localSeconds: settings.localHandoffSeconds ?? settings.lockWaitSeconds,
-			isWanted: () => session.present,
+			isWanted: () => stay.present,
 			player,
 		});
 		const outcome = loaded.success ? "joined" : loaded.error.type;
@@ -195,53 +196,53 @@ export class PlayerSessions<T extends object> {
 	}
 
 	/** The open profile of the session's key, if it is this user's. */
-	private openFor({ player, key }: PlayerSession<T>): OpenProfile<T> | undefined {
+	private openFor({ player, key }: Stay<T>): Session<T> | undefined {
 		const open = this.parts.opener.active(key);
-		return open?.player?.UserId === player.UserId ? open : undefined;
+		return open?.profile.player?.UserId === player.UserId ? open : undefined;
 	}
 
-	private settle(session: PlayerSession<T>, loaded: Result<OpenProfile<T>>): void {
-		const { player } = session;
+	private settle(stay: Stay<T>, loaded: Result<Session<T>>): void {
+		const { player } = stay;
 		if (!loaded.success) {
-			const left = !session.present;
-			session.loaded.resolve(loaded);
-			this.parts.context.gate.hints.loadFailed(session.key, loaded.error);
+			const left = !stay.present;
+			stay.loaded.resolve(loaded);
+			this.parts.context.gate.hints.loadFailed(stay.key, loaded.error);
 			if (left) return;
 			this.onLoadFailed.fire(player, loaded.error);
-			if (loaded.error.type === "profile_locked") this.finish(session, "profile_locked");
-			else this.finish(session, "load_failed", loadFailedMessage(loaded.error.type));
+			if (loaded.error.type === "profile_locked") this.finish(stay, "profile_locked");
+			else this.finish(stay, "load_failed", loadFailedMessage(loaded.error.type));
 			return;
 		}
-		const profile = loaded.value;
-		profile.player = player;
-		session.profile = profile;
-		session.loaded.resolve(loaded);
-		this.onReady.fire(player, profile);
+		const session = loaded.value;
+		session.assign(player);
+		stay.session = session;
+		stay.loaded.resolve(loaded);
+		this.onReady.fire(player, session.profile);
 	}
 
 	private leave(player: Player): void {
-		const session = this.sessions.get(player);
+		const stay = this.stays.get(player);
 		this.departed.add(player);
-		if (session === undefined) return;
-		this.forget(session);
-		session.present = false;
-		session.loaded.resolve(err(this.leftError(player)));
-		const { profile } = session;
-		if (profile === undefined) this.parts.slots.get(session.key)?.unpark();
+		if (stay === undefined) return;
+		this.forget(stay);
+		stay.present = false;
+		stay.loaded.resolve(err(this.leftError(player)));
+		const { session } = stay;
+		if (session === undefined) this.parts.slots.get(stay.key)?.unpark();
 		// After a rejoin the profile is the new instance's.
-		if (profile !== undefined && profile.player === player) profile.release();
+		if (session !== undefined && session.profile.player === player) session.profile.release();
 	}
 
 	/** The same user has joined as a newer instance: the old one's session is over, and the new one has the profile. */
-	private supersede(session: PlayerSession<T>): void {
-		session.present = false;
-		session.loaded.resolve(err(this.leftError(session.player)));
-		if (session.profile === undefined) this.parts.slots.get(session.key)?.unpark();
+	private supersede(stay: Stay<T>): void {
+		stay.present = false;
+		stay.loaded.resolve(err(this.leftError(stay.player)));
+		if (stay.session === undefined) this.parts.slots.get(stay.key)?.unpark();
 	}
 
-	private finish(session: PlayerSession<T>, reason: SessionEndReason, message = SESSION_END_MESSAGES[reason]): void {
-		session.present = false;
-		const { player } = session;
+	private finish(stay: Stay<T>, reason: SessionEndReason, message = SESSION_END_MESSAGES[reason]): void {
+		stay.present = false;
+		const { player } = stay;
 		const handler = this.parts.settings.onSessionEnd;
 		this.kernel.sessions.finish(player, () => {
 			if (handler !== undefined) handler(player, reason, message);
@@ -249,14 +250,14 @@ export class PlayerSessions<T extends object> {
 		});
 	}
 
-	private forget(session: PlayerSession<T>): void {
-		this.sessions.delete(session.player);
-		const { UserId } = session.player;
-		if (this.byUser.get(UserId) === session) this.byUser.delete(UserId);
+	private forget(stay: Stay<T>): void {
+		this.stays.delete(stay.player);
+		const { UserId } = stay.player;
+		if (this.byUser.get(UserId) === stay) this.byUser.delete(UserId);
 	}
 
 	/** Whether a player came before another. They are announced in the order in which they come. */
-	private isOlder({ player, announced }: PlayerSession<T>, other: PlayerSession<T>): boolean {
+	private isOlder({ player, announced }: Stay<T>, other: Stay<T>): boolean {
 		if (other.announced) return false;
 		if (announced) return true;
 		const players = this.platform.players.GetPlayers();

@@ -4,15 +4,13 @@ import { withCommittedMessages } from "../recovery/boundMessages";
 import { ClearingContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Acquirer, LockRequest, LAST_TRY_SECONDS } from "../session/acquirer";
-import { adopt, isRetained, reacquire, ReacquireHooks } from "../session/adoption";
 import { Autosave } from "../session/autosave";
 import { SessionContext } from "../session/context";
 import { KeySlots, Slot } from "../session/keySlots";
-import { Loaded, OpenProfile, SessionOwner } from "../session/openProfile";
-import { roomFor } from "../tails/budget";
+import { Loaded, Session, SessionOwner } from "../session/session";
+import { SessionCore } from "../session/sessionCore";
 import { frameShare } from "../util/frameShare";
 import { inOwnThread } from "../util/ownThread";
-import { Waiter } from "../util/waiter";
 import { HandoffLink } from "./handoffLink";
 import { isHere } from "./isHere";
 import { keyError } from "./keys";
@@ -33,11 +31,11 @@ export interface OpenerParts<T extends object> {
 	/** Whether the session of a player is over for good. */
 	readonly hasLeft: (player: Player) => boolean;
 	/** A profile was closed since its lock is another server's. */
-	readonly onLost: (profile: OpenProfile<T>) => void;
+	readonly onLost: (session: Session<T>) => void;
 	/** A call of `reacquire` has ended. */
-	readonly onReacquire: (profile: OpenProfile<T>, failure: BatonError | undefined) => void;
+	readonly onReacquire: (session: Session<T>, failure: BatonError | undefined) => void;
 	/** A trade left a profile to the next load. */
-	readonly onBarred: (profile: OpenProfile<T>) => void;
+	readonly onBarred: (session: Session<T>) => void;
 }
 
 /** One request to open a key. */
@@ -56,12 +54,12 @@ export class ProfileOpener<T extends object> {
 	public constructor(private readonly parts: OpenerParts<T>) {}
 
 	/** Opens a key. Errors: those of `driver.load`. Yields. */
-	public open(request: OpenRequest): Result<OpenProfile<T>> {
+	public open(request: OpenRequest): Result<Session<T>> {
 		return inOwnThread(this.parts.context.store.platform, () => this.join(request));
 	}
 
 	/** The steps of a join, or of any other load. */
-	private join(request: OpenRequest): Result<OpenProfile<T>> {
+	private join(request: OpenRequest): Result<Session<T>> {
 		const { context, slots, acquirer, lockWaitSeconds } = this.parts;
 		const { platform, name } = context.store;
 		const { key } = request;
@@ -95,23 +93,18 @@ export class ProfileOpener<T extends object> {
 		}
 
 		// Start the session, which delivers the waiting messages.
-		const profile = this.start(slot, request.userIds, { ...gated.value, lock, meta: record.Meta });
+		const loaded: Loaded<T> = { ...gated.value, key, userIds: request.userIds, lock, meta: record.Meta };
+		const session = this.start(slot, loaded);
 		// A committed message that this server cannot apply still has to be freed from its transaction.
 		for (const message of acquired.value.record.Meta.Inbox ?? []) {
-			const isApplied = profile.mailbox.heldIds()?.includes(message.Id) === true;
-			if (message.Tx !== undefined && !isApplied) context.messages.onBound(key, message);
+			if (message.Tx !== undefined && !session.inbox.holds(message.Id)) context.messages.onBound(key, message);
 		}
-		profile.traffic.noteLoad(record.Meta, profile.live.stable, idleSeconds);
-		// Heartbeats may have failed while the lock was on its way, or may be trusted again.
-		profile.correctPresence();
-		// Until their first save, the tail of migrated data is all of them.
-		const isWholeTail = gated.value.stored === undefined && context.tails !== undefined;
-		if (isWholeTail && profile.traffic.saveBytes(profile.live.stable) > roomFor(1, false)) profile.queue.keepUp();
-		return this.settle(slot, ok(profile));
+		session.finishLoad(loaded, idleSeconds);
+		return this.settle(slot, ok(session));
 	}
 
 	/** Ends a load. Those who wait for the key hear of it only once the caller has it, who may release it at once. */
-	private settle(slot: Slot<T>, opened: Result<OpenProfile<T>>): Result<OpenProfile<T>> {
+	private settle(slot: Slot<T>, opened: Result<Session<T>>): Result<Session<T>> {
 		const { context, slots, link } = this.parts;
 		if (!opened.success) slots.free(slot.key, slot);
 		context.store.platform.task.defer(() => {
@@ -134,7 +127,7 @@ export class ProfileOpener<T extends object> {
 				const waited = this.waitForKey(request, started + request.localSeconds);
 				if (!waited.success) return waited;
 				if (waited.value === undefined) break;
-				const released = waited.value.release();
+				const released = waited.value.profile.release();
 				if (!released.success) return released;
 			}
 			const slot = slots.reserve(request.key);
@@ -148,9 +141,9 @@ export class ProfileOpener<T extends object> {
 	}
 
 	/** The open, active profile of a key. */
-	public active(key: string): OpenProfile<T> | undefined {
-		const profile = this.parts.slots.get(key)?.profile;
-		return profile?.active === true ? profile : undefined;
+	public active(key: string): Session<T> | undefined {
+		const session = this.parts.slots.get(key)?.session;
+		return session?.profile.active === true ? session : undefined;
 	}
 
 	/** What this server does with the key, as an error; undefined where it does nothing. */
@@ -161,8 +154,8 @@ export class ProfileOpener<T extends object> {
 			return lockless.all.isEmpty() ? undefined : lockless.takenError(key);
 		}
 		const { name } = this.parts.context.store;
-		const { profile } = slot;
-		const state = profile === undefined ? "being loaded" : profile.active ? "open" : "being released";
+		const { session } = slot;
+		const state = session === undefined ? "being loaded" : session.profile.active ? "open" : "being released";
 		const message = `Baton: "${key}" in store "${name}" is ${state} on this server; driver.get gives an open one`;
 		return new BatonError("already_loaded", message, { store: name, key });
 	}
@@ -171,12 +164,12 @@ export class ProfileOpener<T extends object> {
 	 * Waits until `deadline` for what this server still does with the key; undefined once it is free. A profile whose last
 	 * save failed is not waited for: it is the newest copy, under this server's lock, and goes on.
 	 */
-	private waitForKey(request: OpenRequest, deadline: number): Result<OpenProfile<T> | undefined> {
+	private waitForKey(request: OpenRequest, deadline: number): Result<Session<T> | undefined> {
 		const { key } = request;
 		const { clock } = this.parts.context.store.platform;
-		let hurried: OpenProfile<T> | undefined;
+		let hurried: Session<T> | undefined;
 		// Its release may begin anew at once, and go on failing: it is taken back only once.
-		let retaken: OpenProfile<T> | undefined;
+		let retaken: Session<T> | undefined;
 		for (;;) {
 			const unwanted = this.unwanted(request);
 			if (unwanted !== undefined) return err(unwanted);
@@ -185,41 +178,37 @@ export class ProfileOpener<T extends object> {
 				const taken = this.takenError(key);
 				return taken === undefined ? ok(undefined) : err(taken);
 			}
-			const { profile } = slot;
-			if (profile !== undefined && isRetained(profile) && profile !== retaken) {
-				retaken = profile;
-				if (adopt(profile, math.max(deadline - clock(), LAST_TRY_SECONDS))) return this.back(profile, request);
+			const { session } = slot;
+			if (session !== undefined && session.isRetained() && session !== retaken) {
+				retaken = session;
+				if (session.adopt(math.max(deadline - clock(), LAST_TRY_SECONDS))) return this.back(session, request);
 				continue;
 			}
-			if (profile !== undefined && profile !== hurried && profile.state.kind === "leaving") {
+			if (session !== undefined && session !== hurried && session.state.kind === "leaving") {
 				// Its lock is given up without the rest of a pause, and a write that hangs is overtaken.
-				hurried = profile;
-				profile.queue.hurry();
+				hurried = session;
+				session.writes.queue.hurry();
 				continue;
 			}
 			const left = deadline - clock();
-			if (left <= 0 || profile?.active === true) return err(this.takenError(key)!);
+			if (left <= 0 || session?.profile.active === true) return err(this.takenError(key)!);
 			slot.changes.wait(left);
 		}
 	}
 
 	/** A profile that was about to be released goes on for whoever asked now. */
-	private back(profile: OpenProfile<T>, request: OpenRequest): Result<OpenProfile<T>> {
+	private back(session: Session<T>, request: OpenRequest): Result<Session<T>> {
 		const { context, link } = this.parts;
 		const { task: taskLibrary } = context.store.platform;
 		context.metric("lock.adopted", 1);
-		// Also after a second load by hand.
-		const isTakenOver = profile.isTakenOver || profile.player !== undefined;
-		profile.isTakenOver = isTakenOver && request.player === undefined;
 		// A request of another server ends only a player's profile, and that player has left.
-		profile.player = request.player;
-		if (request.userIds !== undefined) profile.userIds = request.userIds;
+		session.assign(request.player, request.userIds);
 		// Once whoever is back has it in hand; and no message may hold up the load.
 		taskLibrary.defer(() => link.requests?.settled(request.key));
 		const unwanted = this.unwanted(request);
-		if (unwanted === undefined) return ok(profile);
+		if (unwanted === undefined) return ok(session);
 		// Another rejoin may wait for what becomes of it: that one must see it leaving, not open.
-		profile.leave();
+		session.leave();
 		return err(unwanted);
 	}
 
@@ -238,60 +227,45 @@ export class ProfileOpener<T extends object> {
 		};
 	}
 
-	private start(first: Slot<T>, userIds: OpenRequest["userIds"], loaded: Loaded<T>): OpenProfile<T> {
+	private start(first: Slot<T>, loaded: Loaded<T>): Session<T> {
 		const { context, slots, autosave } = this.parts;
 		const { key } = first;
 		let slot = first;
-		/** Calls of `reacquire` share the one that is under way. */
-		let reacquiring: Waiter<Result<undefined>> | undefined;
 		const occupy = (free: Slot<T>): void => {
 			slot = free;
-			slot.profile = profile;
-			profile.changes = slot.changes;
-			autosave.add(profile);
-		};
-		const hooks: ReacquireHooks = {
-			unwanted: () => this.unwantedAgain(profile),
-			reopen: () => {
-				const problem = this.unwantedAgain(profile) ?? this.takenError(key);
-				if (problem === undefined) occupy(slots.reserve(key));
-				return problem;
-			},
+			slot.session = session;
+			autosave.add(session.writes);
 		};
 		const owner: SessionOwner = {
-			reacquire: () => {
-				if (reacquiring !== undefined) return reacquiring.wait()!;
-				const shared = new Waiter<Result<undefined>>(context.store.platform);
-				reacquiring = shared;
-				return inOwnThread(context.store.platform, () => {
-					const taken = reacquire(profile, hooks);
-					reacquiring = undefined;
-					this.parts.onReacquire(profile, taken.success ? undefined : taken.error);
-					shared.resolve(taken);
-					return taken;
-				});
+			unwanted: () => this.unwantedAgain(session),
+			reopen: () => {
+				const problem = this.unwantedAgain(session) ?? this.takenError(key);
+				if (problem !== undefined) return err(problem);
+				occupy(slots.reserve(key));
+				return ok(slot.changes);
 			},
-			onBarred: () => this.parts.onBarred(profile),
-			onEnded: (lost) => this.ended(slot, profile, lost),
+			onReacquire: (failure) => this.parts.onReacquire(session, failure),
+			onBarred: () => this.parts.onBarred(session),
+			onEnded: (lost) => this.ended(slot, session, lost),
 		};
-		const profile: OpenProfile<T> = new OpenProfile(context, owner, slot.changes, key, userIds, loaded);
+		const session: Session<T> = new SessionCore(context, owner, slot.changes, loaded);
 		occupy(first);
-		return profile;
+		return session;
 	}
 
-	private ended(slot: Slot<T>, profile: OpenProfile<T>, lost: BatonError | undefined): void {
+	private ended(slot: Slot<T>, session: Session<T>, lost: BatonError | undefined): void {
 		const { context, autosave, slots, link, onLost } = this.parts;
-		autosave.remove(profile);
+		autosave.remove(session.writes);
 		context.metric(lost === undefined ? "lock.released" : "lock.lost", 1);
 		// First: whoever hears that it is lost may load the key again at once.
-		slots.free(profile.key, slot);
-		this.clearRestored(profile);
-		if (lost !== undefined) onLost(profile);
-		link.requests?.lockEnded(profile.key, profile.ledger.token());
+		slots.free(session.key, slot);
+		this.clearRestored(session);
+		if (lost !== undefined) onLost(session);
+		link.requests?.lockEnded(session.key, session.lock.token());
 	}
 
 	/** A version that was put back may have a lock of this server, which no session has any more. Does not yield. */
-	private clearRestored({ key, state }: OpenProfile<T>): void {
+	private clearRestored({ key, state }: Session<T>): void {
 		const { context, acquirer } = this.parts;
 		const holder = state.kind === "lost" && state.reason === "restored" ? state.why.holder : undefined;
 		if (holder?.jobId !== context.jobId) return;
@@ -299,7 +273,8 @@ export class ProfileOpener<T extends object> {
 	}
 
 	/** Why a profile that was about to be released is not wanted back. */
-	private unwantedAgain({ key, player }: OpenProfile<T>): BatonError | undefined {
+	private unwantedAgain({ key, profile }: Session<T>): BatonError | undefined {
+		const { player } = profile;
 		const isWanted = () => player === undefined || (!this.parts.hasLeft(player) && isHere(player));
 		return this.unwanted({ key, player, isWanted });
 	}

@@ -2,12 +2,10 @@ import { Handoff } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { checkKey } from "../backend/limits";
 import { KeySlots } from "../session/keySlots";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 
 /** How many ended locks a driver remembers, so that a late request for one is answered without asking the store. */
 const REMEMBERED_TOKENS = 500;
-/** If a release takes longer than this, in seconds, the lock is given up through MemoryStore as well. */
-const RELEASE_SECONDS = 1;
 
 /** What release requests need of their driver. */
 export interface RequestsContext<T extends object> {
@@ -16,7 +14,7 @@ export interface RequestsContext<T extends object> {
 	readonly slots: KeySlots<T>;
 	readonly handoff: Handoff;
 	/** Ends the session of the profile's player, and releases the profile. `isForNobody` as in the request. */
-	readonly handOver: (profile: OpenProfile<T>, isForNobody: boolean) => void;
+	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 	/**
 	 * Clears a lock of this server under a token that nothing here owns; yields until that is answered or has failed.
 	 * Returns whether it was there, or may have been.
@@ -52,31 +50,31 @@ export class ReleaseRequests<T extends object> {
 		const request: Waiting = { requester, token, isForNobody };
 		const slot = this.context.slots.get(key);
 		if (slot === undefined) return this.answerFreed(key, requester, token);
-		const { profile } = slot;
-		if (profile === undefined) return this.record(key, request);
-		const isLeaving = profile.state.kind === "leaving";
+		const { session } = slot;
+		if (session === undefined) return this.record(key, request);
+		const isLeaving = session.state.kind === "leaving";
 		// If the player came back and left again, the record may still have the earlier lock.
 		const isMeant =
-			token === undefined || profile.ledger.token() === token || (isLeaving && profile.ledger.owns(token));
+			token === undefined || session.lock.token() === token || (isLeaving && session.lock.owns(token));
 		if (!isMeant) {
 			// Under an earlier token of this very profile its lock may still be on the record, and is not to be cleared.
-			if (profile.ledger.owns(token)) this.reply(key, requester);
+			if (session.lock.owns(token)) this.reply(key, requester);
 			else this.answerFreed(key, requester, token);
 			return;
 		}
 		// Whoever takes it over has to have it in hand before it can be taken away.
-		if (profile.state.kind === "returning") return this.record(key, request);
+		if (session.state.kind === "returning") return this.record(key, request);
 		if (isLeaving) {
 			this.record(key, request);
-			profile.queue.hurry();
-			return this.giveUp(profile);
+			session.writes.queue.hurry();
+			return this.giveUp(session);
 		}
 		// Without a token it may be about any session, so it ends none.
 		if (token === undefined) return;
 		this.record(key, request);
-		if (profile.player !== undefined) this.context.handOver(profile, isForNobody);
-		else profile.onReleaseRequested.fire(requester);
-		this.giveUp(profile);
+		if (session.profile.player !== undefined) this.context.handOver(session, isForNobody);
+		else session.requestRelease(requester);
+		this.giveUp(session);
 	}
 
 	/** A load of the key has settled: who asked meanwhile is answered, or acted for. Does not yield. */
@@ -100,13 +98,8 @@ export class ReleaseRequests<T extends object> {
 	}
 
 	/** If the release of a profile fails or hangs, gives its lock up through MemoryStore. Yields. */
-	private giveUp(profile: OpenProfile<T>): void {
-		const { handoff } = this.context;
-		if (profile.state.kind !== "leaving") return;
-		profile.live.awaitStable();
-		// Ends early if the try under way has ended.
-		profile.changes.wait(RELEASE_SECONDS);
-		if (handoff.reachesMemory() && profile.mark() && profile.tail.writeMark()) this.answer(profile.key, true);
+	private giveUp(session: Session<T>): void {
+		if (session.lock.giveUp()) this.answer(session.key, true);
 	}
 
 	/** Tells everyone who asked for the key that it is free. `isMarked`: given up through MemoryStore. Does not yield. */

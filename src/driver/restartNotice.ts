@@ -22,9 +22,9 @@ export function heedRestarts<T extends object>(
 		const calmIn = math.max(0, UnixTimestampMillis / 1000 - time() - CALM_SECONDS);
 		const saving = math.min(SAVING_SECONDS, calmIn);
 		taskLibrary.delay(calmIn - saving, () => {
-			const unsaved = slots.profiles().filter((profile) => profile.isDirty());
-			unsaved.forEach((profile, place) => {
-				taskLibrary.delay((place / unsaved.size()) * saving, () => profile.queue.keepUp());
+			const unsaved = slots.sessions().filter((session) => session.writes.isDirty());
+			unsaved.forEach((session, place) => {
+				taskLibrary.delay((place / unsaved.size()) * saving, () => session.writes.queue.keepUp());
 			});
 		});
 		taskLibrary.delay(calmIn, () => (context.isRestarting = true));

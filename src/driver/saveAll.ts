@@ -7,8 +7,9 @@ import { DriverParts } from "./driverParts";
 export function saveAll<T extends object>({ context, slots, lockless }: DriverParts<T>): Result<number> {
 	const { name, platform } = context.store;
 	const failures = new Array<BatonError>();
-	const profiles = [...slots.profiles(), ...lockless.profiles()];
-	const dirty = profiles.filter((profile) => profile.active && profile.isDirty());
+	const locked = slots.sessions().mapFiltered(({ profile, writes }) => (writes.isDirty() ? profile : undefined));
+	const shared = lockless.profiles().filter((profile) => profile.isDirty());
+	const dirty = [...locked, ...shared].filter((profile) => profile.active);
 	runAll(
 		platform,
 		dirty.map((profile) => () => {

@@ -2,7 +2,7 @@ import { Store } from "../backend/store";
 import { signed } from "../errors";
 import { MessageDriver, Subscription } from "../handoff/messageDriver";
 import { KeySlots, Slot } from "../session/keySlots";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 import { ForeignContext } from "../sharing/foreignWait";
 import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { sharedBackend } from "../sharing/sharedBackend";
@@ -18,7 +18,7 @@ export interface SharingParts<T extends object> {
 	/** Whether other servers can have these records. */
 	readonly hasPeers: boolean;
 	/** As in `PartsListener`. */
-	readonly handOver: (profile: OpenProfile<T>, isForNobody: boolean) => void;
+	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 }
 
 /** A driver's side of the option `shareWith`: its sessions answer servers on ProfileStore and ProfileService. */
@@ -72,10 +72,10 @@ export class SharingLink<T extends object> {
 		const { Token } = Lock!;
 		const slot = slots.get(key);
 		if (slot === undefined) return;
-		slot.changes.until(() => slot.profile !== undefined || slots.get(key) !== slot);
+		slot.changes.until(() => slot.session !== undefined || slots.get(key) !== slot);
 		if (!this.holds(slot, Token)) return;
 		const requester = MetaData.ForceLoadSession?.[1];
-		if (requester !== undefined && requester !== jobId) this.handOver(slot.profile!, requester);
+		if (requester !== undefined && requester !== jobId) this.handOver(slot.session!, requester);
 		if (Pending !== undefined) this.raw.platform.task.spawn(() => this.reopen(slot, Token, Pending.Id));
 		if (this.served.has(Token)) return;
 		this.served.add(Token);
@@ -89,19 +89,19 @@ export class SharingLink<T extends object> {
 		if (this.served.has(name)) return;
 		this.served.add(name);
 		do slot.changes.wait(REOPEN_SECONDS);
-		while (this.holds(slot, token) && slot.profile!.state.kind !== "open");
+		while (this.holds(slot, token) && slot.session!.state.kind !== "open");
 		this.served.delete(name);
-		if (this.holds(slot, token)) slot.profile!.queue.keepUp();
+		if (this.holds(slot, token)) slot.session!.writes.queue.keepUp();
 	}
 
 	private holds(slot: Slot<T>, token: string): boolean {
-		return this.parts.slots.get(slot.key) === slot && slot.profile?.ledger.token() === token;
+		return this.parts.slots.get(slot.key) === slot && slot.session?.lock.token() === token;
 	}
 
 	/** Listens to a lock's topic and keeps its record fresh. Yields until the lock has ended. */
 	private serve(slot: Slot<T>, token: string): void {
 		const { clock } = this.raw.platform;
-		const { ledger, queue } = slot.profile!;
+		const { ledger, queue } = slot.session!.writes;
 		const hasEnded = (): boolean => !this.holds(slot, token);
 		const dueAt = (since: number): number => math.max(ledger.lastWritten, since) + this.times.saveSeconds;
 		let subscription: Subscription | undefined;
@@ -120,7 +120,7 @@ export class SharingLink<T extends object> {
 	private subscribe(slot: Slot<T>, token: string): Subscription | undefined {
 		const subscribed = this.messages.subscribe(sessionTopic(token), (message) => {
 			if (!typeIs(message, "table") || !this.holds(slot, token)) return;
-			if ((message as SessionMessage).EndSession === true) this.handOver(slot.profile!, "ProfileStore");
+			if ((message as SessionMessage).EndSession === true) this.handOver(slot.session!, "ProfileStore");
 			else this.onNudge.fire(slot.key);
 		});
 		if (!subscribed.success && !this.isDeaf && !this.raw.platform.isStudio) {
@@ -131,9 +131,9 @@ export class SharingLink<T extends object> {
 		return subscribed.success ? subscribed.value : undefined;
 	}
 
-	private handOver(profile: OpenProfile<T>, requester: string): void {
-		if (profile.state.kind === "leaving") return profile.queue.hurry();
-		if (profile.player !== undefined) this.parts.handOver(profile, false);
-		else profile.onReleaseRequested.fire(requester);
+	private handOver(session: Session<T>, requester: string): void {
+		if (session.state.kind === "leaving") return session.writes.queue.hurry();
+		if (session.profile.player !== undefined) this.parts.handOver(session, false);
+		else session.requestRelease(requester);
 	}
 }

@@ -7,7 +7,7 @@ import { RecordContext } from "../recovery/context";
 import { restore } from "../repair/restore";
 import { nothingThen, Snapshot, snapshotAt } from "../repair/snapshot";
 import { err, ok, Result } from "../result";
-import { OpenProfile } from "../session/openProfile";
+import { Session } from "../session/session";
 import { DriverParts } from "./driverParts";
 import { OpenRequest } from "./profileOpener";
 
@@ -69,7 +69,7 @@ export function restoreAt<T extends object>(
 	{ context, opener, acquirer, settings }: DriverParts<T>,
 	request: OpenRequest,
 	unixSeconds: number,
-	endSession: (profile: OpenProfile<T>) => void,
+	endSession: (session: Session<T>) => void,
 ): Result<DeepReadonly<T>> {
 	const { key, userIds, abandons, waitsForLock } = request;
 	const old = loadedAt(context, key, unixSeconds, abandons);
@@ -77,7 +77,7 @@ export function restoreAt<T extends object>(
 	const snapshot = old.value;
 	if (snapshot === undefined) return err(nothingThen(context.store.name, key, unixSeconds));
 	const open = opener.active(key);
-	if (waitsForLock && open?.player !== undefined) {
+	if (waitsForLock && open?.profile.player !== undefined) {
 		endSession(open);
 		open.changes.until(() => open.hasEnded(), context.store.platform.clock() + settings.lockWaitSeconds);
 	}

@@ -2,7 +2,7 @@ import { unescapeOdd } from "../data/oddValues";
 import { BatonError, ErrorType } from "../errors";
 import { Carried } from "../record/carried";
 import { isUnresolved } from "../record/write";
-import { OpenProfile } from "../session/openProfile";
+import { Session as CoreSession } from "../session/session";
 import { SessionTag, SharedRecord } from "../sharing/format";
 import { Waiter } from "../util/waiter";
 import { storedCopy } from "./normalize";
@@ -146,7 +146,7 @@ export class Loads {
 		caller.onLocked = "ForceLoad";
 	}
 
-	private begin(key: string, profile: OpenProfile<object>, watch: Watch): void {
+	private begin(key: string, core: CoreSession<object>, watch: Watch): void {
 		const { driver } = this;
 		const { library, sessions } = driver;
 		const caller = this.callers.get(key)!;
@@ -154,10 +154,12 @@ export class Loads {
 		const earlier = sessions.get(key);
 		const session: Session = new Session({
 			library,
-			profile,
+			core,
+			gate: driver.parts.context.gate,
+			store: driver.id.name,
 			watch,
 			storeFields: (fields) => {
-				const token = profile.ledger.token();
+				const token = core.lock.token();
 				const plain = unescapeOdd(fields) as Carried;
 				driver.rewrite(key, (record) => (record.Lock?.Token === token ? withFields(record, plain) : undefined));
 			},

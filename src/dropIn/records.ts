@@ -88,7 +88,7 @@ export class Records {
 		const { opener, context } = this.driver.parts;
 		const opened = opener.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true });
 		if (!opened.success) context.gate.hints.loadFailed(key, opened.error);
-		return opened.success && opened.value.release().success;
+		return opened.success && opened.value.profile.release().success;
 	}
 
 	private tellHolder(key: string, record: RawRecord): void {

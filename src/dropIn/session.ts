@@ -1,5 +1,6 @@
 import { CARRIED, Carried, carriedIn } from "../record/carried";
-import { OpenProfile } from "../session/openProfile";
+import { DataGate } from "../record/dataGate";
+import { Session as CoreSession } from "../session/session";
 import { SignalConnection } from "../util/signal";
 import { changedFields, fieldsOf } from "./fields";
 import { Library } from "./library";
@@ -28,7 +29,9 @@ export interface SessionHost {
 
 export interface SessionContext {
 	readonly library: Library;
-	readonly profile: OpenProfile<object>;
+	readonly core: CoreSession<object>;
+	readonly gate: DataGate<object>;
+	readonly store: string;
 	readonly watch: Watch;
 	/** Stores fields in a write of their own, under the session's lock. Yields. */
 	readonly storeFields: (fields: Carried) => void;
@@ -64,12 +67,11 @@ export class Session implements Scanned {
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
-		const { library, profile, watch } = context;
-		const { gate, store } = profile.context;
-		const { key } = profile;
-		const current = profile.live.latest;
+		const { library, core, watch, gate, store } = context;
+		const { key } = core;
+		const current = core.live.latest;
 		this.scanner = scannerOf(library.platform);
-		this.report = library.reporter(store.name, key);
+		this.report = library.reporter(store, key);
 		// A session whose release has failed goes on with what it carries.
 		this.carried = carriedIn(current);
 		this.inherited = this.carried ?? {};
@@ -86,7 +88,8 @@ export class Session implements Scanned {
 	}
 
 	public begin(host: SessionHost): void {
-		const { profile, library } = this.context;
+		const { core, library } = this.context;
+		const { profile } = core;
 		this.host = host;
 		this.connections = [
 			profile.onReleaseRequested.connect(() => this.finish("External")),
@@ -105,13 +108,13 @@ export class Session implements Scanned {
 	/** Starts a save. Its answer brings new messages. Does not yield. */
 	public save(): void {
 		if (this.phase !== "active") return;
-		const { queue } = this.context.profile;
+		const { writes } = this.context.core;
 		this.planSave(1);
 		this.host.beforeSave?.();
 		this.afterScan(() => {
 			// The answer of a write that is under way may be older than a message.
-			if (queue.isWorking()) queue.take(() => true);
-			if (this.phase !== "closed") this.awaitSave();
+			if (writes.queue.isWorking()) writes.awaitQuiet();
+			if (this.phase !== "closed") writes.saveUntilStored();
 			if (this.phase !== "closed") this.host.afterSave(this.stored(), false);
 		});
 	}
@@ -126,34 +129,25 @@ export class Session implements Scanned {
 		this.afterScan(() => {
 			this.phase = "releasing";
 			this.scanner.remove(this);
-			this.context.profile.release();
+			this.context.core.profile.release();
 		});
 	}
 
 	/** Yields until an ended session has handed over its last data, or with `isStored` until they are stored. */
 	public awaitEnd(isStored: boolean): void {
-		const { profile, library } = this.context;
+		const { core, library } = this.context;
 		while (this.phase === "ended") library.platform.task.wait();
-		if (isStored) profile.changes.until(() => this.phase !== "releasing" || profile.active);
+		if (isStored) core.changes.until(() => this.phase !== "releasing" || core.profile.active);
 	}
 
 	/** A new load goes on with the driver's session. The game may still wait for the last save. Does not yield. */
 	public passOn(): void {
-		const { profile, library } = this.context;
+		const { core, library } = this.context;
 		this.detach();
 		library.platform.task.spawn(() => {
-			if (profile.hasUnsaved() || !profile.live.isStable()) this.awaitSave();
+			if (core.writes.hasChanges()) core.writes.saveUntilStored();
 			this.host.afterSave(this.stored(), true);
 		});
-	}
-
-	/** The driver tries until the save lands or the lock has ended. */
-	private awaitSave(): void {
-		const { profile } = this.context;
-		profile.live.awaitStable();
-		if (profile.hasEnded() || profile.queue.save().success) return;
-		const { lastWritten } = profile.ledger;
-		profile.changes.until(() => profile.hasEnded() || profile.ledger.lastWritten !== lastWritten);
 	}
 
 	private detach(): void {
@@ -165,7 +159,7 @@ export class Session implements Scanned {
 
 	public scan(pass: number): void {
 		const { host } = this;
-		const { library, profile } = this.context;
+		const { library, core, gate } = this.context;
 		if (pass > this.savePass && host.fillsOnSave?.() === true) {
 			if (library.constants.ON_SAVE_BEFORE_SCAN === 0) {
 				library.warnOnce(ON_SAVE_WARNING);
@@ -184,16 +178,16 @@ export class Session implements Scanned {
 			this.carried = { ...this.carried, ...changed };
 		}
 		const whole = this.carried === undefined || this.isList() ? data : { ...data, [CARRIED]: this.carried };
-		const admitted = profile.context.gate.admit(profile.key, whole, profile.live.latest);
+		const admitted = gate.admit(core.key, whole, core.live.latest);
 		if (admitted.success) this.scanned = admitted.value;
 		else this.report("Data", "is larger than a record's 4 MB", true);
 	}
 
 	public commit(): void {
 		const { scanned } = this;
-		const { profile } = this.context;
+		const { core } = this.context;
 		this.scanned = undefined;
-		if (scanned !== undefined && this.phase !== "closed" && profile.active) profile.live.change(scanned);
+		if (scanned !== undefined && this.phase !== "closed" && core.profile.active) core.live.change(scanned);
 	}
 
 	private liveFields(): Carried {

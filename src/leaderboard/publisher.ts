@@ -61,30 +61,30 @@ export class Publisher<T extends object> implements RecordFollower {
 
 	private written(key: string, isAnswered: boolean): void {
 		const slot = this.parts.slots.get(key);
-		const profile = slot?.profile;
-		const userId = this.parts.keys.userOf(key, profile?.userIds);
+		const session = slot?.session;
+		const userId = this.parts.keys.userOf(key, session?.profile.userIds);
 		if (userId === undefined) return;
 		const sync = this.syncOf(userId);
 		if (!isAnswered) sync.recheckLater();
 		if (slot === undefined) return this.distrust(userId).runAtPace(ABSENT_PACE_SECONDS);
 		// A load repairs what a crash has left. That can wait: a save or the release often comes first.
-		if (profile === undefined)
+		if (session === undefined)
 			return this.distrust(userId).runIn(this.parts.context.isClosing ? 0 : SESSION_PACE_SECONDS);
 		// In these cases others may have read, and published, data that no answered save has had.
-		if (!isAnswered || profile.hasDecidedPending() || profile.mailbox.hasUnsaved()) {
+		if (!isAnswered || session.writes.hasDecidedPending() || session.inbox.hasUnsaved()) {
 			this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		}
 		// If this write has brought a message, the session hears of it next.
 		this.platform.task.defer(() => {
-			if (profile.mailbox.hasUnsaved()) this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
+			if (session.inbox.hasUnsaved()) this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		});
-		if (profile.active || !isAnswered) return;
+		if (session.profile.active || !isAnswered) return;
 		sync.changed();
 		sync.runIn(0);
 	}
 
 	private saved(userId: number, data: object | undefined): void {
-		const profile = this.parts.slots.get(this.parts.keys.ofUser(userId))?.profile;
+		const profile = this.parts.slots.get(this.parts.keys.ofUser(userId))?.session?.profile;
 		// Without the lock, these data may be outdated by the next round.
 		if (profile === undefined && data !== undefined) return this.distrust(userId).runAtPace(ABSENT_PACE_SECONDS);
 		const sync = data !== undefined ? this.syncOf(userId) : this.distrust(userId);
@@ -143,8 +143,8 @@ export class Publisher<T extends object> implements RecordFollower {
 	}
 
 	private forOpenProfiles(visit: (sync: UserSync, data: object) => void): void {
-		for (const { key, userIds, live } of this.parts.slots.profiles()) {
-			const userId = this.parts.keys.userOf(key, userIds);
+		for (const { key, profile, live } of this.parts.slots.sessions()) {
+			const userId = this.parts.keys.userOf(key, profile.userIds);
 			if (userId !== undefined) visit(this.syncOf(userId), live.stable as object);
 		}
 	}

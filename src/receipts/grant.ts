@@ -1,4 +1,4 @@
-import { OpenProfile } from "../session/openProfile";
+import { CommitSide } from "../session/commitSide";
 import { DeepReadonly } from "../data/deepReadonly";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
@@ -19,17 +19,17 @@ import { whileDeciding, whileReserved } from "../transaction/whileReserved";
  * closed.
  */
 export function grant<T extends object>(
-	profile: OpenProfile<T>,
+	profile: CommitSide<T>,
 	id: string,
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
 ): Result<true> {
 	const { platform } = profile.context.store;
-	const participant = new SessionParticipant(profile);
+	const participant = new SessionParticipant(profile, profile);
 	return whileReserved(platform, [participant], busy, () => {
 		// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
 		if (participant.ids().includes(id)) return ok(true);
-		const full = awaitRoom(platform, [profile.commits], COPIES.alone);
+		const full = awaitRoom(platform, [profile], COPIES.alone);
 		if (full !== undefined) return err(full);
 		const after = whileDeciding(platform, [participant], what, () =>
 			change(profile.context.gate.forGame(profile.live.latest)),

@@ -102,8 +102,8 @@ function process<T extends object>(
 	// No time limit: Roblox waits for the answer, and asks again only at the next join or purchase.
 	const loaded = profileOf(driver, receipt.PlayerId);
 	if (!loaded.success) return loaded;
-	const profile = loaded.value as OpenProfile<T>;
-	profile.changes.until(() => !profile.isHeld());
+	const profile = OpenProfile.commitsOf<T>(loaded.value)!;
+	profile.awaitFree();
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	return grant(profile, id, `the function of ${product}`, (data) =>

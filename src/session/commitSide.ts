@@ -3,53 +3,32 @@ import { BatonError } from "../errors";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { Decided } from "../record/shape";
 import { DataPart, Lost, standingOf, WriteDecision } from "../record/write";
-import { err, Result } from "../result";
+import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Patience, retried, TRY_SECONDS } from "../util/retry";
+import { Signal } from "../util/signal";
 import { Commit } from "./commit";
 import { SessionContext } from "./context";
-import { KeyTraffic } from "./keyTraffic";
-import { Ledger } from "./ledger";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { cutShort, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
-import { WriteQueue } from "./queue";
-import { Sender, SessionWrite } from "./sender";
-import { closedBy, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
-import { TailLink } from "./tailLink";
-import { Unsaved } from "./unsaved";
+import { SessionWrite } from "./sender";
+import { closedBy, hasEnded, isHeld, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
+import { Writer } from "./writer";
 
 /** What a {@link CommitSide} asks of its session. Nothing here yields. */
 export interface CommitHost<T extends object> {
 	readonly context: SessionContext<T>;
 	readonly name: ProfileName;
 	readonly state: SessionState;
-	readonly userIds?: ReadonlyArray<number>;
 	readonly changes: Changes;
+	readonly profile: { readonly userIds?: ReadonlyArray<number>; readonly onSaved: Signal<[]> };
+	readonly live: LiveData<DeepReadonly<T>>;
+	readonly writes: Writer<T>;
 	dispatch(event: SessionEvent): void;
 	reserveError(): BatonError | undefined;
 	closedError(): BatonError | undefined;
-	hasEnded(): boolean;
-	isHeld(): boolean;
-	isFlaggedWrongly(): boolean;
-	partOf(data: object): DataPart;
 	lose(lost: Lost): BatonError;
-}
-
-/** The parts of a session that a commit's writes pass through. */
-export interface CommitParts<T extends object> {
-	readonly live: LiveData<DeepReadonly<T>>;
-	readonly queue: WriteQueue;
-	readonly sender: Sender;
-	readonly ledger: Ledger;
-	readonly tail: TailLink;
-	readonly unsaved: Unsaved;
-	readonly traffic: KeyTraffic;
-	readonly mailbox: Mailbox<T>;
-	/** A step has stored the stable data, as a save would have. */
-	readonly onSaved: () => void;
-	/** A trade left the session to the next load. */
-	readonly onBarred: () => void;
 }
 
 /** All that trades, transactions and purchases may do with a session. A method yields only if it says so. */
@@ -63,17 +42,19 @@ export class CommitSide<T extends object> {
 
 	public constructor(
 		private readonly session: CommitHost<T>,
-		private readonly parts: CommitParts<T>,
+		private readonly mailbox: Pick<Mailbox<T>, "keptCount">,
+		/** A trade left the session to the next load. */
+		private readonly onBarred: () => void,
 		/** Ids of the trades and transactions that the record has seen committed. */
 		public ids: ReadonlyArray<string>,
 	) {
 		this.key = session.name.key;
 		this.context = session.context;
-		this.live = parts.live;
+		this.live = session.live;
 	}
 
 	public userIds(): ReadonlyArray<number> {
-		return this.session.userIds ?? [];
+		return this.session.profile.userIds ?? [];
 	}
 
 	/** Why no commit can begin; undefined if one can. Throws inside an update's function. */
@@ -81,13 +62,24 @@ export class CommitSide<T extends object> {
 		return this.session.reserveError();
 	}
 
+	/** Why the session cannot be saved; undefined while it can. */
+	public closedError(): BatonError | undefined {
+		return this.session.closedError();
+	}
+
+	/** Yields until no other commit has it. */
+	public awaitFree(): void {
+		const { session } = this;
+		session.changes.until(() => !isHeld(session.state));
+	}
+
 	/** Why the commit no longer has it; undefined while it does. */
 	public leftError(): BatonError | undefined {
-		return this.session.isHeld() ? undefined : this.session.closedError();
+		return isHeld(this.session.state) ? undefined : this.session.closedError();
 	}
 
 	public hasEnded(): boolean {
-		return this.session.hasEnded();
+		return hasEnded(this.session.state);
 	}
 
 	/** Yields until the lock is given up or lost. */
@@ -97,23 +89,23 @@ export class CommitSide<T extends object> {
 
 	/** Whether the record may lack the latest data, or the lock's token. */
 	public hasUnsaved(): boolean {
-		const { live, ledger } = this.parts;
-		return !live.isStable() || !ledger.isStored(live.stable) || ledger.isAdopting();
+		const { writes } = this.session;
+		return writes.hasChanges() || writes.ledger.isAdopting();
 	}
 
 	/** Seconds until the key's write quota has room for so many copies of the record. */
 	public secondsUntilRoom(copies: number): number {
-		return this.parts.traffic.secondsUntilRoom(this.live.latest, copies);
+		return this.session.writes.traffic.secondsUntilRoom(this.live.latest, copies);
 	}
 
 	/** How many messages its record keeps for others. */
 	public keptCount(): number {
-		return this.parts.mailbox.keptCount;
+		return this.mailbox.keptCount;
 	}
 
 	/** What a write stores of `data`. */
 	public partOf(data: object): DataPart {
-		return this.session.partOf(data);
+		return this.session.writes.partOf(data);
 	}
 
 	/** Takes the session for a commit; false where another has it, or it is closed. */
@@ -133,7 +125,7 @@ export class CommitSide<T extends object> {
 
 	/** Yields until no write of it is at the store. */
 	public awaitWrites(): void {
-		this.parts.queue.take(() => {});
+		this.session.writes.awaitQuiet();
 	}
 
 	/** Yields until its commit may write. Saves of earlier changes go on until then. */
@@ -153,17 +145,17 @@ export class CommitSide<T extends object> {
 	 */
 	public step(write: SessionWrite, patience: Patience, isLast = false): Result<WriteDecision> {
 		const { session, live } = this;
-		const { queue, tail, unsaved, onSaved } = this.parts;
+		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {
 			if (session.state.kind === "reserved" && !session.state.sent) {
 				tail.writeAheadOfTrade();
-				unsaved.freeze(session.partOf(live.stable));
+				unsaved.freeze(session.writes.partOf(live.stable));
 			}
-			if (!session.isHeld()) return err(leftTrade(session.name));
+			if (!isHeld(session.state)) return err(leftTrade(session.name));
 			session.dispatch({ kind: "send" });
 			const answer = this.insist(patience, isLast, () => this.send(write));
 			// Otherwise one trade after another could keep a save waiting.
-			if (answer.success && answer.value.write !== undefined && write.part !== undefined) onSaved();
+			if (answer.success && answer.value.write !== undefined && write.part !== undefined) this.answerSaves();
 			return answer;
 		});
 	}
@@ -172,9 +164,9 @@ export class CommitSide<T extends object> {
 	public confirmLock(patience: Patience): BatonError | undefined {
 		const found = this.insist(patience, false, () => this.context.store.read(this.key, TRY_SECONDS));
 		// That its lock is gone is this server's own doing then.
-		if (!this.session.isHeld()) return leftTrade(this.session.name);
+		if (!isHeld(this.session.state)) return leftTrade(this.session.name);
 		if (!found.success) return found.error;
-		const standing = standingOf(found.value?.value, this.parts.ledger.nextId());
+		const standing = standingOf(found.value?.value, this.session.writes.ledger.nextId());
 		return standing.kind === "lost" ? this.lose(standing) : undefined;
 	}
 
@@ -187,7 +179,7 @@ export class CommitSide<T extends object> {
 	public take(data: DeepReadonly<T>, ids: ReadonlyArray<string>): void {
 		this.ids = ids;
 		this.progress ??= "settled";
-		this.parts.ledger.settled(data);
+		this.session.writes.ledger.settled(data);
 		this.live.settle(data);
 	}
 
@@ -197,7 +189,7 @@ export class CommitSide<T extends object> {
 	 */
 	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
 		if (this.hasEnded()) onGivenUp();
-		else this.parts.sender.decisions.note(decided, onClean, onGivenUp);
+		else this.session.writes.sender.decisions.note(decided, onClean, onGivenUp);
 	}
 
 	/** Edits on top of `commit` can be stored from now on, however long its cleanup takes. */
@@ -230,7 +222,7 @@ export class CommitSide<T extends object> {
 	 */
 	public resume(isDecided: boolean): void {
 		const { session } = this;
-		if (!(session.isHeld() ? this.progress === "suspended" : isDecided)) return;
+		if (!(isHeld(session.state) ? this.progress === "suspended" : isDecided)) return;
 		this.progress = undefined;
 		session.dispatch({ kind: "settled" });
 	}
@@ -238,7 +230,7 @@ export class CommitSide<T extends object> {
 	/** A trade's outcome for it is not settled: the next load finishes the trade. */
 	public bar(): void {
 		this.session.dispatch({ kind: "barred", why: unresolvedTransaction(this.context.store.name, this.key) });
-		this.parts.onBarred();
+		this.onBarred();
 	}
 
 	/** The server closes and waits no longer for the commit. */
@@ -246,7 +238,7 @@ export class CommitSide<T extends object> {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
 		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
-		this.parts.queue.overtake(0);
+		this.session.writes.queue.overtake(0);
 		// Then only its partner's record is left to the next load, and its own edits can be stored.
 		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
 		if (isWrittenByTrade(session.state)) context.store.platform.warn(cutShort(session.name));
@@ -256,14 +248,14 @@ export class CommitSide<T extends object> {
 	/** The commit may last as long as an outage. So waiting saves get an answer, and the lock is kept fresh. */
 	public endure(cause: BatonError): void {
 		const { session, context, live } = this;
-		const { queue, ledger, unsaved } = this.parts;
+		const { queue, ledger, unsaved } = this.session.writes;
 		const { platform } = context.store;
 		const stuck = stuckCommit(session.name, cause);
 		if (!this.hasWarned) platform.warn(stuck.message);
 		this.hasWarned = true;
 		const isAged = platform.clock() - ledger.lastWritten > context.ttlSeconds / 3;
 		// A step of its own that is being retried renews the lock as well.
-		if ((isAged || session.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking()) {
+		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking()) {
 			platform.task.spawn(() =>
 				queue.take(() => this.send({ body: unsaved.withoutData(session.state, live.stable) })),
 			);
@@ -272,8 +264,19 @@ export class CommitSide<T extends object> {
 		queue.dismiss("saves")(err(stuck));
 	}
 
+	/** A step has stored the stable data, as a save would have. */
+	private answerSaves(): void {
+		const { profile, writes } = this.session;
+		if (writes.queue.hasSaves()) profile.onSaved.fire();
+		writes.queue.dismiss("saves")(ok(undefined));
+	}
+
 	private send(write: SessionWrite): Result<WriteDecision> {
-		return this.parts.sender.send(write, { current: this.live.stable, userIds: this.session.userIds }, TRY_SECONDS);
+		return this.session.writes.sender.send(
+			write,
+			{ current: this.live.stable, userIds: this.session.profile.userIds },
+			TRY_SECONDS,
+		);
 	}
 
 	private insist<R>(patience: Patience, isLast: boolean, call: () => Result<R>): Result<R> {
@@ -281,9 +284,13 @@ export class CommitSide<T extends object> {
 		const { platform } = this.context.store;
 		const { commit } = this.live;
 		const pause = (seconds: number): boolean =>
-			session.changes.until(() => !session.isHeld(), platform.clock() + seconds);
-		const tries = (): Result<R> => retried(platform, patience, call, { goesOn: () => session.isHeld(), pause });
+			session.changes.until(() => !isHeld(session.state), platform.clock() + seconds);
+		const tries = (): Result<R> =>
+			retried(platform, patience, call, { goesOn: () => isHeld(session.state), pause });
 		if (commit === undefined) return tries();
-		return commit.insist(tries, () => session.isHeld() && (isLast ? commit.hasEditsOnTop() : commit.mustCommit()));
+		return commit.insist(
+			tries,
+			() => isHeld(session.state) && (isLast ? commit.hasEditsOnTop() : commit.mustCommit()),
+		);
 	}
 }

@@ -8,7 +8,7 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	/** The option `lockTtlSeconds`. */
 	readonly ttlSeconds: number;
 	readonly trades: OpenTrades;
-	readonly handoff?: Pick<Handoff, "presence">;
+	readonly handoff?: Pick<Handoff, "presence" | "reachesMemory">;
 	/** Where sessions keep their unsaved changes, once handoff is on. Left out with `tails: false`. */
 	readonly tails?: Tails;
 	/** Whether an announced restart is a few seconds away. Then no trade or transaction begins. */

@@ -1,13 +1,13 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { Waiter } from "../util/waiter";
-import { OpenProfile } from "./openProfile";
+import { Session } from "./session";
 
 /** What this server does with one key: it loads it, or has it open. */
 export class Slot<T extends object> {
 	/** Undefined while it loads. */
-	public profile?: OpenProfile<T>;
-	/** Tells of everything that changes about the key. */
+	public session?: Session<T>;
+	/** Wakes the threads that wait for this key's state to change. */
 	public readonly changes: Changes;
 	private parked?: Waiter<true>;
 	private woken = false;
@@ -77,10 +77,10 @@ export class KeySlots<T extends object> {
 		return [...this.order];
 	}
 
-	public profiles(): ReadonlyArray<OpenProfile<T>> {
-		const profiles = new Array<OpenProfile<T>>();
-		for (const { profile } of this.order) if (profile !== undefined) profiles.push(profile);
-		return profiles;
+	public sessions(): ReadonlyArray<Session<T>> {
+		const sessions = new Array<Session<T>>();
+		for (const { session } of this.order) if (session !== undefined) sessions.push(session);
+		return sessions;
 	}
 
 	/** Yields until no key is left, or `deadline` on the platform's clock has passed. */

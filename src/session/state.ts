@@ -176,6 +176,16 @@ export function transition(state: SessionState, event: SessionEvent): SessionSta
 	);
 }
 
+/** Whether the lock is given up or lost, so that no write under it can land any more. Pure. */
+export function hasEnded({ kind }: SessionState): boolean {
+	return kind === "free" || kind === "lost";
+}
+
+/** Whether a commit has the session, or waits for the answer to one of its writes. Pure. */
+export function isHeld({ kind }: SessionState): boolean {
+	return kind === "reserved" || kind === "unsure";
+}
+
 /** Whether the game may still change the profile. Pure. */
 export function isActive(state: SessionState): boolean {
 	if (state.kind === "reserved") return !state.leaveAsked;

@@ -3,6 +3,7 @@ import { forList } from "../session/editing";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
+import { OpenProfile } from "../session/openProfile";
 import { Transactable } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
@@ -20,10 +21,8 @@ export function positional<T extends object>(
 	if (!typeIs(change, "function"))
 		error("Baton: driver.transaction takes a function from all data to all next ones", 3);
 	for (const profile of typeIs(profiles, "table") ? profiles : []) {
-		const { context } = (profile instanceof LocklessHandle ? profile.shared : profile) as {
-			context?: { store?: Store };
-		};
-		if (context?.store !== store) {
+		const side = profile instanceof LocklessHandle ? profile.shared : OpenProfile.commitsOf(profile);
+		if (side?.context.store !== store) {
 			error("Baton: driver.transaction takes profiles of this driver; use transaction for others", 3);
 		}
 	}

@@ -15,10 +15,6 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 	public readonly isLockless = false;
 	public readonly view: CommitView = this.profile.live;
 
-	public constructor(session: { readonly commits: CommitSide<T> }) {
-		super(session.commits, session);
-	}
-
 	public data(): object {
 		return this.profile.live.latest;
 	}

@@ -77,8 +77,7 @@ export function trade<T extends object>(
 }
 
 function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {
-	if (profile instanceof OpenProfile) return (profile as OpenProfile<T>).commits;
-	error(`Baton: trade's ${which} argument is not a profile`, 3);
+	return OpenProfile.commitsOf<T>(profile) ?? error(`Baton: trade's ${which} argument is not a profile`, 3);
 }
 
 function tradeReserved<T extends object>(
@@ -136,7 +135,7 @@ function isTooLargeForJournal<T extends object>({ context, participants }: Tradi
 /** The protocol of transactions: each record holds its own outcome, and the decision is a few bytes. */
 function coordinatorOf<T extends object>({ context, id, participants }: Trading<T>, guid: string): Coordinator {
 	const shares = participants.map(({ profile, outcome }) => ({
-		participant: new SessionParticipant({ commits: profile }),
+		participant: new SessionParticipant(profile, profile),
 		data: outcome,
 		names: [id],
 		isStamped: true,

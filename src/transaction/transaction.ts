@@ -80,7 +80,8 @@ function participantsOf(profiles: unknown): ReadonlyArray<Participant> {
 }
 
 function participantOf(profile: unknown): Participant | undefined {
-	if (profile instanceof OpenProfile) return new SessionParticipant(profile as OpenProfile<object>);
+	const session = OpenProfile.commitsOf(profile);
+	if (session !== undefined) return new SessionParticipant(session, profile as object);
 	if (profile instanceof LocklessHandle) return new LocklessParticipant(profile as LocklessHandle<object>);
 	return undefined;
 }

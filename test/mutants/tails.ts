@@ -3,7 +3,7 @@ import { Generation } from "../../src/tails/generation";
 import { Tails } from "../../src/tails/tails";
 import { StoredTail } from "../../src/record/tail";
 import { HashMap, Platform } from "../../src/platform/platform";
-import { OpenProfile } from "../../src/session/openProfile";
+import { Writer } from "../../src/session/writer";
 import { Unsaved } from "../../src/session/unsaved";
 import { Break, Load, RuleMutant } from "./mutant";
 import { classOf, onMaps, onTransforms as onStoreTransforms, replace } from "./seam";
@@ -146,11 +146,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		name: "saves are rare although MemoryStore does not keep the changes",
 		rules: ["T3.4"],
 		breaks: (load) => {
-			replace(
-				classOf<OpenProfile<object>>(load, "src/session/openProfile", "OpenProfile"),
-				"isCovered",
-				() => () => true,
-			);
+			replace(classOf<Writer<object>>(load, "src/session/writer", "Writer"), "isCovered", () => () => true);
 		},
 	},
 	{

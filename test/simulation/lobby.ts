@@ -1,11 +1,12 @@
 import { DataDriver } from "../../src/driver/dataDriver";
-import { OpenProfile } from "../../src/session/openProfile";
 import { Profile } from "../../src/session/profile";
 import { SessionEndReason } from "../../src/driver/sessionEnd";
 import { BatonError } from "../../src/errors";
 import { Message } from "../../src/message/message";
 import { SeededRandom } from "../../kit/cloud/random";
 import { Server, ServerOptions } from "../../kit/cloud/server";
+import { isHeld } from "../../src/session/state";
+import { coreOf } from "../specs/session/inside";
 import { runsAtOnce } from "./atOnce";
 import { changed } from "./belongings";
 import { Book, GUILDS, isWallet, WALLETS } from "./book";
@@ -245,8 +246,8 @@ export class Lobby {
 		}
 		this.rules.book.count("reacquired");
 		// Somebody may have released it again meanwhile, and waits for a trade.
-		const isHeld = (profile as OpenProfile<Holdings>).isHeld();
-		if (!profile.active && !isHeld) this.broken(profile.key, "a profile that was taken back is not active");
+		if (!profile.active && !isHeld(coreOf(profile).state))
+			this.broken(profile.key, "a profile that was taken back is not active");
 	}
 
 	/** Reads without a lock. */
@@ -394,7 +395,7 @@ export class Lobby {
 		const record = this.rules.book.page(key).record;
 		this.server.world.trace.note(this.server.name, `${key} lost under ${short(token)}: ${cause.type}`);
 		// The same token under another turn is a late landing of its acquire: somebody had the record in between.
-		if (record?.Lock !== undefined && (profile as OpenProfile<Holdings>).ledger.holdsLock(record.Lock))
+		if (record?.Lock !== undefined && coreOf(profile).writes.ledger.holdsLock(record.Lock))
 			this.broken(key, "a profile whose lock is on the record was told it is lost");
 		if (record?.Lock === undefined && record?.Meta.ReleasedToken === token) {
 			this.broken(key, "a profile was told that its lock is lost, and nobody had the record since");
@@ -532,12 +533,12 @@ export class Lobby {
 
 /** Whether a trade or transaction of the profile is for the next load, or a retry, to finish. */
 export function isUnsettled(profile: Profile<Holdings>): boolean {
-	const { state } = profile as OpenProfile<Holdings>;
+	const { state } = coreOf(profile);
 	if (state.kind === "unsure" || state.kind === "barred") return true;
 	return (state.kind === "leaving" || state.kind === "free") && state.why !== undefined;
 }
 
 /** The token of a profile's lock. */
 export function tokenOf(profile: Profile<Holdings>): string {
-	return (profile as OpenProfile<Holdings>).ledger.token();
+	return coreOf(profile).writes.ledger.token();
 }

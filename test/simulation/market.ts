@@ -6,6 +6,7 @@ import { trade } from "../../src/transaction/trade";
 import { TransactionOptions } from "../../src/transaction/options";
 import { Transactable } from "../../src/transaction/context";
 import { transaction } from "../../src/transaction/transaction";
+import { coreOf } from "../specs/session/inside";
 import { Answer, CommitSpan } from "./commitSpans";
 import { handedRound, Holdings } from "./holdings";
 import type { Lobby } from "./lobby";
@@ -22,7 +23,7 @@ const PATIENCE_SECONDS = 200;
 
 /** Whether the next load has to finish a trade of this profile. */
 function isLeftToLoad(profile: Profile<Holdings>): boolean {
-	const { why } = (profile as OpenProfile<Holdings>).state as { readonly why?: BatonError };
+	const { why } = coreOf(profile).state as { readonly why?: BatonError };
 	return why?.type === "unresolved_transaction";
 }
 
@@ -238,7 +239,8 @@ export class Market {
 		const { book } = this.lobby.rules;
 		const isStuck = () =>
 			profiles.some(
-				(profile) => profile.active && profile instanceof OpenProfile && profile.state.kind === "unsure",
+				(profile) =>
+					profile.active && profile instanceof OpenProfile && coreOf(profile).state.kind === "unsure",
 			);
 		if (!isStuck()) return;
 		for (let waited = 0; waited < PATIENCE_SECONDS; waited++) {

@@ -3,10 +3,11 @@ import { SeededRandom } from "../../kit/cloud/random";
 import { ServiceName } from "../../kit/cloud/latency";
 import { ShutdownOrder } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
+import { isHeld } from "../../src/session/state";
+import { coreOf } from "../specs/session/inside";
 import { GameSize } from "./gameSize";
 import { Game, guildOf, keyOf, Lobby, userOf } from "./lobby";
 import { Operation } from "./operations";
-import { OpenProfile } from "../../src/session/openProfile";
 import { Profile } from "../../src/session/profile";
 import { Transactable } from "../../src/transaction/context";
 import { Holdings } from "./holdings";
@@ -231,8 +232,7 @@ export class Workload {
 	private maybeLeaveUndecided({ server, market }: Lobby, [a, b]: ReadonlyArray<Profile<Holdings>>): boolean {
 		const { rules, world } = this;
 		const random = this.random.fork(`undecided ${world.now()}`);
-		if (rules.isCalm || [a, b].some((each) => (each as OpenProfile<Holdings>).isHeld()) || !random.chance(0.04))
-			return false;
+		if (rules.isCalm || [a, b].some((each) => isHeld(coreOf(each).state)) || !random.chance(0.04)) return false;
 		const effect = random.chance(0.5) ? "failBefore" : "loseAnswer";
 		if (!rules.injections.happens("undecided", `${effect} of ${server.name}'s decision of a trade`)) return false;
 		const fault = world.faults.add({ service: "DataStore", server, keyPrefix: JOURNALS, nth: 2, effect });
@@ -398,7 +398,7 @@ export class Workload {
 		const random = this.random.fork(`event ${this.events}`).fork("overtaken");
 		const { server } = lobby;
 		const others = this.open().filter((each) => each !== lobby);
-		const isBusy = [moving, staying].some((profile) => (profile as OpenProfile<Holdings>).isHeld());
+		const isBusy = [moving, staying].some((profile) => isHeld(coreOf(profile).state));
 		const beats = this.rules.book.page(moving.key).record?.Lock?.Presence === true;
 		if (this.rules.isCalm || !this.overtakes || isBusy || !beats || others.isEmpty() || !random.chance(0.4)) return;
 		const what = `${moving.key} is traded on ${server.name} and joins elsewhere`;

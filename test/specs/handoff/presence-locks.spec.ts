@@ -1,8 +1,8 @@
-import { OpenProfile } from "../../../src/session/openProfile";
 import { Profile } from "../../../src/session/profile";
 import { Handoff } from "../../../src/handoff/handoff";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Coins, Game, KEY, play, playWith, SETTLE_SECONDS, STORE } from "../game";
+import { coreOf } from "../session/inside";
 import { awaitBeat, loseMap, loseTails, settledPair, withoutTails } from "./servers";
 
 /** Stops the beats right after one that was answered; returns when that one was sent. */
@@ -133,7 +133,7 @@ export = () => {
 					world.wait(pause);
 					lobby.fault({ key: KEY, effect: "delay", stage: "respond", seconds: 20, count: 1 });
 					lobby.set(profile, 3);
-					lobby.server.spawn(() => (profile as OpenProfile<Coins>).queue.keepUp());
+					lobby.server.spawn(() => coreOf(profile).writes.queue.keepUp());
 					world.wait(60);
 					expect(flagOf(lobby)).to.equal(true);
 				});

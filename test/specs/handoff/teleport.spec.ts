@@ -1,7 +1,8 @@
-import { OpenProfile } from "../../../src/session/openProfile";
 import { Result } from "../../../src/result";
+import { isHeld } from "../../../src/session/state";
 import { expectText, failureOf } from "../assertions";
-import { Coins, Game, KEY, play, STORE } from "../game";
+import { Game, KEY, play, STORE } from "../game";
+import { coreOf } from "../session/inside";
 
 /** A player with 5 unsaved coins, released for a teleport. */
 function readyToGo(lobby: Game) {
@@ -187,8 +188,8 @@ export = () => {
 		it("a release that waits for a trade, too, comes first: what is answered as taken back is open", () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
-					const profile = lobby.join(7).profile as OpenProfile<Coins>;
-					profile.commits.reserve();
+					const profile = lobby.join(7).profile;
+					coreOf(profile).commits.reserve();
 					let back: Result<undefined> | undefined;
 					const reacquire = () => {
 						back = profile.reacquire();
@@ -198,8 +199,8 @@ export = () => {
 					lobby.server.spawn(() => profile.release());
 					if (!isFirst) lobby.server.spawn(reacquire);
 					lobby.world.wait(1);
-					expect(profile.isHeld()).to.equal(true);
-					profile.commits.unreserve();
+					expect(isHeld(coreOf(profile).state)).to.equal(true);
+					coreOf(profile).commits.unreserve();
 					lobby.world.wait(5);
 					expect(back?.success).to.equal(true);
 					expect(profile.active).to.equal(true);
@@ -211,8 +212,8 @@ export = () => {
 		it("the lock is lost while both wait for a trade: both are told, and nobody waits on", () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
-					const profile = lobby.join(7).profile as OpenProfile<Coins>;
-					profile.commits.reserve();
+					const profile = lobby.join(7).profile;
+					coreOf(profile).commits.reserve();
 					const answers = new Array<string>();
 					const ask = (call: () => Result<undefined>) => {
 						lobby.server.spawn(() => answers.push(failureOf(call()).type));
@@ -221,8 +222,8 @@ export = () => {
 					ask(() => profile.release());
 					if (!isFirst) ask(() => profile.reacquire());
 					lobby.server.run(() => {
-						profile.lose({ why: "taken" });
-						profile.commits.unreserve();
+						coreOf(profile).lose({ why: "taken" });
+						coreOf(profile).commits.unreserve();
 					});
 					lobby.world.wait(1);
 					expect(answers.join()).to.equal("lock_lost, lock_lost");

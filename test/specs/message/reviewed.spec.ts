@@ -1,12 +1,12 @@
 import { StoredRecord } from "../../../src/record/types";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { OpenProfile } from "../../../src/session/openProfile";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { failureOf, must, same } from "../assertions";
 import { Coins, Game, KEY, recordOf, SETTLE_SECONDS, STORE, USER } from "../game";
-import { Mail, Post, withPosts } from "./post";
+import { coreOf } from "../session/inside";
+import { Post, withPosts } from "./post";
 
 /** Plays with a server that can take the lock of the player's last one, which crashed long ago. */
 function afterCrash(body: (here: Post, world: World) => void): void {
@@ -184,7 +184,7 @@ export = () => {
 			here.set(profile, 11).unwrap();
 			here.set(friend, 1).unwrap();
 			// As an autosave does.
-			here.run(() => (profile as OpenProfile<Mail>).queue.keepUp());
+			here.run(() => coreOf(profile).writes.queue.keepUp());
 			world.wait(2);
 			expect(here.coins()).to.equal(11);
 		});

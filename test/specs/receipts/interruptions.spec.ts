@@ -1,10 +1,11 @@
-import { OpenProfile } from "../../../src/session/openProfile";
 import { Result } from "../../../src/result";
 import { Fault } from "../../../kit/cloud/faults";
 import { ShutdownOrder } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
+import { isHeld } from "../../../src/session/state";
 import { must, same } from "../assertions";
-import { Coins, KEY, SETTLE_SECONDS, Started } from "../game";
+import { KEY, SETTLE_SECONDS, Started } from "../game";
+import { coreOf } from "../session/inside";
 import { Answer, openShop, PACK, receiptOf, Shop, START } from "./shop";
 
 /** What the record must hold however it went: the purchase, once. */
@@ -180,7 +181,7 @@ export = () => {
 		it("the first one's lock is taken while its write is late: one of them has granted it, and both answers are true", () => {
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
 				openShop((shop, world, { player, profile: opened }) => {
-					const profile = opened as OpenProfile<Coins>;
+					const profile = opened;
 					// What the first server has unsaved goes with its write or comes with the lock, but is never said to be stored.
 					shop.set(profile, START + 1);
 					shop.fault({
@@ -194,7 +195,7 @@ export = () => {
 					const asked = shop.ask();
 					// Asked at the very moment of the answer, before anything else of the server comes upon the lost lock.
 					shop.server.spawn(() => {
-						profile.changes.until(() => !profile.isHeld());
+						coreOf(profile).changes.until(() => !isHeld(coreOf(profile).state));
 						saved = profile.save();
 					});
 					world.wait(0.2);

@@ -1,9 +1,9 @@
-import { OpenProfile } from "../../../src/session/openProfile";
 import { boundReceipts, receipts } from "../../../src/receipts/receipts";
 import { trade } from "../../../src/transaction/trade";
 import { simulate } from "../../../kit/cloud/simulate";
 import { expectText, thrownBy } from "../assertions";
 import { Coins, Game, KEY, USER } from "../game";
+import { coreOf } from "../session/inside";
 import { openShop, PACK, PACKS, PRODUCT, receiptOf, Shop, START } from "./shop";
 
 function expectWarned(shop: Shop, ...parts: Array<string>): void {
@@ -198,7 +198,7 @@ export = () => {
 
 		it("is in a trade that lasts: granted when it is over, without another call", () => {
 			openShop((shop, world, { profile }) => {
-				const open = profile as OpenProfile<Coins>;
+				const open = coreOf(profile);
 				open.commits.reserve();
 				const asked = shop.ask();
 				world.wait(100);

@@ -1,7 +1,7 @@
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
-import { OpenProfile } from "../../../src/session/openProfile";
-import { Coins, Game, play, SETTLE_SECONDS } from "../game";
+import { Game, play, SETTLE_SECONDS } from "../game";
+import { coreOf } from "../session/inside";
 
 // Saves are rare, so a lock that is given up without the data must not leave minutes of play behind.
 export = () => {
@@ -36,7 +36,7 @@ export = () => {
 			const ended = first.run(() => transaction([profile], (context) => context.set(profile, { coins: 40 })));
 			expect(ended.success).to.equal(false);
 			outage.remove();
-			first.run(() => (profile as OpenProfile<Coins>).queue.renewNow());
+			first.run(() => coreOf(profile).writes.queue.renewNow());
 			world.wait(0.3);
 			first.server.crash();
 			const second = new Game(world).attach();

@@ -1,9 +1,9 @@
-import { OpenProfile } from "../../../src/session/openProfile";
 import { TAILS_NAME } from "../../../src/tails/generation";
 import { simulate } from "../../../kit/cloud/simulate";
 import { must } from "../assertions";
 import { Game, KEY, recordWith, SETTLE_SECONDS, STORE } from "../game";
 import { awaitBeat, loseMap } from "../handoff/servers";
+import { coreOf } from "../session/inside";
 import { CROWD, Plot, Town, withSpill, withTown } from "./town";
 
 const LIVE = { profile: "live" } as const;
@@ -314,7 +314,7 @@ export = () => {
 					town.start(() => profile.save());
 					world.wait(10);
 				}
-				expect((profile as OpenProfile<Plot>).ledger.bases.size()).to.equal(3);
+				expect(coreOf(profile).writes.ledger.bases.size()).to.equal(3);
 				if (effect === "failBefore") {
 					outage.remove();
 					town.save(profile).unwrap();

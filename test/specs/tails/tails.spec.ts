@@ -1,13 +1,13 @@
 import { Handoff } from "../../../src/handoff/handoff";
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { Generation, TAILS_NAME } from "../../../src/tails/generation";
-import { OpenProfile } from "../../../src/session/openProfile";
 import { transaction } from "../../../src/transaction/transaction";
 import { LatencyProfileName } from "../../../kit/cloud/latency";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Arrival, Coins, Game, KEY, play, playWith, recordOf, SETTLE_SECONDS, STORE } from "../game";
 import { awaitBeat, loseMap, PROFILES, settledPair } from "../handoff/servers";
+import { coreOf } from "../session/inside";
 
 /** Plays `body` with services of either speed. */
 function inBoth(body: (world: World, profile: LatencyProfileName) => void): void {
@@ -60,7 +60,7 @@ export = () => {
 		play((first, world) => {
 			const [one, other] = [first.join(1).profile, first.join(2).profile];
 			world.wait(SETTLE_SECONDS);
-			const unsaved = (one as OpenProfile<Coins>).unsaved as unknown as { patchFor: () => void };
+			const unsaved = coreOf(one).writes.unsaved as unknown as { patchFor: () => void };
 			let errors = 0;
 			unsaved.patchFor = () => {
 				errors += 1;

@@ -1,7 +1,6 @@
 import { memoryBackend } from "../../../src/backend/memory";
 import { Profile } from "../../../src/session/profile";
 import { DataDriver } from "../../../src/driver/dataDriver";
-import { OpenProfile } from "../../../src/session/openProfile";
 import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { transaction } from "../../../src/transaction/transaction";
@@ -9,6 +8,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { roundsOf } from "../../../story/cases/story";
 import { failureOf as errorOf, must } from "../assertions";
+import { coreOf } from "../session/inside";
 import { FIVE, MIXED, Parties, Purse, TWO_LOCKED, TWO_LOCKLESS } from "./parties";
 
 /** A cast on one server of a fresh world. */
@@ -301,14 +301,14 @@ export = () => {
 	it("rule 1.1: a renewal of the lock waits for the retry of a single profile's transaction, which lands", () => {
 		open([TWO_LOCKED[0]], (parties, world) => {
 			const [{ store, key }] = parties.cast;
-			const [profile] = parties.profiles as unknown as [OpenProfile<Purse>];
+			const [profile] = parties.profiles as unknown as [Profile<Purse>];
 			const outage = parties.fault({ store, key, effect: "failBefore" });
 			const set = () => transaction([profile], (ctx) => ctx.set(profile, { coins: 7, items: [] }));
 			expect(errorOf(parties.host.server.run(set)).type).to.equal("undecided");
 			outage.remove();
 			const again = parties.fault({ store, key, op: "UpdateAsync", count: 1, effect: "delay", seconds: 3 });
 			world.waitUntil(() => again.hits === 1, 60);
-			parties.host.server.run(() => profile.queue.renewNow());
+			parties.host.server.run(() => coreOf(profile).writes.queue.renewNow());
 			world.wait(10);
 			expect(profile.data.coins).to.equal(7);
 			parties.host.server.run(() => profile.update((data) => ({ ...data, coins: data.coins + 1 }))).unwrap();

@@ -1,0 +1,258 @@
+import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
+import { Lost } from "../record/write";
+import { err, ok, Result } from "../result";
+import { roomFor } from "../tails/budget";
+import { Changes } from "../util/changes";
+import { inOwnThread } from "../util/ownThread";
+import { Adoption, AdoptionHost } from "./adoption";
+import { CommitHost, CommitSide } from "./commitSide";
+import { SessionContext } from "./context";
+import { Ledger } from "./ledger";
+import { LiveData } from "./liveData";
+import { Mailbox } from "./mailbox";
+import { OpenProfile, ProfileHost } from "./openProfile";
+import { droppedEdits, goesOnUnsaved, lostLock, ProfileName, releasedProfile, restartingServer } from "./profileErrors";
+import { Loaded, Session, SessionOwner } from "./session";
+import { InboxHost, SessionInbox } from "./sessionInbox";
+import { LockHost, SessionLock } from "./sessionLock";
+import { closedBy, hasEnded, isActive, isHeld, OPEN, SessionEvent, SessionState, transition, troubleOf } from "./state";
+import { Writer, WriterHost } from "./writer";
+
+/**
+ * Holds a session's state, and tells its parts when that changes. Each part and each user sees it through an interface of
+ * its own, which documents the members.
+ */
+export class SessionCore<T extends object>
+	implements Session<T>, ProfileHost<T>, CommitHost<T>, WriterHost<T>, InboxHost<T>, LockHost, AdoptionHost
+{
+	public state: SessionState = OPEN;
+	public saveFrom?: number;
+	public readonly key: string;
+	public readonly name: ProfileName;
+	public readonly live: LiveData<DeepReadonly<T>>;
+	public readonly profile: OpenProfile<T>;
+	public readonly writes: Writer<T>;
+	public readonly inbox: SessionInbox<T>;
+	public readonly lock: SessionLock;
+	public readonly commits: CommitSide<T>;
+	private readonly adoption: Adoption;
+	/** Set once edits were dropped with a commit. */
+	private dropped?: BatonError;
+
+	public constructor(
+		public readonly context: SessionContext<T>,
+		private readonly owner: SessionOwner,
+		public changes: Changes,
+		{ key, userIds, data, stored, taken, lock, meta }: Loaded<T>,
+	) {
+		const { platform, name } = context.store;
+		const ledger = new Ledger(platform, context.jobId, lock, stored);
+		const mailbox = new Mailbox(context.messages, key, meta, taken);
+		this.key = key;
+		this.name = { store: name, key };
+		this.live = new LiveData(platform, data, {
+			onLive: (latest) => (this.profile.data = context.gate.forGame(latest)),
+			onStable: (hasNewData, isLate) => {
+				ledger.forgetReplaced();
+				this.writes.tail.touch(hasNewData);
+				if (isLate) context.tails?.catchUp();
+			},
+			onAnnounce: () => this.announce(),
+			onDropped: () => this.onDropped(),
+			onPassed: () => context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`),
+			onStuck: (cause) => this.commits.endure(cause),
+		});
+		this.profile = new OpenProfile(this, userIds);
+		this.writes = new Writer(this, ledger, this.live, mailbox);
+		this.inbox = new SessionInbox(this, ledger, mailbox);
+		this.lock = new SessionLock(this);
+		this.commits = new CommitSide(this, mailbox, owner.onBarred, meta.TransactionIds ?? []);
+		this.adoption = new Adoption(this, owner);
+		this.writes.tail.join(context.tails);
+		this.inbox.deliver();
+	}
+
+	public save(): Result<undefined> {
+		const closed = this.closedError() ?? this.dropped;
+		if (closed !== undefined) return err(closed);
+		if (this.live.isStable()) return this.writes.saveStable();
+		return inOwnThread(this.context.store.platform, () => {
+			const { version } = this.live;
+			const problem = this.live.awaitStable() ?? this.dropped ?? troubleOf(this.state);
+			if (problem === undefined) return this.hasEnded() ? ok(undefined) : this.writes.saveStable();
+			this.saveFrom = version;
+			return err(problem);
+		});
+	}
+
+	public release(): Result<undefined> {
+		if (!this.hasEnded()) {
+			const released = this.writes.queue.release(() => this.leave());
+			if (!released.success) return released;
+		}
+		const { state } = this;
+		if (state.kind === "lost") return err(state.why);
+		if (this.dropped !== undefined) return err(this.dropped);
+		const isUnsure = state.kind === "free" && state.why !== undefined && this.writes.hasUnsaved();
+		return isUnsure ? err(state.why) : ok(undefined);
+	}
+
+	public reacquire(): Result<undefined> {
+		return this.adoption.reacquire();
+	}
+
+	public isRetained(): boolean {
+		return this.adoption.isRetained();
+	}
+
+	public adopt(seconds: number): boolean {
+		return this.adoption.adopt(seconds);
+	}
+
+	public assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void {
+		const { profile, adoption } = this;
+		// Also after a second load by hand.
+		adoption.isTakenOver = (adoption.isTakenOver || profile.player !== undefined) && player === undefined;
+		profile.player = player;
+		profile.userIds = userIds ?? profile.userIds;
+	}
+
+	public finishLoad({ meta, stored }: Loaded<T>, idleSeconds: number | undefined): void {
+		const { traffic, queue } = this.writes;
+		traffic.noteLoad(meta, this.live.stable, idleSeconds);
+		// Heartbeats may have failed while the lock was on its way, or may be trusted again.
+		this.lock.correctPresence();
+		// Until their first save, the tail of migrated data is all of them.
+		const isWholeTail = stored === undefined && this.context.tails !== undefined;
+		if (isWholeTail && traffic.saveBytes(this.live.stable) > roomFor(1, false)) queue.keepUp();
+	}
+
+	public requestRelease(requester: string): void {
+		this.profile.onReleaseRequested.fire(requester);
+	}
+
+	/** Edits go on top of a commit, also of an undecided one, until a release is asked for. */
+	public editError(): BatonError | undefined {
+		const { commit } = this.live;
+		// A refusal is better than a first edit on an outcome that another server is about to abort.
+		const isDoomed = this.state.kind === "unsure" && commit?.isDeserted === true && !commit.hasEditsOnTop();
+		if (commit === undefined || isDoomed) return this.closedError();
+		return this.profile.active ? undefined : releasedProfile(this.name);
+	}
+
+	public reserveError(): BatonError | undefined {
+		if (this.profile.isUpdating)
+			error("Baton: a trade or transaction was begun inside the function given to profile.update or edit", 5);
+		// No trade begins in an `onReleasing` handler or while a release waits: the last save would have to wait for
+		// it.
+		if (this.state.kind === "parting") return releasedProfile(this.name);
+		return (
+			this.closedError() ??
+			this.goneError() ??
+			(this.context.isRestarting ? restartingServer(this.name) : undefined)
+		);
+	}
+
+	public closedError(): BatonError | undefined {
+		const why = closedBy(this.state);
+		return why === "released" ? releasedProfile(this.name) : why;
+	}
+
+	public goneError(): BatonError | undefined {
+		return this.editError() ?? (this.profile.active ? undefined : releasedProfile(this.name));
+	}
+
+	public hasEnded(): boolean {
+		return hasEnded(this.state);
+	}
+
+	public cut(): void {
+		this.commits.cut();
+	}
+
+	public leave(): void {
+		if (this.state.kind === "parting") return;
+		this.dispatch({ kind: "leave", hasEditsOnTop: this.live.commit?.hasEditsOnTop() });
+	}
+
+	/** The record is somebody else's: the session is over. */
+	public lose({ why, holder }: Lost): BatonError {
+		// A read and a write that was under way may both find out.
+		if (this.state.kind === "lost") return this.state.why;
+		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
+		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
+		const problem = lostLock(this.name, why, holder, this.live.hasUnstableEdits() ? "lost" : changes, isTakenBack);
+		this.end({ kind: "lost", why: problem, reason: why });
+		return problem;
+	}
+
+	/** The player is back, and the record could not be written yet: a session that was not marked goes on. */
+	public goOnUnsaved(): void {
+		this.dispatch({ kind: "failed" });
+		if (this.state.kind === "open") this.context.store.platform.warn(goesOnUnsaved(this.name));
+	}
+
+	/** Applies `event` to the state, then wakes the write queue and all waiters. */
+	public dispatch(event: SessionEvent): void {
+		const before = this.state;
+		this.turnTo(event);
+		if (this.state === before) return;
+		if (event.kind === "back") this.dropped = undefined;
+		this.inbox.deliver();
+		const { state, writes } = this;
+		// Some of those who wait for a write wait in vain in the new state.
+		const isLockOnly = state.kind === "unsure" || state.kind === "barred" || state.kind === "leaving";
+		if (isLockOnly && state.why !== undefined && writes.hasUnsaved()) writes.queue.dismiss("saves")(err(state.why));
+		if (state.kind === "unsure") this.live.dismiss(state.why);
+		this.live.announce();
+		this.writes.queue.wake();
+		this.changes.tell();
+	}
+
+	/** The one place in which the state changes. Does not yield. */
+	private turnTo(event: SessionEvent): void {
+		this.state = transition(this.state, event);
+		this.writes.tail.touch();
+		this.profile.active = isActive(this.state);
+		if (!isHeld(this.state)) this.live.leaveCommit(closedBy(this.state) === undefined);
+		if (this.state.kind !== "parting") return;
+		this.profile.runReleasingHandlers();
+		this.turnTo({ kind: "parted" });
+	}
+
+	public end(event: SessionEvent): void {
+		const lost = event.kind === "lost" ? event.why : undefined;
+		this.turnTo(event);
+		this.writes.tail.leave(event.kind === "lost" && event.reason === "gone");
+		this.writes.unsaved.supersede();
+		const tell = this.writes.queue.dismiss("all");
+		// The driver first: whoever hears of it may load the key again at once.
+		this.owner.onEnded(lost);
+		this.writes.sender.decisions.giveUp();
+		this.live.announce();
+		if (lost === undefined) this.profile.onReleased.fire();
+		else this.profile.onLockLost.fire(lost);
+		tell(lost === undefined ? ok(undefined) : err(lost));
+		this.changes.tell();
+	}
+
+	private announce(): void {
+		const { saveFrom, live, writes } = this;
+		if (saveFrom !== undefined && saveFrom <= live.stableVersion) {
+			this.saveFrom = undefined;
+			// Deferred, because during a load the constructor has not returned yet.
+			this.context.store.platform.task.defer(() => writes.queue.keepUp());
+		}
+		this.profile.announce();
+		if (this.state.kind === "leaving") writes.queue.wake();
+	}
+
+	/** The game has acted on edits that are gone, so the player must not play on. */
+	private onDropped(): void {
+		this.dropped = droppedEdits(this.name);
+		this.context.store.platform.warn(this.dropped.message);
+		this.context.metric("edits.dropped", 1);
+		if (this.profile.active && this.state.kind !== "parting") this.owner.onBarred();
+	}
+}

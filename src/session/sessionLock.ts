@@ -1,0 +1,77 @@
+import { StoredLock } from "../record/types";
+import { Changes } from "../util/changes";
+import { SessionContext } from "./context";
+import { LiveData } from "./liveData";
+import { ProfileName } from "./profileErrors";
+import { isWrittenByTrade, SessionEvent, SessionState } from "./state";
+import { Writer } from "./writer";
+
+/** If a release takes longer than this, in seconds, the lock is given up through MemoryStore as well. */
+const RELEASE_SECONDS = 1;
+
+/** What a {@link SessionLock} asks of its session. Nothing here yields. */
+export interface LockHost {
+	readonly context: Pick<SessionContext<object>, "store" | "handoff">;
+	readonly name: ProfileName;
+	readonly state: SessionState;
+	readonly changes: Changes;
+	readonly live: Pick<LiveData<object>, "stable" | "isStable" | "awaitStable">;
+	readonly writes: Pick<Writer<object>, "ledger" | "queue" | "unsaved" | "tail" | "partOf" | "isFlaggedWrongly">;
+	dispatch(event: SessionEvent): void;
+}
+
+/** A session's lock, as handoff deals with it. A method yields only if it says so. */
+export class SessionLock {
+	public constructor(private readonly host: LockHost) {}
+
+	public token(): string {
+		return this.host.writes.ledger.token();
+	}
+
+	/** Whether a token is this lock's, or that of an earlier lock of the session that may still be on the record. */
+	public owns(token: string): boolean {
+		return this.host.writes.ledger.owns(token);
+	}
+
+	/** Whether a stored lock is one of those, of the very turn that was taken. */
+	public is(stored: StoredLock): boolean {
+		return this.host.writes.ledger.holdsLock(stored);
+	}
+
+	/** Whether the stored lock says that this server beats while it does not, or the other way round. */
+	public isFlaggedWrongly(): boolean {
+		return this.host.writes.isFlaggedWrongly();
+	}
+
+	/** Whether the stored lock may say that this server beats. */
+	public maySayPresent(): boolean {
+		return this.host.writes.ledger.maySayPresent;
+	}
+
+	/** Writes the lock anew if it is flagged wrongly. */
+	public correctPresence(): void {
+		if (this.isFlaggedWrongly()) this.host.writes.queue.renewNow();
+	}
+
+	/** Gives up the lock in the next generation, since the release is not answered. Returns false if that cannot be. */
+	public mark(): boolean {
+		const { state, name, context, live, writes } = this.host;
+		if (state.kind !== "leaving" || !live.isStable()) return false;
+		if (state.isMarked === true || isWrittenByTrade(state)) return state.isMarked === true;
+		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
+		// A mark is final, so it is made only if MemoryStore can hold its whole tail.
+		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
+			this.host.dispatch({ kind: "mark" });
+		return this.host.state !== state;
+	}
+
+	/** Marks the lock if its release fails or hangs. Yields. Returns whether other servers can read the mark. */
+	public giveUp(): boolean {
+		const { host } = this;
+		if (host.state.kind !== "leaving") return false;
+		host.live.awaitStable();
+		// Ends early if the try under way has ended.
+		host.changes.wait(RELEASE_SECONDS);
+		return host.context.handoff?.reachesMemory() === true && this.mark() && host.writes.tail.writeMark();
+	}
+}
