@@ -6,7 +6,7 @@ export interface State {
 
 /**
  * Offers one thing that can happen next. `change` gets a copy of the state. It may put parts of the old state into that,
- * but must not change them.
+ * but must not change them. A move without a label is left out of traces.
  */
 export type Move<S> = (label: string, change: (next: S) => void, chance?: Chance) => void;
 

@@ -22,7 +22,7 @@ export function search<S extends State>(model: Model<S>): Result {
 	const goals: Array<number> = [];
 	const sureSources = new Map<number, Array<number>>();
 	const traceTo = (number: number): Array<string> =>
-		number === 0 ? [] : [...traceTo(ways[number]!.from), ways[number]!.label];
+		number === 0 ? [] : [...traceTo(ways[number]!.from), ways[number]!.label].filter((label) => label !== "");
 
 	let finding: Finding | undefined;
 	for (let from = 0; from < waiting.length && finding === undefined; from++) {

@@ -1,0 +1,45 @@
+import type { Move } from "../engine/model.ts";
+import { land } from "./record.ts";
+import type { Answer, Flight, Setup, World, Write } from "./state.ts";
+
+/** Whoever has a write under way. */
+export interface Caller<W extends Write> {
+	readonly name: string;
+	flightIn(world: World): Flight<W> | undefined;
+	hear(next: World, write: W, answer: Answer | "error"): void;
+}
+
+export function textOf(write: Write): string {
+	if (write.kind === "send") return `send ${write.id}${write.isBound ? ", bound" : ""}`;
+	return `${write.kind} #${write.seq} of [${write.data.join()}]`;
+}
+
+/** A write lands and is answered, each in a move of its own. Or its caller hears an error, after or before it lands. */
+export function flightMoves<W extends Write>(setup: Setup, world: World, move: Move<World>, caller: Caller<W>): void {
+	const flight = caller.flightIn(world);
+	if (flight === undefined) return;
+	const { write, answer } = flight;
+	const label = `${caller.name}: ${textOf(write)}`;
+	const fault = answer === undefined ? "late" : "lose";
+	if (answer === undefined) {
+		move(`${label} lands`, (next) => {
+			const own = caller.flightIn(next)!;
+			own.answer = land(setup, next.record, own.write);
+		});
+	} else {
+		move(`${label} is answered: ${answer}`, (next) => caller.hear(next, write, answer));
+	}
+	if (world.budget[fault] === 0) return;
+	move(`${label} ${fault === "late" ? "fails, and may land late" : "loses its answer"}`, (next) => {
+		next.budget[fault] -= 1;
+		if (fault === "late") next.late.push(write);
+		caller.hear(next, write, "error");
+	});
+}
+
+/** Its caller has crashed. */
+export function abandon(world: World, flight: Flight | undefined): void {
+	if (flight === undefined || flight.answer !== undefined || world.budget.late === 0) return;
+	world.budget.late -= 1;
+	world.late.push(flight.write);
+}

@@ -1,0 +1,26 @@
+export const SWITCHES = {
+	known: "9.2, a send finds its id among those that the record remembers",
+	free: "9.3, it changes data only where nobody holds the record",
+	decided: "9.3, and no transaction is open there",
+	first: "9.3, after what waits there",
+	stamp: "9.3, and then clears the stamp of the last release",
+	deadline: "9.5, no try of a send lands after its last answer",
+	refusal: "9.5, `inbox_full` is said only where no earlier try may land",
+	session: "9.8, a session remembers all that it has applied",
+	held: "9.8, it applies nothing while a transaction has the profile",
+	fixed: "9.9, a write removes what its data held when it was sent, not what it finds",
+	merge: "9.9, it keeps the rest of the stored inbox",
+	noted: "9.9, it notes the ids that it removes",
+	withData: "9.9, without data it removes nothing",
+	answered: "9.10, its answer settles what it has removed, not what has come since",
+	number: "9.10, a retry with other messages has a number of its own",
+	prepare: "9.11, a prepare stores the data that hold the messages, and removes these",
+	tailIds: "9.16, a tail names the ids that its data hold",
+	tailNew: "9.16, it counts only if no later write of its session has landed",
+	asks: "10.2, a bound message counts only once its marker says so",
+	still: "10.2, an aborted one is removed only where it is still bound",
+	confirm: "10.3, the marker goes only after the message was freed",
+	back: "11.1, a write that finds a lower number than its last answered one writes nothing",
+};
+
+export type Switch = keyof typeof SWITCHES;

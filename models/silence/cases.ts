@@ -1,0 +1,33 @@
+import type { Model, Suite } from "../engine/model.ts";
+import { search } from "../engine/search.ts";
+import { faultMoves, holderMoves } from "./holder.ts";
+import { INITIAL, type On, type World } from "./state.ts";
+import { type Switch, SWITCHES } from "./switches.ts";
+import { waiterMoves } from "./waiter.ts";
+
+/**
+ * The proof that a server has stopped. S holds a lock and may crash. X, perhaps just started, judges S by its heartbeats.
+ * MemoryStore may refuse the writes of S for any time, lose everything, or lose that heartbeat alone.
+ */
+function silenceModel(on: On): Model<World> {
+	return {
+		initial: INITIAL,
+		moves(world, move) {
+			if (world.turn === "holder") holderMoves(world, move);
+			if (world.turn === "faults") faultMoves(on, world, move);
+			if (world.turn === "waiter") waiterMoves(on, world, move);
+		},
+	};
+}
+
+export const silence: Suite<Switch> = {
+	name: "silence",
+	switches: SWITCHES,
+	cases: [
+		{
+			title: "a crash or a fault of MemoryStore at any moment",
+			run: (on) => search(silenceModel(on)),
+			notices: ["markAfter", "missed", "number", "again", "mark", "flag"],
+		},
+	],
+};

@@ -1,0 +1,50 @@
+import type { Move } from "../engine/model.ts";
+import { BEAT_TICKS, LIFE_TICKS, type On, type World } from "./state.ts";
+
+/** S withdraws its flag between these ages of its last answered heartbeat. */
+const [MAY_WITHDRAW, MUST_WITHDRAW] = [12, 22];
+const RETRY_TICKS = 2;
+
+function beatIfDue(world: World): void {
+	world.turn = "faults";
+	if (world.isEntryDue) {
+		world.hasEntry = true;
+		world.isEntryDue = world.knowsEntry = false;
+	}
+	if (world.untilBeat > 0) return;
+	world.untilBeat = world.isRefused ? RETRY_TICKS : BEAT_TICKS;
+	if (world.isRefused) return;
+	// Its last heartbeat is gone before its time, so the entry may be gone too.
+	if (world.life === 0 && world.age < LIFE_TICKS) world.isEntryDue = true;
+	world.age = 0;
+	world.life = LIFE_TICKS;
+	world.knowsBeat = false;
+}
+
+export function holderMoves({ isAlive, hasFlag, age, untilBeat, isRefused }: World, move: Move<World>): void {
+	if (!isAlive) return move("", (next) => (next.turn = "faults"));
+	if (!hasFlag || age < MUST_WITHDRAW)
+		move(untilBeat > 0 ? "" : isRefused ? "S tries to beat" : "S beats", beatIfDue);
+	if (!hasFlag || age < MAY_WITHDRAW) return;
+	move("S withdraws its flag", (next) => {
+		next.hasFlag = false;
+		beatIfDue(next);
+	});
+}
+
+export function faultMoves(on: On, world: World, move: Move<World>): void {
+	const set = (label: string, change: Partial<World>): void => move(label, (next) => Object.assign(next, change));
+	set("", { turn: "waiter" });
+	if (!world.isAlive) return;
+	set("S crashes", { isAlive: false, turn: "waiter" });
+	if (world.mayRefuse) set("MemoryStore refuses S", { mayRefuse: false, isRefused: true, isCalm: false });
+	if (world.isRefused) set("MemoryStore takes the writes of S again", { isRefused: false, turn: "waiter" });
+	if (world.mayLoseAll) {
+		const lost = { life: 0, hasEntry: false, knowsEntry: false, isEntryDue: world.isEntryDue || !on.markAfter };
+		set("MemoryStore loses everything", { ...lost, mayLoseAll: false, isCalm: false });
+	}
+	// A known limit: together with refused writes, this costs a living server its lock.
+	if (world.mayLoseBeat && world.mayRefuse && world.life > 0) {
+		set("MemoryStore loses the heartbeat of S", { mayLoseBeat: false, mayRefuse: false, life: 0, isCalm: false });
+	}
+}

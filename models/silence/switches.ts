@@ -1,0 +1,10 @@
+export const SWITCHES = {
+	markAfter: "T1.2, a lost entry is made anew only after an answered heartbeat",
+	missed: "T4.1, no new heartbeat has come for 3.5 s",
+	number: "T4.1, heartbeats are numbered",
+	again: "T4.1, the heartbeat is still gone a second later",
+	mark: "T4.1, the holder's entry was there before the silence, and still is",
+	flag: "T4.3, the taking write needs the lock's flag",
+};
+
+export type Switch = keyof typeof SWITCHES;

@@ -1,0 +1,79 @@
+import type { Move } from "../engine/model.ts";
+import { INITIAL, type On, type Watch, type World } from "./state.ts";
+
+const MISSED_TICKS = 7;
+const AGAIN_TICKS = 2;
+/** The taking write lands within so many ticks of the proof. */
+const WRITE_TICKS = 3;
+/** Who joins within 3 s of a crash is in 12 s after it. */
+const [EARLY_TICKS, PROMISED_TICKS] = [6, 24];
+/** Counters stop here, since nothing tells larger values apart. */
+const [MOST_AGE, MOST_DEAD] = [30, 60];
+
+function endTick(world: World): void {
+	const { watch, isAlive } = world;
+	world.turn = "holder";
+	world.life = Math.max(0, world.life - 1);
+	world.untilBeat = isAlive ? Math.max(0, world.untilBeat - 1) : 0;
+	world.age = isAlive ? Math.min(MOST_AGE, world.age + 1) : 0;
+	if (!isAlive) world.deadFor = Math.min(MOST_DEAD, world.deadFor + 1);
+	if (watch === undefined) return;
+	watch.sinceNew = Math.min(MISSED_TICKS, watch.sinceNew + 1);
+	if (watch.goneFor !== undefined) watch.goneFor = Math.min(MISSED_TICKS, watch.goneFor + 1);
+	if (watch.provedFor !== undefined) watch.provedFor += 1;
+	if (world.isCalm && world.deadFor > PROMISED_TICKS && world.joinedAfter <= EARLY_TICKS) {
+		world.violation = "X waits too long";
+	}
+}
+
+function look(on: On, world: World, watch: Watch): void {
+	if (world.life > 0) {
+		if (!world.knowsBeat || !on.number) {
+			world.knowsBeat = true;
+			world.knowsEntry = world.hasEntry;
+			watch.sinceNew = 0;
+		}
+		watch.sameFor = watch.sinceNew;
+		watch.goneFor = undefined;
+		return;
+	}
+	watch.goneFor ??= 0;
+	const hasMissed = !on.missed || watch.sameFor >= MISSED_TICKS || watch.goneFor >= MISSED_TICKS;
+	if (!hasMissed || (on.again && watch.goneFor < AGAIN_TICKS)) return;
+	if (!on.mark || (world.hasEntry && world.knowsEntry)) {
+		watch.provedFor = 1;
+	} else {
+		world.knowsEntry = world.hasEntry;
+		watch.goneFor = watch.sameFor = 0;
+	}
+}
+
+function take(on: On, world: World): void {
+	world.watch = undefined;
+	if (!world.hasFlag && on.flag) return endTick(world);
+	if (world.isAlive) world.violation = "a living server loses its lock";
+	Object.assign(world, INITIAL, { turn: "over" });
+}
+
+export function waiterMoves(on: On, { watch, hasFlag }: World, move: Move<World>): void {
+	const lookAndWait = (next: World): void => {
+		look(on, next, next.watch!);
+		endTick(next);
+	};
+	if (watch === undefined) {
+		move("0.5 s pass", endTick);
+		if (!hasFlag) return;
+		move("X meets the lock, and 0.5 s pass", (next) => {
+			next.joinedAfter = next.deadFor;
+			next.knowsEntry = next.hasEntry;
+			next.knowsBeat = false;
+			next.watch = { sinceNew: 0, sameFor: 0 };
+			lookAndWait(next);
+		});
+	} else if (watch.provedFor === undefined) {
+		move("X looks, and 0.5 s pass", lookAndWait);
+	} else {
+		move("X takes the lock", (next) => take(on, next));
+		if (watch.provedFor < WRITE_TICKS) move("0.5 s pass", endTick);
+	}
+}

@@ -1,0 +1,67 @@
+import { type Case, type Suite, textOfBudget } from "../engine/model.ts";
+import { search } from "../engine/search.ts";
+import { spillModel } from "./model.ts";
+import type { Options } from "./state.ts";
+import { STORIES } from "./stories.ts";
+import { type Switch, SWITCHES } from "./switches.ts";
+
+function one(name: keyof typeof STORIES, options: Options, notices?: Array<Switch>): Case<Switch> {
+	const story = STORIES[name];
+	return {
+		title: `${name}; ${textOfBudget(options)}`,
+		run: (on) => search(spillModel({ on, story, options })),
+		notices,
+	};
+}
+
+const [isTold, isFresh, hasSweeps, hasOldServers] = [true, true, true, true] as const;
+
+export const spill: Suite<Switch> = {
+	name: "spill",
+	switches: SWITCHES,
+	cases: [
+		one("loan", { generations: 2, late: 1, dies: 1, isTold, hasSweeps }, [
+			"closeEntry",
+			"closeSpill",
+			"finishBoth",
+			"spillLast",
+		]),
+		one("gift", { generations: 3, notes: 1, finer: 1, hasOldServers }, [
+			"all",
+			"tell",
+			"stay",
+			"form",
+			"keep",
+			"rank",
+			"empty",
+			"highest",
+			"mustRead",
+			"sameMap",
+		]),
+		one("gift", { generations: 2, save: 1, late: 1, isTold }, ["onlyOne", "spillAhead", "spillCompare"]),
+		one("loan", { generations: 1, late: 1, erase: 1, isTold, hasSweeps }, [
+			"noMake",
+			"sweep",
+			"finishFirst",
+			"erase",
+			"eraseCloses",
+		]),
+		one("loan", { generations: 2, doubt: 1, open: 1, late: 1, loss: 1, isTold }, [
+			"keepOnOpen",
+			"refused",
+			"noEntry",
+			"noMix",
+		]),
+		one("loan", { generations: 2, open: 2, late: 2, isTold, isFresh, hasSweeps }, ["opening"]),
+		one("gift", { generations: 1, notes: 1, release: 1, mark: 1, blind: 1, late: 1, isTold }, ["markFirst"]),
+		one("stay", { generations: 1, release: 2, late: 1, isTold, hasSweeps }, ["released"]),
+		one("loan", { generations: 3, notes: 2, late: 1 }),
+		one("loan", { generations: 2, notes: 1, finer: 1, save: 1, late: 1, hasOldServers, hasSweeps }),
+		one("loan", { generations: 2, doubt: 1, open: 2, late: 2, twice: 1, erase: 1, isTold, hasSweeps }),
+		one("gift", { generations: 2, notes: 1, save: 1, blind: 1, late: 1, loss: 1, hasSweeps }),
+		one("stay", { generations: 2, notes: 2, release: 1, mark: 1, late: 2 }),
+		one("gift", { generations: 2, notes: 1, release: 1, mark: 1, blind: 1, late: 1, isTold, hasSweeps }),
+		one("loan", { generations: 3, save: 1, late: 2, isTold }),
+		one("gift", { generations: 2, save: 2, late: 1, twice: 1, isTold }),
+	],
+};

@@ -1,0 +1,97 @@
+import { each, type Move } from "../engine/model.ts";
+import type { Generation, PlaceName, Put, Running, Server, Setup, Tail } from "./state.ts";
+import { NO_GENERATION } from "./state.ts";
+import { senderOf } from "./stores.ts";
+import { FIELDS, type Player, PLAYERS } from "./stories.ts";
+
+function tailOf({ story }: Setup, server: Server, player: Player, isFiner: boolean): Tail | undefined {
+	const { bases, answered, sent, isGone, isMarked = false } = server.sessions[player];
+	const now = story[player][server.version]!;
+	const changed = FIELDS.filter((field) => bases.some((base) => story[player][base]![field] !== now[field]));
+	if (isGone || (changed.length === 0 && !isMarked)) return undefined;
+	return { from: answered, to: sent, patch: each(changed, (field) => now[field]), isMark: isMarked, isFiner };
+}
+
+function putOf({ server, places }: Running, place: PlaceName, { rank, tails }: Generation): Put {
+	const own = place === "entry" ? { form: server.form } : { opening: server.opening };
+	const value = { ...own, number: (server.writes += 1), rank, tails };
+	return { kind: "put", place, value, makes: place === "entry" && places.entry === undefined };
+}
+
+/** Returns whether S takes the write for stored. */
+function hear({ on }: Setup, world: Running, hasLanded: boolean, { place, value }: Put): boolean {
+	const { server } = world;
+	if (!hasLanded) {
+		server.opening = undefined;
+		return !on.refused;
+	}
+	if (value.form === 2) server.isTold = true;
+	for (const player of PLAYERS) {
+		if (place === "entry" && value.tails[player]?.isMark) world.marked[player] = server.sessions[player].written;
+	}
+	return true;
+}
+
+/** S is free to choose the place of each generation. So every size of data is covered, and every rule of cost. */
+export function generationMoves(setup: Setup, world: Running, move: Move<Running>, place: PlaceName): void {
+	const { on } = setup;
+	const { server } = world;
+	const generation = (how: string, isFiner: boolean, leftOut?: Player): void => {
+		const begin = (next: Running): Put => {
+			next.server.budget.generations -= 1;
+			if (isFiner) next.server.budget.finer -= 1;
+			next.isSpilled = false;
+			next.server.confirmed = place === "spill" && !on.spillAhead ? server.version : undefined;
+			if (!on.stay && place === "entry") next.server.form = 1;
+			if (isFiner && on.form) next.server.form = 2;
+			const tails = each(PLAYERS, (who) => (who === leftOut ? undefined : tailOf(setup, server, who, isFiner)));
+			return putOf(next, place, { rank: server.writes + 1, tails });
+		};
+		const label = `generation ${server.writes + 1} goes to the ${place}${how}`;
+		senderOf(
+			setup,
+			world,
+			move,
+			"sure",
+		)(label, begin, (next, hasLanded, put) => {
+			if (!hear(setup, next, hasLanded, put)) return;
+			next.server.confirmed = next.logged = server.version;
+			next.server.lastAnswered = { place, rank: put.value.rank, tails: put.value.tails };
+			next.isOneInstant = true;
+			next.isSpilled = place === "spill";
+		});
+	};
+	if (server.budget.generations === 0) return;
+	if (place === "entry" || server.isTold || !on.tell) generation("", false);
+	if (place === "entry" && server.budget.finer > 0) generation(", with a finer patch", true);
+	if (place === "entry" && !on.all) generation(", without A", false, "A");
+}
+
+export function noteMoves(setup: Setup, world: Running, move: Move<Running>, place: PlaceName): void {
+	const { on } = setup;
+	const { server } = world;
+	const isInUse = server.lastAnswered.place === place;
+	if (server.budget.notes === 0 || (place === "spill" && (isInUse || !server.isTold))) return;
+	const begin = (next: Running): Put => {
+		const left = on.empty ? undefined : world.places[place];
+		const repeated = isInUse && on.keep ? server.lastAnswered : (left ?? NO_GENERATION);
+		const tails = each(PLAYERS, (player) =>
+			place === "entry" && server.sessions[player].isMarked
+				? tailOf(setup, server, player, false)
+				: repeated.tails[player],
+		);
+		next.server.budget.notes -= 1;
+		next.server.form = 2;
+		return putOf(next, place, { rank: on.rank ? repeated.rank : server.writes + 1, tails });
+	};
+	senderOf(
+		setup,
+		world,
+		move,
+		"sure",
+	)(`note ${server.writes + 1} goes to the ${place}`, begin, (next, hasLanded, put) => {
+		hear(setup, next, hasLanded, put);
+		const hasTails = PLAYERS.some((player) => put.value.tails[player]?.isMark === false);
+		if (hasLanded && !isInUse && hasTails) next.violation = "old tails stay on a living server";
+	});
+}

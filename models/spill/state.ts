@@ -1,0 +1,221 @@
+import { each, type State, type Switches } from "../engine/model.ts";
+import { type ByPlayer, type Data, type Player, PLAYERS, type Story } from "./stories.ts";
+import type { Switch } from "./switches.ts";
+
+/** How often each thing may happen while S runs. */
+export interface ServerBudget {
+	generations: number;
+	notes: number;
+	save: number;
+	release: number;
+	mark: number;
+	/** A write of a record without a generation. */
+	blind: number;
+	/** Openings of the spill, beside the one that S starts with. */
+	open: number;
+	/** Somebody closes the spill although S lives. */
+	doubt: number;
+	/** A generation has a finer patch. */
+	finer: number;
+}
+
+/** How often each other thing may happen. */
+export interface Budget {
+	/** A write is not answered, and lands at any later time or never. */
+	late: number;
+	/** Such a write lands twice. */
+	twice: number;
+	/** MemoryStore loses the entry. */
+	loss: number;
+	/** A sweeping server ends. */
+	dies: number;
+	erase: number;
+}
+
+export interface Options extends Partial<ServerBudget & Budget> {
+	/** S starts without an open spill. */
+	readonly isFresh?: true;
+	/** The entry is in form 2 from the start. */
+	readonly isTold?: true;
+	/** Loads may be of a release that knows no spill. */
+	readonly hasOldServers?: true;
+	readonly hasSweeps?: true;
+}
+
+export interface Setup {
+	readonly on: Switches<Switch>;
+	readonly story: Story;
+	readonly options: Options;
+}
+
+export interface Tail {
+	readonly from: number;
+	readonly to: number;
+	readonly patch: Partial<Data>;
+	readonly isMark: boolean;
+	readonly isFiner: boolean;
+}
+
+export interface Generation {
+	/** The generation's own number, which a note repeats. 0 for none. */
+	readonly rank: number;
+	readonly tails: Partial<ByPlayer<Tail>>;
+}
+
+export const NO_GENERATION: Generation = { rank: 0, tails: {} };
+
+export type PlaceName = "entry" | "spill";
+
+export interface Place extends Generation {
+	/** The number of its last write. */
+	readonly number: number;
+	/** Only in the entry. */
+	readonly form?: 1 | 2;
+	/** Only in the spill. */
+	readonly opening?: number;
+	readonly isClosed?: true;
+	readonly isStub?: true;
+}
+
+export interface Put {
+	readonly kind: "put";
+	readonly place: PlaceName;
+	readonly value: Place;
+	/** It makes a lost entry anew. */
+	readonly makes: boolean;
+}
+
+export interface Taking {
+	readonly kind: "take";
+	readonly player: Player;
+	/** That of the lock as the taker has seen it. */
+	readonly seq?: number;
+	readonly tail?: Tail;
+}
+
+export interface SessionWrite {
+	readonly kind: "save" | "release";
+	readonly player: Player;
+	readonly seq: number;
+	readonly version: number;
+}
+
+export interface Opening {
+	readonly kind: "opening";
+	readonly opening: number;
+}
+
+/** The entry becomes a stub, or the spill is removed. */
+export interface Clearing {
+	readonly kind: "stub" | "removal";
+}
+
+export type Write = Put | Taking | SessionWrite | Opening | Clearing;
+
+export interface Session {
+	/** The numbers of its last write, and of its last answered one. */
+	sent: number;
+	answered: number;
+	/** The versions that the record may hold. */
+	bases: Array<number>;
+	/** The newest version that it has written. */
+	written: number;
+	isLeaving?: true;
+	isMarked?: true;
+	isGone?: true;
+}
+
+/** The memory of S. */
+export interface Server {
+	version: number;
+	/** The last numbers that it has given to writes and to openings. */
+	writes: number;
+	openings: number;
+	/** The answered opening. */
+	opening?: number;
+	form: 1 | 2;
+	/** A write of the entry in form 2 was answered. */
+	isTold: boolean;
+	/** The version in the newest generation, once that is answered. */
+	confirmed?: number;
+	lastAnswered: Generation & { readonly place: PlaceName };
+	readonly sessions: ByPlayer<Session>;
+	readonly budget: ServerBudget;
+}
+
+/** With `entry` it has yet to close the spill. Otherwise it knows its tail. */
+export interface Load {
+	readonly seq: number;
+	readonly entry?: Generation;
+	readonly tail?: Tail;
+}
+
+export type Sweep =
+	| { readonly entry: Generation }
+	| { readonly records: Array<Pick<Taking, "player" | "tail">>; readonly clearings: Array<Clearing> };
+
+export interface World extends State {
+	/** Undefined once S has ended. */
+	server?: Server;
+	readonly places: Partial<Record<PlaceName, Place>>;
+	/** `seq` is that of the lock of S, and undefined once that is gone. */
+	readonly records: ByPlayer<{ data?: Data; seq?: number }>;
+	late: Array<Write>;
+	readonly loads: Partial<ByPlayer<Load>>;
+	sweep?: Sweep;
+	readonly budget: Budget;
+
+	// What only the judge knows.
+	/** The versions that were saved, that were marked, and of the last answered generation. */
+	readonly saved: ByPlayer<number>;
+	marked: ByPlayer<number>;
+	logged: number;
+	/** Whether both have to come back as of one instant. */
+	isOneInstant: boolean;
+	/** Only saves are promised. */
+	isExcused: boolean;
+	/** The newest generation is an answered one in the spill. */
+	isSpilled: boolean;
+	/** Whether a sweep can find the entry. */
+	isListed: boolean;
+	isErased?: true;
+}
+
+/** A state in which S runs. */
+export type Running = World & { server: Server };
+
+export function initialOf({ story, options }: Setup): World {
+	const { generations = 0, notes = 0, save = 0, release = 0, mark = 0, blind = 0, open = 0, doubt = 0 } = options;
+	const { finer = 0, late = 0, twice = 0, loss = 0, dies = 0, erase = 0, isFresh, isTold = false } = options;
+	const form = isTold ? 2 : 1;
+	const opening = isFresh ? undefined : 1;
+	return {
+		server: {
+			version: 0,
+			writes: 0,
+			openings: opening ?? 0,
+			opening,
+			form,
+			isTold,
+			confirmed: 0,
+			lastAnswered: { place: "entry", ...NO_GENERATION },
+			sessions: each(PLAYERS, () => ({ sent: 0, answered: 0, bases: [0], written: 0 })),
+			budget: { generations, notes, save, release, mark, blind, open, doubt, finer },
+		},
+		places: {
+			entry: { form, number: 0, ...NO_GENERATION },
+			spill: isFresh ? undefined : { opening, number: 0, ...NO_GENERATION },
+		},
+		records: each(PLAYERS, (player) => ({ data: story[player][0], seq: 0 })),
+		late: [],
+		loads: {},
+		budget: { late, twice, loss, dies, erase },
+		saved: { A: 0, B: 0 },
+		marked: { A: 0, B: 0 },
+		logged: 0,
+		isOneInstant: true,
+		isExcused: false,
+		isSpilled: false,
+		isListed: !isFresh,
+	};
+}

@@ -1,0 +1,127 @@
+import type { Move } from "../engine/model.ts";
+import type { Clearing, Generation, PlaceName, Setup, Sweep, Tail, Taking, World } from "./state.ts";
+import { NO_GENERATION } from "./state.ts";
+import { senderOf, unlock } from "./stores.ts";
+import { type Player, PLAYERS } from "./stories.ts";
+
+/** Closes a place, and returns what it holds. */
+function close({ on }: Setup, { places }: World, place: PlaceName): Generation {
+	const stored = places[place];
+	if (stored === undefined) return NO_GENERATION;
+	if (place === "spill" ? on.closeSpill : on.closeEntry || stored.form === 1) {
+		places[place] = { ...stored, isClosed: true };
+	}
+	return { rank: stored.rank, tails: stored.tails };
+}
+
+function choose({ on }: Setup, entry: Generation, spill: Generation, player: Player): Tail | undefined {
+	if (on.markFirst && entry.tails[player]?.isMark) return entry.tails[player];
+	const [higher, lower] = spill.rank > (on.highest ? entry.rank : 0) ? [spill, entry] : [entry, spill];
+	return higher.tails[player] ?? (on.noMix ? undefined : lower.tails[player]);
+}
+
+/** No player has to come back, so all of this is luck. */
+export function loadMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
+	const load = world.loads[player];
+	if (load === undefined) return firstLoadMoves(setup, world, move, player);
+	const { seq, entry, tail } = load;
+	if (entry === undefined) {
+		const send = senderOf(setup, world, move, "luck");
+		return send(`${player}: takes the lock`, (next): Taking => {
+			next.loads[player] = undefined;
+			return { kind: "take", player, seq, tail };
+		});
+	}
+	move(`${player}: closes the spill`, (next) => {
+		next.loads[player] = { seq, tail: choose(setup, entry, close(setup, next, "spill"), player) };
+	});
+	if (setup.on.mustRead) return;
+	move(`${player}: cannot read the spill`, (next) => (next.loads[player] = { seq, tail: entry.tails[player] }));
+}
+
+function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
+	const { on, options } = setup;
+	const { entry } = world.places;
+	const seq = world.records[player].seq!;
+	const tail = entry?.tails[player];
+	if (tail?.isMark) move(`${player}: reads the mark`, (next) => (next.loads[player] = { seq, tail }));
+	if (world.server !== undefined) return;
+	move(`${player}: ${entry ? "closes the" : "finds no"} entry`, (next) => {
+		const read = close(setup, next, "entry");
+		next.loads[player] = (entry ? entry.form === 2 : on.noEntry) ? { seq, entry: read } : { seq, tail };
+	});
+
+	if (!options.hasOldServers) return;
+	if (entry === undefined || !on.sameMap) {
+		move(`${player}: an old server finds no entry`, (next) => (next.loads[player] = { seq }));
+	} else if (entry.form === 1) {
+		move(`${player}: an old server closes the entry`, (next) => {
+			close(setup, next, "entry");
+			// It drops a patch that it cannot apply.
+			next.loads[player] = { seq, tail: tail?.isFiner ? undefined : tail };
+		});
+	} else {
+		// A known limit: it cannot read form 2.
+		move(`${player}: an old server goes by the lock's age`, (next) => {
+			next.isExcused = true;
+			next.loads[player] = { seq };
+		});
+	}
+}
+
+function planOf(setup: Setup, entry: Generation, spill: Generation): Sweep {
+	const isInEither = (player: Player): boolean => (entry.tails[player] ?? spill.tails[player]) !== undefined;
+	const records = PLAYERS.map((player) => ({ player, tail: choose(setup, entry, spill, player) })).filter(
+		({ player, tail }) => tail !== undefined || (setup.on.finishBoth && isInEither(player)),
+	);
+	const clearings: Array<Clearing> = [{ kind: "stub" }, { kind: "removal" }];
+	return { records, clearings: setup.on.spillLast ? clearings : clearings.reverse() };
+}
+
+export function sweepMoves(setup: Setup, world: World, move: Move<World>): void {
+	const { sweep } = world;
+	if (sweep === undefined) {
+		const start = (next: World): void => void (next.sweep = { entry: close(setup, next, "entry") });
+		if (world.places.spill !== undefined) move("a sweep finds the key, and closes the entry", start, "sure");
+		return;
+	}
+	if (world.budget.dies > 0) {
+		move("the sweeping server ends", (next) => {
+			next.budget.dies -= 1;
+			next.sweep = undefined;
+		});
+	}
+	if ("entry" in sweep) {
+		const plan = (next: World): void => void (next.sweep = planOf(setup, sweep.entry, close(setup, next, "spill")));
+		return move("the sweep closes the spill", plan, "sure");
+	}
+
+	const send = senderOf(setup, world, move, "sure");
+	const [record, ...records] = sweep.records;
+	const [clearing, ...clearings] = sweep.clearings;
+	if (record === undefined) {
+		const goOn = (next: World): void =>
+			void (next.sweep = clearings.length > 0 ? { records, clearings } : undefined);
+		return send(`the sweep: ${clearing!.kind}`, () => clearing!, goOn);
+	}
+	const goOn = (next: World): void => void (next.sweep = { ...sweep, records });
+	const begin = (next: World): Taking => {
+		if (!setup.on.finishFirst) goOn(next);
+		return { kind: "take", seq: world.records[record.player].seq, ...record };
+	};
+	send(`the sweep finishes ${record.player}`, begin, goOn);
+}
+
+export function erasureMoves(setup: Setup, world: World, move: Move<World>): void {
+	if (world.records.A.seq === undefined) return;
+	if (world.budget.erase > 0) {
+		move("an erasure of A writes the spill", (next) => {
+			const { places } = next;
+			next.budget.erase -= 1;
+			next.isErased = true;
+			if (setup.on.erase) places.spill &&= { ...places.spill, tails: { B: places.spill.tails.B } };
+			if (setup.on.eraseCloses) places.spill &&= { ...places.spill, isClosed: true };
+		});
+	}
+	if (world.isErased) move("the erasure removes A's record", (next) => unlock(setup, next, "A"));
+}

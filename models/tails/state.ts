@@ -1,0 +1,209 @@
+import { each, type State, type Switches } from "../engine/model.ts";
+import { type ByPlayer, type Data, messageWaits, type Patch, type Player, PLAYERS, type Story } from "./stories.ts";
+import type { Switch } from "./switches.ts";
+
+/** The tokens of the locks of S: the first one, and that of an adoption. */
+export const [FIRST, ADOPTED] = [1, 50];
+
+/** How often S may do each thing. `blind` is a save without a generation. */
+export type ServerBudget = Record<"generations" | "save" | "release" | "mark" | "adopt" | "blind", number>;
+
+/** How often each other thing may happen. */
+export interface Budget {
+	/** A write lands, and its answer is lost. */
+	lose: number;
+	/** A write is not answered, and lands at any later time or never. */
+	late: number;
+	/** Such a write lands twice. */
+	twice: number;
+	/** MemoryStore loses the entry. */
+	loss: number;
+	/** An operator puts a record's first version back. */
+	revert: number;
+	/** For each player. */
+	loads: number;
+	/** The server of a load crashes too. */
+	dies: number;
+	giveUp: number;
+	/** A sweep finishes a record. */
+	sweep: number;
+}
+
+export interface Setup {
+	readonly on: Switches<Switch>;
+	readonly story: Story;
+}
+
+export interface Lock {
+	readonly token: number;
+	readonly seq: number;
+}
+
+export interface Range {
+	readonly token: number;
+	readonly from: number;
+	readonly to: number;
+}
+
+export interface Tail {
+	readonly locks: ReadonlyArray<Range>;
+	readonly patch: Patch;
+	readonly hasConsumed: boolean;
+}
+
+/** The tokens that S gives up. */
+export type Mark = ReadonlyArray<number>;
+
+export interface Entry {
+	readonly number: number;
+	readonly tails: Partial<ByPlayer<Tail>>;
+	readonly marks: Partial<ByPlayer<Mark>>;
+	isClosed?: true;
+}
+
+export interface StoredRecord {
+	data: Data;
+	hasMessage: boolean;
+	lock?: Lock;
+	/** The version that the transaction has prepared. */
+	pending?: number;
+	releasedToken?: number;
+}
+
+export interface GenerationWrite {
+	readonly kind: "generation";
+	readonly version: number;
+	readonly entry: Entry;
+}
+
+export interface SessionWrite extends Lock {
+	readonly kind: "save" | "release" | "prepare";
+	readonly player: Player;
+	readonly version: number;
+	/** The token that it takes over from. */
+	readonly adopts?: number;
+	readonly isLockOnly?: true;
+	/** It adopts a marked lock, and the player waits for the answer. */
+	readonly isAwaited?: true;
+}
+
+/** What a taker has read. */
+export interface Grounds {
+	/** The lock whose holder it has proved dead. */
+	proof?: Lock;
+	mark?: Mark;
+	tail?: Tail;
+}
+
+/** `take` is a load's. `finish` is a sweep's, and leaves the record free. */
+export interface TakingWrite extends Grounds {
+	readonly kind: "take" | "finish";
+	readonly player: Player;
+	readonly token: number;
+}
+
+export type Write = GenerationWrite | SessionWrite | TakingWrite | { readonly kind: "commit" };
+
+export interface Session {
+	token: number;
+	/** The numbers of its last write, and of its last answered one. */
+	sent: number;
+	answered: number;
+	/** The lock that an unanswered adoption takes over from. */
+	earlier?: Range;
+	/** The versions that the record may hold. */
+	bases: Array<number>;
+	/** The newest version that it has written. */
+	written: number;
+	underWay?: SessionWrite;
+	lastTail?: Tail;
+	prepare?: "answered" | "unanswered";
+	mark?: "sent" | "answered";
+	isLeaving?: true;
+	isGone?: true;
+}
+
+/** The memory of S. */
+export interface Server {
+	version: number;
+	generations: number;
+	/** The version in the newest generation, once that is answered. */
+	confirmed?: number;
+	underWay?: GenerationWrite;
+	isCommitting?: true;
+	readonly sessions: ByPlayer<Session>;
+	readonly budget: ServerBudget;
+}
+
+export interface Load extends Grounds {
+	readonly token: number;
+	phase: "looks" | "takes" | "has";
+}
+
+export interface World extends State {
+	/** Undefined once S has crashed. */
+	server?: Server;
+	readonly records: ByPlayer<StoredRecord>;
+	entry?: Entry;
+	marker?: "committed" | "aborted";
+	late: Array<Write>;
+	readonly loads: Partial<ByPlayer<Load>>;
+	readonly sweeps: Partial<ByPlayer<Grounds>>;
+	readonly nextToken: ByPlayer<number>;
+	readonly loadsLeft: ByPlayer<number>;
+	readonly budget: Budget;
+
+	// What only the judge knows.
+	/** The versions of the last answered saves, and of the last answered generation. */
+	saved: ByPlayer<number>;
+	logged: number;
+	/** Whether both have to come back as of one instant. */
+	isOneInstant: boolean;
+	/** Nothing is promised for this player. */
+	readonly isExcused: Partial<ByPlayer<true>>;
+	readonly isAdopted: Partial<ByPlayer<true>>;
+	/** What the first load has found, and what the last later session has stored. */
+	readonly loaded: Partial<ByPlayer<Data>>;
+	readonly storedLater: Partial<ByPlayer<Data>>;
+}
+
+/** A state in which S runs. */
+export type Running = World & { server: Server };
+
+export function isOfS(lock: Lock | undefined): boolean {
+	return lock?.token === FIRST || lock?.token === ADOPTED;
+}
+
+export function firstRecordOf(story: Story, player: Player): StoredRecord {
+	const lock = { token: FIRST, seq: 0 };
+	return { data: story.versions[player][0]!, hasMessage: messageWaits(story, player, 0), lock };
+}
+
+export function initialOf(story: Story, given: Partial<ServerBudget & Budget>): World {
+	const { generations = 0, save = 0, release = 0, mark = 0, adopt = 0, blind = 0, ...rest } = given;
+	const budget = { lose: 0, late: 0, twice: 0, loss: 0, revert: 0, loads: 1, dies: 0, giveUp: 0, sweep: 0, ...rest };
+	return {
+		server: {
+			version: 0,
+			generations: 0,
+			confirmed: 0,
+			sessions: each(PLAYERS, () => ({ token: FIRST, sent: 0, answered: 0, bases: [0], written: 0 })),
+			budget: { generations, save, release, mark, adopt, blind },
+		},
+		records: each(PLAYERS, (player) => firstRecordOf(story, player)),
+		entry: { number: 0, tails: {}, marks: {} },
+		late: [],
+		loads: {},
+		sweeps: {},
+		nextToken: { A: 2, B: 3 },
+		loadsLeft: { A: budget.loads, B: budget.loads },
+		budget,
+		saved: { A: 0, B: 0 },
+		logged: 0,
+		isOneInstant: true,
+		isExcused: {},
+		isAdopted: {},
+		loaded: {},
+		storedLater: {},
+	};
+}

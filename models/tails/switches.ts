@@ -1,0 +1,25 @@
+export const SWITCHES = {
+	compare: "T1.2, a generation is written only over a lower one",
+	allBases: "T1.4, a tail covers all data that the record may hold",
+	bound: "T2.1, it counts only for the locks that it names",
+	from: "T2.1, from the last answered write on",
+	upTo: "T2.1, up to the last write that was sent",
+	both: "T2.1, while an adoption is unanswered it names the earlier lock too",
+	prepareData: "T2.2, a prepare stores the current data too",
+	frozen: "T2.3, a participant's tail stays as it was",
+	consumed: "T2.4, a tail names the messages that it has consumed",
+	ahead: "T3.1, data are saved only once a generation with them is answered",
+	alone: "T3.2, no write starts while a generation is under way",
+	newest: "T3.2, nor after an unanswered one",
+	after: "T3.2, nothing is saved from a generation that is older than the last write",
+	close: "T4.2, a taker closes the entry first",
+	inOne: "T4.3, the write that takes the lock applies the tail",
+	whole: "T4a.2, a mark comes with the tail of now",
+	withData: "T4a.3, a marked lock is never written without the data",
+	sent: "T4a.3, a mark is final once it is sent",
+	exact: "T4a.4, it counts only for the locks that it names",
+	word: "T4a.5, a player who is back goes on only once the store has answered",
+	ended: "T4a.5, no mark names the lock of that adoption",
+};
+
+export type Switch = keyof typeof SWITCHES;
