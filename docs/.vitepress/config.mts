@@ -75,9 +75,13 @@ export default defineConfig({
 			{
 				text: "Internals",
 				items: [
-					{ text: "Crash recovery", link: "/crashes" },
+					{ text: "Protocol rules", link: "/protocol" },
+					{ text: "Session locks", link: "/session-locks" },
 					{ text: "Lock handoff", link: "/lock-handoff" },
+					{ text: "Crash recovery", link: "/crashes" },
 					{ text: "Commit protocols", link: "/recovery" },
+					{ text: "The inbox", link: "/inbox" },
+					{ text: "Shared records", link: "/shared-records" },
 					{ text: "Stored formats", link: "/names" },
 				],
 			},
