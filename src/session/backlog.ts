@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
+import { Waiter } from "../util/waiter";
 
 /** Seconds that changes wait for a commit at most. Without a bound, one failing key would stop all saves. */
 const HOLD_SECONDS = 5;
@@ -51,6 +52,8 @@ export class Backlog {
 	/** The batch whose time limit is running. */
 	private timed?: Batch;
 	private isDrainDue = false;
+	/** How many edits are telling their handlers just now. */
+	private telling = 0;
 
 	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {
 		this.turns = new Changes(platform);
@@ -81,6 +84,24 @@ export class Backlog {
 		}
 		if (!last.changes.has(profile)) last.profiles.push(profile);
 		last.changes.set(profile, change);
+	}
+
+	/** Tells the game of an edit. Does not yield. */
+	public announce(profile: Backlogged): void {
+		this.telling += 1;
+		profile.announce();
+		this.telling -= 1;
+	}
+
+	/**
+	 * In an edit's handler, yields until the editing thread has yielded: it may be between the halves of a gift, which a
+	 * write must not part. Returns whether it has waited.
+	 */
+	public awaitEditor(): boolean {
+		if (this.telling === 0) return false;
+		const over = new Waiter<true>(this.platform);
+		this.platform.task.defer(() => over.resolve(true));
+		return over.wait()!;
 	}
 
 	/** The profile's changes from now on depend on `commit`. Does not yield. */

@@ -58,7 +58,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.setLatest(change);
 		if (this.backlog.isIdle()) this.stabilize(change, false);
 		else this.backlog.add(this, change);
-		this.announce();
+		this.backlog.announce(this);
 	}
 
 	public isStable(): boolean {
@@ -102,7 +102,6 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const { before, base } = this.marks;
 		const kept = this.stableVersion === base.version ? base : before;
 		if (kept !== base || !canSave) this.rollBack(kept);
-		if (!canSave) this.commit!.isDeserted = true;
 		this.commit = undefined;
 		this.marks = undefined;
 		this.backlog.leave(this);

@@ -3,6 +3,7 @@ import { WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
+import { backlogOf } from "../session/backlog";
 import { storedBytes } from "../session/keyTraffic";
 import { CommitSide } from "../session/commitSide";
 import { Staged } from "./context";
@@ -44,13 +45,18 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
 
 /**
  * Yields until the keys of reserved sessions have the write quota left for so many copies, and the server the requests.
- * Updates and saves go on meanwhile. Returns why one is closed, or `busy` if those have kept a key full for over a minute.
+ * In an edit's handler it first lets the editing thread go on. Updates and saves go on meanwhile.
+ *
+ * Returns why one is closed, or `busy` if those have kept a key full for over a minute.
  */
 export function awaitRoom<T extends object>(
-	{ clock, task: taskLibrary }: Platform,
+	platform: Platform,
 	profiles: ReadonlyArray<CommitSide<T>>,
 	copies: number = COPIES.commit,
 ): BatonError | undefined {
+	const { clock, task: taskLibrary } = platform;
+	const left = backlogOf(platform).awaitEditor() ? firstClosed(profiles) : undefined;
+	if (left !== undefined) return left;
 	const began = clock();
 	for (;;) {
 		const waits = profiles.map((profile) => profile.secondsUntilRoom(copies));

@@ -13,6 +13,7 @@ import { ID_BYTES } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import { err, ok, Result } from "../result";
 import { checkOptions, textUpTo } from "../util/options";
+import { runAll } from "../util/parallel";
 import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
 import { whileDeciding, whileReserved } from "./whileReserved";
 import { journalKey } from "../recovery/journal";
@@ -179,14 +180,21 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
-	const open = participants.filter((each) => each.isSent && !each.settled && !each.lost);
-	if (outcome === "aborted") {
-		finish(trading, open);
-		if (participants.some((each) => each.isDuplicate)) return ok("committed");
-		return err(off(profiles, problem));
+	// One side may have given up before the first edit came, while the other was still trying.
+	if (commit.hasEditsOnTop()) {
+		runAll(
+			context.store.platform,
+			unsettledOf(trading).map((participant) => () => shareOf(trading, participant).settle(outcome)),
+		);
 	}
-	finish(trading, open);
-	return ok("committed");
+	finish(trading, unsettledOf(trading));
+	const isCommitted = outcome === "committed" || participants.some((each) => each.isDuplicate);
+	return isCommitted ? ok("committed") : err(off(profiles, problem));
+}
+
+/** Those whose records may still point at the journal. */
+function unsettledOf<T extends object>({ participants }: Trading<T>): ReadonlyArray<TradeParticipant<T>> {
+	return participants.filter((each) => each.isSent && !each.settled && !each.lost);
 }
 
 /** One side's share in the two phases. */

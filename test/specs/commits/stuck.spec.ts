@@ -87,7 +87,28 @@ export = () => {
 		});
 	}
 
-	it("rule E9: once a partner has left an undecided transaction, edits are refused and not dropped", () => {
+	it("rule E9: a gift arrives once after a partner has left an undecided transaction", () => {
+		for (const kind of ["transaction", "guild", "send"] as const) {
+			for (const where of [{ store: MARKER_STORE }, {}]) {
+				playPets((shop, other, world) => {
+					const commit = shop.begin(kind);
+					const outage = shop.outage({ store: MARKER_STORE });
+					shop.leave(ANN);
+					world.wait(2);
+					const more = shop.outage(where);
+					expect(shop.answer(commit)).to.equal("undecided");
+					for (let clicks = 0; clicks < 5; clicks++) shop.give(BOB, CAT);
+					world.wait(20);
+					for (const each of [outage, more]) each.remove();
+					world.wait(10);
+					expect(`${shop.warned("an update was refused")} ${shop.ended.size()}`).to.equal("0 0");
+					expect(other.owners()).to.equal(`${CAT}`);
+				});
+			}
+		}
+	});
+
+	it("rule E10: if that partner's next load aborts it, the edits on top are dropped with a warning", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ store: MARKER_STORE });
 			expect(shop.answer(shop.begin("transaction"))).to.equal("undecided");
@@ -97,8 +118,26 @@ export = () => {
 			other.join(ANN);
 			outage.remove();
 			world.wait(40);
-			expect(`${shop.warned("an update was refused")} ${shop.ended.size()}`).to.equal("1 0");
+			expect(`${shop.warned("edits are dropped")} ${shop.ended.join()}`).to.equal(
+				`1 ${BOB} transaction_unfinished`,
+			);
 			expect(other.owners()).to.equal(`${ANN}`);
+		});
+	});
+
+	it("rule E8: a trade's side that has given up tries again if edits come while the other still tries", () => {
+		playPets((shop, other, world) => {
+			const outages = [
+				shop.outage({ key: keyOf(BOB), nth: 2 }),
+				shop.outage({ key: keyOf(ANN), nth: 2, effect: "hang" }),
+			];
+			const commit = shop.begin("trade");
+			world.wait(19);
+			shop.give(BOB, CAT);
+			world.wait(60);
+			for (const each of outages) each.remove();
+			expect(`${shop.answer(commit)} ${shop.ended.size()}`).to.equal("committed 0");
+			expect(other.owners()).to.equal(`${CAT}`);
 		});
 	});
 

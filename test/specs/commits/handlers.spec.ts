@@ -1,0 +1,52 @@
+import { editing, trade, transaction } from "../../../src";
+import { must } from "../assertions";
+import { ANN, BOB, CAT, PetShop, playPets } from "./petShop";
+
+/** What an `onChanged` handler of Cat does between the halves of Ann's gift to her. */
+const REACTIONS: ReadonlyArray<[string, (shop: PetShop) => unknown]> = [
+	[
+		"a transaction of the getter",
+		(shop) => transaction([shop.of(CAT)], (ctx) => ctx.edit(shop.of(CAT), (data) => (data.coins += 1))),
+	],
+	[
+		"a trade of the giver",
+		(shop) =>
+			trade(
+				shop.of(ANN),
+				shop.of(BOB),
+				editing((ann) => (ann.coins += 1)),
+			),
+	],
+];
+
+export = () => {
+	for (const [what, react] of REACTIONS) {
+		it(`rule E4: ${what} in an onChanged handler does not part a gift`, () => {
+			for (const phase of [0, 1, 2]) {
+				for (const seconds of [0.3, 1, 2, 3.5]) {
+					playPets((shop, other, world) => {
+						world.wait(phase);
+						shop.of(CAT).onChanged.once(() => react(shop));
+						shop.give(ANN, CAT);
+						world.wait(seconds);
+						shop.server.crash();
+						const owners = other.owners();
+						must([`${ANN}`, `${CAT}`].includes(owners), `a crash after ${seconds} s: "${owners}" have it`);
+					});
+				}
+			}
+		});
+	}
+
+	it("rule E2: a commit that a handler begins shows its outcome in that frame", () => {
+		playPets((shop, _, world) => {
+			const cat = shop.of(CAT);
+			const seen = new Array<number>();
+			cat.onChanged.connect(() => seen.push(world.now()));
+			cat.onChanged.once(() => REACTIONS[0][1](shop));
+			shop.pay(CAT);
+			world.wait(2);
+			expect(`${cat.data.coins} ${seen[1] - seen[0]}`).to.equal("2 0");
+		});
+	});
+};
