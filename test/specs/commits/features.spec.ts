@@ -1,0 +1,107 @@
+import { leaderboard } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { must } from "../assertions";
+import { Network } from "../replication/network";
+import { ANN, answerOf, BOB, CAT, DAN, keyOf, KINDS, petOf, Pets, playPets } from "./petShop";
+
+export = () => {
+	for (const kind of KINDS) {
+		const pet = petOf(kind);
+
+		describe(`with edits on top of a ${kind}`, () => {
+			it("the giver may rejoin, change servers, or come back from a failed teleport", () => {
+				for (const way of ["rejoins", "hops", "reacquires"]) {
+					playPets((shop, other, world) => {
+						const bob = shop.of(BOB);
+						const commit = shop.begin(kind);
+						shop.give(BOB, CAT, pet);
+						if (way === "rejoins") shop.leave(BOB);
+						if (way === "reacquires") shop.start(() => bob.release());
+						world.wait(0.2);
+						if (way === "reacquires") shop.run(() => bob.reacquire()).unwrap();
+						else (way === "hops" ? other : shop).join(BOB);
+						expect(shop.answer(commit)).to.equal("committed");
+						shop.desert();
+						expect(other.owners(pet)).to.equal(`${CAT}`);
+					});
+				}
+			});
+
+			it("onReleasing handlers and a second driver are stored at shutdown, also on shared records", () => {
+				for (const isShared of [false, true]) {
+					playPets(
+						(shop, other) => {
+							const bob = shop.of(BOB);
+							const bank = shop.another("Bank").attach();
+							const account = bank.profile(bob.player!);
+							bob.onReleasing(() => bob.edit((data) => (data.coins += 7)));
+							shop.begin(kind);
+							shop.give(BOB, CAT, pet);
+							shop.run(() => account.edit((data) => (data.coins += 3)));
+							shop.desert();
+							expect(other.owners(pet)).to.equal(`${CAT}`);
+							expect(`${other.of(BOB).data.coins} ${bank.coins(keyOf(BOB))}`).to.equal("7 3");
+						},
+						{ driver: isShared ? { shareWith: "ProfileStore" } : {} },
+					);
+				}
+			});
+
+			it("clients follow at once, and a leaderboard only once the data are stored", () => {
+				playPets((shop, _, world) => {
+					const network = new Network(shop, ({ pets }) => ({ pets }));
+					const score = ({ pets }: { readonly pets: ReadonlyArray<string> }) =>
+						pets.includes(pet) ? 1 : undefined;
+					const board = shop.run(() => leaderboard(shop.driver, "Pets", score));
+					const replica = network.start(shop.join(DAN).player);
+					const commit = shop.begin(kind);
+					shop.give(BOB, DAN, pet);
+					world.wait(0.2);
+					expect(`${replica.get()?.pets.join()} ${commit.answer}`).to.equal(`${pet} nil`);
+					shop.answer(commit);
+					for (const user of [ANN, BOB, DAN]) shop.leave(user);
+					world.wait(90);
+					const top = shop.run(() => board.top(10)).unwrap();
+					expect(top.map(({ userId }) => userId).join()).to.equal(`${DAN}`);
+				});
+			});
+
+			it("a gift to a profile of the drop-in is not saved ahead of the commit", () => {
+				for (const seconds of [0.3, 0.8, 1.5, 2.5, 4]) {
+					playPets((shop, other, world) => {
+						const open = ({ server }: typeof shop) =>
+							server.run(() =>
+								create(server.platform).New<Pets>("Old", { coins: 0, pets: [] }).StartSessionAsync("a"),
+							);
+						const [old, bob] = [open(shop), shop.of(BOB)];
+						shop.begin(kind);
+						shop.run(() => {
+							bob.edit((data) => data.pets.clear());
+							old.Data.pets.push(pet);
+							old.Save();
+						});
+						world.wait(seconds);
+						shop.server.crash();
+						const owners = other.owners(pet);
+						const isThere = open(other).Data.pets.includes(pet);
+						must(
+							isThere ? owners === "" : owners !== "" || kind === "purchase",
+							`a crash after ${seconds} s: "${owners}" have it, and the drop-in's profile: ${isThere}`,
+						);
+					});
+				}
+			});
+
+			it("a restore of the partner from another server waits for the commit", () => {
+				playPets((shop, other, world) => {
+					const at = other.server.platform.time();
+					const commit = shop.begin(kind);
+					shop.give(BOB, CAT, pet);
+					other.start(() => answerOf(other.driver.restoreAt(ANN, at)));
+					world.wait(30);
+					expect(`${commit.answer} ${shop.warned("edits are dropped")}`).to.equal("committed 0");
+				});
+			});
+		});
+	}
+};
