@@ -7,6 +7,9 @@ type Table = Map<defined, unknown>;
 /** For a writable table, the frozen one that it stands for. So a table is recognized wherever it has moved. */
 export type Sources = Map<object, object>;
 
+/** Hears of each string that a fold takes from a table of the draft. */
+export type OnText = (text: string, holder: object) => void;
+
 /** Deeper than any data that can be stored. A cycle ends here. */
 const DEPTH_LIMIT = 160;
 const NONE: Table = table.freeze(new Map<defined, unknown>());
@@ -55,12 +58,19 @@ export function draftAlong(data: object, keys: ReadonlyArray<defined>, sources: 
  *
  * Nothing is validated: what cannot be stored stays in the result, and a draft with a cycle is returned as it is.
  */
-export function fold(draft: object, base: object | undefined, sources: Sources): object {
-	return foldTable(draft as Table, (base ?? NONE) as Table, sources, new Map(), 0) ?? draft;
+export function fold(draft: object, base: object | undefined, sources: Sources, onText?: OnText): object {
+	return foldTable(draft as Table, (base ?? NONE) as Table, sources, new Map(), 0, onText) ?? draft;
 }
 
 /** `folded` has the results for changed tables: one can be in so many places that the walk would never end. */
-function foldTable(value: Table, old: Table, sources: Sources, folded: Sources, depth: number): object | undefined {
+function foldTable(
+	value: Table,
+	old: Table,
+	sources: Sources,
+	folded: Sources,
+	depth: number,
+	onText: OnText | undefined,
+): object | undefined {
 	if (getmetatable(value) !== undefined) return value;
 	if (depth > DEPTH_LIMIT) return undefined;
 	let result: Table | undefined;
@@ -85,11 +95,14 @@ function foldTable(value: Table, old: Table, sources: Sources, folded: Sources, 
 				source === undefined && table.isfrozen(child) && (oldChildren ??= childrenOf(old)).has(child);
 			if (!hasMoved) {
 				const like = source ?? (typeIs(was, "table") ? was : NONE);
-				made = folded.get(child) ?? foldTable(child as Table, like as Table, sources, folded, depth + 1);
+				made =
+					folded.get(child) ?? foldTable(child as Table, like as Table, sources, folded, depth + 1, onText);
 				if (made === undefined) return undefined;
 			}
 		} else if (typeIs(child, "buffer")) {
 			made = sameData(child, was) ? was : copyOf(child);
+		} else if (onText !== undefined && typeIs(child, "string")) {
+			onText(child, value);
 		}
 		if (made !== child) hasCopies = true;
 		if (made === was) continue;

@@ -3,6 +3,7 @@ import { Handoff } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { formatOf, ImportLegacy } from "../legacy/importLegacy";
 import { checkName } from "../backend/limits";
+import { Codec, SHARED_CODEC } from "../record/payload";
 import { MARKER_STORE } from "../recovery/markerStore";
 import { Migration } from "../data/migrations";
 import { MetricHandler } from "../util/metrics";
@@ -146,8 +147,8 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	/** As in `AutosaveOptions`; undefined if the game has set `autosaveSeconds`. */
 	readonly coveredSeconds?: number;
 	readonly flushSeconds: number;
-	/** Whether sessions hold the markers of `data/oddValues`, which their owner turns back for the game. */
-	readonly keepsMarkers?: boolean;
+	/** As in `GateOptions`. */
+	readonly codec?: Codec;
 	readonly retry: Retry;
 	readonly lockWaitSeconds: number;
 	readonly lockTtlSeconds: number;
@@ -317,6 +318,7 @@ export function readOptions<T extends object>(options: DriverOptions<T>): Driver
 		autosaveSeconds: options.autosaveSeconds ?? AUTOSAVE_SECONDS,
 		coveredSeconds:
 			options.autosaveSeconds === undefined ? (lockTtlSeconds + lockSkewSeconds) * COVERED_SHARE : undefined,
+		codec: options.shareWith !== undefined ? SHARED_CODEC : undefined,
 		flushSeconds: options.flushSeconds ?? FLUSH_SECONDS,
 		retry: {
 			attempts: options.retryAttempts ?? DEFAULT_RETRY.attempts,

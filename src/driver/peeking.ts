@@ -23,7 +23,7 @@ export function peek<T extends object>(
 		pause: (why) => why,
 	});
 	if (!found.success) return found;
-	return ok(found.value.from === "nothing" ? undefined : found.value.data);
+	return ok(found.value.from === "nothing" ? undefined : context.gate.forGame(found.value.data));
 }
 
 /** Has whoever has the record save it. Yields until that is done, or has taken too long. */

@@ -61,7 +61,8 @@ export function peekAt<T extends object>(
 	at: number,
 ): Result<DeepReadonly<T> | undefined> {
 	const old = loadedAt(context, key, at);
-	return old.success ? ok(old.value?.record.Data as DeepReadonly<T> | undefined) : old;
+	if (!old.success) return old;
+	return ok(old.value !== undefined ? context.gate.forGame(old.value.record.Data as DeepReadonly<T>) : undefined);
 }
 
 /** As `driver.restoreAt`. `endSession` ends the session of a player on this server. Yields. */

@@ -1,5 +1,5 @@
 import { unescapeOdd } from "../data/oddValues";
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { GlobalUpdates } from "../sharing/format";
 import { changedFields, fieldsOf } from "./fields";
 import { copyOf } from "./copy";

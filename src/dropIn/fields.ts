@@ -1,5 +1,6 @@
+import { unescapeOdd } from "../data/oddValues";
 import { Platform } from "../platform/platform";
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { sameData } from "../util/sameData";
 import { copyOf } from "./copy";
 import { normalize, Report } from "./normalize";
@@ -26,12 +27,12 @@ function problemOf(name: keyof Carried, value: object, { http }: Platform): stri
 	return isTooLarge ? `is larger than ${METADATA_BYTES} bytes` : undefined;
 }
 
-/** Storable copies of the game's fields that differ from `last`; undefined if none does. Does not yield. */
+/** Copies with markers of the game's fields that differ from `last`, which has markers too; undefined if none does. Does not yield. */
 export function changedFields(live: Carried, last: Carried, platform: Platform, report: Report): Carried | undefined {
 	let changed: Carried | undefined;
 	for (const name of NAMES) {
 		const value = live[name];
-		if (typeOf(value) !== "table" || sameData(last[name], value)) continue;
+		if (typeOf(value) !== "table" || sameData(unescapeOdd(last[name]), value)) continue;
 		const normal = normalize(value!, last[name], { root: name, report });
 		const problem = problemOf(name, normal, platform);
 		if (problem !== undefined) report(name, problem, true);

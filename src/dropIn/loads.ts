@@ -1,6 +1,6 @@
 import { unescapeOdd } from "../data/oddValues";
 import { BatonError, ErrorType } from "../errors";
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { isUnresolved } from "../record/write";
 import { Session as CoreSession } from "../session/session";
 import { SessionTag, SharedRecord } from "../sharing/format";

@@ -1,5 +1,5 @@
 import { draftOf, fold, Sources } from "../data/fold";
-import { unescapeOdd } from "../data/oddValues";
+import { readsAsMarker, unescapeOdd } from "../data/oddValues";
 import { normalize, Report } from "./normalize";
 
 /** Checks and deep-freezes data, as `DataGate.admit`. Returns whether they passed. */
@@ -10,8 +10,8 @@ export class Mirror {
 	/** Whether the last scan could store nothing. */
 	public isStale = false;
 	private readonly sources: Sources = new WeakMap<object, object>();
-	/** Whether the last scan needed `normalize`. The next looks only into odd and new tables; the gate checks the rest. */
-	private isOdd = false;
+	/** The copies that `normalize` made last. With any, the next scan looks into odd and new tables; the gate checks the rest. */
+	private copies = new Set<object>();
 
 	public constructor(
 		private snapshot: object,
@@ -35,13 +35,18 @@ export class Mirror {
 			return this.snapshot;
 		}
 		const data = live as object;
-		if (this.take(this.isOdd ? this.normalized(data, this.sources) : data)) return this.snapshot;
+		if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources))) return this.snapshot;
 		if (!this.take(this.normalized(data, undefined))) this.report("Data", "is larger than a record's 4 MB", true);
 		return this.snapshot;
 	}
 
 	private take(draft: object): boolean {
-		const folded = fold(draft, this.snapshot, this.sources);
+		let hasRawText = false as boolean;
+		const folded = fold(draft, this.snapshot, this.sources, (text, holder) => {
+			// The gate would pass it, and it would load as a marker.
+			hasRawText ||= readsAsMarker(text) && !this.copies.has(holder);
+		});
+		if (hasRawText) return false;
 		if (folded !== this.snapshot && !this.admit(folded, this.snapshot)) return false;
 		this.snapshot = folded;
 		this.isStale = false;
@@ -49,15 +54,15 @@ export class Mirror {
 	}
 
 	private normalized(live: object, trusted: Sources | undefined): object {
-		this.isOdd = false;
+		this.copies = new Set();
 		return normalize(live, this.snapshot, {
 			root: "Data",
 			report: this.report,
 			trusted,
-			onCopied: (original) => {
+			onCopied: (original, copy) => {
 				// The fold relies on its sources being valid data.
 				this.sources.delete(original);
-				this.isOdd = true;
+				this.copies.add(copy);
 			},
 		});
 	}

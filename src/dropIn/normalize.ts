@@ -2,7 +2,7 @@
 //!optimize 2
 import { MAX_DEPTH } from "../data/check/sizeInfo";
 import { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
-import { escapeNumber, GAP, unescapeOdd } from "../data/oddValues";
+import { escapeNumber, escapeText, GAP, unescapeOdd } from "../data/oddValues";
 import { isUtf8 } from "../util/utf8";
 import { copyOf } from "./copy";
 
@@ -19,7 +19,7 @@ export interface NormalizeOptions {
 	/** Tables that are not looked into. */
 	readonly trusted?: ReadonlyMap<object, unknown>;
 	/** Hears of each table that had to be copied. */
-	readonly onCopied?: (original: object) => void;
+	readonly onCopied?: (original: object, copy: object) => void;
 }
 
 interface Walk extends NormalizeOptions {
@@ -49,7 +49,8 @@ function tell({ root, path, report }: Walk, problem: string, isRefused: boolean)
 function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): unknown {
 	const kind = typeOf(value);
 	if (kind === "number") return escapeNumber(value as number);
-	if (kind === "boolean" || kind === "buffer" || (kind === "string" && isUtf8(value as string))) return value;
+	if (kind === "string" && isUtf8(value as string)) return escapeText(value as string);
+	if (kind === "boolean" || kind === "buffer") return value;
 	const { path, open } = walk;
 	path.push(key);
 	let result: unknown;
@@ -108,6 +109,6 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 		copy ??= plainCopy(value);
 		for (let index = 1; index <= length; index++) if (!copy.has(index)) copy.set(index, GAP);
 	}
-	if (copy !== undefined) walk.onCopied?.(value);
+	if (copy !== undefined) walk.onCopied?.(value, copy);
 	return copy ?? value;
 }

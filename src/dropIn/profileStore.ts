@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { GlobalUpdate } from "../sharing/format";
 import { BaseProfile, readView } from "./baseProfile";
 import { Emitter } from "./emitter";

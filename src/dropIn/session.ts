@@ -1,4 +1,5 @@
-import { CARRIED, Carried, carriedIn } from "../record/carried";
+import { escapeOdd, unescapeOdd } from "../data/oddValues";
+import { Carried } from "../record/payload";
 import { DataGate } from "../record/dataGate";
 import { Session as CoreSession } from "../session/session";
 import { SignalConnection } from "../util/signal";
@@ -73,12 +74,12 @@ export class Session implements Scanned {
 		this.scanner = scannerOf(library.platform);
 		this.report = library.reporter(store, key);
 		// A session whose release has failed goes on with what it carries.
-		this.carried = carriedIn(current);
-		this.inherited = this.carried ?? {};
-		this.data = this.carried !== undefined ? table.freeze({ ...current, [CARRIED]: undefined }) : current;
+		this.carried = gate.attachedTo(current).CKCarried;
+		this.inherited = unescapeOdd(this.carried ?? {}) as Carried;
+		this.data = gate.forGame(current);
 		this.mirror = new Mirror(this.data, (data, before) => gate.admit(key, data, before).success, this.report);
 		const record = withFields(watch.stored!.record, this.inherited);
-		this.fields = fieldsOf(record);
+		this.fields = escapeOdd(fieldsOf(record)) as Carried;
 		this.loaded = { record: { ...record, Data: this.mirror.open() }, info: watch.stored!.info };
 	}
 
@@ -177,8 +178,8 @@ export class Session implements Scanned {
 			this.fields = { ...this.fields, ...changed };
 			this.carried = { ...this.carried, ...changed };
 		}
-		const whole = this.carried === undefined || this.isList() ? data : { ...data, [CARRIED]: this.carried };
-		const admitted = gate.admit(core.key, whole, core.live.latest);
+		const attached = this.isList() ? {} : { CKCarried: this.carried };
+		const admitted = gate.admit(core.key, data, core.live.latest, attached);
 		if (admitted.success) this.scanned = admitted.value;
 		else this.report("Data", "is larger than a record's 4 MB", true);
 	}

@@ -4,6 +4,7 @@ import { DriverParts } from "../driver/driverParts";
 import { readOptions } from "../driver/options";
 import { serverState } from "../driver/serverState";
 import { SharingLink } from "../driver/sharingLink";
+import { FIELD_CODEC } from "../record/payload";
 import { Result } from "../result";
 import { WRITE_SECONDS } from "../util/retry";
 import { Library } from "./library";
@@ -49,7 +50,7 @@ export class StoreDriver {
 		});
 		// All play tests are one server, so that a hard Stop locks nobody out.
 		const jobId = platform.isStudio ? "Studio" : server.jobId;
-		const parts = new DriverParts({ ...settings, keepsMarkers: true }, platform, server, jobId, {
+		const parts = new DriverParts({ ...settings, codec: FIELD_CODEC }, platform, server, jobId, {
 			handOver: ignore,
 			hasLeft: () => false,
 			onLost: ignore,

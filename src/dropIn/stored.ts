@@ -1,8 +1,9 @@
 import { KeyInfo } from "../platform/platform";
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { shapeOf } from "../record/shape";
 import { CLOSED, GlobalUpdates, SessionTag, SharedRecord } from "../sharing/format";
-import { storable, updatesAfter } from "../sharing/translate";
+import { asStored } from "../sharing/packing";
+import { updatesAfter } from "../sharing/translate";
 
 // Pure functions on a record as it is stored, below the translation for Baton.
 
@@ -47,7 +48,7 @@ export function withTemplate(record: RawRecord, template: object, now: number): 
 
 /** The record with lists whose length spans their gaps. Written back as read, such a list may be cut at a gap. */
 export function withWholeLists(record: RawRecord): RawRecord {
-	return { ...record, Data: storable(record.Data) };
+	return { ...record, Data: asStored(record.Data) };
 }
 
 /** Whether only Baton's own lock rules may open it: it has an unfinished transaction, or was never shared. */

@@ -145,7 +145,7 @@ export class Publisher<T extends object> implements RecordFollower {
 	private forOpenProfiles(visit: (sync: UserSync, data: object) => void): void {
 		for (const { key, profile, live } of this.parts.slots.sessions()) {
 			const userId = this.parts.keys.userOf(key, profile.userIds);
-			if (userId !== undefined) visit(this.syncOf(userId), live.stable as object);
+			if (userId !== undefined) visit(this.syncOf(userId), this.parts.context.gate.forGame(live.stable));
 		}
 	}
 

@@ -70,6 +70,8 @@ export interface LegacyRules {
 	readonly upgradeImported?: (data: defined, isNew: boolean) => defined;
 	/** What is wrong with data that were made of a stored value, as a sentence; undefined if nothing is wrong. */
 	readonly checkImported?: (data: unknown, value: unknown) => string | undefined;
+	/** Checked data as a record is to have them. */
+	readonly packImported?: (data: defined) => defined;
 }
 
 /** The data of a value of another kind, or why it is left alone. */
@@ -98,7 +100,7 @@ function isDamagedRecord(value: unknown): boolean {
  * each may throw or try to yield, and then the value is left alone. A reason says what to do. Pure; does not yield.
  */
 export function importedFrom(value: unknown, why: string, rules: LegacyRules, key = NO_KEY_INFO): Imported {
-	const { importLegacy, upgradeImported, checkImported } = rules;
+	const { importLegacy, upgradeImported, checkImported, packImported } = rules;
 	if (importLegacy === undefined) return { reason: `${why}. ${IMPORT_ADVICE}` };
 	if (isDamagedRecord(value)) {
 		return { reason: `${why}. If a newer Baton has not written it, put back an earlier version with restoreAt` };
@@ -117,7 +119,7 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 		const data = upgradeImported?.(found.data as defined, found.isNew === true) ?? (found.data as defined);
 		const problem = checkImported?.(data, value);
 		if (problem !== undefined) error(problem, 0);
-		return { ...found, data, purchaseIds: checkedIds(found.purchaseIds) };
+		return { ...found, data: packImported?.(data) ?? data, purchaseIds: checkedIds(found.purchaseIds) };
 	});
 	if (prepared.ok) return prepared.value;
 	return { reason: `what importLegacy made of it was refused: ${prepared.message}. Correct that function` };

@@ -90,7 +90,7 @@ export class SharedData<T extends object> implements CommitView {
 		if (closed !== undefined) return err(gate.refusals.report(closed));
 		const admitted = gate.admit(this.key, changed, before);
 		if (!admitted.success) return err(gate.refusals.report(admitted.error));
-		gate.hints.changed(admitted.value, before);
+		gate.noteUpdate(admitted.value, before);
 		// Also where it changed nothing: on a newer base it may.
 		this.updates.push(change);
 		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
@@ -181,9 +181,9 @@ export class SharedData<T extends object> implements CommitView {
 	}
 
 	private setData(current: DeepReadonly<T>): void {
-		// What was read anew is another table, also where nothing has changed.
-		if (sameData(this.data, current)) return;
 		const data = this.context.gate.forGame(current);
+		// What was read anew is another table, also where nothing has changed.
+		if (sameData(this.data, data)) return;
 		this.data = data;
 		for (const handle of this.handles.all) handle.data = data;
 	}

@@ -1,7 +1,7 @@
 import { ENVELOPE_BYTES, VALUE_BYTES } from "../backend/limits";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { err, ok, Result } from "../result";
+import { Err, err, ok, Result } from "../result";
 import { deepClone } from "../util/deepClone";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
@@ -13,7 +13,8 @@ import { Refusals } from "../data/refusals";
 import { LegacyRules } from "../legacy/importLegacy";
 import { checkMigrationNames, compareMigrations, Migration, reconcile, runMigrations } from "../data/migrations";
 import { Admission } from "../data/check/storable";
-import { forLoad } from "./carried";
+import { Attachments, Codec } from "./payload";
+import { Payloads } from "./payloads";
 import { StoredRecord } from "./types";
 
 /** The part of a driver's options that decides about data. */
@@ -21,8 +22,8 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly name: string;
 	readonly defaults: object;
 	readonly starter?: unknown;
-	readonly shareWith?: string;
-	readonly keepsMarkers?: boolean;
+	/** Left out if records have the game's data and nothing else. */
+	readonly codec?: Codec;
 	readonly migrateImports?: boolean | string;
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
@@ -43,7 +44,10 @@ interface Problem extends LoadProblem {
 	readonly path?: string;
 }
 
-/** The one way by which data enter a profile: migrated, filled from the defaults, storable, frozen, checked. */
+/**
+ * The one way by which data enter a profile: migrated, filled from the defaults, storable, frozen, checked. What it lets in
+ * is a payload (`payload.ts`), and the game's code gets only what {@link forGame} makes of that.
+ */
 export class DataGate<T extends object> {
 	public readonly defaults: DeepReadonly<T>;
 	public readonly migrationNames: ReadonlyArray<string>;
@@ -53,6 +57,7 @@ export class DataGate<T extends object> {
 	public readonly hints: Hints;
 	public readonly refusals: Refusals;
 	private readonly admission = new Admission();
+	private readonly payloads: Payloads;
 	/** Warnings that were given: none is given twice. */
 	private readonly warned = new Set<string>();
 
@@ -61,6 +66,7 @@ export class DataGate<T extends object> {
 		private readonly options: GateOptions,
 		private readonly platform: Pick<Platform, "task" | "warn" | "isStudio">,
 	) {
+		this.payloads = new Payloads(this.admission, options.codec);
 		this.hints = new Hints(options, platform);
 		this.refusals = new Refusals(options.name, platform);
 		this.migrationNames = options.migrations.map((migration) => migration.name);
@@ -76,11 +82,13 @@ export class DataGate<T extends object> {
 		if (typeIs(migrateImports, "string") && !this.migrationNames.includes(migrateImports)) {
 			error(`Baton: DataDriver option "migrateImports": no migration is named "${migrateImports}"`, 7);
 		}
+		const fresh = initial !== undefined ? (this.admission.copy(initial) as object) : this.defaults;
 		this.rules = {
-			defaults: initial !== undefined ? this.admission.copy(initial) : this.defaults,
+			defaults: this.payloads.packed(fresh),
 			migrations: this.migrationNames,
 			importLegacy: options.importLegacy,
-			upgradeImported: (data, isNew) => this.upgraded(data, isNew),
+			upgradeImported: (data, isNew) => this.upgraded(data, isNew ? fresh : undefined),
+			packImported: (data) => (typeIs(data, "table") ? this.payloads.packed(data) : data),
 			checkImported: (data, value) =>
 				this.problemWith(this.mended(reconcile(data, this.defaults), value, []), "data")?.text,
 			problemOf: (record) => this.problemOf(record),
@@ -88,29 +96,57 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Checks and deep-freezes data that somebody has made of `before`, which shares most with them. Returns them with copies of
-	 * their buffers, since the game can still write to its own. Errors: `invalid_data`. Does not yield.
+	 * Checks and deep-freezes data that somebody has made of those in the payload `before`, which share most with them.
+	 * Returns their payload, with the attachments of `before` unless `attached` replaces them. It has copies of their buffers,
+	 * since the game can still write to its own. Errors: `invalid_data`. Does not yield.
 	 */
-	public admit(key: string, data: unknown, before: unknown): Result<DeepReadonly<T>> {
-		const own = this.letIn(key, data, before);
-		if (own.success) this.hints.removed(own.value, before);
+	public admit(key: string, data: unknown, before: unknown, attached?: Attachments): Result<DeepReadonly<T>> {
+		const was = this.payloads.dataOf(before);
+		const own = this.letIn(key, data, was);
+		if (!own.success) return own;
+		this.hints.removed(own.value, was);
 		// Where buffers were copied, the data are new tables, even if nothing has changed.
-		const isCopy = own.success && own.value !== data;
-		return isCopy && sameData(own.value, before) ? ok(before as DeepReadonly<T>) : own;
+		const isSame = own.value !== data && sameData(own.value, was);
+		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
 	}
 
-	/** The same, and never returns `like`, which the data are like: it may be stored data that nobody has checked. */
+	/** Checks and deep-freezes data. Never returns `like`, which they are like: it may be stored data that nobody has checked. */
 	private letIn(key: string, data: unknown, like: unknown): Result<DeepReadonly<T>> {
 		const reason = this.problemWith(data, "data", like);
-		if (reason === undefined) return ok(this.admission.copy(data) as DeepReadonly<T>);
-		const store = this.options.name;
-		const message = `Baton: data refused for "${key}" in store "${store}": ${reason.text}. Nothing was changed.`;
-		return err(new BatonError("invalid_data", message, { store, key, path: reason.path }));
+		return reason === undefined ? ok(this.admission.copy(data) as DeepReadonly<T>) : this.refusal(key, reason);
 	}
 
-	/** Admitted data for the game, with copies of their buffers: what the game writes to them changes no profile. */
-	public forGame<D extends object>(data: D): D {
-		return this.admission.copy(data);
+	private packed(
+		key: string,
+		data: Result<DeepReadonly<T>>,
+		before: unknown,
+		attached?: Attachments,
+	): Result<DeepReadonly<T>> {
+		if (!data.success || this.options.codec === undefined) return data;
+		const closed = this.payloads.close(data.value, before, attached);
+		if ("payload" in closed) return ok(closed.payload as DeepReadonly<T>);
+		return this.refusal(key, { text: `${closed.path} ${closed.reason}`, path: closed.path });
+	}
+
+	private refusal(key: string, { text, path }: Problem): Err {
+		const store = this.options.name;
+		const message = `Baton: data refused for "${key}" in store "${store}": ${text}. Nothing was changed.`;
+		return err(new BatonError("invalid_data", message, { store, key, path }));
+	}
+
+	/** The game's data in a payload, with copies of their buffers: what the game writes to them changes no profile. */
+	public forGame<D extends object>(payload: D): D {
+		return this.admission.copy(this.payloads.dataOf(payload));
+	}
+
+	/** What is attached to the data in a payload. */
+	public attachedTo(payload: object): Attachments {
+		return this.payloads.attachedTo(payload);
+	}
+
+	/** An update has made `payload` of `before`: Studio may have a hint. Does not yield. */
+	public noteUpdate(payload: object, before: object): void {
+		this.hints.changed(this.payloads.dataOf(payload), this.payloads.dataOf(before));
 	}
 
 	/** An upper bound of the JSON size of data that were let in, in bytes. */
@@ -129,37 +165,44 @@ export class DataGate<T extends object> {
 	 */
 	public receive({ Data, Meta }: StoredRecord, pause?: () => void): void {
 		// A migration may change its data in place, so they must not be frozen.
-		if (compareMigrations(Meta.Migrations, this.migrationNames) === "same") this.admission.receive(Data, pause);
+		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "same") return;
+		// Both a payload and the data in it come here.
+		this.admission.receive(Data, pause, this.options.codec !== undefined);
 	}
 
 	/**
 	 * Migrates, checks and deep-freezes the data of a record. Numbers that are not finite are replaced, with a warning:
-	 * otherwise no load of that player would ever work. `mend` gets data that are refused, and may return admitted ones.
+	 * otherwise no load of that player would ever work. `mend` gets data that are refused, and may return what `admit`
+	 * makes of better ones.
 	 * Errors: `migration_failed`, `invalid_data`. Does not yield.
 	 */
 	public fromRecord(
 		key: string,
 		record: StoredRecord,
-		mend?: (data: unknown) => DeepReadonly<T> | undefined,
+		mend?: (data: unknown, admit: (data: unknown) => Result<DeepReadonly<T>>) => DeepReadonly<T> | undefined,
 	): Result<GatedData<T>> {
-		if (this.options.shareWith !== undefined) record = forLoad(record, this.options.keepsMarkers === true);
+		const payload = this.payloads.open(record.Data);
+		const found = this.payloads.dataOf(payload);
 		const store = this.options.name;
 		const { Migrations } = record.Meta;
-		const migrated = runMigrations(record.Data, Migrations, this.options.migrations, this.platform.task.cancel);
+		const migrated = runMigrations(found, Migrations, this.options.migrations, this.platform.task.cancel);
 		if (!migrated.success) {
 			const { type: kind, message } = migrated.error;
 			const text = `Baton: "${key}" in store "${store}" was left as stored: ${message}`;
 			return err(new BatonError(kind, text, { store, key, cause: migrated.error }));
 		}
-		this.receive(record);
+		this.receive({ Data: found, Meta: record.Meta });
+		const attached = this.payloads.attachedTo(payload);
 		let filled = reconcile(migrated.value, this.defaults);
-		let admitted = this.letIn(key, filled, record.Data);
+		let admitted = this.letIn(key, filled, found);
 		if (!admitted.success) {
 			const notes = new Array<string>();
-			filled = this.mended(filled, record.Data, notes);
-			if (!notes.isEmpty()) admitted = this.letIn(key, filled, record.Data);
+			filled = this.mended(filled, found, notes);
+			if (!notes.isEmpty()) admitted = this.letIn(key, filled, found);
 			if (!admitted.success) {
-				const data = mend?.(filled);
+				const data = mend?.(filled, (better) =>
+					this.packed(key, this.letIn(key, better, undefined), undefined, attached),
+				);
 				return data !== undefined ? ok({ data }) : admitted;
 			}
 			const warning =
@@ -170,16 +213,21 @@ export class DataGate<T extends object> {
 			this.warned.add(warning);
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
+		// A migration may have changed the stored tables in place, so nothing is taken from their payload then.
+		const packed = isSameFormat
+			? this.packed(key, admitted, payload)
+			: this.packed(key, admitted, undefined, attached);
+		if (!packed.success) return packed;
 		// Data with buffers were copied, and nothing has changed by that.
-		const stored = filled === record.Data ? admitted.value : (record.Data as object);
-		return ok({ data: admitted.value, stored: isSameFormat ? stored : undefined });
+		const stored = filled === found ? packed.value : (payload as object);
+		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
 	}
 
-	/** Imported data after the migrations that they still need. Throws if one fails. */
-	private upgraded(data: defined, isNew: boolean): defined {
+	/** Imported data after the migrations that they still need. `fresh` fills those of a new user. Throws if one fails. */
+	private upgraded(data: defined, fresh: object | undefined): defined {
 		const { migrations, migrateImports } = this.options;
-		const { migrationNames: names, rules } = this;
-		if (isNew && sameData(data, {})) return rules.defaults as defined;
+		const { migrationNames: names } = this;
+		if (fresh !== undefined && sameData(data, {})) return fresh;
 		if (migrateImports === undefined && !names.isEmpty()) this.hints.importedUnmigrated();
 		let first = migrateImports === true ? 0 : names.size();
 		if (typeIs(migrateImports, "string")) first = names.indexOf(migrateImports);
@@ -192,13 +240,17 @@ export class DataGate<T extends object> {
 			this.platform.task.cancel,
 		);
 		if (!migrated.success) error(migrated.error.message, 0);
-		return (isNew ? reconcile(migrated.value, rules.defaults) : migrated.value) as defined;
+		return (fresh !== undefined ? reconcile(migrated.value, fresh) : migrated.value) as defined;
 	}
 
 	/** Why {@link fromRecord} would fail; undefined if it would not, or if another version of the game has to tell. */
-	private problemOf({ Data, Meta }: StoredRecord): LoadProblem | undefined {
+	private problemOf(record: StoredRecord): LoadProblem | undefined {
+		const { Meta } = record;
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
 		if (format === "outdated" || format === "mismatch") return undefined;
+		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
+		// A load takes a stored list with gaps as it is.
+		if (Data !== record.Data) this.receive({ Data, Meta });
 		// A migration may change its data in place.
 		const data = format === "behind" ? deepClone(Data) : Data;
 		const migrated = runMigrations(data, Meta.Migrations, this.options.migrations, this.platform.task.cancel);

@@ -11,6 +11,9 @@ export interface StoredRecord {
 	readonly Meta: StoredMeta;
 }
 
+/** What `Kind` says in a trade's journal, which lies among the records. */
+export const JOURNAL_KIND = "CKTransaction";
+
 /** Who may write the record: a session lock, or with `Tx` the short lock of a transaction over a lockless key. */
 export interface StoredLock {
 	/** The server that holds it. */

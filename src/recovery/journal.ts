@@ -1,7 +1,7 @@
 import { RESERVED_PREFIX } from "../backend/limits";
+import { JOURNAL_KIND } from "../record/types";
 
-/** What `Kind` says in a journal. */
-export const JOURNAL_KIND = "CKTransaction";
+export { JOURNAL_KIND };
 
 /** Whether a trade is decided, and how. */
 export type JournalState = "Preparing" | "Committed" | "Aborted";

@@ -129,7 +129,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const admitted = ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4);
 		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		if (admitted.value === before) return ok(this.data);
-		gate.hints.changed(admitted.value, before);
+		gate.noteUpdate(admitted.value, before);
 		this.session.live.change(admitted.value);
 		const shown = gate.forGame(admitted.value);
 		return shown === admitted.value ? admitted : ok(shown);

@@ -1,4 +1,4 @@
-import { Carried } from "../record/carried";
+import { Carried } from "../record/payload";
 import { StoredMeta, StoredRecord } from "../record/types";
 
 /** A server, as ProfileStore names it. ProfileService has no session id, and so takes no requests. */

@@ -3,6 +3,7 @@ import { checkKey } from "../backend/limits";
 import { shapeOf } from "../record/shape";
 import { ok, Result } from "../result";
 import { SharedRecord } from "./format";
+import { recodeJournal, toPayload, toStored } from "./packing";
 import { decode, encode, isEncoded, isShared, Translation } from "./translate";
 
 export interface SharedBackendOptions {
@@ -15,17 +16,21 @@ export interface SharedBackendOptions {
 
 const OPTIONAL_METHODS = ["remove", "listKeys", "listFirstKeys", "listVersions", "readAt"] as const;
 
-/** A backend whose records ProfileStore and ProfileService can use as well. Baton's other values pass unchanged. */
+/** A backend whose records ProfileStore and ProfileService can use as well. Baton's other values keep their form. */
 export function sharedBackend(inner: Backend, { translation, onlyShared, onStored }: SharedBackendOptions): Backend {
 	const translates = (key: string, value: unknown): boolean =>
 		(onlyShared !== true || isShared(value)) && checkKey(inner.name, key) === undefined;
+	const read = (key: string, stored: unknown, by: Translation): unknown => {
+		if (translates(key, stored)) return decode(stored, by);
+		return by.isOpaque === true ? stored : recodeJournal(stored, toPayload);
+	};
 	const decoded = (
 		key: string,
 		found: Result<ReadRecord | undefined>,
 		by: Translation,
 	): Result<ReadRecord | undefined> => {
-		if (!found.success || found.value === undefined || !translates(key, found.value.value)) return found;
-		const value = decode(found.value.value, by);
+		if (!found.success || found.value === undefined) return found;
+		const value = read(key, found.value.value, by);
 		return ok(value !== undefined ? { value, info: found.value.info } : undefined);
 	};
 	const backend: Backend = {
@@ -36,9 +41,11 @@ export function sharedBackend(inner: Backend, { translation, onlyShared, onStore
 			const by = translation();
 			let last: SharedRecord | undefined;
 			const answer = inner.update<R>(key, (stored, info) => {
-				const change = transform(translates(key, stored) ? decode(stored, by) : stored, info);
+				const change = transform(read(key, stored, by), info);
 				last = isEncoded(stored) ? stored : undefined;
-				if (!("userIds" in change) || !translates(key, change.write)) return change;
+				if (!("userIds" in change)) return change;
+				if (!translates(key, change.write))
+					return by.isOpaque === true ? change : { ...change, write: recodeJournal(change.write, toStored) };
 				const shape = shapeOf(change.write);
 				if (shape.kind !== "record") return change;
 				last = encode(shape.record, stored, change, by);
@@ -51,7 +58,7 @@ export function sharedBackend(inner: Backend, { translation, onlyShared, onStore
 			return decoded(key, inner.read(key, fresh), translation());
 		},
 		readAt(key: string, unixSeconds: number): Result<ReadRecord | undefined> {
-			return decoded(key, inner.readAt!(key, unixSeconds), { ...translation(), isOpaque: true });
+			return decoded(key, inner.readAt!(key, unixSeconds), { ...translation(), isPast: true });
 		},
 		remove(key: string): Result<undefined> {
 			return inner.remove!(key);

@@ -1,10 +1,11 @@
 import { RecordInfo } from "../backend/backend";
-import { escapeOdd, unescapeOdd } from "../data/oddValues";
-import { Carried, carriedIn, withCarried } from "../record/carried";
+import { unescapeOdd } from "../data/oddValues";
+import { Carried, carriedIn, withCarried } from "../record/payload";
 import { shapeOf } from "../record/shape";
 import { StoredLock, StoredRecord } from "../record/types";
 import { isUnresolved } from "../record/write";
 import { CLOSED, GlobalUpdates, ProfileMetaData, SHARED, SharedRecord, SharingTimes, timesOf } from "./format";
+import { asStored, recodeRecord, toPayload, toStored } from "./packing";
 
 /** What a translation goes by. It is fixed before the store is asked, so that a second run decides alike. */
 export interface Translation {
@@ -12,8 +13,10 @@ export interface Translation {
 	readonly now: number;
 	readonly placeId: number;
 	readonly times: SharingTimes;
-	/** Leaves `Data` exactly as stored. No tail can be applied then. */
+	/** Leaves `Data` as they are stored, and makes no payloads. No tail can be applied then. */
 	readonly isOpaque?: boolean;
+	/** The value is an old version, so what its session has carried counts no more. */
+	readonly isPast?: boolean;
 }
 
 function fieldsOf(value: unknown): Partial<SharedRecord> {
@@ -85,8 +88,20 @@ function voided(record: SharedRecord, by: Translation): SharedRecord {
 	};
 }
 
-/** A stored value as the rest of Baton sees it. What is in neither library's format passes unchanged. Pure. */
+/** A stored value as the rest of Baton sees it. What is neither a record nor a profile passes unchanged. Pure. */
 export function decode(stored: unknown, by: Translation): unknown {
+	const value = withOwnLock(stored, by);
+	const shape = shapeOf(value);
+	if (shape.kind !== "record" || by.isOpaque === true) return value;
+	const record = recodeRecord(shape.record as SharedRecord, toPayload);
+	const { Data, Lock, Meta } = record;
+	if (Lock === undefined || by.isPast === true || !typeIs(Data, "table")) return record;
+	// As the holder has them, since its tail is a patch of that.
+	return { ...record, Data: withCarried(Data, Meta.Carried) };
+}
+
+/** A profile of either library as a record, with its session as a lock. */
+function withOwnLock(stored: unknown, by: Translation): unknown {
 	const { Data, Meta, MetaData, GlobalUpdates: updates } = fieldsOf(stored);
 	if (!typeIs(updates, "table")) return stored;
 	// Only messages, for a user who has never played.
@@ -97,10 +112,7 @@ export function decode(stored: unknown, by: Translation): unknown {
 	const shape = shapeOf(stored);
 	if (shape.kind === "record") {
 		const record = withFence(stored as SharedRecord, false);
-		if (!isIntact(record)) return voided(record, by);
-		if (record.Lock === undefined || by.isOpaque === true) return record;
-		// As the holder has them, since its tail is a patch of that.
-		return withCarried({ ...record, Data: escapeOdd(Data) }, record.Meta.Carried);
+		return isIntact(record) ? record : voided(record, by);
 	}
 	// `SetAsync` turns a placeholder into a profile, whose data must not count as new.
 	const isProfile = shape.kind === "nothing" ? session !== CLOSED : Meta === undefined;
@@ -115,11 +127,6 @@ export function updatesAfter(updates: GlobalUpdates, { Cleared, Locked }: Carrie
 		.filter(([id]) => !cleared.has(id))
 		.map((each) => (locked.has(each[0]) && each.size() === 4 ? [each[0], each[1], true, each[3]] : each));
 	return [updates[0], list];
-}
-
-/** Data without markers, whose lists span their gaps: written back as read, a list may be cut at one. */
-export function storable(data: unknown): unknown {
-	return unescapeOdd(escapeOdd(data));
 }
 
 /** Tells the other libraries who has the record. */
@@ -155,11 +162,14 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 	const shape = shapeOf(stored);
 	const before = shape.kind === "record" ? shape.record : undefined;
 	const KeepsOut = Meta.KeepsOut ?? (before !== undefined ? "ProfileStore" : SHARED);
-	const held = carriedIn(Data);
+	const held = by.isOpaque !== true && typeIs(Data, "table") ? carriedIn(Data) : undefined;
 	const carried = unescapeOdd(held) as Carried | undefined;
 	// The tails of a lock patch data that have the field.
 	const kept = Lock === undefined || Lock.Seq === 0 ? undefined : by.isOpaque === true ? Meta.Carried : held;
-	const record = withCarried({ ...(written as SharedRecord), Meta: { ...Meta, KeepsOut, Carried: kept } }, undefined);
+	const record = recodeRecord(
+		{ ...(written as SharedRecord), Meta: { ...Meta, KeepsOut, Carried: kept } },
+		by.isOpaque === true ? asStored : toStored,
+	);
 	const { MetaData, GlobalUpdates: ownUpdates = [0, []] } = fieldsOf(written);
 	const { GlobalUpdates: updates } = fieldsOf(stored);
 	const MetaTags = carried?.MetaTags ?? MetaData?.MetaTags ?? {};
@@ -167,8 +177,6 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 	const isForeign = Lock?.Foreign === true;
 	const shared: SharedRecord = {
 		...record,
-		Data: storable(record.Data),
-		Pending: record.Pending !== undefined ? { ...record.Pending, Data: storable(record.Pending.Data) } : undefined,
 		Lock: isForeign ? undefined : Lock,
 		MetaData: isForeign ? metaData : sessionOf(record, before?.Lock, metaData, by),
 		GlobalUpdates: updatesAfter(typeIs(updates, "table") ? updates : ownUpdates, carried ?? {}),

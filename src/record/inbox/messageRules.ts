@@ -117,7 +117,7 @@ export class MessageRules<T extends object> {
 	 */
 	public open(key: string, record: StoredRecord): Result<Opened<T>> {
 		const taken = new Array<StoredMessage>();
-		const gated = this.gate.fromRecord(key, record, (refused) => {
+		const gated = this.gate.fromRecord(key, record, (refused, admit) => {
 			let data = refused;
 			for (const message of record.Meta.Inbox ?? []) {
 				const kind = message.Tx === undefined ? this.kindOf(message) : undefined;
@@ -126,7 +126,7 @@ export class MessageRules<T extends object> {
 				if (!ran.ok || !typeIs(ran.value, "table")) continue;
 				data = ran.value;
 				taken.push(message);
-				const admitted = this.gate.admit(key, data, undefined);
+				const admitted = admit(data);
 				if (admitted.success) return admitted.value;
 			}
 		});

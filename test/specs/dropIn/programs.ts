@@ -38,6 +38,8 @@ export const ODD: ReadonlyArray<() => unknown> = [
 		]),
 	() => setmetatable({ kept: 1 }, {}),
 	() => buffer.fromstring("bytes"),
+	() => "\x01Baton:nan",
+	() => ["\x01Baton:gap'", "\x01Baton:gap"],
 	() => undefined,
 ];
 

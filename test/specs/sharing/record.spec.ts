@@ -1,9 +1,9 @@
 import type ProfileStore from "@rbxts/profile-store";
 import { fromProfileStore } from "../../../src/legacy/fromProfileStore";
-import { CARRIED } from "../../../src/record/carried";
 import { History } from "../../simulation/fleet/games";
 import { failureOf, textOf } from "../assertions";
 import { KEY, STORE, USER } from "../game";
+import { coreOf } from "../session/inside";
 import { LIBRARIES, logOf, mixed, Scene } from "./scene";
 
 const importLegacy = fromProfileStore<History>((data) => data as History);
@@ -76,10 +76,15 @@ export = () => {
 					const other = scene.start("driver");
 					old.server.run(() => ["x", "y"].forEach((entry) => old.send(KEY, entry)));
 					const { profile, save } = scene.play(baton, "a");
-					const carry = (Cleared: Array<number>) =>
-						profile!
-							.update((data) => ({ ...data, [CARRIED]: { Cleared, MetaTags: { rank: 3 } } }))
-							.unwrap();
+					const { live, context } = coreOf(profile!);
+					const carry = (Cleared: Array<number>) => {
+						const CKCarried = { Cleared, MetaTags: { rank: 3 } };
+						live.change(context.gate.admit(KEY, profile!.data, live.latest, { CKCarried }).unwrap());
+						// An update keeps it, and does not see it.
+						expect(textOf(profile!.update((data) => ({ ...data })).unwrap())).to.equal(
+							textOf({ log: ["a"] }),
+						);
+					};
 					baton.server.run(() => {
 						carry([1]);
 						save();
