@@ -1,7 +1,17 @@
 import { BatonError } from "../errors";
 import { KeyInfo, Platform, Store, TransformReturn, VersionPages } from "../platform/platform";
 import { Result, err, ok } from "../result";
-import { Answer, Backend, Change, KeyPage, ReadRecord, RecordInfo, RecordVersion, Transform } from "./backend";
+import {
+	Answer,
+	Backend,
+	BackendTraits,
+	Change,
+	KeyPage,
+	ReadRecord,
+	RecordInfo,
+	RecordVersion,
+	Transform,
+} from "./backend";
 import { BackendContext } from "./factory";
 import { robloxErrorKind } from "./robloxErrors";
 import { StoreCall, storeError, transformError } from "./storeError";
@@ -14,10 +24,34 @@ function recordInfo(info: KeyInfo | undefined): RecordInfo | undefined {
 	return { updatedTime: info.UpdatedTime / 1000, userIds: info.GetUserIds(), metadata: info.GetMetadata() };
 }
 
+/** A value with its `KeyInfo`, as the data store hands them over. */
+export interface KeyValue {
+	readonly value?: unknown;
+	readonly info?: KeyInfo;
+}
+
+/** What the last run of an answered update has found, and what it has stored, if anything. */
+export interface UpdateAnswer {
+	readonly found: KeyValue;
+	readonly written?: KeyValue;
+}
+
+/** For an owner that has to know more than a `Backend` tells. Only `open` may yield. */
+export interface DataStoreHooks {
+	/** Gives the data store, at its first use. Default: `GetDataStore`. */
+	readonly open?: () => Store;
+	/** An update was answered. Its caller hears of it next. */
+	readonly onUpdated?: (key: string, answer: UpdateAnswer) => void;
+	/** A request has failed with Roblox's own `text`. */
+	readonly onFailed?: (key: string, text: string) => void;
+}
+
 /** The results of one transform's runs. Roblox may run it several times, and only the last run counts. */
 interface Runs<R> {
 	/** What the last run decided; undefined where it threw. */
 	change?: Change<R>;
+	/** What the last run was given; noted only for `onUpdated`. */
+	found?: KeyValue;
 	/** What the last run threw: a bug. Nothing is written. */
 	thrown?: string;
 	/** Whether an earlier run wanted to write. Roblox may have written that, and have run the transform again. */
@@ -31,14 +65,20 @@ class DataStoreBackend implements Backend {
 	private readonly platform: Platform;
 	private opened?: Store;
 
-	public constructor(private readonly context: BackendContext) {
+	public constructor(
+		private readonly context: BackendContext,
+		private readonly hooks: DataStoreHooks,
+		public readonly traits: BackendTraits | undefined,
+	) {
 		this.platform = context.platform;
 	}
 
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
+		const { onUpdated, onFailed } = this.hooks;
 		const runs: Runs<R> = { change: undefined, thrown: undefined };
 		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
 			if (runs.change?.write !== undefined) runs.mayHaveWritten = true;
+			if (onUpdated !== undefined) runs.found = { value: stored, info: storedInfo };
 			const [fine, decided] = pcall(transform, stored, recordInfo(storedInfo));
 			runs.change = fine ? decided : undefined;
 			runs.thrown = fine ? undefined : tostring(decided);
@@ -47,7 +87,9 @@ class DataStoreBackend implements Backend {
 		};
 		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
 		// From here to the end nothing yields, so a run of the transform that comes late cannot change the answer.
-		const { change, thrown, mayHaveWritten = false } = runs;
+		const { change, thrown, found = {}, mayHaveWritten = false } = runs;
+		if (answered) onUpdated?.(key, { found, written: value !== undefined ? { value, info } : undefined });
+		else onFailed?.(key, tostring(value));
 		if (answered && change?.write !== undefined && value !== undefined) {
 			const updatedTime = info !== undefined ? info.UpdatedTime / 1000 : undefined;
 			return ok({ report: change.report, wrote: true, updatedTime });
@@ -116,13 +158,15 @@ class DataStoreBackend implements Backend {
 	/** `GetDataStore` throws in an unpublished place, so the store is opened at first use and not before. */
 	private open(): Store {
 		const { store, scope } = this.context;
-		this.opened ??= this.platform.dataStores.GetDataStore(store, scope);
+		this.opened ??= this.hooks.open?.() ?? this.platform.dataStores.GetDataStore(store, scope);
 		return this.opened;
 	}
 
 	private attempt<T>(call: StoreCall, body: (store: Store) => T): Result<T> {
 		const [fine, result] = pcall(() => body(this.open()));
-		return fine ? ok(result) : err(this.failure(call, tostring(result)));
+		if (fine) return ok(result);
+		this.hooks.onFailed?.(call.key, tostring(result));
+		return err(this.failure(call, tostring(result)));
 	}
 
 	private failure(call: StoreCall, text: string): BatonError {
@@ -147,4 +191,6 @@ function collectVersions(pages: VersionPages, limit: number): Array<RecordVersio
 }
 
 /** The backend over Roblox's data stores: atomic through `UpdateAsync`, with the store's own time and versions. */
-export const dataStoreBackend = (context: BackendContext): Backend => new DataStoreBackend(context);
+export function dataStoreBackend(context: BackendContext, hooks: DataStoreHooks = {}, traits?: BackendTraits): Backend {
+	return new DataStoreBackend(context, hooks, traits);
+}

@@ -149,6 +149,8 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	readonly flushSeconds: number;
 	/** As in `GateOptions`. */
 	readonly codec?: Codec;
+	/** As in `SharedBackendOptions`. */
+	readonly templateOf?: (key: string) => object | undefined;
 	readonly retry: Retry;
 	readonly lockWaitSeconds: number;
 	readonly lockTtlSeconds: number;

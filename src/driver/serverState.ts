@@ -12,8 +12,8 @@ type CloseBy = (deadline: number) => boolean;
 
 /** A driver of the server. */
 interface Entry {
-	/** The store's name and scope. */
-	readonly place: string;
+	/** The store's name and scope; undefined if its records are this driver's alone. */
+	readonly place?: string;
 	readonly closeBy: CloseBy;
 }
 
@@ -31,6 +31,7 @@ export class ServerState {
 	/** Whether a write of a driver that the game has closed was never answered, and may land yet. */
 	private mayLand = false;
 	private readonly handoffs = new Array<Handoff>();
+	private readonly closingHandlers = new Array<() => void>();
 	private kernel?: Kernel;
 	private bound = false;
 	/** On the platform's clock, once the server closes: until when its drivers may take. */
@@ -44,12 +45,18 @@ export class ServerState {
 	 * Enters the driver of a store; false when that store has one already. One that comes while the server closes is
 	 * closed.
 	 */
-	public enter(place: string, closeBy: CloseBy): boolean {
-		if (this.drivers.some((other) => other.place === place)) return false;
+	public enter(place: string | undefined, closeBy: CloseBy): boolean {
+		if (place !== undefined && this.drivers.some((other) => other.place === place)) return false;
 		this.drivers = [...this.drivers, { place, closeBy }];
 		const { deadline } = this;
 		if (deadline !== undefined) this.platform.task.spawn(() => closeBy(deadline));
 		return true;
+	}
+
+	/** Calls `handler` when the server closes, before any driver does; at once if it is closing. Must not yield. */
+	public onClosing(handler: () => void): void {
+		if (this.isClosing()) handler();
+		else this.closingHandlers.push(handler);
 	}
 
 	/** The game has closed the driver, and its keys are free: the store can have another one. */
@@ -93,6 +100,7 @@ export class ServerState {
 	private closeAll(): void {
 		const deadline = this.platform.clock() + SHUTDOWN_SECONDS;
 		this.deadline = deadline;
+		for (const handler of this.closingHandlers) handler();
 		let closed = 0;
 		const { drivers } = this;
 		runAll(

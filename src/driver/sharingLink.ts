@@ -17,6 +17,8 @@ export interface SharingParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	/** Whether other servers can have these records. */
 	readonly hasPeers: boolean;
+	/** As in `SharedBackendOptions`. */
+	readonly templateOf?: (key: string) => object | undefined;
 	/** As in `PartsListener`. */
 	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 }
@@ -47,6 +49,7 @@ export class SharingLink<T extends object> {
 		this.messages = new MessageDriver(platform);
 		const backend = sharedBackend(raw.backend, {
 			translation: () => ({ now: raw.now() ?? platform.time(), placeId, times }),
+			templateOf: parts.templateOf,
 			onStored: (key, record) => {
 				// Deferred: the session has yet to hear this answer.
 				if (record.Lock?.JobId === parts.jobId) platform.task.defer(() => this.follow(key, record));

@@ -1,11 +1,9 @@
-import { unescapeOdd } from "../data/oddValues";
-import { Carried } from "../record/payload";
-import { GlobalUpdates } from "../sharing/format";
+import { Carried, GlobalUpdates, unescapeOdd, updatesOf, withFields, withTemplate } from "../frontEnd/entry";
 import { changedFields, fieldsOf } from "./fields";
 import { copyOf } from "./copy";
 import { storedCopy } from "./normalize";
+import { Stored } from "./rawStore";
 import { Session } from "./session";
-import { Stored, updatesOf, withFields, withTemplate } from "./stored";
 import { StoreContext } from "./stores";
 
 type Table = Map<unknown, unknown>;

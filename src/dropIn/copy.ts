@@ -1,4 +1,4 @@
-import { draftOf } from "../data/fold";
+import { draftOf } from "../frontEnd/entry";
 
 /** A writable deep copy, buffers included. */
 export function copyOf<T>(value: T): T {

@@ -1,5 +1,4 @@
-import { Platform } from "../platform/platform";
-import { Waiter } from "../util/waiter";
+import { Platform, Waiter } from "../frontEnd/entry";
 
 /** A signal of `ProfileStore` or `ProfileService`. The newest listener runs first, each in a thread of its own. */
 export interface ProfileSignal<T extends Array<unknown>> {

@@ -1,10 +1,6 @@
-import { unescapeOdd } from "../data/oddValues";
-import { Platform } from "../platform/platform";
-import { Carried } from "../record/payload";
-import { sameData } from "../util/sameData";
+import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "../frontEnd/entry";
 import { copyOf } from "./copy";
 import { normalize, Report } from "./normalize";
-import { RawRecord } from "./stored";
 
 /** Roblox refuses every write with more. */
 const MOST_USER_IDS = 4;

@@ -1,5 +1,4 @@
-import { Platform } from "../platform/platform";
-import { GlobalUpdates } from "../sharing/format";
+import { GlobalUpdates, Platform } from "../frontEnd/entry";
 import { Emitter } from "./emitter";
 import { copyOf } from "./copy";
 import { GlobalUpdateData, ListedUpdate, ServiceGlobalUpdates } from "./serviceTypes";

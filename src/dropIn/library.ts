@@ -1,11 +1,13 @@
-import { CLOCK_KEY } from "../backend/limits";
-import { robloxErrorKind } from "../backend/robloxErrors";
-import { serverState } from "../driver/serverState";
-import { Platform } from "../platform/platform";
-import { MARKER_STORE } from "../recovery/markerStore";
-import { TIMES } from "../sharing/format";
-import { Changes } from "../util/changes";
-import { Signal } from "../util/signal";
+import {
+	Changes,
+	CLOCK_KEY,
+	MARKER_STORE,
+	onServerClosing,
+	Platform,
+	robloxErrorKind,
+	Signal,
+	TIMES,
+} from "../frontEnd/entry";
 import { Emitter } from "./emitter";
 import { Report } from "./normalize";
 import { scannerOf } from "./scanner";
@@ -56,15 +58,11 @@ export class Library {
 		this.onCriticalToggle = new Emitter(platform);
 		this.onChanged = new Signal(platform.task);
 		this.changes = new Changes(platform);
-		const server = serverState(platform);
-		// Entered before its stores, so their listeners see `isClosing`.
-		server.enter(`\n${name}`, () => {
+		onServerClosing(platform, () => {
 			this.isClosing = true;
 			scannerOf(platform).close();
 			this.changed();
-			return true;
 		});
-		server.bindClose();
 		if (platform.isStudio) platform.task.spawn(() => this.probe());
 		else this.access = "Access";
 	}

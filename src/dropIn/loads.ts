@@ -1,15 +1,21 @@
-import { unescapeOdd } from "../data/oddValues";
-import { BatonError, ErrorType } from "../errors";
-import { Carried } from "../record/payload";
-import { isUnresolved } from "../record/write";
-import { Session as CoreSession } from "../session/session";
-import { SessionTag, SharedRecord } from "../sharing/format";
-import { Waiter } from "../util/waiter";
+import {
+	BatonError,
+	Carried,
+	ErrorType,
+	FrontSession,
+	holderOf,
+	isUnresolved,
+	SessionTag,
+	SharedRecord,
+	unescapeOdd,
+	Waiter,
+	withFields,
+	withoutSession,
+} from "../frontEnd/entry";
 import { storedCopy } from "./normalize";
 import { Session, SessionHost } from "./session";
-import { holderOf, withFields, withoutSession } from "./stored";
 import { LOCK_WAIT_SECONDS, StoreDriver } from "./storeDriver";
-import { Watch } from "./tap";
+import { Watch } from "./watches";
 
 /** Failures that another try may cure. */
 const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_transaction", "recovery_failed"]);
@@ -65,23 +71,18 @@ export class Loads {
 	}
 
 	private load(key: string): void {
-		const { parts, tap, sessions } = this.driver;
+		const { core, watches, sessions } = this.driver;
 		sessions.get(key)?.awaitEnd(false);
-		const watch = tap.watches.get(key) ?? {};
-		tap.watches.set(key, watch);
+		const watch = watches.byKey.get(key) ?? {};
+		watches.byKey.set(key, watch);
 		while (this.isWanted(key)) {
 			const caller = this.callers.get(key)!;
 			const began = this.driver.library.platform.clock();
 			watch.template = caller.template;
-			const opened = parts.opener.open({
-				key,
-				waitsForLock: caller.onLocked === "ForceLoad",
-				localSeconds: LOCK_WAIT_SECONDS,
-				isWanted: () => this.isWanted(key),
-			});
+			const opened = core.load(key, caller.onLocked === "ForceLoad", () => this.isWanted(key));
 			watch.template = undefined;
 			if (opened.success) return this.begin(key, opened.value, watch);
-			if (parts.acquirer.isGivingBack()) tap.abandoned.set(key, caller.template);
+			if (core.isGivingBack()) watches.abandoned.set(key, caller.template);
 			if (this.isWanted(key) && this.callers.get(key) === caller) this.onFailed(key, caller, opened.error, began);
 		}
 		this.callers.delete(key);
@@ -108,13 +109,13 @@ export class Loads {
 	}
 
 	private onFailed(key: string, caller: Caller, cause: BatonError, began: number): void {
-		const { library, parts, tap, id } = this.driver;
+		const { library, core, watches, id } = this.driver;
 		const { onLocked } = caller;
 		const { LOAD_REPEAT_PERIOD } = library.constants;
 		if (cause.type !== "profile_locked") {
 			if (PASSING.has(cause.type) && cause.retryable !== false)
 				return library.pause(math.max(1, LOAD_REPEAT_PERIOD));
-			parts.context.gate.hints.loadFailed(key, cause);
+			core.warnOfLoad(key, cause);
 			library.onError.fire(cause.message, id.name, key);
 			caller.answer.resolve(nothing);
 		} else if (onLocked === "ForceLoad") {
@@ -123,7 +124,7 @@ export class Loads {
 		} else if (onLocked === "Steal") {
 			this.steal(key, caller);
 		} else {
-			const holder = holderOf(tap.watches.get(key)?.stored?.record ?? {}) ?? [0, cause.holder?.jobId ?? ""];
+			const holder = holderOf(watches.byKey.get(key)?.stored?.record ?? {}) ?? [0, cause.holder?.jobId ?? ""];
 			const choice = this.ask(caller, () => onLocked(holder));
 			if (choice === "ForceLoad" || choice === "Steal") caller.onLocked = choice;
 			else if (choice === "Repeat") library.pause(LOAD_REPEAT_PERIOD);
@@ -133,20 +134,20 @@ export class Loads {
 
 	private steal(key: string, caller: Caller): void {
 		const { driver } = this;
-		const met = driver.tap.watches.get(key)?.stored?.record ?? {};
+		const met = driver.watches.byKey.get(key)?.stored?.record ?? {};
 		// Fenced by the count, so that a late write cannot end the session that follows.
-		const stolen = driver.rewrite(key, (record) => {
+		const stolen = driver.core.rewrite(key, (record) => {
 			const count = record.MetaData?.SessionLoadCount;
 			const isTrading = record.Meta !== undefined && isUnresolved(record as SharedRecord);
 			const isMeant = count !== undefined && count === met.MetaData?.SessionLoadCount && !isTrading;
 			return isMeant ? withoutSession(record) : undefined;
 		});
 		if (!stolen.success) return;
-		driver.sharing.nudge(stolen.value.report.before);
+		driver.core.nudge(stolen.value.before);
 		caller.onLocked = "ForceLoad";
 	}
 
-	private begin(key: string, core: CoreSession<object>, watch: Watch): void {
+	private begin(key: string, core: FrontSession, watch: Watch): void {
 		const { driver } = this;
 		const { library, sessions } = driver;
 		const caller = this.callers.get(key)!;
@@ -155,13 +156,14 @@ export class Loads {
 		const session: Session = new Session({
 			library,
 			core,
-			gate: driver.parts.context.gate,
 			store: driver.id.name,
 			watch,
 			storeFields: (fields) => {
-				const token = core.lock.token();
+				const token = core.token();
 				const plain = unescapeOdd(fields) as Carried;
-				driver.rewrite(key, (record) => (record.Lock?.Token === token ? withFields(record, plain) : undefined));
+				driver.core.rewrite(key, (record) =>
+					record.Lock?.Token === token ? withFields(record, plain) : undefined,
+				);
 			},
 			onClosed: () => {
 				if (sessions.get(key) === session) sessions.delete(key);
@@ -176,6 +178,6 @@ export class Loads {
 	}
 
 	private unwatch(key: string): void {
-		if (!this.callers.has(key) && !this.driver.sessions.has(key)) this.driver.tap.watches.delete(key);
+		if (!this.callers.has(key) && !this.driver.sessions.has(key)) this.driver.watches.byKey.delete(key);
 	}
 }

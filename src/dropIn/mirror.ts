@@ -1,5 +1,4 @@
-import { draftOf, fold, Sources } from "../data/fold";
-import { readsAsMarker, unescapeOdd } from "../data/oddValues";
+import { draftOf, fold, readsAsMarker, Sources, unescapeOdd } from "../frontEnd/entry";
 import { normalize, Report } from "./normalize";
 
 /** Checks and deep-freezes data, as `DataGate.admit`. Returns whether they passed. */

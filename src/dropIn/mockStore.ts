@@ -1,4 +1,4 @@
-import { KeyInfo, Platform, Store, TransformReturn } from "../platform/platform";
+import { KeyInfo, Platform, Store, TransformReturn } from "../frontEnd/entry";
 import { copyOf } from "./copy";
 
 /** What sessions need of a `DataStore`. */

@@ -1,9 +1,16 @@
 //!native
 //!optimize 2
-import { MAX_DEPTH } from "../data/check/sizeInfo";
-import { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
-import { escapeNumber, escapeText, GAP, unescapeOdd } from "../data/oddValues";
-import { isUtf8 } from "../util/utf8";
+import {
+	escapeNumber,
+	escapeText,
+	GAP,
+	isUtf8,
+	MAX_DEPTH,
+	stepTo,
+	tooDeep,
+	unescapeOdd,
+	unstorable,
+} from "../frontEnd/entry";
 import { copyOf } from "./copy";
 
 declare const rawlen: (value: object) => number;

@@ -1,5 +1,4 @@
-import { Platform } from "../platform/platform";
-import { Carried } from "../record/payload";
+import { Carried, holderOf, Platform, RawRecord, updatesOf } from "../frontEnd/entry";
 import { BaseProfile, readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { fieldsOf } from "./fields";
@@ -16,8 +15,8 @@ import {
 	ServiceStore,
 	ServiceVersionQuery,
 } from "./serviceTypes";
+import { Stored } from "./rawStore";
 import { Session, SessionHost } from "./session";
-import { holderOf, RawRecord, Stored, updatesOf } from "./stored";
 import { StoreContext, storeOpener } from "./stores";
 import { Versions } from "./versions";
 

@@ -1,12 +1,10 @@
-import { Platform } from "../platform/platform";
-import { Carried } from "../record/payload";
-import { GlobalUpdate } from "../sharing/format";
+import { Carried, GlobalUpdate, holderOf, Platform, updatesOf } from "../frontEnd/entry";
 import { BaseProfile, readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Library } from "./library";
 import { copyOf } from "./copy";
+import { Stored } from "./rawStore";
 import { Session, SessionHost } from "./session";
-import { holderOf, Stored, updatesOf } from "./stored";
 import { StoreContext, storeOpener } from "./stores";
 import {
 	LastSaveReason,

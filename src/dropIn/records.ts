@@ -1,8 +1,16 @@
-import { signed } from "../errors";
-import { isUnresolved } from "../record/write";
-import { GlobalUpdates, SharedRecord } from "../sharing/format";
-import { inOwnThread } from "../util/ownThread";
-import { isClosed, RawRecord, recordOf, Stored, updatesOf, withoutSession } from "./stored";
+import {
+	GlobalUpdates,
+	inOwnThread,
+	isClosed,
+	isUnresolved,
+	RawRecord,
+	recordOf,
+	SharedRecord,
+	signed,
+	updatesOf,
+	withoutSession,
+} from "../frontEnd/entry";
+import { Stored } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
 
 const LONGEST_PAUSE_SECONDS = 20;
@@ -18,19 +26,12 @@ export class Records {
 
 	/** Undefined if nothing is stored, or the server closes. */
 	public read(key: string, version?: string): Stored | undefined {
-		const { tap, library } = this.driver;
+		const { raw, library } = this.driver;
 		if (library.isClosing) return undefined;
 		return this.retrying(key, () => {
-			const live = version !== undefined ? tap.live() : undefined;
-			if (version !== undefined && live === undefined) return undefined;
-			const [fine, value, info] = pcall(() => {
-				if (live !== undefined) return live.GetVersionAsync(key, version!);
-				return tap.GetAsync(key, library.platform.uncachedRead);
-			});
-			if (fine) return info !== undefined ? { record: recordOf(value), info } : undefined;
-			if (version === undefined) return "again";
-			library.platform.warn(`Baton: version "${version}" of "${key}" could not be read: ${value}`);
-			return undefined;
+			if (version !== undefined) return this.readVersion(key, version);
+			const [fine, stored] = pcall(() => raw.read(key));
+			return fine ? stored : "again";
 		});
 	}
 
@@ -52,49 +53,48 @@ export class Records {
 
 	/** Makes one try. Returns whether it has worked. */
 	public remove(key: string): boolean {
-		const { tap, parts, library } = this.driver;
-		const { observer, store } = parts.context;
+		const { raw, core, library } = this.driver;
 		const remove = (): boolean => {
-			const record = recordOf(tap.GetAsync(key, library.platform.uncachedRead)[0]);
-			if (needsLoad(record) && !this.settle(key)) return false;
-			tap.RemoveAsync(key);
-			const { Lock } = record;
-			if (Lock?.Presence !== undefined)
-				observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+			const record = raw.read(key)?.record ?? {};
+			if (needsLoad(record) && !core.settle(key)) return false;
+			raw.remove(key);
+			core.eraseTail(key, record);
 			this.tellHolder(key, record);
 			return true;
 		};
 		return !library.isClosing && this.retrying(key, () => pcall(remove)[1] === true) === true;
 	}
 
+	private readVersion(key: string, version: string): Stored | undefined {
+		const live = this.driver.raw.live();
+		if (live === undefined) return undefined;
+		const [fine, value, info] = pcall(() => live.GetVersionAsync(key, version));
+		if (fine) return info !== undefined ? { record: recordOf(value), info } : undefined;
+		this.driver.library.platform.warn(`Baton: version "${version}" of "${key}" could not be read: ${value}`);
+		return undefined;
+	}
+
 	/** `change` returns undefined if the record has to be settled first. */
 	private write(key: string, change: (record: RawRecord) => RawRecord | undefined): RawRecord | undefined {
 		return this.retrying(key, () => {
 			// No time limit: nothing fences this write, so a slow try would land beside the next one.
-			const answer = this.driver.library.track(() => this.driver.rewrite(key, change, math.huge));
+			const answer = this.driver.library.track(() => this.driver.core.rewrite(key, change, math.huge));
 			if (!answer.success) {
 				if (answer.error.retryable !== false) return "again";
 				this.driver.library.platform.warn(signed(answer.error.message));
 				return undefined;
 			}
-			const { before, after } = answer.value.report;
-			if (after === undefined) return this.settle(key) ? "again" : undefined;
+			const { before, after } = answer.value;
+			if (after === undefined) return this.driver.core.settle(key) ? "again" : undefined;
 			this.tellHolder(key, before);
 			return after;
 		});
 	}
 
-	private settle(key: string): boolean {
-		const { opener, context } = this.driver.parts;
-		const opened = opener.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true });
-		if (!opened.success) context.gate.hints.loadFailed(key, opened.error);
-		return opened.success && opened.value.profile.release().success;
-	}
-
 	private tellHolder(key: string, record: RawRecord): void {
 		const session = this.driver.sessions.get(key);
 		if (session?.isActive() === true) session.save();
-		else this.driver.sharing.nudge(record);
+		else this.driver.core.nudge(record);
 	}
 
 	/** Tries once, and again until the server closes. */

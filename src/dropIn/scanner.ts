@@ -1,7 +1,4 @@
-import { BEAT_SECONDS } from "../handoff/presence";
-import { Platform } from "../platform/platform";
-import { Changes } from "../util/changes";
-import { perPlatform } from "../util/perPlatform";
+import { BEAT_SECONDS, Changes, collectsOf, perPlatform, Platform } from "../frontEnd/entry";
 
 /** The share of the server's time that passes may take. */
 const TIME_SHARE = 0.02;
@@ -130,4 +127,8 @@ export class Scanner {
 	}
 }
 
-export const scannerOf = perPlatform((platform) => new Scanner(platform));
+export const scannerOf = perPlatform((platform) => {
+	const scanner = new Scanner(platform);
+	collectsOf(platform).connect(() => scanner.onCollect());
+	return scanner;
+});

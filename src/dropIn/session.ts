@@ -1,16 +1,12 @@
-import { escapeOdd, unescapeOdd } from "../data/oddValues";
-import { Carried } from "../record/payload";
-import { DataGate } from "../record/dataGate";
-import { Session as CoreSession } from "../session/session";
-import { SignalConnection } from "../util/signal";
+import { Carried, escapeOdd, FrontSession, SignalConnection, unescapeOdd, withFields } from "../frontEnd/entry";
 import { changedFields, fieldsOf } from "./fields";
 import { Library } from "./library";
 import { Mirror } from "./mirror";
 import { Report } from "./normalize";
+import { Stored } from "./rawStore";
 import { Scanned, Scanner, scannerOf } from "./scanner";
-import { Stored, withFields } from "./stored";
 import { LastSaveReason } from "./storeTypes";
-import { Watch } from "./tap";
+import { Watch } from "./watches";
 
 const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash loses its play since the last " +
@@ -30,8 +26,7 @@ export interface SessionHost {
 
 export interface SessionContext {
 	readonly library: Library;
-	readonly core: CoreSession<object>;
-	readonly gate: DataGate<object>;
+	readonly core: FrontSession;
 	readonly store: string;
 	readonly watch: Watch;
 	/** Stores fields in a write of their own, under the session's lock. Yields. */
@@ -61,23 +56,20 @@ export class Session implements Scanned {
 	private carried?: Carried;
 	/** What an earlier session under this lock has changed, and the record may still lack. */
 	private readonly inherited: Carried;
-	/** What the pass under way will commit. */
-	private scanned?: object;
 	/** The last pass that a save waits for. */
 	private savePass = 0;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
-		const { library, core, watch, gate, store } = context;
-		const { key } = core;
-		const current = core.live.latest;
+		const { library, core, watch, store } = context;
+		const { data, attached } = core.latest();
 		this.scanner = scannerOf(library.platform);
-		this.report = library.reporter(store, key);
+		this.report = library.reporter(store, core.profile.key);
 		// A session whose release has failed goes on with what it carries.
-		this.carried = gate.attachedTo(current).CKCarried;
+		this.carried = attached.CKCarried;
 		this.inherited = unescapeOdd(this.carried ?? {}) as Carried;
-		this.data = gate.forGame(current);
-		this.mirror = new Mirror(this.data, (data, before) => gate.admit(key, data, before).success, this.report);
+		this.data = data;
+		this.mirror = new Mirror(this.data, (snapshot, before) => core.accepts(snapshot, before), this.report);
 		const record = withFields(watch.stored!.record, this.inherited);
 		this.fields = escapeOdd(fieldsOf(record)) as Carried;
 		this.loaded = { record: { ...record, Data: this.mirror.open() }, info: watch.stored!.info };
@@ -109,13 +101,13 @@ export class Session implements Scanned {
 	/** Starts a save. Its answer brings new messages. Does not yield. */
 	public save(): void {
 		if (this.phase !== "active") return;
-		const { writes } = this.context.core;
+		const { core } = this.context;
 		this.planSave(1);
 		this.host.beforeSave?.();
 		this.afterScan(() => {
 			// The answer of a write that is under way may be older than a message.
-			if (writes.queue.isWorking()) writes.awaitQuiet();
-			if (this.phase !== "closed") writes.saveUntilStored();
+			core.awaitWrites();
+			if (this.phase !== "closed") core.save();
 			if (this.phase !== "closed") this.host.afterSave(this.stored(), false);
 		});
 	}
@@ -138,7 +130,7 @@ export class Session implements Scanned {
 	public awaitEnd(isStored: boolean): void {
 		const { core, library } = this.context;
 		while (this.phase === "ended") library.platform.task.wait();
-		if (isStored) core.changes.until(() => this.phase !== "releasing" || core.profile.active);
+		if (isStored) core.awaitRelease(() => this.phase !== "releasing");
 	}
 
 	/** A new load goes on with the driver's session. The game may still wait for the last save. Does not yield. */
@@ -146,7 +138,7 @@ export class Session implements Scanned {
 		const { core, library } = this.context;
 		this.detach();
 		library.platform.task.spawn(() => {
-			if (core.writes.hasChanges()) core.writes.saveUntilStored();
+			if (core.hasChanges()) core.save();
 			this.host.afterSave(this.stored(), true);
 		});
 	}
@@ -160,7 +152,7 @@ export class Session implements Scanned {
 
 	public scan(pass: number): void {
 		const { host } = this;
-		const { library, core, gate } = this.context;
+		const { library, core } = this.context;
 		if (pass > this.savePass && host.fillsOnSave?.() === true) {
 			if (library.constants.ON_SAVE_BEFORE_SCAN === 0) {
 				library.warnOnce(ON_SAVE_WARNING);
@@ -179,16 +171,11 @@ export class Session implements Scanned {
 			this.carried = { ...this.carried, ...changed };
 		}
 		const attached = this.isList() ? {} : { CKCarried: this.carried };
-		const admitted = gate.admit(core.key, data, core.live.latest, attached);
-		if (admitted.success) this.scanned = admitted.value;
-		else this.report("Data", "is larger than a record's 4 MB", true);
+		if (!core.stage(data, attached)) this.report("Data", "is larger than a record's 4 MB", true);
 	}
 
 	public commit(): void {
-		const { scanned } = this;
-		const { core } = this.context;
-		this.scanned = undefined;
-		if (scanned !== undefined && this.phase !== "closed" && core.profile.active) core.live.change(scanned);
+		if (this.phase !== "closed") this.context.core.commit();
 	}
 
 	private liveFields(): Carried {

@@ -1,9 +1,9 @@
-import { checkName, DEFAULT_SCOPE } from "../backend/limits";
+import { checkName, DEFAULT_SCOPE } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Loads } from "./loads";
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
-import { StoreId } from "./tap";
+import { StoreId } from "./rawStore";
 
 /** What a game's store object, and each of its profiles, works with. */
 export interface StoreContext {

@@ -1,6 +1,4 @@
-import { VersionInfo, VersionPages } from "../platform/platform";
-import { Changes } from "../util/changes";
-import { inOwnThread } from "../util/ownThread";
+import { Changes, inOwnThread, VersionInfo, VersionPages } from "../frontEnd/entry";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -35,7 +33,7 @@ export class Versions<P> {
 			error("Baton: the direction must be an Enum.SortDirection", 4);
 		}
 		const [from, to] = [millisOf(minDate), millisOf(maxDate)];
-		this.list = () => driver.tap.live()?.ListVersionsAsync(key, direction, from, to);
+		this.list = () => driver.raw.live()?.ListVersionsAsync(key, direction, from, to);
 		this.changes = new Changes(driver.library.platform);
 	}
 

@@ -4,12 +4,15 @@ import { shapeOf } from "../record/shape";
 import { ok, Result } from "../result";
 import { SharedRecord } from "./format";
 import { recodeJournal, toPayload, toStored } from "./packing";
+import { recordOf, withTemplate, withWholeLists } from "./rawRecord";
 import { decode, encode, isEncoded, isShared, Translation } from "./translate";
 
 export interface SharedBackendOptions {
 	readonly translation: () => Translation;
 	/** Leaves all records alone that no game server has shared: the desk does not know the game's options. */
 	readonly onlyShared?: boolean;
+	/** The data for a key whose record has none yet, where they differ from load to load. Must not yield. */
+	readonly templateOf?: (key: string) => object | undefined;
 	/** Hears what each answered update has written or found: an earlier try may have written it. Must not yield. */
 	readonly onStored?: (key: string, record: SharedRecord) => void;
 }
@@ -17,7 +20,10 @@ export interface SharedBackendOptions {
 const OPTIONAL_METHODS = ["remove", "listKeys", "listFirstKeys", "listVersions", "readAt"] as const;
 
 /** A backend whose records ProfileStore and ProfileService can use as well. Baton's other values keep their form. */
-export function sharedBackend(inner: Backend, { translation, onlyShared, onStored }: SharedBackendOptions): Backend {
+export function sharedBackend(
+	inner: Backend,
+	{ translation, onlyShared, templateOf, onStored }: SharedBackendOptions,
+): Backend {
 	const translates = (key: string, value: unknown): boolean =>
 		(onlyShared !== true || isShared(value)) && checkKey(inner.name, key) === undefined;
 	const read = (key: string, stored: unknown, by: Translation): unknown => {
@@ -40,7 +46,10 @@ export function sharedBackend(inner: Backend, { translation, onlyShared, onStore
 		update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 			const by = translation();
 			let last: SharedRecord | undefined;
-			const answer = inner.update<R>(key, (stored, info) => {
+			const template = templateOf?.(key);
+			const answer = inner.update<R>(key, (found, info) => {
+				const stored =
+					template !== undefined ? withWholeLists(withTemplate(recordOf(found), template, by.now)) : found;
 				const change = transform(read(key, stored, by), info);
 				last = isEncoded(stored) ? stored : undefined;
 				if (!("userIds" in change)) return change;

@@ -23,6 +23,7 @@ export const LAYERS = [
 	"receipts",
 	"leaderboard",
 	"replication",
+	"frontEnd",
 	"dropIn",
 	"compat",
 ];
@@ -35,8 +36,15 @@ export function importsOf(layer, paths) {
 	return { paths, patterns: [{ regex: `^(\\.\\./)+(${above.join("|")})/`, message }] };
 }
 
-/** What the folders beside src/ may not import. */
+/** What the drop-in and the folders beside src/ may not import. */
 export const BOUNDARIES = [
+	{
+		files: ["src/dropIn/**/*.ts"],
+		// Every game loads that file, so it must not load the front end.
+		ignores: ["src/dropIn/entry.ts"],
+		regex: "^\\.\\./(?!frontEnd/entry$)",
+		message: "The drop-in uses the core through src/frontEnd/entry.ts: export it there.",
+	},
 	{
 		files: ["desk/**/*.ts"],
 		regex: "^(\\.\\./)+src(?!/internal$)",

@@ -32,8 +32,9 @@ test("a folder may import those below it", async () => {
 	assert.deepEqual(await complaintsAbout("src/session/profile.ts", "../errors"), []);
 });
 
-test("the folders beside src/ keep their boundaries", async () => {
+test("the drop-in and the folders beside src/ keep their boundaries", async () => {
 	for (const [file, allowed, refused] of [
+		["src/dropIn/loads.ts", "../frontEnd/entry", "../session/session"],
 		["desk/node/index.ts", "../../src/internal", "../../src/result"],
 		["bench/cpu.ts", "../story/cases/host", "../test/specs/game"],
 		["try/view/show.tsx", "../../story/results/case.ts", "../../tools/story/play.ts"],

@@ -4,7 +4,7 @@ import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
-import { RawRecord } from "../../../src/dropIn/stored";
+import { RawRecord } from "../../../src/sharing/rawRecord";
 import { same } from "../assertions";
 import { canonical, Log, serviceSteps, storeSteps } from "./programs";
 

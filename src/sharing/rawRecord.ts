@@ -1,9 +1,8 @@
-import { KeyInfo } from "../platform/platform";
 import { Carried } from "../record/payload";
 import { shapeOf } from "../record/shape";
-import { CLOSED, GlobalUpdates, SessionTag, SharedRecord } from "../sharing/format";
-import { asStored } from "../sharing/packing";
-import { updatesAfter } from "../sharing/translate";
+import { CLOSED, GlobalUpdates, SessionTag, SharedRecord } from "./format";
+import { asStored } from "./packing";
+import { updatesAfter } from "./translate";
 
 // Pure functions on a record as it is stored, below the translation for Baton.
 
@@ -12,12 +11,6 @@ export type RawRecord = Partial<SharedRecord> & {
 	/** What the key held before, if that was no profile. */
 	readonly Overwritten?: unknown;
 };
-
-/** What the data store has answered. */
-export interface Stored {
-	readonly record: RawRecord;
-	readonly info: KeyInfo;
-}
 
 export function updatesOf(record: RawRecord): GlobalUpdates {
 	return record.GlobalUpdates ?? [0, []];

@@ -1,0 +1,36 @@
+// All that the drop-in uses of the core. It is no public API.
+export { UpdateAnswer } from "../backend/dataStore";
+export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../backend/limits";
+export { robloxErrorKind } from "../backend/robloxErrors";
+export { MAX_DEPTH } from "../data/check/sizeInfo";
+export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
+export { draftOf, fold, Sources } from "../data/fold";
+export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } from "../data/oddValues";
+export { BatonError, ErrorType, signed } from "../errors";
+export { BEAT_SECONDS } from "../handoff/presence";
+export { KeyInfo, Platform, Store, TransformReturn, VersionInfo, VersionPages } from "../platform/platform";
+export { Carried } from "../record/payload";
+export { isUnresolved } from "../record/write";
+export { MARKER_STORE } from "../recovery/markerStore";
+export { GlobalUpdate, GlobalUpdates, SessionTag, SharedRecord, TIMES } from "../sharing/format";
+export {
+	holderOf,
+	isClosed,
+	isForeign,
+	RawRecord,
+	recordOf,
+	updatesOf,
+	withFields,
+	withoutSession,
+	withTemplate,
+} from "../sharing/rawRecord";
+export { Changes } from "../util/changes";
+export { inOwnThread } from "../util/ownThread";
+export { perPlatform } from "../util/perPlatform";
+export { sameData } from "../util/sameData";
+export { Signal, SignalConnection } from "../util/signal";
+export { isUtf8 } from "../util/utf8";
+export { Waiter } from "../util/waiter";
+export { collectsOf, onServerClosing } from "./frontServer";
+export { FrontSession } from "./frontSession";
+export { FrontStore } from "./frontStore";

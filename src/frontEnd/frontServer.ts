@@ -1,0 +1,14 @@
+import { serverState } from "../driver/serverState";
+import { Platform } from "../platform/platform";
+import { perPlatform } from "../util/perPlatform";
+import { Signal } from "../util/signal";
+
+/** Fires before each generation of tails: a front end hands over its changes now, if that one is to have them. */
+export const collectsOf = perPlatform((platform) => new Signal<[]>(platform.task));
+
+/** Calls `handler` when the server closes, before any store does; at once if it is closing already. Must not yield. */
+export function onServerClosing(platform: Platform, handler: () => void): void {
+	const server = serverState(platform);
+	server.onClosing(handler);
+	server.bindClose();
+}

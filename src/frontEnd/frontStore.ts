@@ -1,0 +1,180 @@
+import { Change } from "../backend/backend";
+import { dataStoreBackend, DataStoreHooks } from "../backend/dataStore";
+import { DriverParts } from "../driver/driverParts";
+import { readOptions } from "../driver/options";
+import { serverState } from "../driver/serverState";
+import { SharingLink } from "../driver/sharingLink";
+import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
+import { FIELD_CODEC } from "../record/payload";
+import { ok, Result } from "../result";
+import { SharingTimes, TIMES } from "../sharing/format";
+import { RawRecord, recordOf, withWholeLists } from "../sharing/rawRecord";
+import { perPlatform } from "../util/perPlatform";
+import { WRITE_SECONDS } from "../util/retry";
+import { Subscribable } from "../util/signal";
+import { collectsOf } from "./frontServer";
+import { FrontSession } from "./frontSession";
+
+/** Which store a front end opens, and what it hears of it. */
+export interface FrontStoreOptions extends Required<DataStoreHooks> {
+	readonly name: string;
+	readonly scope?: string;
+	/** Whose servers share the records. */
+	readonly library: keyof typeof TIMES;
+	/** Whether only this server has the records. Such a store may have the name of a real one. */
+	readonly isLocal: boolean;
+	/** How long a load waits for a lock, in seconds. */
+	readonly lockWaitSeconds: number;
+	/** The data for a key whose record has none yet; undefined if no load wants it. Does not yield. */
+	readonly templateOf: (key: string) => object | undefined;
+	/** The server closes: sessions hand over their last changes, and then the store is closed. May yield. */
+	readonly beforeClose: () => void;
+	/** The store is closed. May yield until `deadline` on the platform's clock. */
+	readonly afterClose: (deadline: number) => void;
+}
+
+/** What a {@link FrontStore.rewrite} has found, and written. */
+export interface Rewritten {
+	readonly before: RawRecord;
+	readonly after?: RawRecord;
+}
+
+const ignore = (): void => {};
+
+const relays = perPlatform(() => ({ isOn: false }));
+
+/** A store of shared records, with Baton's locks and tails, for a front end that has another API. */
+export class FrontStore {
+	/** How servers of the other library are dealt with. May be changed at any time. */
+	public readonly times: SharingTimes;
+	/** The record of an open session has new `GlobalUpdates`. */
+	public readonly onNudge: Subscribable<[key: string]>;
+	private readonly parts: DriverParts<object>;
+	private readonly sharing: SharingLink<object>;
+
+	/** Throws if the name or scope is invalid, or this server has the store already. Does not yield. */
+	public constructor(
+		private readonly platform: Platform,
+		private readonly options: FrontStoreOptions,
+	) {
+		const { name, scope, isLocal, templateOf } = options;
+		const server = serverState(platform);
+		const traits = { isShared: !isLocal, isDataStore: !isLocal, usesHttp: false };
+		const settings = readOptions<object>({
+			name,
+			scope,
+			defaults: {},
+			shareWith: options.library,
+			backend: (context) => dataStoreBackend(context, options, traits),
+			markers: "DataStore",
+			studio: "live",
+			handoff: !isLocal,
+			lockWaitSeconds: options.lockWaitSeconds,
+		});
+		// All play tests are one server, so that a hard Stop locks nobody out.
+		const jobId = platform.isStudio ? "Studio" : server.jobId;
+		this.parts = new DriverParts({ ...settings, codec: FIELD_CODEC, templateOf }, platform, server, jobId, {
+			handOver: ignore,
+			hasLeft: () => false,
+			onLost: ignore,
+			onReacquire: ignore,
+			onBarred: ignore,
+		});
+		this.sharing = this.parts.sharing!;
+		this.times = this.sharing.times;
+		this.onNudge = this.sharing.onNudge;
+		const { place } = this.parts.context.store;
+		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline))) {
+			error(
+				`Baton: this server uses the store "${place}" through another API already; use one for each store`,
+				0,
+			);
+		}
+	}
+
+	/** Starts heartbeats, tails and periodic writes, unless the store is local or the server closes. Does not yield. */
+	public start(): void {
+		const { platform, parts } = this;
+		const server = serverState(platform);
+		if (this.options.isLocal || server.isClosing()) return;
+		// Connections end with the script whose thread has made them.
+		platform.task.spawn(() => {
+			const { scheduler } = server.sharedKernel();
+			parts.link.enter();
+			parts.runOn(scheduler);
+			parts.link.start(scheduler);
+			const { tails } = parts.context;
+			if (tails === undefined || relays(platform).isOn) return;
+			relays(platform).isOn = true;
+			tails.onCollect.connect(() => collectsOf(platform).fire());
+		});
+	}
+
+	/**
+	 * Takes the lock of a key, as long as `isWanted`. This server's own release of it is waited for, or called off if it fails.
+	 * Yields. Errors: those of `driver.load`.
+	 */
+	public load(key: string, waitsForLock: boolean, isWanted: () => boolean): Result<FrontSession> {
+		const { opener, context } = this.parts;
+		const opened = opener.open({ key, waitsForLock, localSeconds: this.options.lockWaitSeconds, isWanted });
+		return opened.success ? ok(new FrontSession(opened.value, context.gate)) : opened;
+	}
+
+	/** Whether a failed load may still write its record, to give the lock back. Does not yield. */
+	public isGivingBack(): boolean {
+		return this.parts.acquirer.isGivingBack();
+	}
+
+	/** Tells the developer of a load that is given up. Does not yield. */
+	public warnOfLoad(key: string, cause: BatonError): void {
+		this.parts.context.gate.hints.loadFailed(key, cause);
+	}
+
+	/** Loads and releases a key, which finishes its commit and shares its record. Yields. Returns whether that has worked. */
+	public settle(key: string): boolean {
+		const opened = this.parts.opener.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true });
+		if (!opened.success) this.warnOfLoad(key, opened.error);
+		return opened.success && opened.value.profile.release().success;
+	}
+
+	/** One try to change a record whoever holds it. `change` is pure, and returns undefined to write nothing. Yields. */
+	public rewrite(
+		key: string,
+		change: (record: RawRecord) => RawRecord | undefined,
+		seconds = WRITE_SECONDS,
+	): Result<Rewritten> {
+		const answer = this.sharing.raw.update(key, seconds, (value, info): Change<Rewritten> => {
+			const before = recordOf(value);
+			const after = change(before);
+			if (after === undefined) return { report: { before } };
+			const { UserIds = info?.userIds ?? [], RobloxMetaData = info?.metadata ?? {} } = after;
+			return {
+				write: withWholeLists(after),
+				userIds: UserIds,
+				metadata: RobloxMetaData,
+				report: { before, after },
+			};
+		});
+		return answer.success ? ok(answer.value.report) : answer;
+	}
+
+	/** Has the holder of a record look at it again. Does not yield. */
+	public nudge(record: RawRecord): void {
+		this.sharing.nudge(record);
+	}
+
+	/** A record is removed: so is what its holder has written ahead. Yields. */
+	public eraseTail(key: string, { Lock }: RawRecord): void {
+		const { observer, store } = this.parts.context;
+		if (Lock?.Presence !== undefined)
+			observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+	}
+
+	private closeBy(deadline: number): boolean {
+		this.options.beforeClose();
+		const closed = this.parts.closeBy(deadline);
+		this.options.afterClose(deadline);
+		return closed.success;
+	}
+}
