@@ -26,8 +26,6 @@ export interface CommitView {
 export class Commit implements QueuedCommit {
 	/** Without a session it never enters the backlog. */
 	public stage: QueuedCommit["stage"] = "writing";
-	/** Whether a participant's lock is given up or lost before the end, so that its next load may abort the commit. */
-	public isDeserted = false;
 	private views: ReadonlyArray<CommitView> = [];
 	private isUndone = false;
 	private isOverdue = false;

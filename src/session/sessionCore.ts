@@ -134,10 +134,7 @@ export class SessionCore<T extends object>
 
 	/** Edits go on top of a commit, also of an undecided one, until a release is asked for. */
 	public editError(): BatonError | undefined {
-		const { commit } = this.live;
-		// A refusal is better than a first edit on an outcome that another server is about to abort.
-		const isDoomed = this.state.kind === "unsure" && commit?.isDeserted === true && !commit.hasEditsOnTop();
-		if (commit === undefined || isDoomed) return this.closedError();
+		if (this.live.commit === undefined) return this.closedError();
 		return this.profile.active ? undefined : releasedProfile(this.name);
 	}
 

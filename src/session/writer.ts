@@ -7,6 +7,7 @@ import { Changes } from "../util/changes";
 import { WRITE_SECONDS } from "../util/retry";
 import { Signal } from "../util/signal";
 import { Autosaved } from "./autosave";
+import { backlogOf } from "./backlog";
 import { SessionContext } from "./context";
 import { KeyTraffic } from "./keyTraffic";
 import { Ledger } from "./ledger";
@@ -227,6 +228,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	/** The data that may go to the record. For somebody who waits, they are those of now or newer. Yields, 5 s at most. */
 	private writeAhead(isAwaited: boolean): DataPart {
 		const { ledger, unsaved } = this;
+		backlogOf(this.host.context.store.platform).awaitEditor();
 		const needsNew = isAwaited || unsaved.confirmed === undefined || ledger.isStored(unsaved.confirmed.data);
 		// Data that the record may have already need not be written ahead.
 		const allowed = ledger.mayHold(this.live.stable) ? "current" : this.tail.writeAhead(needsNew);

@@ -17,6 +17,8 @@ const REACTIONS: ReadonlyArray<[string, (shop: PetShop) => unknown]> = [
 				editing((ann) => (ann.coins += 1)),
 			),
 	],
+	["a save", (shop) => shop.of(CAT).save()],
+	["a release", (shop) => shop.of(CAT).release()],
 ];
 
 export = () => {
