@@ -2,7 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
 import { inOwnThread } from "../util/ownThread";
-import { quickFor, retried } from "../util/retry";
+import { quickFor, retried, TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
 import { answerWithin } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
 import { Answer, Backend, BackendTraits, ReadRecord, Transform } from "./backend";
@@ -20,6 +20,8 @@ const CLOCK_SECONDS = 5;
 export const OVERTAKE_SECONDS = 5;
 /** How long a removal that failed is tried again in the background, in seconds. */
 const REMOVAL_SECONDS = 300;
+/** A slow store gets so many times as long as it has lately needed. */
+const SLOW_MARGIN = 1.5;
 
 /**
  * One store of records, with a time limit on every call. Roblox promises no limit, and a call that hangs must not hang
@@ -40,6 +42,8 @@ export class Store {
 	/** The update of each key that is at the store. */
 	private readonly sending = new Map<string, { readonly at: number; ended?: Waiter<true> }>();
 
+	/** The seconds that the last two answered updates took, also if nobody waited for them any more. */
+	private paces: readonly [number, number] = [0, 0];
 	/** Resolved when the write is answered that tells the time. */
 	private learning?: Waiter<true>;
 
@@ -59,7 +63,7 @@ export class Store {
 
 	/**
 	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Counts as failed without an answer
-	 * within `seconds`, or before somebody resolves `ended`.
+	 * within `seconds` (more while the store is slow), or before somebody resolves `ended`.
 	 *
 	 * This server sends one update of a key at a time, whichever part of the code asks for it. The next one waits for
 	 * the answer, but only until the update is {@link OVERTAKE_SECONDS} old.
@@ -85,19 +89,20 @@ export class Store {
 			const answer = this.caught("the update", key, () => this.backend.update(key, transform));
 			// Before anything else can yield: the store's time is this one plus the server's own time since.
 			if (answer.success) this.clock.observe(answer.value.updatedTime);
+			if (answer.success) this.paces = [this.paces[1], platform.clock() - mine.at];
 			if (sending.get(key) === mine) sending.delete(key);
 			this.onWrite?.(key, answer.success);
 			mine.ended?.resolve(true);
 			return answer;
 		};
-		const heard = answerWithin(this.platform, seconds, call, ended);
+		const heard = answerWithin(this.platform, this.stretched(seconds), call, ended);
 		if (heard === undefined) this.onWrite?.(key, false);
 		return heard ?? this.unanswered("the update", key, began);
 	}
 
-	/** The record as it is stored now, past every cache. Yields for `seconds` at most; does not throw. */
+	/** The record as it is stored now, past every cache. Yields as long as {@link update}; does not throw. */
 	public read(key: string, seconds: number): Result<ReadRecord | undefined> {
-		return this.within("the read", key, seconds, () => this.backend.read(key, true));
+		return this.within("the read", key, this.stretched(seconds), () => this.backend.read(key, true));
 	}
 
 	/** As {@link read}, for the reads that players can ask for at will: see {@link sparing}. */
@@ -183,6 +188,12 @@ export class Store {
 			learning.resolve(true);
 		});
 		return this.now() !== undefined;
+	}
+
+	/** The time limit of a try. If the store answered steadily just beyond it, no commit would ever finish. */
+	private stretched(seconds: number): number {
+		if (seconds < TRY_SECONDS) return seconds;
+		return math.max(seconds, math.min(SLOW_MARGIN * math.min(...this.paces), WRITE_SECONDS));
 	}
 
 	/** Makes a call of the backend. A game's own may throw, although it must not. */
