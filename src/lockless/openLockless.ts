@@ -221,6 +221,13 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		});
 	}
 
+	/** Seconds until the locked key's write quota has room for so many copies of a record with these data. */
+	public secondsUntilRoom(copies: number, data: object = this.snapshot): number {
+		const { traffic } = this.flusher;
+		traffic.note(this.lockedMeta);
+		return traffic.secondsUntilRoom(data, copies);
+	}
+
 	/** A write of the transaction that has the profile's lock. Yields. Errors: that of the last try. */
 	public step<D extends { readonly write?: StoredRecord }>(retry: Retry, decide: (value: unknown) => D): Result<D> {
 		const { store } = this.context;

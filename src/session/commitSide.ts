@@ -93,9 +93,9 @@ export class CommitSide<T extends object> {
 		return writes.hasChanges() || writes.ledger.isAdopting();
 	}
 
-	/** Seconds until the key's write quota has room for so many copies of the record. */
-	public secondsUntilRoom(copies: number): number {
-		return this.session.writes.traffic.secondsUntilRoom(this.live.latest, copies);
+	/** Seconds until the key's write quota has room for so many copies of the record, with these data. */
+	public secondsUntilRoom(copies: number, data: object = this.live.latest): number {
+		return this.session.writes.traffic.secondsUntilRoom(data, copies);
 	}
 
 	/** How many messages its record keeps for others. */

@@ -11,9 +11,12 @@ import { BoundMessages } from "./boundMessages";
 import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
 import { Participant, Tx } from "./participant";
-import { sizeProblem } from "./recordSize";
+import { outcomeProblem, sizeProblem } from "./recordSize";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
 import { aborted, undecided } from "./txErrors";
+
+/** The room for an outcome that is written alone, beside the data from before, or once more with a kept message. */
+const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
 
 /** What one record gets: its data, and the game's ids of the transactions that have made them. */
 export type Share = Staged & Pick<Tx, "names">;
@@ -62,9 +65,15 @@ export class Coordinator {
 		return sizeProblem(this.changed, !this.isAlone());
 	}
 
+	/** Why a key's quota has no room for its outcome; undefined if all have. Does not yield. */
+	public roomProblem(): BatonError | undefined {
+		const { alone, prepared, kept } = OUTCOME_COPIES;
+		return outcomeProblem(this.changed, this.isAlone() ? alone : this.sends.isEmpty() ? prepared : kept);
+	}
+
 	/** Shows the outcome to the game at once, and yields until it is stored. Errors: `aborted`, `undecided`. */
 	public run(): Result<"committed"> {
-		const tooLarge = this.sizeProblem();
+		const tooLarge = this.sizeProblem() ?? this.roomProblem();
 		if (tooLarge !== undefined) return this.refuse(tooLarge);
 		this.commit.begin(this.staged.map(({ participant, data }) => [participant.view, data]));
 		this.platform.task.spawn(() => this.awaitTurn());

@@ -44,6 +44,8 @@ export interface Participant extends Reservable {
 	admit(data: unknown): Result<object>;
 	/** Whether its data are not known to be stored, so that it counts as changed. */
 	hasUnsaved(): boolean;
+	/** Seconds until its key's write quota has room for so many copies of a record with these data. */
+	secondsUntilRoom(copies: number, data?: object): number;
 	/** Yields until no write of it is at the store. */
 	awaitWrites(): void;
 	/** Yields until the commit may write it. */

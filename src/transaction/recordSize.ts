@@ -1,4 +1,5 @@
 import { ENVELOPE_BYTES, VALUE_BYTES } from "../backend/limits";
+import { Store } from "../backend/store";
 import { WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
@@ -79,7 +80,16 @@ export function roomProblem<T extends object>(profiles: ReadonlyArray<CommitSide
 	return full !== undefined ? fullKey(full) : undefined;
 }
 
-function fullKey<T extends object>({ key, context }: CommitSide<T>): BatonError {
+/**
+ * `busy` if a key has no room for so many copies of its outcome. The wait for room knew only the data from before, which
+ * may be far smaller. Does not yield.
+ */
+export function outcomeProblem(changed: ReadonlyArray<Staged>, copies: number): BatonError | undefined {
+	const full = changed.find(({ participant, data }) => participant.secondsUntilRoom(copies, data) > 0);
+	return full !== undefined ? fullKey(full.participant) : undefined;
+}
+
+function fullKey({ key, context }: { readonly key: string; readonly context: { readonly store: Store } }): BatonError {
 	const { name: store } = context.store;
 	const message =
 		`Baton: the saves of "${key}" in store "${store}" leave a trade or transaction too little of the 4 MB that a key ` +

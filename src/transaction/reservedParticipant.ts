@@ -13,6 +13,7 @@ import { Reservable } from "./whileReserved";
 export interface TransactionSide extends Reservable {
 	readonly key: string;
 	readonly context: Participant["context"];
+	secondsUntilRoom(copies: number, data?: object): number;
 	awaitWrites(): void;
 	hasEnded(): boolean;
 }
@@ -49,6 +50,10 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 
 	public unreserve(): void {
 		this.profile.unreserve();
+	}
+
+	public secondsUntilRoom(copies: number, data?: object): number {
+		return this.profile.secondsUntilRoom(copies, data);
 	}
 
 	/** Yields until no write of it is at the store. */

@@ -121,7 +121,10 @@ function tradeReserved<T extends object>(
 	const byMarker = coordinatorOf(trading, guid);
 	// A marker holds up the backlog for two rounds of writes, a journal for four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
-	if (!isHurried && !isTooLargeForJournal(trading)) return run(trading);
+	if (!isHurried && !isTooLargeForJournal(trading)) {
+		const throttled = byMarker.roomProblem();
+		return throttled === undefined ? run(trading) : err(off([a, b], throttled));
+	}
 	const result = byMarker.run();
 	return !result.success && result.error.type === "aborted" ? err(off([a, b], result.error.cause)) : result;
 }

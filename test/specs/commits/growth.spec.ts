@@ -1,0 +1,48 @@
+import { editing, trade, transaction } from "../../../src";
+import { Transactable } from "../../../src/transaction/context";
+import { ANN, answerOf, BOB, CAT, Pets, playPets } from "./petShop";
+
+const PLOT = "x".rep(300000);
+
+export = () => {
+	for (const kind of ["trade", "transaction", "guild"] as const) {
+		it(`rule E13: a ${kind} that makes a throttled record large again drops no edit`, () => {
+			playPets((shop, other, world) => {
+				const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
+				const builder = kind === "guild" ? shop.guild() : bob;
+				const build = (plot: string) =>
+					shop.run(() => {
+						builder.edit((data) => (data.plot = plot));
+						builder.save().unwrap();
+					});
+				world.wait(70);
+				for (let saves = 0; saves < 13; saves++) build(`${PLOT}${saves}`);
+				build("");
+				const profiles: Array<Transactable<Pets>> = builder === bob ? [ann, bob] : [ann, bob, builder];
+				const commit = shop.start(() =>
+					answerOf(
+						kind === "trade"
+							? trade(
+									ann,
+									bob,
+									editing((a, b) => {
+										b.pets.push(a.pets.pop()!);
+										b.plot = PLOT;
+									}),
+								)
+							: transaction(profiles, (ctx) => {
+									ctx.edit(ann, (data) => data.pets.clear());
+									ctx.edit(bob, (data) => data.pets.push("dragon"));
+									ctx.edit(builder, (data) => (data.plot = PLOT));
+								}),
+					),
+				);
+				world.wait(1);
+				shop.give(BOB, CAT);
+				shop.desert();
+				expect(`${commit.answer} ${shop.warned("edits are dropped")}`).to.equal("aborted 0");
+				expect(other.owners()).to.equal(`${ANN}`);
+			});
+		});
+	}
+};
