@@ -85,4 +85,14 @@ export const sharing: ReadonlyArray<RuleMutant> = [
 			}),
 		),
 	},
+	{
+		name: "a text that reads like a marker is not escaped",
+		rules: ["S25"],
+		breaks: (load) => {
+			const { FIELD_CODEC, SHARED_CODEC } = load(
+				"src/record/payload",
+			) as typeof import("../../src/record/payload");
+			(SHARED_CODEC as Writable<typeof SHARED_CODEC>).pack = FIELD_CODEC.pack;
+		},
+	},
 ];

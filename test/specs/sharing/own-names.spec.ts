@@ -57,7 +57,7 @@ export = () => {
 	for (const from of KINDS) {
 		for (const to of KINDS) {
 			for (const ending of ["release", "crash"]) {
-				it(`texts and names like Baton's own come back: ${from} to ${to}, by a ${ending}`, () => {
+				it(`rule S25: texts and names like Baton's own come back: ${from} to ${to}, by a ${ending}`, () => {
 					simulate({}, (world) => {
 						const first = WRITERS[from](world, clashing());
 						if (ending === "release") first.leave();
