@@ -111,8 +111,8 @@ function foldTable(
 	}
 
 	if (keptKeys < (length > 0 ? length : old.size())) {
-		result ??= table.clone(old);
-		for (const [key] of old) if (value.get(key) === undefined) result.delete(key);
+		// A stored list may have gaps, and then nothing need be missing.
+		for (const [key] of old) if (value.get(key) === undefined) (result ??= table.clone(old)).delete(key);
 	}
 	if (result === undefined && old !== NONE) return old;
 	const made = !hasCopies && table.isfrozen(value) ? value : (result ?? {});

@@ -120,10 +120,7 @@ export = () => {
 						shareWith: "ProfileStore",
 					});
 					driver.attach();
-					const load = () => driver.load("a", { waitForLock: true, handoffSeconds: 15 });
-					// A driver may refuse a list with gaps, but must not cut it.
-					const first = load();
-					const loaded = (first.success ? first : load()).unwrap();
+					const loaded = driver.load("a", { waitForLock: true, handoffSeconds: 15 }).unwrap();
 					same(canonical(loaded.data), canonical(profile.Data), "loaded");
 					loaded.edit((data) => (data.coins += 1)).unwrap();
 					loaded.release().unwrap();
