@@ -117,6 +117,11 @@ export const edits: ReadonlyArray<RuleMutant> = [
 			),
 	},
 	{
+		name: "a handler writes between the halves of a gift",
+		rules: ["E4"],
+		breaks: (load) => replace(backlogs(load), "awaitEditor", () => () => false),
+	},
+	{
 		name: "a closing server aborts another server's commit at once",
 		rules: ["E14"],
 		breaks: seesRecord((record, { platform }) => ({

@@ -17,14 +17,20 @@ const WARNINGS = {
 export type Cause = keyof typeof WARNINGS;
 
 /** Whether a server has given a warning with all of these parts, at `since` or later. */
-export function hasWarned({ world, name }: Server, since: number, ...parts: Array<string>): boolean {
+export function hasWarned(server: Server, since: number, ...parts: Array<string>): boolean {
+	return !warningTimes(server, since, ...parts).isEmpty();
+}
+
+/** When it has given those warnings, the last one first. */
+export function warningTimes({ world, name }: Server, since: number, ...parts: Array<string>): Array<number> {
 	const { events } = world.trace;
+	const times = new Array<number>();
 	for (let index = events.size() - 1; index >= 0 && events[index].at >= since; index--) {
-		const { server, text } = events[index];
+		const { server, text, at } = events[index];
 		if (server !== name || text.sub(1, 5) !== "warn ") continue;
-		if (parts.every((part) => text.find(part, 1, true)[0] !== undefined)) return true;
+		if (parts.every((part) => text.find(part, 1, true)[0] !== undefined)) times.push(at);
 	}
-	return false;
+	return times;
 }
 
 /** What servers have told the game about play that a crash would lose. */

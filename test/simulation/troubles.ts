@@ -30,11 +30,14 @@ export class Troubles {
 		return this.pauses.reduce((left, [from, to]) => (from >= at ? left - (to - from) : left), this.stoppedAt - at);
 	}
 
-	/** Whether it was frozen in this time, or a call for `key` failed or was slow. Tails and heartbeats have its JobId. */
-	public has(key: string, from: number, to = math.huge): boolean {
+	/** Whether it was frozen in this time, or a call for `key`, or any, failed or was slow. Tails and heartbeats have its JobId. */
+	public has(key: string | undefined, from: number, to = math.huge): boolean {
 		if (this.pauses.some(([paused, resumed]) => paused <= to && resumed >= from)) return true;
 		return this.calls.some(
-			(call) => call.key === key && call.at <= to && (call.answeredAt ?? call.at + GIVEN_UP_SECONDS) >= from,
+			(call) =>
+				(key === undefined || call.key === key) &&
+				call.at <= to &&
+				(call.answeredAt ?? call.at + GIVEN_UP_SECONDS) >= from,
 		);
 	}
 }

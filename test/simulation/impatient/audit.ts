@@ -1,9 +1,12 @@
 import { DeepReadonly } from "../../../src/data/deepReadonly";
 import { LOST_SECONDS } from "../crash";
-import { hasWarned } from "../notices";
+import { hasWarned, warningTimes } from "../notices";
 import { Troubles } from "../troubles";
 import { Act, Edit, Ledger } from "./ledger";
 import { GUILD, NEW_PURSE, Purse } from "./purse";
+
+/** Seconds in which a commit ends once its calls work again: a pause between two tries, and its writes. */
+const STUCK_SECONDS = 10;
 
 type Purses = ReadonlyMap<string, DeepReadonly<Purse>>;
 
@@ -72,7 +75,7 @@ function whyTorn({ commits, notices, lostLocks, troubled }: Ledger, { server, ke
 		return hasCrashed || (!troubled.isEmpty() && hasWarned(server, at, key, "not known to be stored"))
 			? "an unflushed edit"
 			: undefined;
-	if (isTroubled && commits.hasDropped({ server, key, at })) return "dropped edits";
+	if (isTroubled && commits.hasDropped({ server, key, at }) && wasStuck({ server, key, at })) return "dropped edits";
 	if (isTroubled && lostLocks.some((lock) => lock.server === server && lock.key === key && lock.at >= at))
 		return "a lost lock";
 	if (server.alive) return undefined;
@@ -80,6 +83,13 @@ function whyTorn({ commits, notices, lostLocks, troubled }: Ledger, { server, ke
 	if (hasCrashed && stuck !== undefined && notices.has(server, stuck.from, "trade"))
 		return "a crash in a slow commit";
 	return isTroubled && notices.has(server, at, "slow", "spill") ? "failing tails" : undefined;
+}
+
+/** Whether calls were failing shortly before the edit was dropped. An outage that is long over excuses nothing. */
+function wasStuck({ server, key, at }: Edit): boolean {
+	const troubles = new Troubles(server);
+	const drops = warningTimes(server, at, `"${key}"`, "edits are dropped");
+	return drops.some((dropped) => troubles.has(undefined, dropped - STUCK_SECONDS, dropped));
 }
 
 function mayBeLost(ledger: Ledger, edit: Edit): boolean {

@@ -47,7 +47,7 @@ export class Crowd {
 		private readonly random: SeededRandom,
 	) {
 		this.hasFaults = random.chance(0.4);
-		this.hasCrashes = random.chance(0.4);
+		this.hasCrashes = random.chance(0.4) || ledger.hasHandlers;
 	}
 
 	public open(knowsJunk = false): PetShop {
@@ -92,6 +92,11 @@ export class Crowd {
 			world.wait(CLICK_SECONDS);
 		}
 		world.wait(random.fraction() ** 2 * 8);
+		if (this.ledger.hasHandlers) {
+			// Outside a commit, only the next generation mends a gift that a handler has parted.
+			this.press(shop, "gift", c, a);
+			world.wait(random.between(0.3, 1.5));
+		}
 		if (this.hasCrashes && random.chance(0.4)) shop.server.crash();
 	}
 

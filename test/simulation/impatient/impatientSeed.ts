@@ -11,6 +11,8 @@ import { Ledger } from "./ledger";
 import { ABSENT, GUILD, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
 
 const USERS = [...PLAYERS, ABSENT];
+/** By the seed and not by a draw, which would change the games that `found.spec.ts` keeps. */
+const HANDLER_SEEDS = [1, 6];
 const INBOX_MESSAGES = 50;
 /** A write that hangs, its pause, and a dead server's transaction on the guild. */
 const ANSWER_SECONDS = 200;
@@ -22,7 +24,7 @@ export function playImpatient(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("impatient");
 	const profile = random.chance(0.3) ? "fast" : "live";
 	const world = new World({ seed, profile, switches: { deferredSignals: random.chance(0.5) } });
-	const ledger = new Ledger(world);
+	const ledger = new Ledger(world, HANDLER_SEEDS.includes(seed % 7));
 	const [fine, cause] = pcall(() =>
 		world.run(() => {
 			for (const userId of USERS) if (random.chance(userId === ABSENT ? 0.6 : 0.04)) fillInbox(world, userId);

@@ -39,7 +39,11 @@ export class Ledger {
 	/** The servers whose calls were made to fail, or which were frozen. */
 	public readonly troubled = new Set<Server>();
 
-	public constructor(public readonly world: World) {}
+	/** @param hasHandlers Whether the game saves and begins commits in `onChanged`, so also between the halves of a gift. */
+	public constructor(
+		public readonly world: World,
+		public readonly hasHandlers = false,
+	) {}
 
 	public begin(kind: string, server: Server, isCommit: boolean): Act {
 		const id = this.acts.size() + 1;

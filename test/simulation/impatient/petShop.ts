@@ -14,7 +14,7 @@ import { runsAtOnce } from "../atOnce";
 import { CommitSpan } from "../commitSpans";
 import { keyOf, userOf } from "../lobby";
 import { Act, Ledger } from "./ledger";
-import { apply, GUILD, JUNK, Move, NEW_PURSE, Purse, PURSES } from "./purse";
+import { apply, GUILD, JUNK, Move, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
 
 const PET_PRICE = 60;
 const GIFT_COINS = 35;
@@ -26,6 +26,7 @@ export class PetShop {
 	public readonly guild: LocklessProfile<Purse>;
 	/** How many of its calls have not answered. */
 	public running = 0;
+	private changes = 0;
 	private readonly parcel: Message<Move>;
 	private readonly processReceipt: (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision;
 	private readonly spans = new Map<Act, CommitSpan>();
@@ -49,7 +50,9 @@ export class PetShop {
 			editing((data, move) => apply(data, move)),
 		);
 		if (knowsJunk) this.driver.message(JUNK, (data) => data);
-		this.driver.onReady.connect((_player, { key, onLockLost }) => {
+		this.driver.onReady.connect((_player, profile) => {
+			const { key, onLockLost, onChanged } = profile;
+			if (ledger.hasHandlers) onChanged.connect(() => this.react(profile));
 			onLockLost.connect(() => ledger.lostLocks.push({ server, key, at: world.now() }));
 		});
 		this.driver.attach();
@@ -191,6 +194,16 @@ export class PetShop {
 		if (!isGranted || act.told !== undefined) return;
 		act.told = "committed";
 		this.ledger.count("purchase committed");
+	}
+
+	/** An `onChanged` handler that now and then saves, or begins a transaction. Yields. */
+	private react(profile: Profile<Purse>): void {
+		const turn = ++this.changes % 12;
+		const other = this.profileOf(PLAYERS[userOf(profile.key) % PLAYERS.size()]);
+		this.running += 1;
+		if (turn % 4 === 0) this.save(profile);
+		else if (turn === 5 && other !== undefined) this.transfer("transaction", profile, other);
+		this.running -= 1;
 	}
 
 	/** The newest pet, which a commit may just have brought, or else coins. */

@@ -7,6 +7,7 @@ const FAULTS: ReadonlyArray<Found> = [
 	["main", [28003909], "a committed message that the loading server cannot apply is freed from its transaction"],
 	["impatient", [3, 4, 7], "clicks during a commit spend no coin twice and copy no pet"],
 	["impatient", [46, 65, 243, 898, 957], "neither a full inbox nor an outage drops the edits on top of a send"],
+	["impatient", [90, 132, 204, 225], "a save or a commit in an onChanged handler parts no gift"],
 	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
 	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
 ];
