@@ -73,6 +73,6 @@ async function toolLane(): Promise<void> {
 	await placeLane();
 }
 
-// The specs take longest, on both cores. Everything else is done beside them.
+// The specs take longest, on all cores. Everything else is done beside them.
 await Promise.all([specLane(), toolLane()]);
 finish(tally);

@@ -22,7 +22,9 @@ playerData.onReady.connect((_, profile) => {
 async function checkReadonly(game: string): Promise<void> {
 	const file = join(game, "src", "server", "forbidden.ts");
 	writeFileSync(file, FORBIDDEN);
-	const { output } = await runNode([fromRoot("node_modules", "typescript", "bin", "tsc"), "-p", game, "--noEmit"]);
+	// Only the errors of that file are read, and Roblox's declarations take long to check.
+	const options = ["-p", game, "--noEmit", "--skipLibCheck"];
+	const { output } = await runNode([fromRoot("node_modules", "typescript", "bin", "tsc"), ...options]);
 	rmSync(file);
 	const lines = [...output.matchAll(/forbidden\.ts\((\d+),\d+\): error/g)].map((match) => match[1]);
 	if (lines.join() !== "4,5,6") throw new StepFailure("writes to profile.data should not compile", output);

@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { makeGame, type Packed, runKit, whilePacked } from "./packedGame.ts";
+import { compilePackage } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
 import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
@@ -10,6 +11,7 @@ export const EXAMPLE_PLACE = fromRoot("build", "example.rbxlx");
 
 /** Builds {@link EXAMPLE_PLACE}. */
 export async function makeExamplePlace(): Promise<string> {
+	await step("compile the package", compilePackage);
 	await step("build the example's place", (progress) =>
 		whilePacked(async (packed) => {
 			const { place } = await makeGame(packed, ["example"], progress);

@@ -17,11 +17,11 @@ export interface Packed {
 	readonly folder: string;
 }
 
-/** Packs the package for as long as `use` runs; with the kit, if the test place is given that it is made of. */
+/** Packs what is compiled in `out` for as long as `use` runs; with the kit, if the test place is given that it is made of. */
 export async function whilePacked<T>(use: (packed: Packed) => Promise<T>, testPlace?: string): Promise<T> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-games-"));
 	try {
-		await npm(["pack", "--pack-destination", folder], root);
+		await npm(["pack", "--ignore-scripts", "--pack-destination", folder], root);
 		const tarball = readdirSync(folder).find((name) => name.endsWith(".tgz"));
 		if (tarball === undefined) throw new StepFailure("npm pack made no tarball");
 		if (testPlace !== undefined) await packKit(testPlace, folder);

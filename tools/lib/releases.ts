@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { compile } from "./compile.ts";
@@ -41,10 +41,16 @@ export async function checkOut(release: Release, paths: ReadonlyArray<string>, f
 	if (code !== 0) throw new StepFailure(`git cannot check out release ${release}`, output);
 }
 
-/** The compiled package of a release, with its declarations. The test place includes it if it is there. */
+/** The compiled package of a release. The test place includes it if it is there. */
 export function releaseBuild(release: Release): string {
 	return fromRoot("build", "earlier", release);
 }
+
+/** Only the Luau is played, and the rest takes a quarter of the time. */
+const ONLY_LUAU = {
+	extends: "./tsconfig.json",
+	compilerOptions: { declaration: false, incremental: false, tsBuildInfoFile: null },
+};
 
 async function compileRelease(release: Release): Promise<void> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-release-"));
@@ -54,7 +60,9 @@ async function compileRelease(release: Release): Promise<void> {
 			const path = join("node_modules", "@rbxts", name);
 			cpSync(fromRoot(path), join(folder, path), { recursive: true });
 		}
-		await compile(`release ${release}`, ["-p", folder, "--type", "package"]);
+		const settings = join(folder, "tsconfig.luau.json");
+		writeFileSync(settings, JSON.stringify(ONLY_LUAU));
+		await compile(`release ${release}`, ["-p", settings, "--type", "package"]);
 		// Renamed last, so that an interrupted copy is not taken for a build.
 		const partial = fromRoot("build", `${release}.partial`);
 		cpSync(join(folder, "out"), partial, { recursive: true });

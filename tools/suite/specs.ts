@@ -20,6 +20,8 @@ export interface Selection {
 
 const TIMES = "--times";
 const SLOW_SECONDS = 5;
+/** Each may take a gigabyte. */
+const MOST_WORKERS = 6;
 
 /** Reads the arguments of a test command. */
 export function selectionOf(args: ReadonlyArray<string>): Selection {
@@ -40,7 +42,7 @@ export async function checkSpecs(
 			place,
 			accepts: (path) => words.every((word) => sourceOf(path).toLowerCase().includes(word)),
 			leavesOut,
-			workers: Math.min(2, availableParallelism()),
+			workers: Math.min(MOST_WORKERS, availableParallelism()),
 			limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
 			onLog: (text, isWarning) => {
 				note(isWarning ? `warning: ${text}` : text);
