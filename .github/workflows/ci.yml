@@ -21,7 +21,7 @@ jobs:
         steps:
             - uses: actions/checkout@v4
               with:
-                  # The tests compile the earlier releases.
+                  # The tests compile the earlier releases, and with CI=true they fail without them.
                   fetch-depth: 0
             - uses: actions/setup-node@v4
               with:

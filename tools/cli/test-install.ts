@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -6,7 +6,7 @@ import { compile } from "../lib/compile.ts";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { npm } from "../lib/npm.ts";
 import { runKit } from "../lib/packedGame.ts";
-import { note, step } from "../lib/report.ts";
+import { note, skip, step } from "../lib/report.ts";
 import { fromRoot, root } from "../lib/root.ts";
 import { buildPackages } from "../release/packages.ts";
 import { manifest } from "../release/release.ts";
@@ -36,7 +36,9 @@ try {
 	await step("build the packages", () => buildPackages(join(folder, "packages")));
 	const kit = tarball("baton-kit");
 	await check("npm, from the tarball", (game) => npm([...INSTALL, tarball("baton"), kit], game));
-	await check("npm, from a git URL", (game) => npm([...INSTALL, `git+${pathToFileURL(root).href}`, kit], game));
+	const title = "npm, from a git URL";
+	if (!existsSync(fromRoot(".git")) && process.env.CI !== "true") skip(title, "this is no git clone");
+	else await check(title, (game) => npm([...INSTALL, `git+${pathToFileURL(root).href}`, kit], game));
 	await check("pnpm, from the tarball", (game) => {
 		writeFileSync(join(game, "pnpm-workspace.yaml"), "nodeLinker: hoisted\n");
 		return npm(["exec", "--yes", "--", PNPM, "add", tarball("baton"), kit], game);
