@@ -1,4 +1,4 @@
-import { checkFormat, checkToolTypes, lintChanged } from "../lib/checks.ts";
+import { checkChangedToolTypes, checkFormat, lintChanged } from "../lib/checks.ts";
 import { note, print } from "../lib/report.ts";
 import { makePlaceWithReleases } from "../lib/testPlace.ts";
 import { finish } from "../suite/finish.ts";
@@ -26,7 +26,7 @@ async function specLane(): Promise<Results | undefined> {
 async function toolLane(): Promise<void> {
 	await tally.check("lint what has changed", lintChanged);
 	await tally.check("format", checkFormat);
-	await tally.check("types of the tools and the page", checkToolTypes);
+	await tally.check("types of the tools and the page", checkChangedToolTypes);
 }
 
 const [results] = await Promise.all([tally.guard("specs", specLane), toolLane()]);

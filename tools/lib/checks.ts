@@ -1,7 +1,8 @@
-import { rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { StepFailure } from "./failure.ts";
 import { runNode } from "./process.ts";
 import { fromRoot } from "./root.ts";
+import { unlessUnchanged } from "./unchanged.ts";
 
 async function check(what: string, script: ReadonlyArray<string>, args: ReadonlyArray<string>): Promise<void> {
 	const { code, output } = await runNode([fromRoot("node_modules", ...script), ...args]);
@@ -38,4 +39,13 @@ export async function checkToolTypes(): Promise<void> {
 		const options = ["-p", fromRoot(folder), "--incremental", "--tsBuildInfoFile", remembered];
 		await check(`${folder} has type errors`, ["typescript", "bin", "tsc"], options);
 	}
+}
+
+/** The top folders that code for Node and the browser cannot import: what is built, and what has Roblox's types. */
+const NOT_OF_TOOLS = /^(\.git|node_modules|build|out|include|src|test|docs)$/;
+
+/** The same, if anything else was touched since it last passed. */
+export function checkChangedToolTypes(): Promise<void> {
+	const inputs = readdirSync(fromRoot()).filter((name) => !NOT_OF_TOOLS.test(name));
+	return unlessUnchanged("tool-types", { inputs }, checkToolTypes);
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { StepFailure } from "./failure.ts";
 import { runNode } from "./process.ts";
 import { fromRoot } from "./root.ts";
+import { unlessUnchanged } from "./unchanged.ts";
 
 const COMPILER = ["node_modules", "roblox-ts", "out", "CLI", "cli.js"];
 
@@ -35,6 +36,11 @@ const TEST_FOLDERS = [
 
 /** Compiles the package with its tests into `build/test`. */
 export function compileTests(): Promise<void> {
+	const inputs = ["src", ...TEST_FOLDERS, "tsconfig.json", "tsconfig.test.json", "test.project.json"];
+	return unlessUnchanged("tests", { inputs, outputs: ["build/test"] }, runTestCompiler);
+}
+
+function runTestCompiler(): Promise<void> {
 	for (const folder of TEST_FOLDERS) {
 		mkdirSync(fromRoot(folder), { recursive: true });
 		removeStale(fromRoot(folder), fromRoot("build", "test", folder));

@@ -3,6 +3,7 @@ import type { Results } from "./specs.ts";
 
 /** Real seconds from which a spec of the quick run is told to get the mark. */
 const LONG_SECONDS = 2;
+const MOST_TOLD = 3;
 
 /** The folder of `test/specs` that a spec file is in. */
 function areaOf(file: string): string {
@@ -33,14 +34,15 @@ export function leftOutText(results: Results): string {
 	return `${total} specs that are [long] or further cases of a loop${total === 0 ? "" : ` (${areas.join(", ")})`}`;
 }
 
-/** A line for each spec that has made the quick run slow. Times vary, so this fails nothing. */
+/** A line for each of the slowest specs. On a busy computer any spec is slow, so this fails nothing. */
 export function unmarkedLines(results: Results): ReadonlyArray<string> {
-	return [...results].flatMap(([file, specs]) =>
-		specs
-			.filter(({ seconds = 0 }) => seconds > LONG_SECONDS)
-			.map(
-				({ name, seconds = 0 }) =>
-					`${seconds.toFixed(1)} s, so its title should have [long]: ${name} (${file})`,
-			),
-	);
+	return [...results]
+		.flatMap(([file, specs]) => specs.map(({ name, seconds = 0 }) => ({ file, name, seconds })))
+		.filter(({ seconds }) => seconds > LONG_SECONDS)
+		.sort((a, b) => b.seconds - a.seconds)
+		.slice(0, MOST_TOLD)
+		.map(
+			({ file, name, seconds }) =>
+				`slow, mark it [long] if it always is: ${seconds.toFixed(1)} s ${name} (${file})`,
+		);
 }

@@ -13,13 +13,13 @@ const SPECS = describing(`
 		it("inside", function() error("it ran") end)
 	end)
 	for case = 1, 7 do
-		it("case " .. case, function() assert(case % 3 == 1, "it ran") end)
+		it("case " .. case, function() assert(case == 4, "it ran") end)
 	end
 	for case = 1, 3 do
 		it("few " .. case, function() end)
 	end`);
 
-test("the quick run leaves out marked specs, and all cases of a loop but the first, the middle and the last", async () => {
+test("the quick run leaves out marked specs, and all cases of a long loop but the middle one", async () => {
 	const results = new Map<string, ReadonlyArray<SpecResult>>();
 	const run = await runFixture(
 		{ "mixed.spec.luau": SPECS, "slow.spec.luau": describing(`it("[long]", function() end)`) },
@@ -28,8 +28,8 @@ test("the quick run leaves out marked specs, and all cases of a loop but the fir
 			onResults: (path, all) => results.set(`test/specs/${/(\w+)\.spec/.exec(path)![1]}/a`, all),
 		},
 	);
-	assert.deepEqual([run.passed, run.skipped, run.failures], [7, 0, []]);
-	assert.match(leftOutText(results), /^7 specs .*\(mixed 6, slow 1\)$/);
+	assert.deepEqual([run.passed, run.skipped, run.failures], [5, 0, []]);
+	assert.match(leftOutText(results), /^9 specs .*\(mixed 8, slow 1\)$/);
 	assert.deepEqual(emptyAreas(results), ["slow"]);
 });
 

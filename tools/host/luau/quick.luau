@@ -2,6 +2,8 @@
 
 -- In the title of an `it` or a `describe`: each of its specs takes long.
 local LONG = "[long]"
+-- So many cases of a loop all run. Of more, only the middle one does.
+local FEW = 3
 
 type Spec = { name: string, callback: () -> () }
 
@@ -19,9 +21,10 @@ return function(specs: { Spec }): { Spec }
 		end
 	end
 	for _, cases in enumerations do
-		for index = 2, #cases - 1 do
-			if index ~= (#cases + 1) // 2 then
-				table.insert(leftOut, cases[index])
+		for index, case in cases do
+			-- At the first and the last step of a commit, little can go wrong.
+			if #cases > FEW and index ~= (#cases + 1) // 2 then
+				table.insert(leftOut, case)
 			end
 		end
 	end
