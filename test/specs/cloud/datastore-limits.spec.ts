@@ -194,7 +194,7 @@ export = () => {
 	describe("the throughput of a key", () => {
 		const megabyte = string.rep("x", 1024 * 1024 - 2);
 
-		it("is 4 MB of writes in 60 seconds, over all servers: more fails as KeyThrottled (both text forms)", () => {
+		it("is 4 MB of writes in 60 seconds, over all servers: more fails as KeyThrottled (both text forms) [long]", () => {
 			for (const form of ["old", "new"] as const) {
 				onServer({ switches: { errorTexts: form } }, (store, server, world) => {
 					for (let write = 0; write < 4; write++) store.UpdateAsync("k", () => $tuple(megabyte));

@@ -157,7 +157,7 @@ export = () => {
 			});
 		});
 
-		it("is measured as JSON, escapes counted; over 4,194,304 bytes it is refused", () => {
+		it("is measured as JSON, escapes counted; over 4,194,304 bytes it is refused [long]", () => {
 			expect(stringBytes("abc")).to.equal(5);
 			expect(stringBytes('a"b\\c\nd')).to.equal(12);
 			expect(stringBytes("\x01\x7f")).to.equal(9);

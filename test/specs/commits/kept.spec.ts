@@ -156,7 +156,7 @@ export = () => {
 		);
 	});
 
-	it("a restore of its sender does not send it again", () => {
+	it("a restore of its sender does not send it again [long]", () => {
 		playPets((shop, other, world) => {
 			keepOne(shop);
 			shop.desert();

@@ -85,7 +85,7 @@ export = () => {
 		}
 	});
 
-	it("rule E13: a lockless key is locked only with room for its prepare", () => {
+	it("rule E13: a lockless key is locked only with room for its prepare [long]", () => {
 		playPets(
 			(shop, other) => {
 				const guild = other.guild();

@@ -43,7 +43,7 @@ const stored = (patch: Patch) => copyThroughJson(patch);
 
 // Tails 1.4.
 export = () => {
-	it("a patch turns every version that a record may hold into the data of now", () => {
+	it("a patch turns every version that a record may hold into the data of now [long]", () => {
 		const random = new SeededRandom(7);
 		for (let history = 0; history < 3000; history++) {
 			const versions: Array<defined> = [valueOf(random, 3)];

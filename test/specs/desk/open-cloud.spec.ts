@@ -61,7 +61,7 @@ export = () => {
 			});
 		});
 
-		it("keeps 400 sends at once within Roblox's limits", () => {
+		it("keeps 400 sends at once within Roblox's limits [long]", () => {
 			// A game server's limit on requests is not that of this machine.
 			simulate({ switches: { limits: false } }, (world) => {
 				const office = new Office(world);

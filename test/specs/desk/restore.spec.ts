@@ -134,7 +134,7 @@ export = () => {
 			});
 		});
 
-		it("with the messages that the old data lack, and those that wait now, each once", () => {
+		it("with the messages that the old data lack, and those that wait now, each once [long]", () => {
 			playLate((office, post, world) => {
 				getRich(post);
 				office.ask((desk) => desk.send(USER, "letter", "old", "old")).unwrap();

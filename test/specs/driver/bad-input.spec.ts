@@ -228,7 +228,7 @@ export = () => {
 	});
 
 	describe("in one walk that skips subtrees already checked", () => {
-		it("a large part that stays is not walked again: thousands of updates cost less than one walk each would", () => {
+		it("a large part that stays is not walked again: thousands of updates cost less than one walk each would [long]", () => {
 			scene((profile, lobby) => {
 				const items = new Array<object>();
 				for (let index = 0; index < 20000; index++) items.push({ id: index, tags: ["a", "b"] });

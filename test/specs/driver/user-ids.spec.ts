@@ -3,7 +3,7 @@ import { KEY, play, playWith, recordOf, STORE, USER } from "../game";
 
 export = () => {
 	describe("a user id in place of a key", () => {
-		it("names the record of that user, who is not here", () => {
+		it("names the record of that user, who is not here [long]", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const before = world.cloudTime();

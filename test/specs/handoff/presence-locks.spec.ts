@@ -347,7 +347,7 @@ export = () => {
 			}
 		});
 
-		it("when its own calls to MemoryStore fail, hang or are throttled for a minute", () => {
+		it("when its own calls to MemoryStore fail, hang or are throttled for a minute [long]", () => {
 			for (const effect of ["failBefore", "hang", "throttle"] as const) {
 				for (const offset of [0, 1, 2]) {
 					play((first, world) => {

@@ -141,7 +141,7 @@ export = () => {
 		});
 	});
 
-	it("follows a trade and a restore", () => {
+	it("follows a trade and a restore [long]", () => {
 		withArena({}, (arena, world) => {
 			arena.visit(1, 70);
 			const before = world.cloudTime();
@@ -172,7 +172,7 @@ export = () => {
 		});
 	});
 
-	it("reads 30 records a minute at most while a board is down, and catches up afterwards", () => {
+	it("reads 30 records a minute at most while a board is down, and catches up afterwards [long]", () => {
 		withArena({}, (arena, world) => {
 			const outage = breakBoard(arena, { effect: "failBefore" });
 			for (const user of $range(1, 80)) arena.visit(user, user);

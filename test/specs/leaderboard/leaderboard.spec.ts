@@ -44,7 +44,7 @@ export = () => {
 			});
 		});
 
-		it("a weekly one begins anew, and last week's can still be read", () => {
+		it("a weekly one begins anew, and last week's can still be read [long]", () => {
 			withArena({ weekly: true }, (arena, world) => {
 				arena.visit(7, 9);
 				arena.visit(8, 5);
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		it("a weekly one ranks whoever plays on over the end of the week with the same number", () => {
+		it("a weekly one ranks whoever plays on over the end of the week with the same number [long]", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const a = new Arena(world, { weekly: true });
 				const { profile } = a.join(7);

@@ -63,7 +63,7 @@ export = () => {
 	}
 
 	describe("the end of a week", () => {
-		it("keeps last week's winner who has no score on Monday, until an erasure", () => {
+		it("keeps last week's winner who has no score on Monday, until an erasure [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				arena.visit(1, 900);
 				world.wait(3600);
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("ends the cached lists", () => {
+		it("ends the cached lists [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				arena.visit(1, 900);
 				world.wait(3590 - world.now());
@@ -85,7 +85,7 @@ export = () => {
 			});
 		});
 
-		it("counts what players have earned and not saved, and nothing that comes after", () => {
+		it("counts what players have earned and not saved, and nothing that comes after [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				world.wait(3400);
 				const profiles = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map((user) => arena.join(user).profile);
@@ -105,7 +105,7 @@ export = () => {
 			});
 		});
 
-		it("keeps a score in its week when the write gets through only on Monday", () => {
+		it("keeps a score in its week when the write gets through only on Monday [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				world.wait(3580);
 				world.faults.add({ service: "DataStore", op: "SetAsync", effect: "failBefore", until: 3630 });

@@ -24,7 +24,7 @@ function press(
 export = () => {
 	if (__BATON_BOOT === undefined) return;
 
-	it("in an experience with other data stores, it names them and writes nothing", () => {
+	it("in an experience with other data stores, it names them and writes nothing [long]", () => {
 		const prepare = (world: World) => world.store("PlayerData").set("Player_1", 1);
 		press(
 			{},
@@ -53,7 +53,7 @@ export = () => {
 		);
 	});
 
-	it("Play is stopped half-way: the keys so far are removed", () => {
+	it("Play is stopped half-way: the keys so far are removed [long]", () => {
 		press({}, (server, world, said) => {
 			world.wait(25);
 			expect(world.store("BatonLiveCheck").keys().size() > 0).to.equal(true);

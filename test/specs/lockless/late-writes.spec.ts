@@ -109,7 +109,7 @@ export = () => {
 			});
 		});
 
-		it("many servers, every fifth answer lost, every seventh doubled late: each donation is there once", () => {
+		it("many servers, every fifth answer lost, every seventh doubled late: each donation is there once [long]", () => {
 			for (const seed of [1, 2, 3]) {
 				simulate({ seed, profile: "live", switches: { limits: false } }, (world) => {
 					breakFlushes(world, { effect: "loseAnswer", chance: 0.2, until: 200 });
@@ -220,7 +220,7 @@ export = () => {
 			});
 		});
 
-		it("whoever waits hears unknown_outcome", () => {
+		it("whoever waits hears unknown_outcome [long]", () => {
 			simulate({}, (world) => {
 				// So many tries that the hour passes while save waits.
 				const hall = new Hall(world, { retryAttempts: 400, retryBase: 0, flushSeconds: 10_000 });

@@ -45,7 +45,7 @@ export = () => {
 		expect(played[played.size() - 1]).to.equal("0=1,2=1");
 	});
 
-	it("an order that was printed plays the same calls again, and another one others", () => {
+	it("an order that was printed plays the same calls again, and another one others [long]", () => {
 		const hashes = ["plain", "4=1", "4=2", "7=3,9=1"].map((text) => {
 			const order = parseOrder(text);
 			expect(orderText(order)).to.equal(text);

@@ -361,7 +361,7 @@ export = () => {
 	});
 
 	describe("the list of ids", () => {
-		it("stays current where an operator puts older data back: the purchase is not given again", () => {
+		it("stays current where an operator puts older data back: the purchase is not given again [long]", () => {
 			openShop((shop, world, { player }) => {
 				// The last version of the hour before is kept.
 				world.wait(3700 - world.now());

@@ -131,7 +131,7 @@ export = () => {
 			}
 		});
 
-		it("nor do any two together", () => {
+		it("nor do any two together [long]", () => {
 			let runs = 0;
 			for (const byAge of [false, true]) {
 				const base = twoSessions(byAge);

@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("a live server can no longer beat, and a write of its transaction got no answer: nobody takes its lock", () => {
+		it("a live server can no longer beat, and a write of its transaction got no answer: nobody takes its lock [long]", () => {
 			for (let offset = 1; offset < 8; offset += 0.5) {
 				play((lobby, world) => {
 					const other = new Game(world).attach();

@@ -210,7 +210,7 @@ export = () => {
 	});
 
 	describe("prior fault: cost; a join and a leave are one write each, an idle minute none, a playing one one", () => {
-		it("join, play for ten minutes, idle for ten, leave", () => {
+		it("join, play for ten minutes, idle for ten, leave [long]", () => {
 			playWith({ profile: "live" }, (lobby, world) => {
 				const { player, profile } = lobby.join();
 				same(world.trace.count({ store: lobby.driver.name }), 1, "calls of the join");

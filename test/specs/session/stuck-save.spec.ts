@@ -133,11 +133,11 @@ export = () => {
 			playAll({ asks: "transaction", outageSeconds: 60, losesPresence: true }, 3, expectStoredInPlay);
 		});
 
-		it("a save and a transaction of two", () => {
+		it("a save and a transaction of two [long]", () => {
 			playAll({ asks: "transactionOfTwo", outageSeconds: 3 }, 2, expectStoredInPlay);
 		});
 
-		it("a save and a trade", () => {
+		it("a save and a trade [long]", () => {
 			playAll({ asks: "trade", outageSeconds: 3 }, 2, expectStoredInPlay);
 		});
 

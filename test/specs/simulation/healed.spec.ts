@@ -71,7 +71,7 @@ export = () => {
 			).to.equal("");
 		});
 
-		it("nothing, where the last save of a dead server lands while its player waits for the lock to go by age", () => {
+		it("nothing, where the last save of a dead server lands while its player waits for the lock to go by age [long]", () => {
 			const landing = (seconds: number) =>
 				healed(
 					(_lobby, rules) => {

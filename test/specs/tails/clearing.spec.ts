@@ -26,7 +26,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.9: it leaves both if a release is not answered", () => {
+	it("rule T5.9: it leaves both if a release is not answered [long]", () => {
 		inBothPlaces((town, world) => {
 			town.fault({ effect: "failBefore" });
 			town.server.shutdown();
@@ -36,7 +36,7 @@ export = () => {
 	});
 
 	describe("rule T5.10: the sweep", () => {
-		it("stores the tails of a crashed server whose players never return, and removes it", () => {
+		it("stores the tails of a crashed server whose players never return, and removes it [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();
 				world.wait(15);
@@ -53,7 +53,7 @@ export = () => {
 			});
 		});
 
-		it("removes nothing until every record has its tail, and another server goes on", () => {
+		it("removes nothing until every record has its tail, and another server goes on [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();
 				const failing = new Town(world);
@@ -125,7 +125,7 @@ export = () => {
 			});
 		});
 
-		it("finishes a trade that the crash has interrupted, at any write", () => {
+		it("finishes a trade that the crash has interrupted, at any write [long]", () => {
 			for (let nth = 1; nth <= 6; nth++) {
 				withTown(2, (town, world) => {
 					const [one, other] = town.profiles;
@@ -192,7 +192,7 @@ export = () => {
 		});
 	});
 
-	it("a tail counts once: a record that is reverted to what the crash left stays so", () => {
+	it("a tail counts once: a record that is reverted to what the crash left stays so [long]", () => {
 		inBothPlaces((town, world) => {
 			const left = town.record();
 			const other = town.crashed();

@@ -128,7 +128,7 @@ export = () => {
 		});
 	});
 
-	it("rules T5.5 and T5.7: the newer place counts alone, and old tails leave the other", () => {
+	it("rules T5.5 and T5.7: the newer place counts alone, and old tails leave the other [long]", () => {
 		for (const seconds of [0, 70]) {
 			withSpill((town, world) => {
 				town.build(0, 0);

@@ -67,7 +67,7 @@ export = () => {
 		);
 	});
 
-	it("the 50th server that wants one key warns", () => {
+	it("the 50th server that wants one key warns [long]", () => {
 		simulate({}, (world) => {
 			const hosts = table.create(50, 0).map(() => new Payers(world, []));
 			hosts[0].fault({ key: "Bank", op: "UpdateAsync", nth: 2, effect: "delay", stage: "arrive", seconds: 5 });
