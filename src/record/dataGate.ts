@@ -249,10 +249,9 @@ export class DataGate<T extends object> {
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
 		if (format === "outdated" || format === "mismatch") return undefined;
 		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
-		// A load takes a stored list with gaps as it is.
-		if (Data !== record.Data) this.receive({ Data, Meta });
 		// A migration may change its data in place.
 		const data = format === "behind" ? deepClone(Data) : Data;
+		if (data !== Data && Data !== record.Data) this.admission.allowGaps(data);
 		const migrated = runMigrations(data, Meta.Migrations, this.options.migrations, this.platform.task.cancel);
 		if (!migrated.success) return { text: migrated.error.message };
 		return this.problemWith(this.mended(reconcile(migrated.value, this.defaults), Data, []), "data", Data);
@@ -265,7 +264,11 @@ export class DataGate<T extends object> {
 	private mended(data: unknown, stored: unknown, notes: Array<string>): unknown {
 		const found = new Array<string>();
 		withFiniteNumbers(stored, undefined, found);
-		return found.isEmpty() ? data : withFiniteNumbers(data, this.defaults, notes);
+		if (found.isEmpty()) return data;
+		const copies = new Map<object, object>();
+		const finite = withFiniteNumbers(data, this.defaults, notes, "data", copies);
+		for (const [original, copy] of copies) this.admission.inheritGaps(original, copy);
+		return finite;
 	}
 
 	private problemWith(data: unknown, root: string, before?: unknown): Problem | undefined {

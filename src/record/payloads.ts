@@ -31,7 +31,9 @@ export class Payloads {
 	public open(stored: unknown): unknown {
 		if (this.codec === undefined || !typeIs(stored, "table")) return stored;
 		const payload = withCarried(stored, undefined);
-		return this.remember(payload, this.codec.unpack(payload));
+		const parts = this.codec.unpack(payload);
+		this.admission.allowGaps(parts.data, payload);
+		return this.remember(payload, parts);
 	}
 
 	/** The admitted payload of admitted data. It keeps the attachments of `before`, unless `attached` replaces them. */

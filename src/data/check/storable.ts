@@ -57,6 +57,9 @@ interface Walk {
 	failure?: Failure;
 }
 
+/** What JSON takes for a gap in a list. */
+const GAP_BYTES = "null,".size();
+
 const noPause = () => {};
 
 function pathOf(root: string, { way }: Failure): string {
@@ -76,6 +79,8 @@ function pathOf(root: string, { way }: Failure): string {
  */
 export class Admission {
 	private readonly admitted = new WeakMap<object, SizeInfo>();
+	/** The lengths of stored lists that have gaps. */
+	private readonly gapped = new WeakMap<object, number>();
 	/** Whether it has met buffers. Few games have any, and without them there is nothing to copy. */
 	private hasBuffers = false;
 	private readonly names = new NameSizes();
@@ -125,6 +130,29 @@ export class Admission {
 		if (fine && holdsBuffers(this.admitted.get(value)!)) this.hasBuffers = true;
 		// Only now: an exact size takes longer.
 		if (fine && weight * MOST_ESCAPED > this.maxBytes) this.walk(value, "data", pause);
+	}
+
+	/**
+	 * Lets the lists in stored data keep their gaps, which no other list may have. What the data share with `dense` is not
+	 * walked. Freezes nothing, and does not yield.
+	 */
+	public allowGaps(value: unknown, dense?: unknown): void {
+		if (value === dense || !typeIs(value, "table")) return;
+		const others = typeIs(dense, "table") ? (dense as Map<defined, unknown>) : undefined;
+		let count = 0;
+		let last = 0;
+		for (const [key, child] of pairs(value as Map<defined, unknown>)) {
+			count += 1;
+			if (typeIs(key, "number") && key > last) last = key;
+			this.allowGaps(child, others?.get(key));
+		}
+		if (last > count) this.gapped.set(value, last);
+	}
+
+	/** Lets a copy of such a list keep them, too. */
+	public inheritGaps(list: object, copy: object): void {
+		const length = this.gapped.get(list);
+		if (length !== undefined) this.gapped.set(copy, length);
 	}
 
 	/** An upper bound of the JSON size of an admitted value, in bytes. It is rough only if it is at most `enough`. */
@@ -234,11 +262,12 @@ export class Admission {
 		if (hasNames && places > 0) {
 			return refuse(walk, "mixes named fields with array elements, and one kind would be lost; keep them apart");
 		}
-		if (places !== last) {
+		// A walk for the exact size also meets stored lists that have passed before.
+		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.admitted.has(value)) {
 			const reason = `is an array with holes (${places} elements up to place ${last}); use strings as keys instead`;
 			return refuse(walk, reason);
 		}
-		const found = sizeInfo(bytes, height + 1, walk.buffers > buffers);
+		const found = sizeInfo(bytes + (last - places) * GAP_BYTES, height + 1, walk.buffers > buffers);
 		met.set(value, found);
 		return found;
 	}
