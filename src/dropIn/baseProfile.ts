@@ -1,4 +1,12 @@
-import { Carried, GlobalUpdates, unescapeOdd, updatesOf, withFields, withTemplate } from "../frontEnd/entry";
+import {
+	Carried,
+	GlobalUpdates,
+	unescapeOdd,
+	updatesOf,
+	withFields,
+	withTemplate,
+	withWholeLists,
+} from "../frontEnd/entry";
 import { changedFields, fieldsOf } from "./fields";
 import { copyOf } from "./copy";
 import { storedCopy } from "./normalize";
@@ -33,7 +41,11 @@ export function readView(
 ): Stored | undefined {
 	const stored = records.read(key, version);
 	if (stored === undefined) return undefined;
-	const record = withTemplate(stored.record, instantiate(template) as object, driver.library.platform.time());
+	const record = withTemplate(
+		withWholeLists(stored.record),
+		instantiate(template) as object,
+		driver.library.platform.time(),
+	);
 	return { record, info: stored.info };
 }
 

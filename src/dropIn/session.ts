@@ -1,4 +1,12 @@
-import { Carried, escapeOdd, FrontSession, SignalConnection, unescapeOdd, withFields } from "../frontEnd/entry";
+import {
+	Carried,
+	escapeOdd,
+	FrontSession,
+	SignalConnection,
+	unescapeOdd,
+	withFields,
+	withWholeLists,
+} from "../frontEnd/entry";
 import { changedFields, fieldsOf } from "./fields";
 import { Library } from "./library";
 import { Mirror } from "./mirror";
@@ -70,7 +78,8 @@ export class Session implements Scanned {
 		this.inherited = unescapeOdd(this.carried ?? {}) as Carried;
 		this.data = data;
 		this.mirror = new Mirror(this.data, (snapshot, before) => core.accepts(snapshot, before), this.report);
-		const record = withFields(watch.stored!.record, this.inherited);
+		// The data come from the mirror.
+		const record = withFields(withWholeLists({ ...watch.stored!.record, Data: undefined }), this.inherited);
 		this.fields = escapeOdd(fieldsOf(record)) as Carried;
 		this.loaded = { record: { ...record, Data: this.mirror.open() }, info: watch.stored!.info };
 	}

@@ -23,6 +23,7 @@ export {
 	withFields,
 	withoutSession,
 	withTemplate,
+	withWholeLists,
 } from "../sharing/rawRecord";
 export { Changes } from "../util/changes";
 export { inOwnThread } from "../util/ownThread";

@@ -41,7 +41,15 @@ export function withTemplate(record: RawRecord, template: object, now: number): 
 
 /** The record with lists whose length spans their gaps. Written back as read, such a list may be cut at a gap. */
 export function withWholeLists(record: RawRecord): RawRecord {
-	return { ...record, Data: asStored(record.Data) };
+	const { Data, Pending, MetaData } = record;
+	return {
+		...record,
+		Data: asStored(Data),
+		Pending: typeIs(Pending, "table") ? { ...Pending, Data: asStored(Pending.Data) } : Pending,
+		MetaData: typeIs(MetaData, "table")
+			? { ...MetaData, MetaTags: asStored(MetaData.MetaTags) as object | undefined }
+			: MetaData,
+	};
 }
 
 /** Whether only Baton's own lock rules may open it: it has an unfinished transaction, or was never shared. */

@@ -172,7 +172,7 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 	);
 	const { MetaData, GlobalUpdates: ownUpdates = [0, []] } = fieldsOf(written);
 	const { GlobalUpdates: updates } = fieldsOf(stored);
-	const MetaTags = carried?.MetaTags ?? MetaData?.MetaTags ?? {};
+	const MetaTags = carried?.MetaTags ?? (asStored(MetaData?.MetaTags ?? {}) as object);
 	const metaData = { ProfileCreateTime: math.floor(by.now), ...MetaData, MetaTags };
 	const isForeign = Lock?.Foreign === true;
 	const shared: SharedRecord = {
