@@ -101,7 +101,8 @@ export = () => {
 			});
 		}
 
-		it("the abort has come first in some of these, the commit in others", () => {
+		// It needs all the cases above, so the quick run has to leave it out.
+		it("the abort has come first in some of these, the commit in others [long]", () => {
 			expect(verdicts.size()).to.equal(2);
 		});
 
