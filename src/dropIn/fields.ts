@@ -23,7 +23,7 @@ function problemOf(name: keyof Carried, value: object, { http }: Platform): stri
 	return isTooLarge ? `is larger than ${METADATA_BYTES} bytes` : undefined;
 }
 
-/** Copies with markers of the game's fields that differ from `last`, which has markers too; undefined if none does. Does not yield. */
+/** Copies of the game's fields that differ from `last`, both with markers; undefined if none does. Does not yield. */
 export function changedFields(live: Carried, last: Carried, platform: Platform, report: Report): Carried | undefined {
 	let changed: Carried | undefined;
 	for (const name of NAMES) {

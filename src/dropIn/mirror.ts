@@ -9,7 +9,7 @@ export class Mirror {
 	/** Whether the last scan could store nothing. */
 	public isStale = false;
 	private readonly sources: Sources = new WeakMap<object, object>();
-	/** The copies that `normalize` made last. With any, the next scan looks into odd and new tables; the gate checks the rest. */
+	/** The copies that `normalize` made last. With any, the next scan looks only into odd and new tables. */
 	private copies = new Set<object>();
 
 	public constructor(

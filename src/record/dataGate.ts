@@ -110,7 +110,7 @@ export class DataGate<T extends object> {
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
 	}
 
-	/** Checks and deep-freezes data. Never returns `like`, which they are like: it may be stored data that nobody has checked. */
+	/** Checks and deep-freezes data. Never returns `like`, their model: it may be stored data that nobody has checked. */
 	private letIn(key: string, data: unknown, like: unknown): Result<DeepReadonly<T>> {
 		const reason = this.problemWith(data, "data", like);
 		return reason === undefined ? ok(this.admission.copy(data) as DeepReadonly<T>) : this.refusal(key, reason);
@@ -165,9 +165,7 @@ export class DataGate<T extends object> {
 	 */
 	public receive({ Data, Meta }: StoredRecord, pause?: () => void): void {
 		// A migration may change its data in place, so they must not be frozen.
-		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "same") return;
-		// Both a payload and the data in it come here.
-		this.admission.receive(Data, pause, this.options.codec !== undefined);
+		if (compareMigrations(Meta.Migrations, this.migrationNames) === "same") this.admission.receive(Data, pause);
 	}
 
 	/**

@@ -16,7 +16,6 @@ export function receiveTable(
 	value: Map<string, unknown>,
 	admitted: WeakMap<object, SizeInfo>,
 	pause: () => void,
-	mayBeFrozen: boolean,
 	isField = false,
 ): LuaTuple<[weight: number, height: number, buffers: number]> {
 	let weight = 1;
@@ -36,13 +35,7 @@ export function receiveTable(
 			if (number - number !== 0) error("not finite");
 			if (!isArray || number > 999 || number < 0 || number % 1 !== 0) weight += 4;
 		} else if (kind === "table") {
-			const [inner, levels, others] = receiveTable(
-				child as Map<string, unknown>,
-				admitted,
-				pause,
-				mayBeFrozen,
-				!isArray,
-			);
+			const [inner, levels, others] = receiveTable(child as Map<string, unknown>, admitted, pause, !isArray);
 			weight += inner;
 			if (levels > height) height = levels;
 			buffers += others;
@@ -62,7 +55,7 @@ export function receiveTable(
 	}
 	height += 1;
 	if (height > MAX_DEPTH) error("too deep");
-	if (!mayBeFrozen || !table.isfrozen(value)) table.freeze(value);
+	table.freeze(value);
 	// Most tables are plain ones, see `Admission`. The rest is what `sizeInfo` does, without the call.
 	if (!isField || height > 1 || isArray || buffers > 0 || weight > SMALL_WEIGHT)
 		admitted.set(value, (weight * MOST_ESCAPED * 2 + (buffers > 0 ? 1 : 0)) * HEIGHTS + height);

@@ -120,13 +120,10 @@ export class Admission {
 	 * Deep-freezes data that a store has given, and remembers them, so that {@link admit} need not walk them: what was
 	 * stored can be stored again. Only numbers are looked at, since Roblox also stores NaN and infinity. What holds one is
 	 * not remembered. `pause` is called now and then and may yield. Nobody else may have the data.
-	 * `mayBeFrozen`: they may share tables with data that were received before.
 	 */
-	public receive(value: unknown, pause: () => void = noPause, mayBeFrozen = false): void {
+	public receive(value: unknown, pause: () => void = noPause): void {
 		if (!typeIs(value, "table") || this.admitted.has(value)) return;
-		const [fine, weight] = pcall(
-			() => receiveTable(value as Map<string, unknown>, this.admitted, pause, mayBeFrozen)[0],
-		);
+		const [fine, weight] = pcall(() => receiveTable(value as Map<string, unknown>, this.admitted, pause)[0]);
 		if (fine && holdsBuffers(this.admitted.get(value)!)) this.hasBuffers = true;
 		// Only now: an exact size takes longer.
 		if (fine && weight * MOST_ESCAPED > this.maxBytes) this.walk(value, "data", pause);
