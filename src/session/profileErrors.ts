@@ -1,4 +1,4 @@
-import { BatonError, LockHolder, LostChanges } from "../errors";
+import { BatonError, LockHolder, LostChanges, signed } from "../errors";
 import { LostReason } from "../record/write";
 import { SessionState, WriteKind } from "./state";
 
@@ -86,9 +86,9 @@ export function calledOffRelease({ store, key }: ProfileName): BatonError {
 export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonError): string {
 	const unsaved = kind === "touch" ? "its lock cannot be renewed" : "its last changes are not stored yet";
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
-	return (
-		`Baton: ${named(name)} cannot be saved, so ${unsaved}; nothing is lost while this server lives, and ${outlook}. ` +
-		cause.message
+	return signed(
+		`${named(name)} cannot be saved, so ${unsaved}; nothing is lost while this server lives, and ${outlook}. ` +
+			`Cause: ${cause.message}`,
 	);
 }
 
@@ -128,8 +128,8 @@ export function cutShort(name: ProfileName): string {
 export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +
-		`Baton keeps trying; they are lost if this server ends first. ${cause.message}`;
-	return new BatonError("roblox", message, { ...name, cause, retryable: true });
+		`Baton keeps trying; they are lost if this server ends first. Cause: ${cause.message}`;
+	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
 }
 
 /** A commit with edits on top cannot finish. */
