@@ -11,6 +11,8 @@ const TRADE_PRICE = 100;
 /** The coins are enough for one, before the trade and after it. */
 const SHOP_PRICE = 600;
 const CLICK_SECONDS = 0.1;
+/** Early enough for the quickest trade. */
+const LEAVING_CLICK = 3;
 const PROMISED: Promised = { outcome: "committed", maxSeconds: 4 };
 
 /** A server of the pet game, on which the seller is about to sell a pet to the buyer. Yields until the users are in. */
@@ -35,7 +37,9 @@ function openMarket(world: World, users: ReadonlyArray<number>) {
 
 type Market = ReturnType<typeof openMarket>;
 
-function sellPet({ pet, profileOf }: Market): boolean {
+function sellPet(market: Market): boolean {
+	const { pet, profileOf } = market;
+	tell(market, BUYER, `has ${COINS} coins, and trades ${TRADE_PRICE} of them for a pet of user ${SELLER}`);
 	const sold = trade(
 		profileOf(SELLER),
 		profileOf(BUYER),
@@ -46,6 +50,7 @@ function sellPet({ pet, profileOf }: Market): boolean {
 			seller.coins += TRADE_PRICE;
 		}),
 	);
+	tell(market, BUYER, `hears the trade's answer: ${sold.success ? sold.value : sold.error.type}`);
 	return sold.success && sold.value === "committed";
 }
 
@@ -86,7 +91,11 @@ function shopDuringTrade(world: World): Ending {
 			});
 			bought += 1;
 		}
-		tell(market, BUYER, `clicks Buy × ${count}: ${bought} bought, ${buyer.data.coins} coins left`);
+		tell(
+			market,
+			BUYER,
+			`clicks Buy × ${count}: ${bought} bought for ${SHOP_PRICE}, ${buyer.data.coins} coins left`,
+		);
 	};
 	return clickDuringTrade(market, buyPet, () => {
 		const { coins, pets } = market.storedOf(BUYER);
@@ -114,7 +123,7 @@ function giftDuringTrade(world: World): Ending {
 	const click = (count: number): void => {
 		host.server.spawn(() => give(SELLER, SELLERS_FRIEND, count));
 		host.server.spawn(() => give(BUYER, BUYERS_FRIEND, count));
-		const leaver = count === 10 ? playerOf(BUYER) : undefined;
+		const leaver = count === LEAVING_CLICK ? playerOf(BUYER) : undefined;
 		if (leaver !== undefined) host.server.leave(leaver);
 	};
 	return clickDuringTrade(market, click, () =>

@@ -11,7 +11,11 @@ const USAGE = `npm start                  plays the story on the emulated cloud
 npm start -- <case>        plays one case and shows its timeline (--live: in the latency profile live)
 npm start -- --list        lists the cases
 npm start -- --json        prints the result as JSON, on the last line
-npm start -- --seed <n>    with another seed`;
+npm start -- --seed <n>    with another seed
+
+The columns "fast" and "live" give the wait in seconds in each latency profile, and "lost" the seconds of play lost. The
+others count what the whole case costs: data store "writes" and "removes", sequential "rounds" of those, "messages"
+between servers, and MemoryStore calls ("presence"). A column of zeros is left out.`;
 
 class UsageError extends Error {}
 
