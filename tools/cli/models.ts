@@ -1,13 +1,13 @@
-import { parseArgs } from "node:util";
 import { checksFor } from "../../models/index.ts";
 import { note, print } from "../lib/report.ts";
+import { readArguments } from "../lib/usage.ts";
 
-// `npm run models` searches every case of the protocol's models, and then takes each of their switches away. It fails if a
-// case ends otherwise than expected, or if the lack of a switch goes unnoticed.
-// `npm run models -- <words>` runs only the checks whose lines hold all of the words. `--trace` shows the way to each
-// expected violation too.
+const USAGE = `npm run models              searches every case of the protocol's models, then takes each of their switches away;
+                            fails if a case ends otherwise than expected, or the lack of a switch goes unnoticed
+npm run models -- <words>   runs only the checks whose lines hold all of the words
+npm run models -- --trace   shows the way to each expected violation too`;
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { trace: { type: "boolean" } } });
+const { values, positionals } = readArguments(USAGE, process.argv.slice(2), { trace: { type: "boolean" } });
 const checks = checksFor(positionals);
 let wrong = 0;
 for (const check of checks) {

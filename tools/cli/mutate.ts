@@ -1,21 +1,21 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { parseArgs } from "node:util";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { runProgram } from "../lib/process.ts";
 import { note, print, step } from "../lib/report.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
 import { makeSpecPlace, moduleOf, sourceOf } from "../lib/testPlace.ts";
+import { readArguments } from "../lib/usage.ts";
 import { huntFile, type Judged } from "../mutate/huntFile.ts";
 import { huntRules, isCaught, readRuleMutants } from "../mutate/huntRules.ts";
 import { isLeft, ruleLine, summary, survivorTable } from "../mutate/show.ts";
 
-// `npm run mutate` breaks each numbered rule of the protocol, and fails where no spec notices; with numbers (`4.3`, `5`, `T2`)
-// only those rules.
-// `npm run mutate -- <words>` breaks each file of src/ whose path holds one of the words, in many small ways, and shows
-// what no spec notices. `--changed` takes the files that differ from the last commit but one, `--changed=main` those that
-// differ from another. `--thorough` lets every spec run that comes by a fault.
-// `--search` hunts with the random search alone.
+const USAGE = `npm run mutate                breaks each numbered rule of the protocol, and fails where no spec notices
+npm run mutate -- 4.3 5 T2    only these rules
+npm run mutate -- <words>     breaks each file of src/ whose path holds one of the words, in many small ways, and shows
+                              what no spec notices; --thorough lets every spec run that comes by a fault
+npm run mutate -- --changed   the files that differ from the last commit but one; --changed=main: from another
+npm run mutate -- --search    hunts with the random search alone`;
 
 const SEEDS = 100;
 
@@ -23,10 +23,10 @@ const SEEDS = 100;
 const NOT_HUNTING = /^test\/specs\/(cloud|simulation|orders)\//;
 
 const args = process.argv.slice(2).map((arg) => (arg === "--changed" ? "--changed=HEAD~" : arg));
-const { values, positionals } = parseArgs({
-	args,
-	allowPositionals: true,
-	options: { changed: { type: "string" }, thorough: { type: "boolean" }, search: { type: "boolean" } },
+const { values, positionals } = readArguments(USAGE, args, {
+	changed: { type: "string" },
+	thorough: { type: "boolean" },
+	search: { type: "boolean" },
 });
 const isRule = (word: string): boolean => /^(T\da?|[SE]\d\d?|[1-9]\d?)(\.\d+)?$/.test(word);
 const seeds = values.search === true ? SEEDS : undefined;
