@@ -144,6 +144,9 @@ export class Sweep {
 					`for 30 days no server could load these records`,
 			);
 		}
+		// Once the spill is gone, whoever takes one of its locks cannot tell that anything is missing.
+		if (tails.gap !== undefined)
+			this.platform.warn(`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`);
 		// One try: a retry in the background could hit a spill that its living holder has opened again.
 		peers.spills.within("the removal", jobId, TRY_SECONDS, () => peers.spills.backend.remove!(jobId));
 		return undefined;

@@ -2,6 +2,7 @@ import { tailIn, TAILS_NAME } from "../../../src/tails/generation";
 import { trade } from "../../../src/transaction/trade";
 import { World } from "../../../kit/cloud/world";
 import { Game, KEY, STORE, USER } from "../game";
+import { loseMap } from "../handoff/servers";
 import { CROWD, Town, withSpill, withTown } from "./town";
 
 const PROFILE = { driver: STORE, key: KEY };
@@ -51,6 +52,21 @@ export = () => {
 				world.wait(900);
 				expect(town.entry()).to.equal(undefined);
 			});
+		});
+
+		it("warns if MemoryStore has lost the entry, since no later load can tell [long]", () => {
+			for (const isLost of [false, true]) {
+				withTown(8, (town, world) => {
+					town.build(5, 0);
+					town.beat();
+					town.server.crash();
+					if (isLost) loseMap(world);
+					const sweeper = new Town(world);
+					world.wait(1000);
+					expect(town.spill()).to.equal(undefined);
+					expect(sweeper.warned("had not saved may be lost")).to.equal(isLost ? 1 : 0);
+				});
+			}
 		});
 
 		it("removes nothing until every record has its tail, and another server goes on [long]", () => {
