@@ -254,8 +254,13 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		if (kept.keep === "superseded") return { kind: "failed", error: supersededSave(this.host.name) };
 		if (kept.keep !== "lost")
 			return { kind: "failed", error: unresolvedTransaction(this.host.name.store, this.host.name.key) };
-		const isUntold = releases && this.ledger.mayBeReleased() && (kept.why === "taken" || kept.why === "unlocked");
-		if (isUntold) this.host.end({ kind: "lost", why: untoldRelease(this.host.name, kept.holder) });
+		const { state } = this.host;
+		const isPassedOn = releases && (kept.why === "taken" || kept.why === "unlocked");
+		// The mark has invited the other server, and a release that was slow or held back comes after it.
+		const isGivenUp = isPassedOn && state.kind === "leaving" && state.isMarked === true;
+		if (isGivenUp && !this.hasUnsaved()) this.host.end({ kind: "landed" });
+		else if (isGivenUp || (isPassedOn && this.ledger.mayBeReleased()))
+			this.host.end({ kind: "lost", why: untoldRelease(this.host.name, kept.holder) });
 		else this.host.lose(kept);
 		return { kind: "over" };
 	}

@@ -74,6 +74,22 @@ function marked(servers: Servers, world: World) {
 
 // Rules T4a.1, T4a.4 and T4a.5: a living server whose writes fail gives its locks up through MemoryStore.
 export = () => {
+	for (const unsaved of [0, 4]) {
+		it(`rule T4a.3: a release that its mark has overtaken is no lost lock, with ${unsaved} coins unsaved`, () => {
+			withServers({}, (servers, world) => {
+				const { s1, s2 } = servers;
+				const { profile } = servers.settle(s1, 5, unsaved);
+				const ends = new Array<string>();
+				profile.onReleased.connect(() => ends.push("released"));
+				profile.onLockLost.connect((why) => ends.push(why.type));
+				s1.fault({ key: KEY, op: "UpdateAsync", effect: "delay", seconds: 4.5, count: 1 });
+				expect(s2.join().profile.data.coins).to.equal(5 + unsaved);
+				world.wait(10);
+				expect(ends.join()).to.equal(unsaved === 0 ? "released" : "unknown_outcome");
+			});
+		});
+	}
+
 	for (const latency of PROFILES) {
 		describe(`a server whose writes fail hands over (${latency})`, () => {
 			for (const [how, fault] of OUTAGES) {
