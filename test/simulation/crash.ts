@@ -56,7 +56,7 @@ export class Crash {
 				: "a save's period: a taker without handoff";
 			// A taker cannot miss tails that were never stored. Then their own server has warned.
 			// Nor can it tell a server that never had a spill from one that a sweep has cleared away.
-			const hasNoTrace = take.readsTails && !this.facts.log.listed.has(server.jobId);
+			const hasNoTrace = take.readsTails && (this.facts.log.listed.get(server.jobId) ?? math.huge) > take.at;
 			const isWarned =
 				this.hasToldFailing(at) ||
 				hasNoTrace ||

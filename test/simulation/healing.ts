@@ -154,11 +154,13 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	const holder = lock !== undefined ? book.serverOf(lock.JobId) : undefined;
 	const owner = rules.lobbies.find((each) => each.server === holder);
 	const speaks = lobby.handoff && owner?.handoff === true;
-	const byAge =
-		lock !== undefined && (!speaks || ((!owner.server.alive || owner.server.closing) && lock.Presence !== true));
+	// The write with which a dead server withdrew its presence may land during the join.
+	const isWithdrawn = (): boolean => page.record?.Lock?.Token === lock?.Token && page.record?.Lock?.Presence !== true;
+	const goesByAge = (): boolean =>
+		lock !== undefined && (!speaks || ((!owner.server.alive || owner.server.closing) && isWithdrawn()));
+	let byAge = goesByAge();
 	if (lock !== undefined) book.count(holder?.alive === true ? "left locks of the living" : "left locks of the dead");
 	const started = world.now();
-	const bound = byAge ? book.staleAfter(lock) + JOIN_SECONDS : JOIN_SECONDS;
 	// What a dead server has sent may land while others wait, and its lock's age counts from its last write.
 	const since = (): number => (byAge ? math.max(started, page.heldAt) : started);
 	let token: string | undefined;
@@ -168,6 +170,8 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 		const open = player !== undefined ? lobby.driver.profileOf(player) : undefined;
 		token = open !== undefined ? tokenOf(open) : undefined;
 		if (open !== undefined) break;
+		byAge ||= goesByAge();
+		const bound = byAge ? book.staleAfter(page.record?.Lock ?? lock!) + JOIN_SECONDS : JOIN_SECONDS;
 		if (world.now() - since() > bound) {
 			book.broken(key, `a join on ${lobby.server.name} fails for ${bound} s after everything has healed`);
 			break;

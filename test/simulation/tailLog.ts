@@ -24,8 +24,8 @@ export interface Landed {
 
 /** The generations that each server has stored. */
 export class TailLog {
-	/** The servers that have had a spill, by JobId: only those can a sweep find. */
-	public readonly listed = new Set<string>();
+	/** By JobId, when each server's first spill has landed: only then can a sweep or a taker find it. */
+	public readonly listed = new Map<string, number>();
 	private readonly landed = new Map<string, Array<Landed>>();
 
 	public constructor(
@@ -35,7 +35,7 @@ export class TailLog {
 
 	/** A value is being stored in one of a server's places. */
 	public push(jobId: string, place: Place, { G, A, X }: Omit<StoredTails, "T">): void {
-		if (place === "spill") this.listed.add(jobId);
+		if (place === "spill" && !this.listed.has(jobId)) this.listed.set(jobId, this.world.now());
 		const all = this.landed.get(jobId) ?? [];
 		const last = all[all.size() - 1] as Landed | undefined;
 		if (A !== undefined || X !== undefined || G <= (last?.G ?? 0)) return;

@@ -426,7 +426,7 @@ export = () => {
 		});
 	});
 
-	describe("one deadline for the whole join (issue 2, Load)", () => {
+	describe("one deadline for the whole join", () => {
 		it("an adoption whose attempt is never answered: the player plays on at the deadline, and is saved once the store is back", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;

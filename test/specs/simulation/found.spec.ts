@@ -8,6 +8,8 @@ const FAULTS: ReadonlyArray<Found> = [
 	["impatient", [3, 4, 7], "clicks during a commit spend no coin twice and copy no pet"],
 	["impatient", [46, 65, 243, 898, 957], "neither a full inbox nor an outage drops the edits on top of a send"],
 	["impatient", [90, 132, 204, 225], "a save or a commit in an onChanged handler parts no gift"],
+	["main", [38102586], "a release that its mark has overtaken is no lost lock"],
+	["main", [38103089], "a sweep warns that MemoryStore has lost an entry"],
 	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
 	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
 ];
@@ -23,6 +25,8 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [37001197], "one member's lost lock aborts a shared commit, and a rerun answers `released`"],
 	["main", [37004443], "a lock that is given up goes without the edits that were dropped before"],
 	["main", [37005469], "a server that MemoryStore throttles writes no entry for 12 s, and says so"],
+	["main", [38101393], "a dead server's withdrawal of its presence lands late, so its lock goes by age"],
+	["main", [38102047], "a spill that lands after the lock was taken told the taker nothing"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
