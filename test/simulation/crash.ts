@@ -60,6 +60,8 @@ export class Crash {
 			const isWarned =
 				this.hasToldFailing(at) ||
 				hasNoTrace ||
+				// No entry could have had this update.
+				this.isLeftBehind(update, troubles.stoppedAt) ||
 				this.hasTakerWarned(key, take, take.readsTails ? "may be lost" : "took the lock") ||
 				this.hasSweepWarned();
 			const bound = this.bySaves(update, name, autosaveSeconds ?? LOST_SECONDS.missing);
