@@ -23,6 +23,11 @@ export function lockedElsewhere(store: string, key: string, lock: StoredLock): B
 	return new BatonError("profile_locked", message, { store, key, holder: holderOf(lock) });
 }
 
+/** Another server has asked for the record after this load has. */
+export function superseded(store: string, key: string, jobId: string): BatonError {
+	return untouched("profile_locked", store, key, `is wanted by a newer load, on server ${jobId}`);
+}
+
 /** A server on the library that the game moves over from has the record open. */
 export function lockedByLegacy(store: string, key: string, { importLegacy }: LegacyRules, holder: string): BatonError {
 	const { library } = formatOf(importLegacy)!;

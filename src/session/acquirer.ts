@@ -5,7 +5,7 @@ import { HolderWatch } from "../handoff/holderWatch";
 import { asTransform } from "../record/shape";
 import { acquire, AcquireDecision, Entered } from "../record/entry";
 import { clearLock, giveBack, GiveBackDecision, GiveBackRequest } from "../record/giveBack";
-import { givenBack } from "../record/recordErrors";
+import { givenBack, superseded } from "../record/recordErrors";
 import { StoredLock, StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, NextTry, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
@@ -67,12 +67,23 @@ interface Met {
 	triedAt?: number;
 }
 
+/** What a try needs of the wait that it is part of. */
+interface Wait<T extends object> {
+	readonly clearing: Clearing<T>;
+	/** The seconds that the try may take. */
+	readonly patience: number;
+	/** For the drop-in, whose newest load wins: this load's place among the others. */
+	readonly order?: ForeignWait;
+}
+
 /** Whether a load has got its lock, for its tries that land late. */
 interface Got {
 	isTaken?: true;
 	/** What the last try that wrote has found. Its answer may be lost. */
 	entered?: Entered;
 }
+
+type Decision = AcquireDecision | { readonly write?: undefined; readonly keep: "superseded"; readonly asker: string };
 
 /** A lock that was taken, and what it was taken on. */
 export interface Acquisition {
@@ -105,7 +116,7 @@ export class Acquirer<T extends object> {
 		const got: Got = {};
 		const taken = this.whenFree<StoredRecord>(
 			request,
-			(known, clearing, patience) => this.attempt(request, clearing, known, patience, pace, got),
+			(known, wait) => this.attempt(request, known, wait, pace, got),
 			true,
 			pace,
 		);
@@ -127,7 +138,7 @@ export class Acquirer<T extends object> {
 	 */
 	public whenFree<R>(
 		request: LockRequest,
-		attempt: (known: Known, clearing: Clearing<T>, patience: number) => Result<Tried<R>>,
+		attempt: (known: Known, wait: Wait<T>) => Result<Tried<R>>,
 		takesLock = false,
 		pace = new LoadPace(this.context.store),
 	): Result<R> {
@@ -141,10 +152,12 @@ export class Acquirer<T extends object> {
 		const met: Met = {};
 		const foreign =
 			request.waitsForLock && context.foreign !== undefined ? new ForeignWait(context.foreign, key) : undefined;
-		const fallback =
-			request.waitsForLock && context.foreign?.fallsBack === true
-				? new FallbackWait(context, context.foreign, key)
-				: undefined;
+		const order = context.foreign?.fallsBack === true ? foreign : undefined;
+		const fallback = order !== undefined ? new FallbackWait(context, context.foreign!, order, key) : undefined;
+		const meet = (lock: StoredLock): void => {
+			// A session that has begun since is a newer load's, and is not to be asked for.
+			if (lock.Tx === true || order?.waitsFor(lock.Token) !== false) this.meet(request, met, lock);
+		};
 		const clearing: Clearing<T> = new Clearing(context, {
 			key,
 			userIds: request.userIds,
@@ -153,10 +166,7 @@ export class Acquirer<T extends object> {
 			token,
 			abandons,
 			deadline: request.deadline,
-			meet:
-				request.waitsForLock && context.handoff !== undefined
-					? (lock) => this.meet(request, met, lock)
-					: undefined,
+			meet: request.waitsForLock && context.handoff !== undefined ? meet : undefined,
 			goesOn: (why, following) => {
 				// What the store refuses for good has not landed, and will not.
 				if (following.obstacle === undefined && why.retryable === false) return why;
@@ -172,14 +182,14 @@ export class Acquirer<T extends object> {
 				}
 				const found = following.obstacle?.record;
 				const isWanted = unwanted() === undefined;
-				const isUnproven = isWanted && following.obstacle?.keep === "held" && met.watch?.prove() === undefined;
+				const held = isWanted && following.obstacle?.keep === "held" ? following.obstacle : undefined;
 				const pause = math.max(
 					found?.Lock?.Foreign === true && isWanted ? (foreign?.meet(found) ?? 0) : 0,
-					fallback?.meet(isUnproven ? found : undefined) ?? 0,
+					fallback?.meet(met.watch?.prove() === undefined ? held : undefined) ?? 0,
 				);
-				if (fallback !== undefined && (fallback.isSuperseded() || foreign!.isSuperseded)) return why;
+				if (order?.isSuperseded === true) return why;
 				const overdue = fallback?.prove();
-				const deadline = math.max(request.deadline, foreign?.deadline ?? 0, fallback?.deadline() ?? 0);
+				const deadline = math.max(request.deadline, foreign?.deadline ?? 0);
 				const paced = { ...request, deadline: deadline + pace.extraSeconds() };
 				const ended =
 					overdue === undefined
@@ -200,7 +210,7 @@ export class Acquirer<T extends object> {
 				return problem;
 			},
 		});
-		const taken = clearing.run<R>((known) => attempt(known, clearing, patience));
+		const taken = clearing.run<R>((known) => attempt(known, { clearing, patience, order }));
 		met.watch?.stop();
 		if (taken.success) return taken;
 		if (mayLand && takesLock) this.giveBack(key, token, { ...context.gate.rules, elsewhere: clearing.elsewhere });
@@ -272,18 +282,20 @@ export class Acquirer<T extends object> {
 
 	private attempt(
 		request: LockRequest,
-		clearing: Clearing<T>,
 		known: Known,
-		patience: number,
+		{ clearing, patience, order }: Wait<T>,
 		pace: LoadPace,
 		got: Got,
 	): Result<Tried<StoredRecord>> {
 		const { store, gate, handoff } = this.context;
 		const inputs = { ...known, ...gate.rules, time: store.platform.time(), presence: handoff?.presence.flag() };
-		const decide = (value: unknown, updatedTime: number | undefined, keyInfo?: RecordInfo): AcquireDecision => {
+		const decide = (value: unknown, updatedTime: number | undefined, keyInfo?: RecordInfo): Decision => {
 			pace.found = { value, writtenAt: updatedTime };
 			const decision = acquire(value, updatedTime, { ...inputs, keyInfo, isTaken: got.isTaken });
-			if (decision.write !== undefined) got.entered = decision.entered;
+			if (decision.write === undefined) return decision;
+			const asker = order?.laterAsker(decision.write);
+			if (asker !== undefined) return { keep: "superseded", asker };
+			got.entered = decision.entered;
 			return decision;
 		};
 		const seconds = store.patient(
@@ -298,6 +310,7 @@ export class Acquirer<T extends object> {
 		}
 		// A give-back of this token has come first: nothing can be taken under it any more.
 		if (report.keep === "released") return ok({ failed: givenBack(store.name, request.key) });
+		if (report.keep === "superseded") return ok({ failed: superseded(store.name, request.key, report.asker) });
 		return ok({ obstacle: report });
 	}
 
@@ -308,8 +321,6 @@ export class Acquirer<T extends object> {
 		// A lock that claims no heartbeat is of a server that hears no request, or is in trouble.
 		const mayAnswer = obstacle?.keep === "held" && obstacle.lock.Presence === true;
 		if (watch === undefined || !mayAnswer || traits.usesHttp || watch.isNear()) return spacing;
-		// The drop-in keeps the plain pauses, with which its races of two loads were compared to the original's.
-		if (this.context.foreign?.fallsBack === true) return spacing;
 		const now = platform.clock();
 		if (now > since! + BRISK.to || !requestBudgetOf(platform).hasPlenty()) return spacing;
 		met.triedAt = math.clamp(math.max(since! + BRISK.from, triedAt + BRISK.period), now, now + spacing);

@@ -1,63 +1,57 @@
 import { HolderProof } from "../handoff/holderWatch";
 import { BOX_SECONDS } from "../handoff/requestBox";
-import { StoredLock, StoredRecord } from "../record/types";
+import { Obstacle } from "../record/entry";
+import { StoredLock } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
 import { tailFor } from "../tails/generation";
 
-/** Seconds in which heartbeats commonly prove a stop. Until then, nothing is written for the fallback. */
+/** Seconds in which heartbeats commonly prove a stop. Until then, the fallback takes nothing. */
 const PROOF_SECONDS = 15;
+
+type Held = Extract<Obstacle, { readonly keep: "held" }>;
 
 /**
  * One load's wait for a server on Baton whose heartbeats tell nothing: between Studio and live servers, or while MemoryStore
  * fails. The drop-in must not keep a player out for longer than the original, so it goes by the original's rule then.
  */
 export class FallbackWait {
-	private met?: { readonly token: string; readonly at: number; readonly wait: ForeignWait };
+	private met?: { readonly token: string; readonly at: number };
 	private proof?: HolderProof;
 	/** When a request was last left in MemoryStore, and a heartbeat was last seen. */
 	private boxedAt = -math.huge;
 	private aliveAt = -math.huge;
-	/** Whether a lock that this load has asked for went to another server. */
-	private isOvertaken = false;
 
 	public constructor(
 		private readonly context: Pick<ClearingContext<object>, "handoff" | "observer">,
 		private readonly foreign: ForeignContext,
+		private readonly asking: ForeignWait,
 		private readonly key: string,
 	) {}
-
-	/** Until when the load goes on at least, on the platform's clock. */
-	public deadline(): number {
-		return this.met?.wait.deadline ?? 0;
-	}
-
-	/** Whether a newer load has asked for the record since: the player has moved on. */
-	public isSuperseded(): boolean {
-		return this.isOvertaken || this.met?.wait.isSuperseded === true;
-	}
 
 	/** What lets the next try take the lock that the last one has met; undefined if nothing does. */
 	public prove(): HolderProof | undefined {
 		return this.proof;
 	}
 
-	/** A try has ended, and has met this record, if any. Yields. Returns the least pause before the next, in seconds. */
-	public meet(record: StoredRecord | undefined): number {
-		const lock = record?.Lock;
+	/** A try has ended, and has met this unproven lock, if any. Yields. Returns the least pause before the next, in seconds. */
+	public meet(held: Held | undefined): number {
 		this.proof = undefined;
-		if (lock === undefined || lock.Foreign === true || lock.Tx === true || !isShared(record)) return 0;
+		if (held === undefined) return 0;
+		const { lock, record } = held;
+		if (lock.Foreign === true || lock.Tx === true || !isShared(record)) return 0;
+		const { asking } = this;
 		const { handoff, observer } = this.context;
 		const now = this.foreign.store.platform.clock();
-		if (this.met?.token !== lock.Token) {
-			this.isOvertaken = this.deadline() > 0;
-			this.met = { token: lock.Token, at: now, wait: new ForeignWait(this.foreign, this.key) };
-		}
-		if (this.isOvertaken) return 0;
-		const { at, wait: asking } = this.met;
+		if (this.met?.token !== lock.Token) this.met = { token: lock.Token, at: now };
+		const { at } = this.met;
 		if (handoff !== undefined && lock.Presence !== undefined) {
-			if (now - at < PROOF_SECONDS) return 0;
+			if (now - at < PROOF_SECONDS) {
+				// A write would make a lock young that may be about to go by its age.
+				if (!held.needsStoreTime && !held.needsPresence) asking.claim(record!);
+				return 0;
+			}
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
 				// It lives, so it keeps its lock, but no message seems to reach it. An older release reads only the record.

@@ -53,25 +53,12 @@ export class ForeignWait {
 	 * on the platform's clock, or else from the request.
 	 */
 	public ask(found: StoredRecord, since: number | undefined, take: (seconds: number) => void): number {
-		const { store, times, tag, requestEnd } = this.context;
+		const { store, requestEnd } = this.context;
 		const { clock } = store.platform;
 		const record = found as SharedRecord;
-		const { Token: token, Foreign } = record.Lock!;
-		const { stealSeconds } = Foreign === true ? timesOf(record.MetaData.ActiveSession as SessionTag, times) : times;
-		if (this.asked === undefined) {
-			const asking = (now: SharedRecord): SharedRecord => ({
-				...now,
-				MetaData: { ...now.MetaData, ForceLoadSession: tag },
-			});
-			if (!this.change(token, asking)) return 0;
-			this.asked = { token, at: clock() };
-			this.deadline = clock() + stealSeconds + GRACE_SECONDS;
-		} else if (this.asked.token !== token || !this.isAsking(record)) {
-			// The newest caller wins: the player has moved on.
-			this.deadline = 0;
-			this.isSuperseded = true;
-			return STEP_SECONDS;
-		}
+		const stealSeconds = this.stealSecondsOf(record);
+		if (!this.claim(record)) return STEP_SECONDS;
+		if (this.asked === undefined) return 0;
 		const waited = clock() - this.asked.at;
 		const left = math.max(
 			math.min(ANSWER_SECONDS, stealSeconds) - waited,
@@ -86,6 +73,47 @@ export class ForeignWait {
 			requestEnd(record);
 		}
 		return waited < STEP_SECONDS ? 0 : math.min(STEP_SECONDS, left);
+	}
+
+	/**
+	 * Names this server in the record as the last that wants it, unless this load has done so. That puts loads in order without
+	 * any clock. Yields. Returns false if another has come since.
+	 */
+	public claim(found: StoredRecord): boolean {
+		const { store, tag } = this.context;
+		const record = found as SharedRecord;
+		const { Token: token } = record.Lock!;
+		if (this.asked === undefined) {
+			if (this.change(token, (now) => ({ ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } }))) {
+				this.asked = { token, at: store.platform.clock() };
+				this.deadline = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
+			}
+			return true;
+		}
+		return this.isAsking(record) ? this.waitsFor(token) : this.giveWay();
+	}
+
+	/** A try has met this session. Returns false if it has begun since this load asked for another. Does not yield. */
+	public waitsFor(token: string): boolean {
+		return this.asked === undefined || this.asked.token === token || this.giveWay();
+	}
+
+	/** The JobId of a server that has asked for this record after this load has, if any. Does not yield. */
+	public laterAsker(record: StoredRecord): string | undefined {
+		const asker = (record as Partial<SharedRecord>).MetaData?.ForceLoadSession?.[1];
+		return this.asked !== undefined && asker !== this.context.tag[1] ? asker : undefined;
+	}
+
+	/** The newest caller wins: the player has moved on. */
+	private giveWay(): false {
+		this.deadline = 0;
+		this.isSuperseded = true;
+		return false;
+	}
+
+	private stealSecondsOf({ Lock, MetaData }: SharedRecord): number {
+		const { times } = this.context;
+		return (Lock!.Foreign === true ? timesOf(MetaData.ActiveSession as SessionTag, times) : times).stealSeconds;
 	}
 
 	private isAsking({ MetaData }: SharedRecord): boolean {

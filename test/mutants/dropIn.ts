@@ -6,10 +6,12 @@ import { RequestBox } from "../../src/handoff/requestBox";
 import { FallbackWait } from "../../src/session/fallbackWait";
 import { LastLook } from "../../src/session/lastLook";
 import { SessionCore } from "../../src/session/sessionCore";
+import { ForeignWait } from "../../src/sharing/foreignWait";
 import { Coordinator } from "../../src/transaction/coordinator";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
+const waits = (load: Load) => classOf<ForeignWait>(load, "src/sharing/foreignWait", "ForeignWait");
 const sessions = (load: Load) => classOf<Session>(load, "src/dropIn/session", "Session");
 
 /** ProfileStore's and ProfileService's API on Baton. */
@@ -110,5 +112,15 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 				(session as unknown as { context: { onClosed: () => void } }).context.onClosed();
 				return true;
 			}),
+	},
+	{
+		name: "a load takes a record that a newer one has asked for",
+		rules: ["S30"],
+		breaks: (load) => replace(waits(load), "laterAsker", () => () => undefined),
+	},
+	{
+		name: "a load asks for the session of a newer one",
+		rules: ["S30"],
+		breaks: (load) => replace(waits(load), "waitsFor", () => () => true),
 	},
 ];

@@ -330,19 +330,6 @@ export = () => {
 				must(world.now() - since < 15, `${world.now() - since} s`);
 			}));
 
-		for (const gap of [2, 8])
-			compare(`the newest of two loads keeps a crashed server's player, ${gap} s apart`, (world, open) => {
-				const [a, b, c] = [open(), open(), open()];
-				a.start();
-				world.wait(4);
-				a.server.crash();
-				b.server.spawn(() => b.store.StartSessionAsync("a"));
-				world.wait(gap);
-				const profile = c.start() as Profile | undefined;
-				world.wait(200);
-				return profile?.IsActive();
-			});
-
 		compare("a receipt is stored when it is confirmed after an outage", (world, open) => {
 			const { server, start } = open();
 			const profile = start();

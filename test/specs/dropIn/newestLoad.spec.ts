@@ -1,0 +1,80 @@
+import { Boot } from "../../../bench/peers/openPeer";
+import { Server } from "../../../kit/cloud/server";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { create } from "../../../src/dropIn/profileStore";
+import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes";
+import { same } from "../assertions";
+import { Data, template } from "./programs";
+
+declare const __BATON_BOOT: Boot | undefined;
+
+type Make = (server: Server) => ProfileStoreModule;
+
+const original: Make = (server) =>
+	(__BATON_BOOT!(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
+const baton: Make = (server) => create(server.platform);
+
+function serverOn(world: World, make: Make) {
+	const server = world.startServer();
+	const store = server.run(() => make(server).New("Players", template()));
+	let profile: StoreProfile<Data> | undefined;
+	// As many games do, it never cancels.
+	const load = () => server.spawn(() => (profile = store.StartSessionAsync("a")));
+	return { server, load, plays: () => profile?.IsActive() === true };
+}
+
+/** Who has the player after two loads `gap` seconds apart, while the first holder is in `trouble`. */
+function winner(
+	seed: number,
+	gap: number,
+	[first, others]: [Make, Make],
+	trouble: (holder: Server) => void,
+): string | undefined {
+	let text: string | undefined;
+	simulate({ seed, profile: "live" }, (world) => {
+		const holder = serverOn(world, first);
+		const [older, newer] = [serverOn(world, others), serverOn(world, others)];
+		holder.load();
+		world.wait(5 + (seed % 3));
+		trouble(holder.server);
+		older.load();
+		world.wait(gap);
+		newer.load();
+		world.wait(90);
+		text = `${older.plays() ? "older" : ""}${newer.plays() ? "newer" : ""}`;
+	});
+	return text;
+}
+
+const crash = (holder: Server) => holder.crash();
+/** Its release gets through after 9 s. */
+const stall = (server: Server) => {
+	const { world } = server;
+	for (const service of ["DataStore", "MemoryStore"] as const)
+		world.faults.add({ service, server, effect: "failBefore", until: world.now() + 9 });
+};
+
+export = () => {
+	describe("rule S30: the newest load wins", () => {
+		for (const gap of [2, 3, 5, 8, 9, 10, 11, 12, 20]) {
+			it(`after a crash, ${gap} s apart, as on the original [long]`, () => {
+				same(winner(1, gap, [original, original], crash), "newer", "on the original");
+				for (const seed of $range(1, 6))
+					same(winner(seed, gap, [baton, baton], crash), "newer", `seed ${seed}`);
+			});
+		}
+
+		for (const [name, first] of [
+			["Baton", baton],
+			["ProfileStore", original],
+		] as const) {
+			for (const gap of [2, 4, 7]) {
+				it(`when a holder on ${name} releases late, ${gap} s apart [long]`, () => {
+					for (const seed of $range(1, 6))
+						same(winner(seed, gap, [first, baton], stall), "newer", `seed ${seed}`);
+				});
+			}
+		}
+	});
+};
