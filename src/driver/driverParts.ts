@@ -187,7 +187,7 @@ export class DriverParts<T extends object> {
 	public closeBy(deadline: number): Result<undefined> {
 		const { name, platform } = this.context.store;
 		this.context.isClosing = true;
-		this.context.tails?.hurry();
+		const endHurry = this.context.tails?.hurry();
 		this.autosave.stop();
 		this.acquirer.close();
 		this.follower?.close();
@@ -211,6 +211,7 @@ export class DriverParts<T extends object> {
 		this.follower?.waitUntilDone(deadline);
 		// Last, because a request for a lock may come during any of these waits, and is looked up in the record.
 		this.acquirer.waitUntilGivenBack(deadline);
+		endHurry?.();
 		const left = this.slots.keys();
 		if (left.isEmpty()) {
 			const givesBack = this.acquirer.isGivingBack();

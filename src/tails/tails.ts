@@ -101,7 +101,8 @@ export class Tails {
 	/** The bytes that each marked tail has been promised in the entry. */
 	private readonly markBytes = new Map<TailSlot, number>();
 	private isEnabled = false;
-	private isHurried = false;
+	/** How many drivers are closing. */
+	private hurried = 0;
 	private isStopped = false;
 
 	public constructor(
@@ -185,7 +186,7 @@ export class Tails {
 			if (!this.context.isBeating()) hold = HOLD_SECONDS.entry;
 			// The generation under way, and then the next.
 			else if (this.made.place === "spill")
-				hold = math.max(HOLD_SECONDS.spill, this.isHurried ? 0 : 2 * this.spill.putSeconds());
+				hold = math.max(HOLD_SECONDS.spill, this.hurried > 0 ? 0 : 2 * this.spill.putSeconds());
 			else hold = math.max(hold, math.min(HOLD_SECONDS.entry + 2.5 * this.context.lag(), HOLD_SECONDS.spill));
 			const left = began + hold - clock();
 			if (left <= 0) {
@@ -267,10 +268,11 @@ export class Tails {
 		this.changes.tell();
 	}
 
-	/** The server closes, and its last saves need the time: none waits longer for a slow spill. Does not yield. */
-	public hurry(): void {
-		this.isHurried = true;
+	/** A driver closes, and its last saves need the time: until the result is called, none waits longer for a slow spill. */
+	public hurry(): () => void {
+		this.hurried += 1;
 		this.changes.tell();
+		return () => (this.hurried -= 1);
 	}
 
 	/** No round starts after this. Does not yield. */

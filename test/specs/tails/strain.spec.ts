@@ -1,5 +1,6 @@
 import { fillMemory, slowDown } from "../../../bench/strain";
 import { simulate } from "../../../kit/cloud/simulate";
+import { DataDriver } from "../../../src";
 import { playUnderStrain, Strain } from "../../simulation/strained";
 import { must } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
@@ -48,21 +49,26 @@ export = () => {
 		});
 	});
 
-	it("generations in the spill count although data stores are 4 s late: a leaver's gift is whole [long]", () => {
-		withSpill((town, world) => {
-			slowDown(world, "DataStore", 4);
-			const play = (coins: number) => {
-				town.build(coins);
-				world.wait(3);
-			};
-			for (const coins of $range(6, 25)) play(coins);
-			town.gaps.clear();
-			for (const coins of $range(26, 45)) play(coins);
-			town.build(46);
-			town.run(() => town.profiles[0].release());
-			expect(`${town.crashed().wealth()} ${town.gaps.join()}`).to.equal("46 ");
+	for (const when of ["", " after another driver was closed"])
+		it(`generations in the spill count although data stores are 4 s late${when}: a leaver's gift is whole [long]`, () => {
+			withSpill((town, world) => {
+				if (when !== "")
+					town.run(() =>
+						new DataDriver({ name: "Other", defaults: {}, platform: town.server.platform }).close(),
+					);
+				slowDown(world, "DataStore", 4);
+				const play = (coins: number) => {
+					town.build(coins);
+					world.wait(3);
+				};
+				for (const coins of $range(6, 25)) play(coins);
+				town.gaps.clear();
+				for (const coins of $range(26, 45)) play(coins);
+				town.build(46);
+				town.run(() => town.profiles[0].release());
+				expect(`${town.crashed().wealth()} ${town.gaps.join()}`).to.equal("46 ");
+			});
 		});
-	});
 
 	it("a closing server does not spend its time on a spill that was slow, and hangs now [long]", () => {
 		withSpill((town, world) => {
