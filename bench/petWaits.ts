@@ -4,6 +4,7 @@ import { Crowd, firstRecord } from "../story/cases/crowd";
 import { Host } from "../story/cases/host";
 import { workloads } from "../story/cases/workloads";
 import { Cell, Row, Spread } from "./cell";
+import { spreadOf } from "./crashes";
 import { Library } from "./library";
 
 const PLAYERS = 18;
@@ -34,11 +35,6 @@ export interface Hops {
 	readonly updates: number;
 	/** How many requests failed, or had to queue for budget. */
 	readonly throttled: number;
-}
-
-function spreadOf(seconds: Array<number>): Spread {
-	seconds.sort((a, b) => a < b);
-	return { median: seconds[seconds.size().idiv(2)], most: seconds[seconds.size() - 1] };
 }
 
 function inPetGame<R>(library: Library, players: number, seed: number, body: (host: Host, crowd: Crowd) => R): R {

@@ -32,7 +32,7 @@ export interface ShutdownOptions {
 }
 
 /** How long a closing server waits for its callbacks. */
-const CLOSE_SECONDS = 30;
+export const CLOSE_SECONDS = 30;
 
 const allServices: ReadonlyArray<ServiceName> = ["DataStore", "Messaging", "MemoryStore", "Http"];
 

@@ -1,3 +1,4 @@
+import { CLOSE_SECONDS } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { StoredRecord } from "../../src/record/types";
 import { Book, Deposit, MADE_ANEW } from "./book";
@@ -15,8 +16,6 @@ const ANSWER_SECONDS = 70;
 const SETTLE_SECONDS = 130;
 /** A server judges others' silence only after 13 s of beats. */
 const TRUST_SECONDS = 20;
-/** A closing server lives so long at most. */
-const CLOSE_SECONDS = 30;
 /** A load's last call is waited for so long; of a later answer nobody hears. */
 const HEARD_SECONDS = 5;
 /** A join waits 15 s at most for a lock, the next one finishes what it began. */

@@ -71,12 +71,16 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 		for (const game of GAMES) await playJobs(place, [{ game, seed, minutes: OUTAGE_MINUTES }], 1, onResult);
 	});
 	results.sort((a, b) => titleOf(a).localeCompare(titleOf(b), "en", { numeric: true }));
-	const tables = {
-		"the servers of --trades": tradesTable(results.filter((result) => "tradesPerMinute" in result)),
-		"the outage of --trades": outageTable(results.filter((result) => "grownKb" in result)),
-	};
-	for (const [what, table] of Object.entries(tables)) {
-		if (write === true) writeTableTo(what.includes("outage") ? "docs/cloud.md" : "docs/cost.md", what, table);
+	const tables = [
+		[
+			"docs/cost.md",
+			"the servers of --trades",
+			tradesTable(results.filter((result) => "tradesPerMinute" in result)),
+		],
+		["docs/cloud.md", "the outage of --trades", outageTable(results.filter((result) => "grownKb" in result))],
+	] as const;
+	for (const [page, what, table] of tables) {
+		if (write === true) writeTableTo(page, what, table);
 		if (json !== true) print(`${table}\n`);
 	}
 	if (json === true) print(JSON.stringify(results));

@@ -43,7 +43,7 @@ export = () => {
 			first.server.join(1);
 			task.wait(30);
 			// The clocks of the spec and of the cloud start apart, so their difference is rounded.
-			expect(cloud.now()).to.be.near(30, 0.1);
+			expect(cloud.now()).to.be.near(30, 0.02);
 			expect(cloud.store("PlayerData").get("Player_1")).to.be.ok();
 		});
 
