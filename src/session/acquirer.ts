@@ -182,10 +182,10 @@ export class Acquirer<T extends object> {
 				}
 				const found = following.obstacle?.record;
 				const isWanted = unwanted() === undefined;
-				const held = isWanted && following.obstacle?.keep === "held" ? following.obstacle : undefined;
+				const isUnproven = isWanted && following.obstacle?.keep === "held" && met.watch?.prove() === undefined;
 				const pause = math.max(
 					found?.Lock?.Foreign === true && isWanted ? (foreign?.meet(found) ?? 0) : 0,
-					fallback?.meet(met.watch?.prove() === undefined ? held : undefined) ?? 0,
+					fallback?.meet(isUnproven ? found : undefined) ?? 0,
 				);
 				if (order?.isSuperseded === true) return why;
 				const overdue = fallback?.prove();

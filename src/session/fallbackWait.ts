@@ -1,7 +1,6 @@
 import { HolderProof } from "../handoff/holderWatch";
 import { BOX_SECONDS } from "../handoff/requestBox";
-import { Obstacle } from "../record/entry";
-import { StoredLock } from "../record/types";
+import { StoredLock, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
@@ -9,8 +8,6 @@ import { tailFor } from "../tails/generation";
 
 /** Seconds in which heartbeats commonly prove a stop. Until then, the fallback takes nothing. */
 const PROOF_SECONDS = 15;
-
-type Held = Extract<Obstacle, { readonly keep: "held" }>;
 
 /**
  * One load's wait for a server on Baton whose heartbeats tell nothing: between Studio and live servers, or while MemoryStore
@@ -35,12 +32,11 @@ export class FallbackWait {
 		return this.proof;
 	}
 
-	/** A try has ended, and has met this unproven lock, if any. Yields. Returns the least pause before the next, in seconds. */
-	public meet(held: Held | undefined): number {
+	/** A try has ended, and has met this record, if any. Yields. Returns the least pause before the next, in seconds. */
+	public meet(record: StoredRecord | undefined): number {
+		const lock = record?.Lock;
 		this.proof = undefined;
-		if (held === undefined) return 0;
-		const { lock, record } = held;
-		if (lock.Foreign === true || lock.Tx === true || !isShared(record)) return 0;
+		if (lock === undefined || lock.Foreign === true || lock.Tx === true || !isShared(record)) return 0;
 		const { asking } = this;
 		const { handoff, observer } = this.context;
 		const now = this.foreign.store.platform.clock();
@@ -48,8 +44,7 @@ export class FallbackWait {
 		const { at } = this.met;
 		if (handoff !== undefined && lock.Presence !== undefined) {
 			if (now - at < PROOF_SECONDS) {
-				// A write would make a lock young that may be about to go by its age.
-				if (!held.needsStoreTime && !held.needsPresence) asking.claim(record!);
+				asking.claim(record!);
 				return 0;
 			}
 			if (observer!.isAlive(lock.JobId) === true) {
