@@ -195,7 +195,9 @@ export class LifeWatch {
 		// A new beat lives for 10 s. The next look has to tell only whether the server has missed one.
 		if (gone === undefined) return beat?.isNew === true && beat.first === beat.last ? MISSED_SECONDS : LOOK_SECONDS;
 		// The beat was not there at the first of two looks. Nothing is proved before the second one.
-		const left = gone.at + WITHDRAWN_SECONDS - this.platform.clock();
+		// A slow look that comes too early for a proof holds up the one that would make it.
+		const needsSilence = this.death === undefined && this.presence.pace.lag() > 0 && !this.hasStalled();
+		const left = gone.at + (needsSilence ? this.missedSeconds() : WITHDRAWN_SECONDS) - this.platform.clock();
 		return left > 0 ? left + MOMENT_SECONDS : LOOK_SECONDS;
 	}
 

@@ -40,6 +40,16 @@ export = () => {
 		});
 	}
 
+	// Seeds 39007401 and 39008280 of the search: a look came just too early to prove anything, and took 4 s.
+	for (const memorySeconds of [1.7, 1.8, 1.9, 2]) {
+		it(`with MemoryStore ${memorySeconds} s late, a server that has just had a hop lets a crashed one's players in soon [long]`, () => {
+			for (const seed of $range(1, 40))
+				simulate({ seed, profile: "live" }, (world) =>
+					playUnderStrain(world, { ...NONE, memorySeconds, isFresh: false }, 0.37 * seed),
+				);
+		});
+	}
+
 	it("a crowd gets its spilled tails although data stores are 4 s late [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "DataStore", 4);
