@@ -449,7 +449,10 @@ export class Tails {
 		if (outcome.kind === "failed") {
 			this.failures += 1;
 			if (this.failures === 1 && made.place === "spill") this.schedule(RETRY_SECONDS);
-			if (this.failures >= MOST_FAILURES && this.isEnabled) coverage.report(outcome.cause, outcome.detail);
+			// One that has hung has cost as much play as two that fail at once.
+			const hasHung = this.platform.clock() - this.round.at > HOLD_SECONDS.spill;
+			if ((this.failures >= MOST_FAILURES || hasHung) && this.isEnabled)
+				coverage.report(outcome.cause, outcome.detail);
 		}
 		this.changes.tell();
 		const isTooLarge = outcome.kind === "failed" && outcome.cause === "size" && this.failures >= MOST_FAILURES;

@@ -36,6 +36,8 @@ interface Seen {
 
 /** A server without a beat for this many seconds has lost its presence key. */
 const SILENT_SECONDS = 10;
+/** What rule 3.2 gives the holder of an expired lock once the map is lost. */
+const REAPPEAR_SECONDS = 5;
 /** How old the proof of such a silence may be when the call is sent that takes the lock, and a little for its read. */
 const PROOF_SECONDS = 3.5;
 /** How long a transaction's lock lasts where it does not say. */
@@ -328,6 +330,10 @@ export class Page {
 		// By the seed only a stale lock goes by age, where its taker cannot tell presence.
 		if (isStale && cannotTell(book.world, version.writer, holder.jobId)) {
 			return book.count("taken by age from a living server while presence failed");
+		}
+		const lastBeat = beats[beats.size() - 1] ?? holder.startedAt;
+		if (isStale && book.comebacks.flushes.some((at) => at >= lastBeat && now - at >= REAPPEAR_SECONDS)) {
+			return book.count("taken by age from a living server that has not reappeared in a lost map");
 		}
 		this.broken(
 			`${version.writer} took the lock of ${holder.name}, which beats (longest silence ${silence} s, age ${age} s)`,

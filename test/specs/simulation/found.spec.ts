@@ -20,6 +20,8 @@ const FAULTS: ReadonlyArray<Found> = [
 	["main", [38500315, 38500677], "a request that comes during a shutdown leaves no spill behind"],
 	["main", [38600982], "a load counts the silence since it met the lock, also if a sweep was watching before"],
 	["main", [38702975], "the lock's renewal during a stuck trade stores the tail that it ends"],
+	["main", [39009728], "a server warns of a spill that hangs before a crash can cost 10 s"],
+	["strained", [39007401, 39008280, 39010941], "a slow proof makes no look that comes too early to count"],
 	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
 	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
 ];
@@ -51,6 +53,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		[39005843],
 		"a server that closes while its requests queue for budget leaves a marker that nothing points at",
 	],
+	["main", [39010200], "after the loss of the map, a frozen server's expired lock gets 5 s (rule 3.2)"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
