@@ -16,6 +16,8 @@ import { StandIn } from "./standIn";
 /** Seconds for which each place may hold up a save. After so many unanswered generations in a row, neither does. */
 const HOLD_SECONDS = { entry: 1.2, spill: 5 };
 const MOST_FAILURES = 2;
+/** A generation that has failed is reported once no other has been stored for so many seconds since it began. */
+const LASTING_SECONDS = 6.5;
 /** Seconds between the generations that saves ask for: a generation costs more with each player. */
 const PAUSE_A_PLAYER = 0.001;
 const MOST_PAUSE_SECONDS = 0.5;
@@ -449,14 +451,21 @@ export class Tails {
 		if (outcome.kind === "failed") {
 			this.failures += 1;
 			if (this.failures === 1 && made.place === "spill") this.schedule(RETRY_SECONDS);
-			// One that has hung has cost as much play as two that fail at once.
-			const hasHung = this.platform.clock() - this.round.at > HOLD_SECONDS.spill;
-			if ((this.failures >= MOST_FAILURES || hasHung) && this.isEnabled)
-				coverage.report(outcome.cause, outcome.detail);
+			if (this.failures >= MOST_FAILURES && this.isEnabled) coverage.report(outcome.cause, outcome.detail);
+			else if (this.isEnabled) this.reportIfLasting(outcome);
 		}
 		this.changes.tell();
 		const isTooLarge = outcome.kind === "failed" && outcome.cause === "size" && this.failures >= MOST_FAILURES;
 		if (outcome.kind === "stored" || isTooLarge) this.budget.relieve(slots.listed, made.bytes, made.players);
+	}
+
+	/** The next generation may hang, and its failure would then warn too late. Does not yield. */
+	private reportIfLasting({ cause, detail }: Extract<Outcome, { readonly kind: "failed" }>): void {
+		const { platform, confirmedRound } = this;
+		platform.task.delay(math.max(0, this.round.at + LASTING_SECONDS - platform.clock()), () => {
+			const isUntold = this.confirmedRound === confirmedRound && this.failures < MOST_FAILURES;
+			if (isUntold && !this.isStopped) this.coverage.report(cause, detail);
+		});
 	}
 
 	/** Keeps the place up that did not get this round's generation. */
