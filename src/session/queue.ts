@@ -80,6 +80,8 @@ export class WriteQueue {
 	 * slow.
 	 */
 	private patience = OVERTAKE_SECONDS;
+	/** What the store has steadily needed of late. */
+	private slowSeconds = 0;
 	/** On the platform's clock: no further try before it, unless somebody asks. */
 	private dueAt = 0;
 
@@ -141,7 +143,7 @@ export class WriteQueue {
 	public hurry(): void {
 		this.backOff.reset();
 		this.dueAt = 0;
-		this.overtake(this.patience);
+		this.overtake(this.limit());
 		this.wake();
 	}
 
@@ -190,7 +192,7 @@ export class WriteQueue {
 			ended.resolve(() => (fine ? result : error(result, 0)));
 		};
 		this.steps = [...this.steps, step];
-		this.overtake(this.patience);
+		this.overtake(this.limit());
 		this.wake();
 		return ended.wait()!();
 	}
@@ -199,12 +201,13 @@ export class WriteQueue {
 	public send<R>(store: Store, key: string, seconds: number, transform: Transform<R>): Result<Answer<R>> {
 		if (this.sending !== undefined) error("Baton: two writes of one profile were about to overlap");
 		const { platform, patience } = this;
+		this.slowSeconds = store.patient(0);
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { at, ended };
 		// Those who wait already have asked before this write was sent, and nobody may ask again.
 		const isAwaited = !this.isStepping && (this.isClosing || !this.asked.isEmpty());
-		const answer = store.update(key, isAwaited ? math.min(seconds, patience) : seconds, transform, ended);
+		const answer = store.update(key, isAwaited ? math.min(seconds, this.limit()) : seconds, transform, ended);
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= patience;
 		this.patience = isSlow ? math.min(patience * 1.25, WRITE_SECONDS) : OVERTAKE_SECONDS;
@@ -218,6 +221,11 @@ export class WriteQueue {
 		const left = sending.at + seconds - this.platform.clock();
 		if (left <= 0) sending.ended.resolve(undefined);
 		else this.platform.task.delay(left, () => sending.ended.resolve(undefined));
+	}
+
+	/** Seconds after which a write is overtaken now. A closing server cannot wait to see whether the store is still slow. */
+	private limit(): number {
+		return this.isClosing ? this.patience : math.max(this.patience, this.slowSeconds);
 	}
 
 	private ask(isRelease: boolean, begin?: () => void): Result<undefined> {
