@@ -1,6 +1,6 @@
 import { Platform } from "../frontEnd/entry";
 
-/** Seconds for which later saves hold back the signal of an earlier one, at most. */
+/** Seconds for which later saves hold back the signal of an earlier one. */
 const HOLD_SECONDS = 5;
 
 /** What {@link Saves} do with their session. */
@@ -63,6 +63,21 @@ export class Saves {
 				saver.tell();
 			}
 			if (this.told === written) heldSince = undefined;
+			else this.tellLater(written);
 		}
+	}
+
+	/**
+	 * The next write may fail for long. A signal that is held back then fires after all, as the original's has long since,
+	 * unless a save is asked for meanwhile: only this signal could be taken for that one's. Does not yield.
+	 */
+	private tellLater(written: number): void {
+		const { platform, saver, asked } = this;
+		platform.task.delay(HOLD_SECONDS, () => {
+			while (this.told < written && this.asked === asked && saver.isActive()) {
+				this.told += 1;
+				saver.tell();
+			}
+		});
 	}
 }

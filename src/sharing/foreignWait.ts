@@ -72,7 +72,8 @@ export class ForeignWait {
 			this.publishedAt = clock();
 			requestEnd(record);
 		}
-		return waited < STEP_SECONDS ? 0 : math.min(STEP_SECONDS, left);
+		// A short rest would cost a whole pause of the load.
+		return waited < STEP_SECONDS ? 0 : left < 1.5 * STEP_SECONDS ? left : STEP_SECONDS;
 	}
 
 	/**

@@ -5,6 +5,11 @@ const BACKGROUND_SECONDS = 30;
 /** The longest pause in seconds while the server closes: the server has 30 s in all. */
 const CLOSING_SECONDS = 4;
 
+/** Quick tries, and the pause in seconds after them where that is not the usual one. */
+export interface EndlessRetry extends Retry {
+	readonly backgroundSeconds?: number;
+}
+
 /** The pauses between the tries of a write that has to land: some quick tries first, then a slow rate without end. */
 export class BackOff {
 	/** How many quick tries there are. */
@@ -14,7 +19,7 @@ export class BackOff {
 	/** Pauses in seconds after the first failures; together they outlast a short outage of the store. */
 	private readonly pauses: ReadonlyArray<number>;
 
-	public constructor(retry: Retry = DEFAULT_RETRY) {
+	public constructor(private readonly retry: EndlessRetry = DEFAULT_RETRY) {
 		this.pauses = pausesOf(retry);
 		this.tries = retry.attempts;
 	}
@@ -32,7 +37,7 @@ export class BackOff {
 
 	/** How long to pause now, in seconds. */
 	public seconds(): number {
-		const pause = this.pauses[math.max(this.failures, 1) - 1] ?? BACKGROUND_SECONDS;
+		const pause = this.pauses[math.max(this.failures, 1) - 1] ?? this.retry.backgroundSeconds ?? BACKGROUND_SECONDS;
 		return this.closing ? math.min(pause, CLOSING_SECONDS) : pause;
 	}
 

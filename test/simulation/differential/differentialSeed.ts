@@ -70,12 +70,16 @@ export function compare(program: Program, seed: number, boot: Boot, candidate = 
 	const delays = program.steps.mapFiltered((step) =>
 		step.kind === "fault" && step.fault.effect === "delay" ? { lead: step.fault.seconds } : undefined,
 	);
-	// A second write takes as long as the store's delay.
+	// A second write takes as long as the store's delay. A slow join may also have put the drop-in's steps off.
+	const replays = [
+		...[...REPLAYS, ...delays].map((luck) => ({ luck, times: original.times })),
+		...delays.map((luck) => ({ luck: { ...luck, endsDelays: true } as const, times: dropIn.times })),
+	];
 	let replay = 0;
-	for (const luck of [...REPLAYS, ...delays]) {
+	for (const { luck, times } of replays) {
 		replay += 1;
 		if (alarms.isEmpty()) break;
-		const again = play(program, originalOf(program, boot), seed + replay, original.times, luck);
+		const again = play(program, originalOf(program, boot), seed + replay, times, luck);
 		const standing = new Set(new Judge(program, dropIn, again).alarms().map(({ name }) => name));
 		alarms = alarms.filter(({ name }) => standing.has(name));
 	}

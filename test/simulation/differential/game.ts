@@ -13,6 +13,8 @@ export type OpenApi = (server: Server) => Api;
 export interface Luck {
 	/** They begin so many seconds sooner. */
 	readonly lead?: number;
+	/** Delays also end so much sooner. */
+	readonly endsDelays?: true;
 	/** Those that hit a single write do not, as if an earlier write had used them up. */
 	readonly sparesFirst?: true;
 }
@@ -130,7 +132,8 @@ export class Game {
 		const server = slot !== undefined ? this.host(slot).server : undefined;
 		const [from, to] = [this.world.now(), this.world.now() + seconds];
 		const isSpared = this.luck.sparesFirst === true && fault.count !== undefined;
-		if (!isSpared) this.world.faults.add({ ...fault, server, until: to });
+		const cut = this.luck.endsDelays === true && fault.effect === "delay" ? this.luck.lead! : 0;
+		if (!isSpared) this.world.faults.add({ ...fault, server, until: to - cut });
 		this.ledger.troubles.push({ service: fault.service, from, to });
 		if (fault.service === "DataStore") this.faultsEndAt = math.max(this.faultsEndAt, to);
 	}

@@ -101,8 +101,8 @@ export class Judge {
 			if (kept.autosavedAt !== undefined && dropIn.lackedTails(kept)) return;
 			// No library can store the other half.
 			if (dropIn.followsTooLarge(entry)) return;
-			// So does the game's own save, while its house is outside `Data`.
-			if (kept.key === entry.key && kept.isSavedInPlay === true) return;
+			// So does the game's own save, or that for a message, while its house is outside `Data`.
+			if (kept.key === entry.key && (kept.isSavedInPlay === true || this.followsMessage(kept))) return;
 			// One tail is applied, and the other is out of reach until the original would have let its player in.
 			if (dropIn.hasMissedTail(entry)) return;
 			const [theirs, theirKept] = [original.entries.get(name), original.entries.get(keptName!)];
@@ -113,6 +113,14 @@ export class Judge {
 			if (original.timesKept(theirs) > 0 ? isLucky(theirs) : original.timesKept(theirKept) > 0) return;
 		}
 		this.alarm("half", `${keptName} is kept without ${name}`);
+	}
+
+	/** Whether a change was first stored by the save that a message has caused. */
+	private followsMessage({ key, storedAt = -math.huge }: Entry): boolean {
+		return [...this.dropIn.entries].some(([, other]) => {
+			const isMessage = other.key === key && other.step.sub(1, 7) === "message";
+			return isMessage && storedAt >= other.madeAt && storedAt - other.madeAt < SAVE_SECONDS;
+		});
 	}
 
 	/** Whether a server has crashed before this wait, with a player whom only the drop-in had let in. */

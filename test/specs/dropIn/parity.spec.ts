@@ -162,6 +162,39 @@ export = () => {
 			}
 		});
 
+		it("is held back for 5 s only by a later save that fails", () =>
+			play((lobby, world) => {
+				const profile = lobby.start();
+				let heard = 0;
+				profile.OnAfterSave.Connect(() => heard++);
+				world.faults.add({ service: "DataStore", store: "Players", nth: 2, effect: "failBefore" });
+				lobby.server.run(() => {
+					profile.Data.coins = 1;
+					profile.Save();
+					while (saved(lobby).coins !== 1) lobby.server.task.wait();
+					profile.Data.coins = 2;
+					profile.Save();
+				});
+				world.wait(4);
+				same(heard, 0, "signals after 4 s");
+				world.wait(3);
+				same(heard, 1, "signals after 7 s");
+			}));
+
+		it("fires after one write while the store steadily takes 8 s", () =>
+			play((lobby, world) => {
+				world.faults.add({ service: "DataStore", effect: "delay", seconds: 8 });
+				const profile = lobby.start();
+				world.wait(20);
+				const since = world.now();
+				lobby.server.run(() => {
+					profile.Data.coins = 1;
+					profile.Save();
+					profile.OnAfterSave.Wait();
+				});
+				must(world.now() - since < 10, `${world.now() - since} s`);
+			}));
+
 		it("fires although the game saves without a break", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();

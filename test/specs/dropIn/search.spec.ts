@@ -59,6 +59,8 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[5463], "without messages, ProfileStore's holder heard of the join only by a save that was under way"],
 	[[5690], "an offline edit warns that it cannot read a tail, and writes over that half of a gift"],
 	[[6043], "with an OnSave listener a Save parts a gift on any library; the original's failed on broken text"],
+	[[8033], "the save for a message stores a price without its house on any library; the original's came just before"],
+	[[8176], "a join that a slow store has put off moves a second write into a fault that the original escapes"],
 	[[1279], "without messages a holder on ProfileService's API hears of a join at its next autosave"],
 ];
 
@@ -69,6 +71,7 @@ const FAULTS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, what: string
 	[[3181], "a server that could not subscribe tries again soon"],
 	[[3426], "ProfileService's API gives a silent holder a minute"],
 	[[3594], "a Save is tried at once, also after failures"],
+	[[8171], "the save for a message is tried at once, and no pause between tries is longer than the original's"],
 	[[2289], "a load that has got its lock does not take it once more by a late try"],
 ];
 
