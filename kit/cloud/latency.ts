@@ -42,9 +42,10 @@ export interface Legs {
 	readonly respond: number;
 }
 
-/** Draws the legs of one call. */
-export function drawLegs(profile: LatencyProfile, service: ServiceName, random: SeededRandom): Legs {
+/** Draws the legs of one call. `applyShare` of its time passes at the service. */
+export function drawLegs(profile: LatencyProfile, service: ServiceName, random: SeededRandom, applyShare = 0.2): Legs {
 	const [low, high] = profile[service];
 	const total = random.between(low, high);
-	return { arrive: total * 0.4, apply: total * 0.2, respond: total * 0.4 };
+	const way = (1 - applyShare) / 2;
+	return { arrive: total * way, apply: total * applyShare, respond: total * way };
 }

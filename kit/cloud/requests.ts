@@ -26,6 +26,11 @@ export interface CallDescriptor {
 	readonly arrive?: () => void;
 	/** Whether arrive or apply has to run on the calling server (a transform): not while it is paused or dead. */
 	readonly needsServer?: () => boolean;
+	/**
+	 * With strict conflicts: runs when the call is due to be applied. If another write has come first, it reads anew and
+	 * returns true, and the call takes as long again. An error is the call's answer.
+	 */
+	readonly startsOver?: () => boolean;
 }
 
 /** What is known while a call is applied. */
@@ -121,7 +126,8 @@ class Flight<T> {
 	) {
 		const { service, op, store, key } = descriptor;
 		this.entry = setting.trace.begin(server.name, service, op, store, key);
-		this.legs = drawLegs(setting.latency, service, setting.randomOf(`${server.name} ${store} ${key}`));
+		const random = setting.randomOf(`${server.name} ${store} ${key}`);
+		this.legs = drawLegs(setting.latency, service, random, descriptor.startsOver !== undefined ? 0.5 : undefined);
 	}
 
 	public send(): void {
@@ -160,6 +166,12 @@ class Flight<T> {
 	}
 
 	private applyNow(): void {
+		const { startsOver } = this.descriptor;
+		if (startsOver !== undefined) {
+			const [success, hasLost] = pcall(startsOver);
+			if (!success) return this.fail(tostring(hasLost), this.legs.respond);
+			if (hasLost) return this.moment("apply", this.legs.apply, () => this.whenServerCan(() => this.applyNow()));
+		}
 		let outcome = this.decide();
 		if (outcome === undefined) return;
 		if (outcome.waitSeconds !== undefined) {

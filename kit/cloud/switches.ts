@@ -27,6 +27,11 @@ export interface Switches {
 	 * what is stored, and its result is written even where another write has come in between.
 	 */
 	readonly updateBase: "newest" | "older" | "unchecked";
+	/**
+	 * A write conflict costs time: half of an `UpdateAsync` passes between its read and its write, and one that has lost the
+	 * race starts that half again. False: the loser runs its transform again and writes at once.
+	 */
+	readonly strictConflicts: boolean;
 	/** A cancelled `UpdateAsync` returns the stored value; false: nil. */
 	readonly cancelReturnsStored: boolean;
 	/** A key over its throughput: the call fails with `KeyThrottled`, or waits. */
@@ -96,6 +101,7 @@ export const defaultSwitches: Switches = {
 	nanStorable: true,
 	transformErrorPropagates: false,
 	updateBase: "newest",
+	strictConflicts: false,
 	cancelReturnsStored: false,
 	keyThroughput: "error",
 	limits: true,

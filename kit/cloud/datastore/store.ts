@@ -111,7 +111,12 @@ export class StoreHandle implements Store {
 		const run = new UpdateRun(this, key, this.history(key), transform);
 		const { version, cancelled } = this.world.requests.call(
 			this.server,
-			{ ...call, arrive: () => run.arrive(), needsServer: () => run.needsServer() },
+			{
+				...call,
+				arrive: () => run.arrive(),
+				needsServer: () => run.needsServer(),
+				startsOver: this.world.switches.strictConflicts ? () => run.startsOver() : undefined,
+			},
 			(context) => run.apply(context),
 		);
 		if (cancelled) {

@@ -53,6 +53,13 @@ export class UpdateRun {
 		this.plan = this.runTransform();
 	}
 
+	/** Runs the transform again if another write has come in between. Returns whether it then still wants to write. */
+	public startsOver(): boolean {
+		if (!this.isStale(this.plan)) return false;
+		this.plan = this.runTransform();
+		return this.plan.packed !== undefined;
+	}
+
 	public apply(context: ApplyContext): ApplyOutcome<UpdateAnswer> {
 		let plan = this.plan;
 		if (plan === undefined || context.attempt > 1 || this.isStale(plan)) {
