@@ -57,6 +57,16 @@ export { TransactionOutcome } from "./transaction/options";
 export { Transactable, TransactionContext, TransactionProfile } from "./transaction/context";
 export { Signal, SignalConnection, Subscribable } from "./util/signal";
 export { MetricHandler } from "./util/metrics";
+export { escrow, stock } from "./escrow/escrow";
+export {
+	Escrow,
+	EscrowDefinition,
+	EscrowOutcome,
+	EscrowPlayers,
+	EscrowProfile,
+	Stock,
+	StockDefinition,
+} from "./escrow/types";
 export { ProfileService, ProfileStore } from "./dropIn/entry";
 export { ProfileSignal } from "./dropIn/emitter";
 export {

@@ -18,8 +18,17 @@ export interface Migration {
  */
 export type MigrationState = "same" | "behind" | "outdated" | "mismatch";
 
+/** Stands among a record's migrations while it has open escrow requests, and is no migration: see `record/openRequests.ts`. */
+export const OPEN_REQUESTS = "CKEscrow:open";
+
+/** The game's migrations among stored names. Pure. */
+export function ownMigrations(names: ReadonlyArray<string>): ReadonlyArray<string> {
+	return names.includes(OPEN_REQUESTS) ? names.filter((name) => name !== OPEN_REQUESTS) : names;
+}
+
 /** Compares by names and order. Does not yield. */
-export function compareMigrations(stored: ReadonlyArray<string>, mine: ReadonlyArray<string>): MigrationState {
+export function compareMigrations(names: ReadonlyArray<string>, mine: ReadonlyArray<string>): MigrationState {
+	const stored = ownMigrations(names);
 	const shared = math.min(stored.size(), mine.size());
 	for (let index = 0; index < shared; index++) {
 		if (stored[index] !== mine[index]) return "mismatch";
@@ -51,7 +60,7 @@ export function runMigrations(
 	cancel?: (thread: thread) => void,
 ): Result<unknown> {
 	let current = data;
-	for (let index = stored.size(); index < migrations.size(); index++) {
+	for (let index = ownMigrations(stored).size(); index < migrations.size(); index++) {
 		const { name, migrate } = migrations[index];
 		const before = current;
 		const ran = noYield(() => migrate(before), cancel);

@@ -4,6 +4,8 @@ import { Platform } from "../platform/platform";
 import { DataGate } from "../record/dataGate";
 import { DeepReadonly } from "../data/deepReadonly";
 import { MessageRules } from "../record/inbox/messageRules";
+import { requestsIn } from "../record/openRequests";
+import { undefinedEscrow } from "../record/recordErrors";
 import { OpenTrades } from "../recovery/openTrades";
 import { err, Result } from "../result";
 import { Acquirer, LockContext } from "../session/acquirer";
@@ -67,6 +69,12 @@ export class DriverParts<T extends object> {
 	/** As `DataDriver.onSaved`. */
 	public readonly onSaved: Signal<[userId: number, data: DeepReadonly<T> | undefined]>;
 	public follower?: RecordFollower;
+	/** A session has begun, or is taken back, with open escrow requests. The first escrow replaces this. Does not yield. */
+	public onRequests: (session: Session<T>) => void = ({ key, live }) => {
+		const { store } = this.context;
+		for (const [, { Name }] of pairs(requestsIn(live.latest) ?? {}))
+			store.platform.warn(undefinedEscrow(store.name, key, Name));
+	};
 	private readonly autosave: Autosave;
 	private readonly flushes: Autosave;
 
@@ -166,6 +174,7 @@ export class DriverParts<T extends object> {
 			},
 			onReacquire: hears.onReacquire,
 			onBarred: hears.onBarred,
+			onRequests: (session) => this.onRequests(session),
 		});
 	}
 

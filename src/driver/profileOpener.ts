@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { LocklessProfiles } from "../lockless/locklessProfiles";
 import { withCommittedMessages } from "../recovery/boundMessages";
 import { ClearingContext } from "../recovery/context";
+import { requestsIn } from "../record/openRequests";
 import { err, ok, Result } from "../result";
 import { Acquirer, LockRequest, LAST_TRY_SECONDS } from "../session/acquirer";
 import { Autosave } from "../session/autosave";
@@ -36,6 +37,8 @@ export interface OpenerParts<T extends object> {
 	readonly onReacquire: (session: Session<T>, failure: BatonError | undefined) => void;
 	/** A trade left a profile to the next load. */
 	readonly onBarred: (session: Session<T>) => void;
+	/** As `DriverParts.onRequests`. */
+	readonly onRequests: (session: Session<T>) => void;
 }
 
 /** One request to open a key. */
@@ -235,6 +238,9 @@ export class ProfileOpener<T extends object> {
 			slot = free;
 			slot.session = session;
 			autosave.add(session.writes);
+			// In the next frame, when the game has the profile.
+			if (requestsIn(session.live.latest) !== undefined)
+				context.store.platform.task.delay(0, () => this.parts.onRequests(session));
 		};
 		const owner: SessionOwner = {
 			unwanted: () => this.unwantedAgain(session),

@@ -1,4 +1,4 @@
-import { withTemplate, withWholeLists } from "../frontEnd/entry";
+import { gameDataIn, withTemplate, withWholeLists } from "../frontEnd/entry";
 import { copyOf } from "./copy";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
@@ -60,7 +60,7 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	) {
 		const { UserIds, RobloxMetaData } = fieldsOf(record);
 		this.Key = _baton.key;
-		this.Data = record.Data as T;
+		this.Data = (_baton.session !== undefined ? record.Data : gameDataIn(record.Data)) as T;
 		this.UserIds = [...UserIds];
 		this.RobloxMetaData = copyOf(RobloxMetaData) as M;
 		this.KeyInfo = info as DataStoreKeyInfo;

@@ -1,4 +1,14 @@
-import { Carried, GlobalUpdates, unescapeOdd, updatesOf, withFields, withTemplate } from "../frontEnd/entry";
+import {
+	Carried,
+	GlobalUpdates,
+	OpenRequests,
+	requestsIn,
+	unescapeOdd,
+	updatesOf,
+	withFields,
+	withRequests,
+	withTemplate,
+} from "../frontEnd/entry";
 import { changedFields } from "./fields";
 import { storedCopy } from "./normalize";
 import { Stored } from "./rawStore";
@@ -20,6 +30,8 @@ export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
 	/** `SessionLoadCount` when the record was read. */
 	private readonly loads?: number;
+	/** Of a view: the requests that its data have paid for. They are stored together again. */
+	private readonly requests?: OpenRequests;
 
 	public constructor(
 		public readonly context: StoreContext,
@@ -28,6 +40,7 @@ export abstract class ProfileHost {
 		public readonly session: Session | undefined,
 	) {
 		this.loads = record.MetaData?.SessionLoadCount;
+		this.requests = session === undefined ? requestsIn(record.Data) : undefined;
 	}
 
 	public abstract fields(): Carried;
@@ -59,7 +72,7 @@ export abstract class ProfileHost {
 		const data = this.data();
 		if (!typeIs(data, "table")) error(`Baton: Data of "${key}" must be a table`, 3);
 		const report = library.reporter(id.name, key);
-		const Data = storedCopy(data, report);
+		const Data = withRequests(storedCopy(data, report), this.requests);
 		const fields = unescapeOdd(changedFields(this.fields(), {}, library.platform, report) ?? {}) as Carried;
 		const now = library.platform.time();
 		context.records.overwrite(key, this.loads, (record) =>

@@ -1,4 +1,15 @@
-import { FrontSession, LateChanges, SignalConnection, TIMES, Waiter, withWholeLists } from "../frontEnd/entry";
+import {
+	FrontSession,
+	LateChanges,
+	OpenRequests,
+	SignalConnection,
+	TIMES,
+	valueOf,
+	Waiter,
+	withWholeLists,
+} from "../frontEnd/entry";
+import { Checkpoint } from "./checkpoint";
+import { decide, refuseWhileDeciding } from "./deciding";
 import { LateFields } from "./lateFields";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
@@ -114,8 +125,8 @@ export class Session implements Scanned {
 		if (this.phase !== "active") return;
 		this.planSave(1);
 		this.host.beforeSave();
-		// The originals make a try for each call, however often the last ones have failed.
-		if (isAsked && this.isActive()) this.core.retrySoon(this.late);
+		// The originals make a try for each save, however often the last ones have failed.
+		if (this.isActive()) this.core.retrySoon(this.late);
 		this.saves.ask(isAsked || this.host.listens("after") || this.isScannedAtSaves());
 	}
 
@@ -218,6 +229,27 @@ export class Session implements Scanned {
 	public dropOutcome(): void {
 		this.core.unstage();
 		this.snapshots.forget();
+	}
+
+	/** The open escrow requests that go with the game's tables. */
+	public requests(): OpenRequests | undefined {
+		return this.snapshots.requests();
+	}
+
+	/**
+	 * Lets `change` alter `Data` in place, and return the requests that go with it from then on. If it returns none, or throws,
+	 * `Data` is as before. Does not yield. Throws what it throws.
+	 */
+	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined): void {
+		const { platform } = this.context.library;
+		refuseWhileDeciding(platform, what, 0);
+		const data = this.host.data();
+		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
+		const checkpoint = new Checkpoint([data]);
+		const ran = decide(platform, () => change(data));
+		if (ran.ok && ran.value !== undefined) return this.snapshots.setRequests(ran.value);
+		checkpoint.restore();
+		valueOf(ran, `the function given to ${what}`, 0);
 	}
 
 	private isScannedAtSaves(): boolean {

@@ -1,4 +1,4 @@
-import { Carried, escapeOdd, FrontSession, Platform, RawRecord } from "../frontEnd/entry";
+import { Carried, escapeOdd, FrontSession, OpenRequests, Platform, RawRecord, unescapeOdd } from "../frontEnd/entry";
 import { changedFields, fieldsOf } from "./fields";
 import { Mirror } from "./mirror";
 import { Report, TOO_LARGE } from "./report";
@@ -17,9 +17,12 @@ export class Snapshots {
 	public data: object;
 	private fields: Carried;
 	private carried?: Carried;
+	/** Those that go with the game's tables as they are now, escaped. */
+	private pending?: OpenRequests;
 	private readonly mirror: Mirror;
 	private isTooLarge = false;
-	private isForgotten = false;
+	/** Whether the core lacks the last snapshot, or the requests have changed since. */
+	private isOutdated = false;
 	/** Set by {@link seal}. */
 	private wasRefused?: boolean;
 
@@ -30,6 +33,7 @@ export class Snapshots {
 		private readonly report: Report,
 	) {
 		this.data = core.latest();
+		this.pending = core.requests();
 		this.fields = escapeOdd(fieldsOf(record)) as Carried;
 		this.mirror = new Mirror(this.data, (snapshot, before) => core.accepts(snapshot, before), report);
 	}
@@ -39,20 +43,30 @@ export class Snapshots {
 		return this.mirror.open();
 	}
 
+	public requests(): OpenRequests | undefined {
+		return unescapeOdd(this.pending) as OpenRequests | undefined;
+	}
+
+	/** The next snapshot has these open requests. */
+	public setRequests(requests: OpenRequests): void {
+		this.pending = escapeOdd(requests) as OpenRequests;
+		this.isOutdated = true;
+	}
+
 	/** Stages a snapshot, if the tables have changed and can be stored. */
 	public take(tables: Tables): void {
 		const data = this.mirror.scan(tables.data());
 		// Processed messages and purchase tags must not be stored without their effect.
 		if (this.mirror.isStale || this.isTornDown(data)) return;
 		const changed = changedFields(tables.fields(), this.fields, this.platform, this.report);
-		if (data === this.data && changed === undefined && !this.isForgotten) return;
-		this.isForgotten = false;
+		if (data === this.data && changed === undefined && !this.isOutdated) return;
+		this.isOutdated = false;
 		this.data = data;
 		if (changed !== undefined) {
 			this.fields = { ...this.fields, ...changed };
 			this.carried = { ...this.carried, ...changed };
 		}
-		this.isTooLarge = !this.core.stage(data, { CKCarried: this.carried });
+		this.isTooLarge = !this.core.stage(data, { CKCarried: this.carried, CKEscrow: this.pending });
 		if (this.isTooLarge) this.report("Data", TOO_LARGE, "skipped");
 	}
 
@@ -63,7 +77,7 @@ export class Snapshots {
 
 	/** The core has not kept the last snapshot. */
 	public forget(): void {
-		this.isForgotten = true;
+		this.isOutdated = true;
 	}
 
 	/** Whether {@link take} would find anything. */
@@ -71,7 +85,9 @@ export class Snapshots {
 		const data = this.mirror.scan(tables.data());
 		if (this.mirror.isStale || this.isTornDown(data)) return false;
 		return (
-			data !== this.data || changedFields(tables.fields(), this.fields, this.platform, this.report) !== undefined
+			this.isOutdated ||
+			data !== this.data ||
+			changedFields(tables.fields(), this.fields, this.platform, this.report) !== undefined
 		);
 	}
 

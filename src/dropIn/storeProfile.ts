@@ -1,4 +1,4 @@
-import { Carried, GlobalUpdate, holderOf, updatesOf } from "../frontEnd/entry";
+import { Carried, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd/entry";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
@@ -29,7 +29,7 @@ class Profile<T extends object, M> extends BaseProfile<T, M, StoreHost<T, M>> im
 		const { platform } = host.context.driver.library;
 		const { record } = stored;
 		const holder = holderOf(record);
-		this.LastSavedData = copyOf((host.session?.stored() ?? stored).record.Data as T);
+		this.LastSavedData = copyOf(gameDataIn((host.session?.stored() ?? stored).record.Data) as T);
 		this.FirstSessionTime = record.MetaData?.ProfileCreateTime ?? 0;
 		this.SessionLoadCount = record.MetaData?.SessionLoadCount ?? 0;
 		this.Session = holder !== undefined ? { PlaceId: holder[0], JobId: holder[1] } : undefined;
@@ -112,7 +112,7 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		const { handlers, profile } = this;
 		const known = new Set(this.messages.map(([id]) => id));
 		profile.KeyInfo = info as DataStoreKeyInfo;
-		profile.LastSavedData = copyOf((record.Data ?? profile.LastSavedData) as T);
+		profile.LastSavedData = copyOf((gameDataIn(record.Data) ?? profile.LastSavedData) as T);
 		this.messages = updatesOf(record)[1];
 		for (const message of this.messages) {
 			if (!known.has(message[0])) for (const handler of handlers) this.offer(message, handler);

@@ -1,14 +1,12 @@
-import { noYield, perPlatform, signed, TableChange, tradeTables, valueOf } from "../frontEnd/entry";
+import { signed, TableChange, tradeTables, valueOf } from "../frontEnd/entry";
 import { Checkpoint } from "./checkpoint";
+import { decide, refuseWhileDeciding } from "./deciding";
 import { Library } from "./library";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scanner";
 import { TradeProblem } from "./storeTypes";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
-
-/** Whether the function of a trade runs just now. */
-const deciding = perPlatform(() => ({ isOn: false }));
 
 function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost> {
 	const usage = "Baton: TradeAsync takes a list of profiles that have had a session, and a function";
@@ -47,9 +45,7 @@ class Trade implements TableChange {
 		if (!hosts.every((host) => host.isActive())) return this.stop("ended");
 		const losses = this.losses();
 		this.restore = this.checkpoint();
-		deciding(platform).isOn = true;
-		const ran = noYield(this.change, platform.task.cancel);
-		deciding(platform).isOn = false;
+		const ran = decide(platform, this.change);
 		if (!ran.ok) this.undo();
 		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
 		if (!hosts.every(({ session }) => session!.scanOutcome())) return this.stop("too_large");
@@ -87,7 +83,7 @@ class Trade implements TableChange {
 /** As `TradeAsync` of both libraries. */
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
-	if (deciding(library.platform).isOn) error("Baton: TradeAsync was called inside the function of another", 3);
+	refuseWhileDeciding(library.platform, "TradeAsync", 3);
 	if (!hosts.every((host) => host.isActive())) return $tuple(false, "ended");
 	for (const { session } of hosts) session!.completeData();
 	const tables = new Trade(library, hosts, change);

@@ -9,6 +9,7 @@ export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } 
 export { BatonError, ErrorType, signed } from "../errors";
 export { BEAT_SECONDS } from "../handoff/presence";
 export { KeyInfo, Platform, Store, TransformReturn, VersionInfo, VersionPages } from "../platform/platform";
+export { gameDataIn, OpenRequests, requestsIn, withRequests } from "../record/openRequests";
 export { Carried } from "../record/payload";
 export { withId } from "../record/transactionIds";
 export { MARKER_STORE } from "../recovery/markerStore";

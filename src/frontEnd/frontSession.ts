@@ -1,4 +1,5 @@
 import { DataGate } from "../record/dataGate";
+import { OpenRequests, requestsIn } from "../record/openRequests";
 import { Attachments } from "../record/payload";
 import { CommitSide } from "../session/commitSide";
 import { LateChanges } from "../session/lastLook";
@@ -17,7 +18,8 @@ export class FrontSession {
 	private staged?: object;
 
 	public constructor(
-		private readonly session: Session<object>,
+		/** Only for escrows. */
+		public readonly session: Session<object>,
 		private readonly gate: DataGate<object>,
 	) {
 		this.profile = session.profile;
@@ -26,6 +28,11 @@ export class FrontSession {
 	/** The latest snapshot. */
 	public latest(): object {
 		return this.gate.forGame(this.session.live.latest);
+	}
+
+	/** The open requests that go with it. */
+	public requests(): OpenRequests | undefined {
+		return requestsIn(this.session.live.latest);
 	}
 
 	/** Checks and deep-freezes a snapshot that shares most with `before`. Returns whether it can be stored. */

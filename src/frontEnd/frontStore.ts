@@ -7,13 +7,15 @@ import { serverState } from "../driver/serverState";
 import { SharingLink } from "../driver/sharingLink";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { withRequestFence } from "../record/openRequests";
 import { Carried, FIELD_CODEC, SHARED_CODEC } from "../record/payload";
 import { KeyMemory } from "../recovery/clearing";
 import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
-import { SharingTimes, TIMES } from "../sharing/format";
+import { SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { RawRecord, recordOf, withFields, withWholeLists } from "../sharing/rawRecord";
-import { ONE_TRY, WRITE_SECONDS } from "../util/retry";
+import { EndlessRetry } from "../util/backOff";
+import { DEFAULT_RETRY, ONE_TRY, WRITE_SECONDS } from "../util/retry";
 import { Subscribable } from "../util/signal";
 import { collectsOf } from "./frontServer";
 import { FrontSession } from "./frontSession";
@@ -56,7 +58,15 @@ export interface Viewed {
 /** The originals keep no room for ids or an inbox, and what they have stored has to be saved again. */
 const MOST_DATA_BYTES = VALUE_BYTES - 1024;
 
+/** The originals pause for 20 s at most, and a receipt must not wait longer for the end of an outage. */
+const RETRY: EndlessRetry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
+
 const STUDIO_AUTOSAVE_SECONDS = 86_400;
+
+/** An overwrite may bring open requests back, or end them. */
+function fenced(record: RawRecord): RawRecord {
+	return record.Meta !== undefined ? withRequestFence(record as SharedRecord) : record;
+}
 
 const ignore = (): void => {};
 
@@ -66,7 +76,8 @@ export class FrontStore {
 	public readonly times: SharingTimes;
 	/** The record of an open session has new `GlobalUpdates`. */
 	public readonly onNudge: Subscribable<[key: string]>;
-	private readonly parts: DriverParts<object>;
+	/** Only for escrows. */
+	public readonly parts: DriverParts<object>;
 	private readonly sharing: SharingLink<object>;
 
 	/** Throws if the name or scope is invalid, or this server has the store already. Does not yield. */
@@ -93,7 +104,14 @@ export class FrontStore {
 		// All play tests are one server, so that a hard Stop locks nobody out.
 		const jobId = platform.isStudio ? "Studio" : server.jobId;
 		this.parts = new DriverParts(
-			{ ...settings, codec: FIELD_CODEC, maxDataBytes: MOST_DATA_BYTES, isDropIn: true, templateOf },
+			{
+				...settings,
+				retry: RETRY,
+				codec: FIELD_CODEC,
+				maxDataBytes: MOST_DATA_BYTES,
+				isDropIn: true,
+				templateOf,
+			},
 			platform,
 			server,
 			jobId,
@@ -194,7 +212,7 @@ export class FrontStore {
 			if (after === undefined) return { report: { before, writtenAt: info?.updatedTime } };
 			const { UserIds = info?.userIds ?? [], RobloxMetaData = info?.metadata ?? {} } = after;
 			return {
-				write: withWholeLists(after),
+				write: withWholeLists(fenced(after)),
 				userIds: UserIds,
 				metadata: RobloxMetaData,
 				report: { before, after },

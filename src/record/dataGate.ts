@@ -129,7 +129,7 @@ export class DataGate<T extends object> {
 		before: unknown,
 		attached?: Attachments,
 	): Result<DeepReadonly<T>> {
-		if (!data.success || this.options.codec === undefined) return data;
+		if (!data.success || this.payloads.isBare(data.value, before, attached)) return data;
 		const closed = this.payloads.close(data.value, before, attached);
 		if ("payload" in closed) return ok(closed.payload as DeepReadonly<T>);
 		return this.refusal(key, { text: `${closed.path} ${closed.reason}`, path: closed.path });
@@ -145,6 +145,11 @@ export class DataGate<T extends object> {
 	/** The game's data in a payload, with copies of their buffers: what the game writes to them changes no profile. */
 	public forGame<D extends object>(payload: D): D {
 		return this.admission.copy(this.payloads.dataOf(payload));
+	}
+
+	/** What is attached to a payload that was let in. */
+	public attachedTo(payload: object): Attachments {
+		return this.payloads.attachedTo(payload);
 	}
 
 	/** Whether all data that it has let in are plain JSON that nobody can change: without buffers, gaps or odd numbers. */
@@ -257,7 +262,7 @@ export class DataGate<T extends object> {
 		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
 		// A migration may change its data in place.
 		const data = format === "behind" ? deepClone(Data) : Data;
-		if (data !== Data && Data !== record.Data) this.admission.allowGaps(data);
+		if (data !== Data && Data !== record.Data && this.options.codec !== undefined) this.admission.allowGaps(data);
 		const migrated = runMigrations(data, Meta.Migrations, this.options.migrations, this.platform.task.cancel);
 		if (!migrated.success) return { text: migrated.error.message };
 		return this.problemWith(this.mended(reconcile(migrated.value, this.defaults), Data, []), "data", Data);

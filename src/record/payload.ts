@@ -1,4 +1,5 @@
 import { escapeOdd, unescapeOdd } from "../data/oddValues";
+import { OpenRequests } from "./openRequests";
 
 // What has to be stored atomically with the game's data is attached to them, as a field. The result is a payload: saves,
 // tails and commits carry it without looking inside. A codec makes it, and takes it apart before the game sees anything.
@@ -18,6 +19,8 @@ export interface Carried {
 export interface Attachments {
 	/** Lasts as long as its session's lock. */
 	readonly CKCarried?: Carried;
+	/** Lasts until each is settled. So it is stored inside the data, and a codec takes it for theirs. */
+	readonly CKEscrow?: OpenRequests;
 }
 
 /** A list has no room for a named field, so its payload is the attachment alone, with the list inside. */

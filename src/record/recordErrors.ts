@@ -96,3 +96,11 @@ export function givenBack(store: string, key: string): BatonError {
 		`load it again`;
 	return new BatonError("roblox", message, { store, key, retryable: true });
 }
+
+/** What is warned of a player's open request that this server cannot settle. */
+export function undefinedEscrow(store: string, key: string, name: string): string {
+	return (
+		`Baton: "${key}" in store "${store}" has paid for a request of "${name}", which this server does not define. ` +
+		`It waits for a server that does: keep each escrow and stock defined.`
+	);
+}

@@ -1,4 +1,5 @@
 import { RecordInfo, Transform } from "../backend/backend";
+import { withRequestFence } from "./openRequests";
 import { unpackPending } from "./sharedPending";
 import { withTraffic } from "./traffic";
 import { withAllIds } from "./transactionIds";
@@ -62,6 +63,12 @@ function isHolderWrite(value: unknown): boolean {
 	return isCount(fields?.get("Turn")) && isCount(fields?.get("Seq")) && typeIs(fields?.get("Time"), "number");
 }
 
+function isEscrowState(value: unknown): boolean {
+	if (value === undefined) return true;
+	const fields = fieldsOf(value);
+	return isCount(fields?.get("Seq")) && isCount(fields?.get("Floor")) && typeIs(fields?.get("Answers"), "table");
+}
+
 function isInbox(value: unknown): boolean {
 	if (value === undefined) return true;
 	if (!typeIs(value, "table")) return false;
@@ -89,6 +96,7 @@ function metaProblem(meta: Fields | undefined): string | undefined {
 	if (known !== undefined && !isTextArray(known)) return "Meta.MessageIds is not a list of ids";
 	if (!isInbox(meta.get("Inbox"))) return "Meta.Inbox is not a list of messages";
 	if (!isHolderWrite(meta.get("Written"))) return "Meta.Written is not a turn, a number and a time";
+	if (!isEscrowState(meta.get("Escrow"))) return "Meta.Escrow is not two numbers and a table of answers";
 	// A malformed PendingTransaction is for recovery to report: the record is Baton's all the same.
 	return undefined;
 }
@@ -206,7 +214,8 @@ export function asTransform<D extends { readonly write?: StoredRecord }>(
 		const decision = decide(value, stored !== undefined ? holderWroteAt(stored, updatedTime) : updatedTime, info);
 		looked = undefined;
 		if (decision.write === undefined) return { report: decision };
-		const write = withTraffic(decision.write, stored?.Meta.Traffic, updatedTime, bytesOf?.(decision.write));
+		const fenced = withRequestFence(decision.write);
+		const write = withTraffic(fenced, stored?.Meta.Traffic, updatedTime, bytesOf?.(decision.write));
 		return {
 			write: notingHolder(write, stored, updatedTime),
 			userIds: userIds ?? info?.userIds ?? [],

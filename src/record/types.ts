@@ -80,6 +80,8 @@ export interface StoredMeta {
 	readonly ImportsMissing?: boolean;
 	/** Ids of the last restores, the newest first. */
 	readonly RestoreIds?: ReadonlyArray<string>;
+	/** Of a key that decides escrow requests. */
+	readonly Escrow?: StoredEscrow;
 	/** There are no data yet, only messages: see `inbox/sendTo.ts`. Whoever reads the record takes it for a new one. */
 	readonly IsNew?: boolean;
 }
@@ -93,6 +95,20 @@ export interface StoredMessage {
 	readonly Value?: unknown;
 	/** The transaction that sends it. The message counts once that transaction is committed and has removed this field. */
 	readonly Tx?: string;
+}
+
+/** What a shared key knows of escrow requests. Times are Unix seconds on the store's clock. */
+export interface StoredEscrow {
+	/** Grows by one with every write of an escrow. */
+	readonly Seq: number;
+	/** No request of this time or earlier is decided any more: its answer may be in the archive. */
+	readonly Floor: number;
+	/** Until when servers have booked turns. */
+	readonly Next?: number;
+	/** When a server has last begun to archive old answers. */
+	readonly Swept?: number;
+	/** By the ids of the requests. False: it was not granted, and never will be. */
+	readonly Answers: Readonly<Record<string, defined>>;
 }
 
 /** One write of a lock's holder. It says something only while the lock still has this turn and number. */

@@ -1,5 +1,6 @@
 import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
+import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
@@ -57,6 +58,18 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const own = profile as OpenProfile<D>;
 		own.watchers = [...own.watchers, watcher];
 		return () => (own.watchers = own.watchers.filter((other) => other !== watcher));
+	}
+
+	/**
+	 * As `update`, for the public call `what`. `attach` runs after `change`, and may return other attachments. Does not yield.
+	 */
+	public static updateWith<D extends object>(
+		profile: Profile<D>,
+		what: string,
+		change: (data: DeepReadonly<D>) => DeepReadonly<D>,
+		attach: () => Attachments | undefined,
+	): Result<DeepReadonly<D>> {
+		return (profile as OpenProfile<D>).apply(what, change, attach);
 	}
 
 	public constructor(
@@ -146,7 +159,11 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		return this.take(changed === before ? ok(before) : gate.admit(this.key, changed, before), before);
 	}
 
-	private apply(what: string, change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>> {
+	private apply(
+		what: string,
+		change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
+		attach?: () => Attachments | undefined,
+	): Result<DeepReadonly<T>> {
 		const { gate } = this.session.context;
 		const refusal = this.refusal(what);
 		if (refusal !== undefined) return refusal;
@@ -159,7 +176,10 @@ export class OpenProfile<T extends object> implements Profile<T> {
 			// What the function started may have released it meanwhile.
 			const closedMeanwhile = this.session.editError();
 			if (closedMeanwhile !== undefined) return err(closedMeanwhile);
-			return changed === before ? ok(before) : gate.admit(this.key, changed, before);
+			const attached = attach?.();
+			return changed === before && attached === undefined
+				? ok(before)
+				: gate.admit(this.key, changed, before, attached);
 		}, this.session.context.store.platform.task.cancel);
 		this.isUpdating = false;
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);

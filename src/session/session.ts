@@ -40,6 +40,8 @@ export interface Session<T extends object> {
 	leave(): void;
 	/** The server closes, and waits no longer for the session's commit. */
 	cut(): void;
+	/** Why an edit is refused; undefined while none is. */
+	editError(): BatonError | undefined;
 	/** Why the profile is not given out any more: it is closed, or its release waits for a commit. Else undefined. */
 	goneError(): BatonError | undefined;
 	/** Whether edits were dropped with a commit that could not finish. */

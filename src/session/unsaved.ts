@@ -1,6 +1,7 @@
 import { coarsened } from "../data/coarsen";
 import { Patch, patchOf } from "../data/patch";
 import { LostChanges } from "../errors";
+import { migrationsFor, requestsIn } from "../record/openRequests";
 import { carriedIn, listIn } from "../record/payload";
 import { PlayedWeek, StoredTail, withTail } from "../record/tail";
 import { Body, DataPart, lockOnly } from "../record/write";
@@ -114,8 +115,11 @@ export class Unsaved {
 		this.last = { data, bases, patch: P };
 		const C = bare(data) !== data && !this.ledger.isStored(data) ? carriedIn(data) : undefined;
 		const W = this.playedWeek?.();
+		// An earlier release must not take a request that only the tail has.
+		const isFenced = P !== undefined && requestsIn(data) !== undefined;
+		const M = isMigrated || isFenced ? migrationsFor(data, migrations) : undefined;
 		// The data may be those of the record, and yet have the effect of a message that the game has undone.
-		if (!isMigrated && !isMarked && messages === undefined)
+		if (M === undefined && !isMarked && messages === undefined)
 			return P !== undefined || C !== undefined || this.isListed
 				? { L: this.ledger.ranges(), P, C, W }
 				: undefined;
@@ -123,7 +127,7 @@ export class Unsaved {
 			L: this.ledger.ranges(),
 			P,
 			C,
-			M: isMigrated ? migrations : undefined,
+			M,
 			I: messages,
 			R: isMarked || undefined,
 			W,

@@ -29,6 +29,8 @@ export interface SessionWrites extends Autosaved {
 	joinTails(): void;
 	/** Whether the record may lack the latest data. */
 	hasChanges(): boolean;
+	/** The data of the last write that was answered. The record has them, or newer ones. */
+	lastStored(): object;
 	/** True until a write has removed a decided `Pending`. Its marker must be kept that long. */
 	hasDecidedPending(): boolean;
 	/** Yields until no write is at the store. */
@@ -138,6 +140,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public hasChanges(): boolean {
 		return !this.live.isStable() || this.hasUnsaved();
+	}
+
+	public lastStored(): object {
+		return this.ledger.bases[0];
 	}
 
 	/** Whether its stable data are not known to be stored. */

@@ -25,6 +25,7 @@ export const LAYERS = [
 	"replication",
 	"frontEnd",
 	"dropIn",
+	"escrow",
 	"compat",
 ];
 

@@ -72,8 +72,8 @@ test("every numbered rule of the protocol has a mutant that names it, and each m
 		.filter((rule) => !withoutMutant.includes(rule))
 		.sort();
 	const named = new Set(mutants.flatMap(({ rules }) => rules));
-	// The rules of tails have a T before the number, those of shared records an S, those of edits an E.
-	assert.deepEqual([...named].filter((rule) => !/^[TSE]/.test(rule)).sort(), numbers);
+	// The rules of tails have a T before the number, those of shared records an S, those of edits an E, those of escrows an X.
+	assert.deepEqual([...named].filter((rule) => !/^[TSEX]/.test(rule)).sort(), numbers);
 	assert.equal(new Set(mutants.map(({ name }) => name)).size, mutants.length);
 });
 

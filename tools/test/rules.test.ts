@@ -7,7 +7,7 @@ import { filesBelow, fromRoot } from "../lib/root.ts";
 import { readRuleMutants } from "../mutate/huntRules.ts";
 
 /** The numbers that can be nothing but a rule's. `4.3` may be a duration, and `S20` a server. */
-const PREFIXED = String.raw`T\d+a?\.\d+|[EI]\d+`;
+const PREFIXED = String.raw`T\d+a?\.\d+|[EIX]\d+`;
 const NUMBER = String.raw`(?:${PREFIXED}|S\d+|\d+\.\d+)\b`;
 const LIST = String.raw`${NUMBER}(?:(?:, | and | to )${NUMBER})*`;
 

@@ -1,0 +1,224 @@
+import { writableCopy } from "../data/copies";
+import { BatonError } from "../errors";
+import { StoredRequest } from "../record/openRequests";
+import { undefinedEscrow } from "../record/recordErrors";
+import { err, ok, Result } from "../result";
+import { Session } from "../session/session";
+import { Waiter } from "../util/waiter";
+import {
+	abortedRequest,
+	tooManyRequests,
+	undecidedRequest,
+	unresolved,
+	unsavedPayment,
+	unsettled,
+	Where,
+} from "./escrowErrors";
+import { FinalVerdict } from "./keyQueue";
+import { admitValue, Found, Kind } from "./kind";
+import { hasStored, Payer, Payers } from "./payer";
+import { newRequestId } from "./requestId";
+import { EscrowOutcome } from "./types";
+import { workOf } from "./work";
+
+const MOST_OPEN = 50;
+/** Seconds after the payment: until when the origin decides, and when `run` answers at the latest. */
+const DECIDE_SECONDS = 60;
+const ANSWER_SECONDS = 90;
+/** A settlement is saved within so many seconds, together with those that follow it. */
+const SETTLE_SECONDS = 5;
+/** Seconds until a save that has not stored what is waited for is asked for again. */
+const RESAVE_SECONDS = 15;
+
+type Outcome = Result<EscrowOutcome<defined>>;
+
+/** One request of one session. */
+interface Open {
+	readonly kind: Kind;
+	readonly payer: Payer;
+	readonly id: string;
+	readonly request: StoredRequest;
+}
+
+/** Takes the payments of one store's players, and settles their requests, also those that earlier sessions have left. */
+export class Clerk {
+	private readonly kinds = new Map<string, Kind>();
+	/** The requests that a thread looks after. */
+	private readonly served = new WeakMap<Session<object>, Set<string>>();
+
+	public constructor(public readonly payers: Payers) {
+		payers.parts.onRequests = (session) => this.inherit(session);
+	}
+
+	/** Adds an escrow or a stock; false if there is one of this name. Does not yield. */
+	public define(kind: Kind): boolean {
+		if (this.kinds.has(kind.name)) return false;
+		this.kinds.set(kind.name, kind);
+		for (const session of this.payers.parts.slots.sessions()) this.inherit(session, kind);
+		return true;
+	}
+
+	/** As `Escrow.run`. `target` is what the request stores beside its name and order. */
+	public run(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
+		const { store, metric } = this.payers.parts.context;
+		const { platform } = store;
+		const began = platform.clock();
+		const taken = this.take(kind, payer, target, input);
+		if (!taken.success) return taken;
+		const open = taken.value;
+		if (open === undefined) return ok({ status: "cancelled" });
+		const told = new Waiter<Outcome>(platform);
+		this.serve(open, () => this.originate(open, told));
+		const outcome = told.wait(ANSWER_SECONDS) ?? err(undecidedRequest(this.whereOf(payer), kind.name));
+		told.resolve(outcome);
+		metric("escrow.seconds", platform.clock() - began, {
+			outcome: outcome.success ? outcome.value.status : outcome.error.type,
+		});
+		return outcome;
+	}
+
+	/** The payment and its request, in one change. Undefined if `take` declines. Does not yield. */
+	private take(
+		kind: Kind,
+		payer: Payer,
+		target: Omit<StoredRequest, "Name" | "Order">,
+		input: unknown,
+	): Result<Open | undefined> {
+		const { store, gate } = this.payers.parts.context;
+		const at = this.whereOf(payer);
+		const others = payer.requests();
+		if ((others as unknown as Map<string, unknown>).size() >= MOST_OPEN) return err(tooManyRequests(at, MOST_OPEN));
+		const id = newRequestId(store);
+		let taken: Result<Open | undefined> = ok(undefined);
+		const refused = payer.change(`"take" of "${kind.name}"`, (data) => {
+			const order = admitValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
+			if (!order.success) taken = err(gate.refusals.report(order.error));
+			if (!order.success || order.value === undefined) return undefined;
+			const request: StoredRequest = { ...target, Name: kind.name, Order: order.value };
+			taken = ok({ kind, payer, id, request });
+			return { ...others, [id]: request };
+		});
+		return refused !== undefined ? err(refused) : taken;
+	}
+
+	/** Saves the payment, has the request decided, and settles it. Yields. */
+	private originate(open: Open, told: Waiter<Outcome>): void {
+		const { kind, payer, id, request } = open;
+		const { platform } = this.payers.parts.context.store;
+		const at = this.whereOf(payer);
+		const deadline = platform.clock() + DECIDE_SECONDS;
+		const isSaved = kind.keys.whileSaving(() => this.saveUntil(payer, () => hasStored(payer, id), deadline));
+		const isWanted = (): boolean => !told.resolved || !payer.session.hasEnded();
+		const found: Found | undefined = isSaved
+			? kind.decide(request, { id, isWanted }, deadline)
+			: { verdict: { kind: "closed", cause: payer.closedError() ?? unsavedPayment(at) }, key: request.Key };
+		if (found === undefined) return;
+		const { verdict, key } = found;
+		const outcome = this.outcomeOf(open, verdict);
+		// The next load settles it, unless the player comes back to this session.
+		if (payer.closedError() !== undefined) told.resolve(outcome);
+		const isSettled = this.settle(open, verdict);
+		told.resolve(outcome);
+		if (isSettled && this.saveSettlement(open) && verdict.kind === "granted") kind.keys.queueOf(key).forget(id);
+	}
+
+	private outcomeOf({ kind, payer }: Open, verdict: FinalVerdict): Outcome {
+		if (verdict.kind === "granted")
+			return ok({ status: "committed", answer: writableCopy(verdict.answer) as defined });
+		if (verdict.kind === "refused") return ok({ status: "refused" });
+		const { cause } = verdict;
+		// A fault of the game's code or data, which a game that ignores results would never see.
+		if (cause?.type === "invalid_data") this.payers.parts.context.gate.refusals.report(cause);
+		return err(abortedRequest(this.whereOf(payer), kind.name, cause));
+	}
+
+	/** Settles what earlier sessions have left; only that of one kind, if it is given. Does not yield. */
+	private inherit(session: Session<object>, only?: Kind): void {
+		const { store } = this.payers.parts.context;
+		const payer = this.payers.ofSession(session);
+		if (payer === undefined) return;
+		for (const [id, request] of pairs(payer.requests())) {
+			const kind = this.kinds.get(request.Name);
+			if (only !== undefined && kind !== only) continue;
+			if (kind === undefined || !kind.fits(request)) {
+				store.platform.warn(undefinedEscrow(store.name, session.key, request.Name));
+				continue;
+			}
+			const open: Open = { kind, payer, id, request };
+			this.serve(open, () => this.resolve(open));
+		}
+	}
+
+	/** An heir never decides: the origin may still live. Yields. */
+	private resolve(open: Open): void {
+		const { kind, payer, id, request } = open;
+		const { platform } = this.payers.parts.context.store;
+		let warnAt = platform.clock() + DECIDE_SECONDS;
+		const onSetback = (cause: BatonError): void => {
+			if (platform.clock() < warnAt) return;
+			warnAt = math.huge;
+			platform.warn(unresolved(this.whereOf(payer), kind.name, cause));
+		};
+		const verdict = kind.resolve(request, { id, onSetback, isWanted: () => !payer.session.hasEnded() });
+		if (verdict !== undefined && this.settle(open, verdict)) this.saveSettlement(open);
+	}
+
+	/** Gives or refunds, and removes the request, in one change. Yields while the session is leaving. */
+	private settle({ kind, payer, id, request }: Open, verdict: FinalVerdict): boolean {
+		const { session } = payer;
+		session.changes.until(() => payer.closedError() === undefined || session.hasEnded());
+		const others = { ...payer.requests() };
+		if (payer.closedError() !== undefined || others[id] === undefined) return false;
+		delete others[id];
+		const { give, refund } = kind.steps;
+		const step = verdict.kind === "granted" ? "give" : "refund";
+		const [fine, problem] = pcall(() =>
+			payer.change(`"${step}" of "${kind.name}"`, (data) => {
+				if (verdict.kind === "granted") give?.(data, writableCopy(request.Order), writableCopy(verdict.answer));
+				else refund?.(data, writableCopy(request.Order));
+				return others;
+			}),
+		);
+		if (fine && problem === undefined) return true;
+		this.payers.parts.context.store.platform.warn(
+			unsettled(this.whereOf(payer), kind.name, step, tostring(problem)),
+		);
+		return false;
+	}
+
+	/** Yields until the record is known to have the settlement, or the session has ended. Returns whether it has. */
+	private saveSettlement({ payer, id }: Open): boolean {
+		const { session } = payer;
+		const isStored = (): boolean => !hasStored(payer, id);
+		const { clock } = this.payers.parts.context.store.platform;
+		session.changes.until(() => isStored() || session.hasEnded(), clock() + SETTLE_SECONDS);
+		return this.saveUntil(payer, isStored, math.huge);
+	}
+
+	/** Has the player saved until `isStored`, the session's end, or `deadline`. Yields. Returns `isStored`. */
+	private saveUntil(payer: Payer, isStored: () => boolean, deadline: number): boolean {
+		const { session } = payer;
+		const { clock } = this.payers.parts.context.store.platform;
+		const isOver = (): boolean => isStored() || session.hasEnded();
+		while (!isOver() && clock() < deadline) {
+			payer.startSave();
+			session.changes.until(isOver, math.min(deadline, clock() + RESAVE_SECONDS));
+		}
+		return isStored();
+	}
+
+	/** Runs `body` in a thread of its own, unless another looks after that request of the session. Does not yield. */
+	private serve({ payer, id }: Open, body: () => void): void {
+		const served = this.served.get(payer.session) ?? new Set<string>();
+		if (served.has(id)) return;
+		this.served.set(payer.session, served.add(id));
+		workOf(this.payers.parts.context.store.platform).start(() => {
+			body();
+			served.delete(id);
+		});
+	}
+
+	private whereOf({ session }: Payer): Where {
+		return { store: this.payers.parts.context.store.name, key: session.key };
+	}
+}

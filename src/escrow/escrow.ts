@@ -1,0 +1,143 @@
+import { checkKey, checkName, KEY_BYTES } from "../backend/limits";
+import { DataDriver } from "../driver/dataDriver";
+import { DriverParts } from "../driver/driverParts";
+import { BatonError } from "../errors";
+import { err, ok, Result } from "../result";
+import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
+import { inOwnThread } from "../util/ownThread";
+import { Clerk } from "./clerk";
+import { keyKind } from "./keyKind";
+import { Kind, Steps } from "./kind";
+import { Payer, Payers, payersOf } from "./payer";
+import { shardKey } from "./shards";
+import { keysOf, perDriver, shardsBeside, STOCK_STORE } from "./sharedKeys";
+import { StockKind } from "./stockKind";
+import { Escrow, EscrowDefinition, EscrowOutcome, EscrowPlayers, Stock, StockDefinition } from "./types";
+
+const MOST_SHARDS = 500;
+
+const STEP = isA("function");
+const STEPS = { take: STEP, give: STEP, refund: STEP };
+const SHARDS = isNumber(
+	`a whole number from 1 to ${MOST_SHARDS}`,
+	(value) => value >= 1 && value <= MOST_SHARDS && value % 1 === 0,
+);
+
+const clerksOf = perDriver((): { clerk?: Clerk } => ({}));
+
+/** Checks what both kinds of definitions have. Throws at the caller of the public function `what`. */
+function checked(what: string, players: unknown, name: string, definition: object, needs: Array<string>): Payers {
+	const payers = payersOf(players);
+	if (payers === undefined)
+		error(`Baton: ${what} needs the players' DataDriver, or their store of ProfileStore or ProfileService`, 3);
+	const problem = checkName("its name", name);
+	if (problem !== undefined) error(`Baton: ${what}: ${problem}`, 3);
+	const missing = needs.find((field) => !typeIs(definition, "table") || !(field in definition));
+	if (missing !== undefined) error(`Baton: ${what} "${name}" needs a table with "${missing}"`, 3);
+	return payers;
+}
+
+/** Throws at the caller of the public function if the name is taken. */
+function define(payers: Payers, kind: Kind): Clerk {
+	const clerk = (clerksOf(payers.parts).clerk ??= new Clerk(payers));
+	if (!clerk.define(kind)) error(`Baton: an escrow or stock "${kind.name}" is defined already`, 3);
+	return clerk;
+}
+
+/** Throws at the caller of `run`. */
+function payerOf({ payers }: Clerk, { name }: Kind, profile: unknown): Payer {
+	const { store } = payers.parts.context;
+	return (
+		payers.ofProfile(profile) ??
+		error(
+			`Baton: run of "${name}" needs a profile that was loaded from store "${store.name}"; call it with a colon`,
+			3,
+		)
+	);
+}
+
+class OpenEscrow implements Escrow<object, unknown, defined> {
+	public constructor(
+		private readonly clerk: Clerk,
+		private readonly kind: Kind,
+		private readonly shared: DriverParts<object>,
+	) {}
+
+	public run(profile: unknown, key: string, input: unknown): Result<EscrowOutcome<defined>> {
+		const { clerk, kind, shared } = this;
+		const payer = payerOf(clerk, kind, profile);
+		const named = shared.keys.of(key);
+		if (!named.success) return named;
+		const { name: store } = shared.context.store;
+		if (shared.context.isClosing)
+			return err(new BatonError("profile_closed", `Baton: driver "${store}" is closing`, { store, key }));
+		if (shared.slots.get(named.value) !== undefined) return err(shared.opener.takenError(named.value)!);
+		return clerk.run(kind, payer, { Key: named.value }, input);
+	}
+}
+
+class OpenStock implements Stock<object, unknown> {
+	public constructor(
+		private readonly clerk: Clerk,
+		private readonly kind: StockKind,
+	) {}
+
+	public run(profile: unknown, input: unknown): Result<EscrowOutcome<number>> {
+		const { clerk, kind } = this;
+		const { name, shards, size } = kind;
+		const payer = payerOf(clerk, kind, profile);
+		if (shards.mismatch !== undefined) return err(shards.mismatch);
+		if (shards.open().isEmpty()) return ok({ status: "refused" });
+		// While the payment is saved.
+		kind.keys.context.store.platform.task.defer(() => shards.check());
+		const target = { Key: name, Shards: size.shards, Count: size.count };
+		return clerk.run(kind, payer, target, input) as Result<EscrowOutcome<number>>;
+	}
+
+	public left(): Result<number> {
+		const { keys, shards } = this.kind;
+		return inOwnThread(keys.context.store.platform, () => shards.left());
+	}
+}
+
+/**
+ * Defines an exchange between a player and a key of the driver `shared`, which any number of servers may use at once. The
+ * player pays first, one write of the key decides, and the goods or the refund come exactly once, even after a crash. Define it
+ * on every server before players load, and never change what `name` means. Does not yield. Throws if an argument is wrong, or
+ * these players have the name already.
+ */
+export function escrow<T extends object, Shared extends object, Input, Order, Answer>(
+	players: EscrowPlayers<T>,
+	shared: DataDriver<Shared>,
+	name: string,
+	definition: EscrowDefinition<T, Shared, Input, Order, Answer>,
+): Escrow<T, Input, Answer> {
+	if (!((shared as unknown) instanceof DataDriver))
+		error("Baton: escrow needs the DataDriver of the shared keys as its second argument", 2);
+	const payers = checked("escrow", players, name, definition, ["take", "decide"]);
+	checkOptions(`escrow "${name}"`, definition, { ...STEPS, decide: STEP }, 2);
+	const parts = shared["parts"] as unknown as DriverParts<object>;
+	const own = table.clone(definition) as unknown as Steps & { decide: (shared: object, order: unknown) => unknown };
+	const kind = keyKind(keysOf(parts), name, own, own.decide);
+	return new OpenEscrow(define(payers, kind), kind, parts) as Escrow<T, Input, Answer>;
+}
+
+/**
+ * Defines a limited item: `count` units, each with its own serial, which are never oversold. The rest is as with
+ * {@link escrow}. `name` has at most 46 bytes.
+ */
+export function stock<T extends object, Input, Order>(
+	players: EscrowPlayers<T>,
+	name: string,
+	definition: StockDefinition<T, Input, Order>,
+): Stock<T, Input> {
+	const payers = checked("stock", players, name, definition, ["count", "take"]);
+	checkOptions(`stock "${name}"`, definition, { ...STEPS, count: positiveInteger, shards: SHARDS }, 2);
+	const most = KEY_BYTES - shardKey("", MOST_SHARDS).size();
+	const problem = name.size() > most ? `it has over ${most} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
+	if (problem !== undefined) error(`Baton: stock: the name "${name}" cannot be used: ${problem}`, 2);
+	const { count, shards = 1 } = definition;
+	const steps = table.clone(definition) as unknown as Steps;
+	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
+	return new OpenStock(define(payers, kind), kind);
+}

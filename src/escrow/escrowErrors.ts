@@ -1,0 +1,88 @@
+import { BatonError, signed } from "../errors";
+import { StoredLock } from "../record/types";
+import { holderOf } from "../record/write";
+
+/** Where a request is: a player's record, or a shared key. */
+export interface Where {
+	readonly store: string;
+	readonly key: string;
+}
+
+const named = ({ store, key }: Where): string => `"${key}" in store "${store}"`;
+
+export function tooManyRequests(player: Where, most: number): BatonError {
+	const message = `Baton: ${named(player)} has ${most} open requests. Nothing was taken. Try again when some are settled.`;
+	return new BatonError("busy", message, { ...player, retryable: true });
+}
+
+/** An order or an answer cannot be stored. */
+export function unfitValue(at: Where, name: string, path: string, reason: string): BatonError {
+	const message =
+		`Baton: a request of "${name}" for ${named(at)} was not served: its ${path} ${reason}. Nothing was changed. ` +
+		`Keep orders and answers to 4 KB of plain data.`;
+	return new BatonError("invalid_data", message, { ...at, path });
+}
+
+export function failedDecide(at: Where, name: string, why: string): BatonError {
+	const message = `Baton: "decide" of "${name}" failed on ${named(at)}, so its request is refunded: ${why}`;
+	return new BatonError("invalid_data", message, at);
+}
+
+/** What is warned of a `give` or `refund` that has failed. */
+export function unsettled(player: Where, name: string, step: string, why: string): string {
+	return signed(
+		`Baton: "${step}" of "${name}" failed for ${named(player)}. The request stays open, and the next load tries ` +
+			`again: ${why}`,
+	);
+}
+
+/** What is warned of a request that an earlier session has left, while its key cannot tell. */
+export function unresolved(player: Where, name: string, cause: BatonError): string {
+	return signed(
+		`Baton: an open request of "${name}" for ${named(player)} cannot be settled yet; Baton keeps trying. ` +
+			cause.message,
+	);
+}
+
+export function loadedKey(at: Where, lock: StoredLock): BatonError {
+	const message = `Baton: server ${lock.JobId} has loaded ${named(at)} with driver.load, so it decides no request`;
+	return new BatonError("lockless_locked", message, { ...at, holder: holderOf(lock) });
+}
+
+export function unsavedPayment(player: Where): BatonError {
+	const message = `Baton: the payment of ${named(player)} was not saved in time`;
+	return new BatonError("roblox", message, { ...player, retryable: true });
+}
+
+export function crowdedOut(at: Where): BatonError {
+	return new BatonError("busy", `Baton: ${named(at)} had no turn or room for it in time`, { ...at, retryable: true });
+}
+
+/** Without a cause, the player's next session has come first. */
+export function abortedRequest(player: Where, name: string, cause: BatonError | undefined): BatonError {
+	const why = cause?.message ?? "The player's next session has called it off.";
+	const message = `Baton: the request of "${name}" for ${named(player)} is refunded. ${why}`;
+	return new BatonError("aborted", message, { ...player, cause });
+}
+
+export function undecidedRequest(player: Where, name: string): BatonError {
+	const message =
+		`Baton: whether the request of "${name}" for ${named(player)} is granted is not known yet. Do not repeat it: the ` +
+		`goods or the refund come by themselves.`;
+	return new BatonError("undecided", message, player);
+}
+
+export function otherShards(at: Where, name: string, stored: unknown, given: number): BatonError {
+	const message =
+		`Baton: the stock "${name}" was begun with ${stored} shards, and this server defines ${given}, so it sells nothing. ` +
+		`Set shards to ${stored}, or give the stock a new name.`;
+	return new BatonError("invalid_data", message, at);
+}
+
+/** What is warned of a key at which servers wait for long. `shards` is how many keys would do in its place. */
+export function overloaded(at: Where, seconds: number, shards: number): string {
+	return (
+		`Baton: ${named(at)} is overloaded: a server waits ${math.ceil(seconds)} s or more for its turn, and requests are ` +
+		`refunded after 60 s. This load needs at least ${shards} shards or keys, one for every 30 servers.`
+	);
+}

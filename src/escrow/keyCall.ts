@@ -1,0 +1,139 @@
+import { RecordInfo } from "../backend/backend";
+import { storedSize } from "../backend/throughput";
+import { BatonError } from "../errors";
+import { Entered, entryOf, Obstacle } from "../record/entry";
+import { asTransform } from "../record/shape";
+import { StoredRecord } from "../record/types";
+import { Clearing, KeyMemory, Known, Tried } from "../recovery/clearing";
+import { ClearingContext } from "../recovery/context";
+import { ok, Result } from "../result";
+import { TRY_SECONDS } from "../util/retry";
+import { loadedKey } from "./escrowErrors";
+import { Ask, Turn, turn, TurnRequest } from "./turn";
+
+/** An ask that notes which runs have granted it. */
+export interface TrackedAsk extends Ask {
+	grantedOn?: number;
+}
+
+/** What one call carries. */
+export interface Batch<A extends TrackedAsk> extends Pick<TurnRequest<A>, "asks" | "settled" | "archived"> {
+	/** After so many runs of its transform it cancels: each is a lost race, and slows the others. */
+	readonly mostRuns: number;
+}
+
+/** What a {@link KeyCall} needs. Nothing here yields. */
+export interface CallParts<A extends TrackedAsk> {
+	readonly context: ClearingContext<object>;
+	readonly key: string;
+	/** Whether this server loads the key, or has it open. */
+	readonly isLoadedHere: () => boolean;
+	readonly nextBatch: () => Batch<A>;
+	/** A call was answered. `isDone`: what `done` tells counts; otherwise it has lost its races. */
+	readonly onAnswer: (batch: Batch<A>, done: Turn<A>, isDone: boolean) => void;
+}
+
+/** Why requests are left. `isFinal`: no later turn would decide them. */
+export interface Setback {
+	readonly cause: BatonError;
+	readonly isFinal: boolean;
+}
+
+interface Run<A extends Ask> {
+	readonly write?: StoredRecord;
+	readonly done?: Turn<A>;
+	readonly entry?: Entered | Obstacle;
+	readonly isCancelled?: boolean;
+}
+
+/** Makes one server's calls of one shared key, and clears out of their way what a flush would. */
+export class KeyCall<A extends TrackedAsk> {
+	private readonly memory: KeyMemory;
+
+	public constructor(private readonly parts: CallParts<A>) {
+		this.memory = new KeyMemory(parts.context);
+	}
+
+	/** Takes one turn. Yields. */
+	public run(): Setback | undefined {
+		const { context, key } = this.parts;
+		let setback = undefined as Setback | undefined;
+		const clearing: Clearing<object> = new Clearing(context, {
+			key,
+			purpose: "flush",
+			memory: this.memory,
+			token: "",
+			goesOn: (why, { obstacle, atOnce }) => {
+				if (atOnce) return undefined;
+				const lock = obstacle !== undefined && "lock" in obstacle ? obstacle.lock : undefined;
+				setback =
+					lock !== undefined && lock.Tx !== true
+						? { cause: loadedKey({ store: context.store.name, key }, lock), isFinal: true }
+						: { cause: why, isFinal: why.retryable === false };
+				return why;
+			},
+		});
+		const result = clearing.run((known) => this.attempt(clearing, known));
+		return result.success
+			? undefined
+			: (setback ?? { cause: result.error, isFinal: result.error.retryable !== true });
+	}
+
+	private attempt(clearing: Clearing<object>, known: Known): Result<Tried<true>> {
+		const { context, key, nextBatch, onAnswer, isLoadedHere } = this.parts;
+		const { store } = context;
+		const batch = nextBatch();
+		const knowledge = isLoadedHere() ? { ...known, takeOrphan: undefined } : known;
+		const now = store.now() ?? store.platform.time();
+		let [runs, isOver] = [0, false];
+		const transform = asTransform((value, heldTime, keyInfo): Run<A> => {
+			// Its requests may be settled and forgotten by now, and would be granted again.
+			if (isOver) return {};
+			const run = this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now);
+			if (++runs > batch.mostRuns && run.write !== undefined) return { done: run.done, isCancelled: true };
+			for (const ask of run.done?.granted ?? [])
+				ask.grantedOn = math.max(ask.grantedOn ?? 0, run.done!.found.Seq);
+			return run;
+		});
+		const answer = store.update(key, TRY_SECONDS, transform);
+		isOver = true;
+		if (!answer.success) return answer;
+		const { write, done, entry, isCancelled = false } = answer.value.report;
+		if (write !== undefined && entry!.keep === undefined) {
+			clearing.reportEntered(entry!);
+			this.memory.decisions.seenClean(known.decided ?? []);
+			if (!done!.granted.isEmpty()) context.saved(key, write.Data as object);
+		}
+		if (done !== undefined) onAnswer(batch, done, !isCancelled);
+		const isBlocked = done === undefined || batch.asks.some((ask) => !done.verdicts.has(ask));
+		return ok(entry?.keep !== undefined && isBlocked ? { obstacle: entry } : { through: true });
+	}
+
+	/** Whatever is in the way of the key's data, answers can be read, fenced and forgotten. Pure. */
+	private decide(
+		value: unknown,
+		heldTime: number | undefined,
+		known: Known & { readonly keyInfo?: RecordInfo },
+		batch: Batch<A>,
+		now: number,
+	): Run<A> {
+		const { context, key } = this.parts;
+		const { gate, messages, store } = context;
+		const entry = entryOf(value, heldTime, gate.rules, known);
+		if (entry.keep === "mine" || entry.keep === "released") error("Baton: an escrow has no lock");
+		if (entry.record === undefined) return { entry };
+		const isFree = entry.keep === undefined;
+		const record = isFree
+			? { ...entry.record, Lock: undefined, Meta: { ...entry.record.Meta, ReleasedToken: undefined } }
+			: entry.record;
+		const done = turn(record, {
+			...batch,
+			now,
+			open: isFree ? () => messages.dataOf(key, record) : undefined,
+			migrations: gate.migrationNames,
+			isDirty: isFree && (entry.isSettled || entry.took !== undefined),
+			bytesOf: (each) => storedSize(store.platform.http, [each]),
+		});
+		return { write: done.write, done, entry };
+	}
+}

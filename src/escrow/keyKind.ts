@@ -1,0 +1,44 @@
+import { writableCopy } from "../data/copies";
+import { err, ok, Result } from "../result";
+import { edited } from "../session/editing";
+import { noYield } from "../util/noYield";
+import { failedDecide } from "./escrowErrors";
+import { admitValue, Kind, Steps } from "./kind";
+import { SharedKeys } from "./sharedKeys";
+import { Grant } from "./turn";
+
+/** An escrow: the game's function decides each request on the key that it names. */
+export function keyKind(
+	keys: SharedKeys,
+	name: string,
+	steps: Steps,
+	decide: (shared: object, order: unknown) => unknown,
+): Kind {
+	const { gate, store } = keys.context;
+	const { platform } = store;
+	const grantOf = (key: string, before: object, order: defined): Result<Grant | undefined> => {
+		const at = { store: store.name, key };
+		let returned: unknown;
+		const change = (draft: object): unknown => (returned = decide(draft, writableCopy(order)));
+		const ran = noYield(() => edited({ change }, gate.forGame(before), undefined), platform.task.cancel);
+		if (!ran.ok) return err(failedDecide(at, name, ran.message));
+		const answer = admitValue(platform, at, [name, "answer"], returned);
+		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
+		if (answer.value === undefined) return ok(undefined);
+		const data = gate.admit(key, ran.value, before);
+		return data.success
+			? ok({ data: data.value, answer: answer.value })
+			: err(failedDecide(at, name, data.error.message));
+	};
+	return {
+		name,
+		steps,
+		keys,
+		fits: ({ Shards }) => Shards === undefined,
+		decide: ({ Key: key, Order }, asker, deadline) => {
+			const verdict = keys.queueOf(key).ask({ ...asker, deadline, decide: (data) => grantOf(key, data, Order) });
+			return verdict !== undefined ? { verdict, key } : undefined;
+		},
+		resolve: ({ Key }, asker) => keys.queueOf(Key).ask({ ...asker, needsFence: () => true }),
+	};
+}

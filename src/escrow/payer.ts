@@ -1,0 +1,115 @@
+import { DataDriver } from "../driver/dataDriver";
+import { DriverParts } from "../driver/driverParts";
+import type { ProfileHost } from "../dropIn/profileHost";
+import type { Session as DropInSession } from "../dropIn/session";
+import type { StoreDriver } from "../dropIn/storeDriver";
+import type { StoreContext } from "../dropIn/stores";
+import { BatonError } from "../errors";
+import { OpenRequests, requestsIn } from "../record/openRequests";
+import { edited } from "../session/editing";
+import { OpenProfile } from "../session/openProfile";
+import { releasedProfile } from "../session/profileErrors";
+import { Session } from "../session/session";
+
+/** Changes a player's data in place, and returns the open requests that go with them; undefined changes nothing. */
+export type PayerChange = (data: object) => OpenRequests | undefined;
+
+/** A player's session as an escrow sees it, whichever API the game uses. Nothing here yields. */
+export interface Payer {
+	readonly session: Session<object>;
+	/** Those that go with the data that the game sees. */
+	readonly requests: () => OpenRequests;
+	/** Why it takes no change now; undefined if it does. */
+	readonly closedError: () => BatonError | undefined;
+	/** One change of the data and the requests, for the public call `what`. Throws what it throws. Returns why it failed. */
+	readonly change: (what: string, change: PayerChange) => BatonError | undefined;
+	readonly startSave: () => void;
+}
+
+/** The players of a driver or of a drop-in's store. */
+export interface Payers {
+	readonly parts: DriverParts<object>;
+	/** Of one of their profiles, open or not. Undefined for any other value. */
+	readonly ofProfile: (profile: unknown) => Payer | undefined;
+	/** Undefined if the game does not have that session. */
+	readonly ofSession: (session: Session<object>) => Payer | undefined;
+}
+
+function driverPayer(parts: DriverParts<object>, session: Session<object>): Payer {
+	const { gate, store } = parts.context;
+	return {
+		session,
+		requests: () => gate.attachedTo(session.live.latest).CKEscrow ?? {},
+		closedError: () => session.editError(),
+		change: (what, change) => {
+			let CKEscrow: OpenRequests | undefined;
+			const changed = OpenProfile.updateWith(
+				session.profile,
+				what,
+				(data) => {
+					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, undefined);
+					return CKEscrow !== undefined ? after : data;
+				},
+				() => (CKEscrow !== undefined ? { CKEscrow } : undefined),
+			);
+			return changed.success ? undefined : changed.error;
+		},
+		startSave: () => void store.platform.task.spawn(() => session.profile.save()),
+	};
+}
+
+function dropInPayer({ id }: StoreDriver, own: DropInSession): Payer {
+	const { session } = own.core;
+	const closedError = (): BatonError | undefined =>
+		own.isActive() ? session.editError() : releasedProfile({ store: id.name, key: session.key });
+	return {
+		session,
+		requests: () => own.requests() ?? {},
+		closedError,
+		change: (what, change) => {
+			const closed = closedError();
+			if (closed === undefined) own.changeWithRequests(what, change);
+			return closed;
+		},
+		startSave: () => own.save(true),
+	};
+}
+
+/** The private part of a drop-in's store or profile. That folder is not loaded for games that do not use it. */
+function hiddenIn<H>(value: unknown): Partial<H> | undefined {
+	const hidden = typeIs(value, "table") ? (value as { readonly _baton?: unknown })._baton : undefined;
+	return typeIs(hidden, "table") ? hidden : undefined;
+}
+
+/** Undefined for a value that is neither a driver nor a store of a drop-in. Does not yield. */
+export function payersOf(players: unknown): Payers | undefined {
+	if (players instanceof DataDriver) {
+		const parts = (players as DataDriver<object>)["parts"];
+		return {
+			parts,
+			ofProfile: (profile) => {
+				if (OpenProfile.commitsOf(profile)?.context !== parts.context) return undefined;
+				return driverPayer(parts, (profile as OpenProfile<object>)["session"] as unknown as Session<object>);
+			},
+			ofSession: (session) => driverPayer(parts, session),
+		};
+	}
+	const driver = hiddenIn<StoreContext>(players)?.driver;
+	if (driver === undefined) return undefined;
+	return {
+		parts: driver.core.parts,
+		ofProfile: (profile) => {
+			const { context, session } = hiddenIn<ProfileHost>(profile) ?? {};
+			return context?.driver === driver && session !== undefined ? dropInPayer(driver, session) : undefined;
+		},
+		ofSession: (session) => {
+			const own = driver.sessions.get(session.key);
+			return own?.core.session === session ? dropInPayer(driver, own) : undefined;
+		},
+	};
+}
+
+/** Whether the last answered write of a player's record has this request. Does not yield. */
+export function hasStored({ session }: Payer, id: string): boolean {
+	return requestsIn(session.writes.lastStored())?.[id] !== undefined;
+}

@@ -1,0 +1,154 @@
+import { BatonError } from "../errors";
+import { invalidRecord } from "../record/recordErrors";
+import { asTransform, shapeOf } from "../record/shape";
+import { StoredRecord } from "../record/types";
+import { err, ok, Result } from "../result";
+import { runAll } from "../util/parallel";
+import { TRY_SECONDS } from "../util/retry";
+import { SharedCall } from "../util/sharedCall";
+import { otherShards } from "./escrowErrors";
+import { SharedKeys } from "./sharedKeys";
+
+/** `left` may read so many shards a second, and save up for so many seconds. */
+const READS = { perSecond: 1, seconds: 60 };
+
+/** A shard's data. Only the first has `Shards`. */
+export interface ShardData {
+	readonly Sold: number;
+	readonly Shards?: number;
+}
+
+/** How a stock is cut up. */
+export interface StockSize {
+	readonly count: number;
+	readonly shards: number;
+}
+
+/** Shards count from 1. Pure. */
+export function shardKey(name: string, shard: number): string {
+	return `${name}/${shard}`;
+}
+
+/** The next serial of a shard that has sold so many; undefined if it has none left. Pure. */
+export function nextSerial({ count, shards }: StockSize, shard: number, sold: number): number | undefined {
+	const serial = shard + sold * shards;
+	return serial <= count ? serial : undefined;
+}
+
+/** What this server knows of the shards of one stock. Units never return, so nothing that it has seen is outdated. */
+export class Shards {
+	/** Set once the first shard has told another number of shards. */
+	public mismatch?: BatonError;
+	private isChecked = false;
+	/** By shard: how many it has sold at least. */
+	private readonly sold = new Map<number, number>();
+	private readonly checking: SharedCall<Result<undefined>>;
+	private readonly reading: SharedCall<Result<undefined>>;
+	/** The reads of `left` count as paid until then, on the platform's clock. Undefined until one has worked. */
+	private paidUntil?: number;
+
+	public constructor(
+		private readonly keys: SharedKeys,
+		private readonly name: string,
+		private readonly size: StockSize,
+	) {
+		const { platform } = keys.context.store;
+		this.checking = new SharedCall(platform, () => (this.isChecked ? ok(undefined) : this.checkNow()));
+		this.reading = new SharedCall(platform, () => this.readAll());
+	}
+
+	/** Those that are not known to be empty. Does not yield. */
+	public open(): Array<number> {
+		const open = new Array<number>();
+		for (const shard of $range(1, this.size.shards)) if (this.leftIn(shard) > 0) open.push(shard);
+		return open;
+	}
+
+	public leftIn(shard: number): number {
+		const { count, shards } = this.size;
+		return math.max(0, (count - shard).idiv(shards) + 1 - (this.sold.get(shard) ?? 0));
+	}
+
+	/** A shard has sold at least so many. Does not yield. */
+	public note(shard: number, sold: number): void {
+		this.sold.set(shard, math.max(this.sold.get(shard) ?? 0, sold));
+	}
+
+	/** Makes sure that all servers cut the stock up alike. Yields. Errors: `invalid_data`, `invalid_record`, `roblox`. */
+	public check(): Result<undefined> {
+		if (this.mismatch !== undefined) return err(this.mismatch);
+		return this.isChecked ? ok(undefined) : this.checking.ask();
+	}
+
+	/** Reads the open shards. Yields. Errors: `invalid_record`, `roblox`. */
+	public refresh(): Result<undefined> {
+		return this.reading.ask();
+	}
+
+	/** As `Stock.left`. */
+	public left(): Result<number> {
+		const now = this.keys.context.store.platform.clock();
+		const { paidUntil = -math.huge } = this;
+		if (paidUntil <= now) {
+			const from = math.max(paidUntil, now - READS.seconds);
+			// Before the reads, since many may ask in one frame. A first answer needs them in any case.
+			if (this.paidUntil !== undefined) this.paidUntil = from + this.open().size() / READS.perSecond;
+			const read = this.refresh();
+			if (!read.success) return read;
+			this.paidUntil ??= from;
+		}
+		if (this.mismatch !== undefined) return err(this.mismatch);
+		return ok(this.open().reduce((sum, shard) => sum + this.leftIn(shard), 0));
+	}
+
+	private checkNow(): Result<undefined> {
+		const { store } = this.keys.context;
+		const transform = asTransform((value): { readonly write?: StoredRecord; readonly value: unknown } => {
+			const shape = shapeOf(value);
+			if (shape.kind === "other") return { value };
+			const record =
+				shape.kind === "record" ? shape.record : { Data: { Sold: 0 }, Meta: { Turn: 0, Migrations: [] } };
+			const data = record.Data as ShardData;
+			if (data.Shards !== undefined) return { value };
+			const write = { ...record, Data: { ...data, Shards: this.size.shards } };
+			return { write, value: write };
+		});
+		const answer = store.update(shardKey(this.name, 1), TRY_SECONDS, transform);
+		const seen = answer.success ? this.see(1, answer.value.report.value) : answer;
+		if (!seen.success) return seen;
+		return this.mismatch !== undefined ? err(this.mismatch) : seen;
+	}
+
+	private readAll(): Result<undefined> {
+		const { store } = this.keys.context;
+		let result: Result<undefined> = ok(undefined);
+		const read = (shard: number): void => {
+			const found = store.readSparing(shardKey(this.name, shard), TRY_SECONDS);
+			const seen = found.success ? this.see(shard, found.value?.value) : found;
+			if (!seen.success) result = seen;
+		};
+		runAll(
+			store.platform,
+			this.open().map((shard) => () => read(shard)),
+		);
+		return result;
+	}
+
+	/** Learns from what a shard holds. Errors: `invalid_record`. */
+	private see(shard: number, value: unknown): Result<undefined> {
+		const { store } = this.keys.context;
+		const key = shardKey(this.name, shard);
+		const shape = shapeOf(value);
+		if (shape.kind === "nothing") return ok(undefined);
+		const data = shape.kind === "record" ? shape.record.Data : undefined;
+		const { Sold, Shards: stored } = (typeIs(data, "table") ? data : {}) as Partial<ShardData>;
+		if (!typeIs(Sold, "number")) return err(invalidRecord(store.name, key, "it is no shard of a stock"));
+		this.note(shard, Sold);
+		if (stored === this.size.shards) this.isChecked = true;
+		else if (stored !== undefined && this.mismatch === undefined) {
+			this.mismatch = otherShards({ store: store.name, key }, this.name, stored, this.size.shards);
+			store.platform.warn(this.mismatch.message);
+		}
+		return ok(undefined);
+	}
+}

@@ -1,0 +1,110 @@
+import { DriverParts } from "../driver/driverParts";
+import { storeBeside } from "../driver/storePlace";
+import { DataGate } from "../record/dataGate";
+import { MessageRules } from "../record/inbox/messageRules";
+import { ClearingContext } from "../recovery/context";
+import { Changes } from "../util/changes";
+import { perPlatform } from "../util/perPlatform";
+import { Archive, ARCHIVE_STORE } from "./archive";
+import { overloaded } from "./escrowErrors";
+import { KeyQueue } from "./keyQueue";
+
+export const STOCK_STORE = "CKStock";
+
+/** The wait for a turn at a key with 30 servers, and the wait from which Baton warns, in seconds. */
+const FAIR_SECONDS = 9;
+const OVERLOAD_SECONDS = 20;
+
+/** The keys of one store that decide requests. Nothing here yields unless it says so. */
+export class SharedKeys {
+	/** For the shards of a stock: how many share its load. */
+	public readonly shardCounts = new Map<string, number>();
+	private readonly queues = new Map<string, KeyQueue>();
+	/** How many payments are being saved whose requests go to this store. */
+	private saving = 0;
+	private readonly saved: Changes;
+	/** The most shards that a warning has asked for. */
+	private advised = 0;
+
+	public constructor(
+		public readonly context: ClearingContext<object>,
+		private readonly archive: Archive,
+		private readonly isLoadedHere: (key: string) => boolean,
+	) {
+		this.saved = new Changes(context.store.platform);
+	}
+
+	/** Use it at once: an idle queue is replaced. */
+	public queueOf(key: string): KeyQueue {
+		const known = this.queues.get(key);
+		if (known !== undefined) return known;
+		const queue = new KeyQueue(
+			{
+				context: this.context,
+				archive: this.archive,
+				isLoadedHere: this.isLoadedHere,
+				awaitPayments: (deadline) => this.saved.until(() => this.saving === 0, deadline),
+				onWait: (busy, seconds) => this.noteWait(busy, seconds),
+				onIdle: (idle) => this.queues.delete(idle),
+			},
+			key,
+		);
+		this.queues.set(key, queue);
+		return queue;
+	}
+
+	/** Turns wait a little for the request whose payment `save` stores. Yields as that does. */
+	public whileSaving<R>(save: () => R): R {
+		this.saving += 1;
+		const result = save();
+		this.saving -= 1;
+		// Deferred, so that the request is queued first.
+		this.context.store.platform.task.defer(() => this.saved.tell());
+		return result;
+	}
+
+	private noteWait(key: string, seconds: number): void {
+		if (seconds < OVERLOAD_SECONDS) return;
+		const { store, metric } = this.context;
+		const shards = math.ceil(((this.shardCounts.get(key) ?? 1) * seconds) / FAIR_SECONDS);
+		metric("escrow.overloaded", seconds);
+		if (shards < 2 * this.advised) return;
+		this.advised = shards;
+		store.platform.warn(overloaded({ store: store.name, key }, seconds, shards));
+	}
+}
+
+type Parts = DriverParts<object>;
+
+/** By driver, then by the function that has made it. */
+const madeOn = perPlatform(() => new Map<Parts, Map<Callback, object>>());
+
+/** Something that a driver has one of, made at first use. */
+export function perDriver<R extends object>(make: (parts: Parts) => R): (parts: Parts) => R {
+	return (parts) => {
+		const byDriver = madeOn(parts.context.store.platform);
+		const made = byDriver.get(parts) ?? new Map<Callback, object>();
+		byDriver.set(parts, made);
+		if (!made.has(make)) made.set(make, make(parts));
+		return made.get(make) as R;
+	};
+}
+
+const archiveOf = perDriver(
+	({ settings, context }) => new Archive(storeBeside(settings, context.store, ARCHIVE_STORE)),
+);
+
+/** The keys of a driver. */
+export const keysOf = perDriver(
+	(parts) => new SharedKeys(parts.context, archiveOf(parts), (key) => parts.slots.get(key) !== undefined),
+);
+
+/** The shards of the stocks that a driver's players buy from. They are records, which nobody else has to open. */
+export const shardsBeside = perDriver((parts) => {
+	const store = storeBeside(parts.settings, parts.context.store, STOCK_STORE);
+	const { platform } = store;
+	const gate = new DataGate<object>({ name: STOCK_STORE, defaults: { Sold: 0 }, migrations: [] }, platform);
+	const messages = new MessageRules(gate, platform);
+	const context = { ...parts.context, store, gate, messages, saved: () => {}, recovered: undefined };
+	return new SharedKeys(context, archiveOf(parts), () => false);
+});

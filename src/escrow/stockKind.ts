@@ -1,0 +1,94 @@
+import { StoredRequest } from "../record/openRequests";
+import { ok, Result } from "../result";
+import { runAll } from "../util/parallel";
+import { quickFor, retried } from "../util/retry";
+import { FinalVerdict } from "./keyQueue";
+import { Asker, Found, Kind, Steps } from "./kind";
+import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";
+import { SharedKeys } from "./sharedKeys";
+import { Grant } from "./turn";
+
+/** A stock: each of its shards sells its own serials, and a request goes from shard to shard until one has any. */
+export class StockKind implements Kind {
+	public readonly shards: Shards;
+	/** The shard that this server buys from. */
+	private home?: number;
+
+	public constructor(
+		public readonly keys: SharedKeys,
+		public readonly name: string,
+		public readonly steps: Steps,
+		public readonly size: StockSize,
+	) {
+		this.shards = new Shards(keys, name, size);
+		for (const shard of $range(1, size.shards)) keys.shardCounts.set(shardKey(name, shard), size.shards);
+	}
+
+	public readonly fits = ({ Shards: shards, Count }: StoredRequest): boolean =>
+		typeIs(shards, "number") && typeIs(Count, "number");
+
+	public readonly decide = (_: StoredRequest, asker: Asker, deadline: number): Found | undefined => {
+		const { shards, keys, name } = this;
+		const { platform } = keys.context.store;
+		const checked = retried(platform, quickFor(deadline - platform.clock()), () => {
+			const result = shards.check();
+			// Another try would tell the same.
+			return result.success || result.error.type === "roblox" ? result : ok(result.error);
+		});
+		const cause = checked.success ? checked.value : checked.error;
+		if (cause !== undefined) return { verdict: { kind: "closed", cause }, key: name };
+		for (let shard = this.pick(); shard !== undefined; shard = this.pick()) {
+			const [key, from] = [shardKey(name, shard), shard];
+			const verdict = keys.queueOf(key).ask({ ...asker, deadline, decide: (data) => this.sell(from, data) });
+			if (verdict === undefined) return undefined;
+			if (verdict.kind === "granted")
+				shards.note(shard, ((verdict.answer as number) - shard) / this.size.shards + 1);
+			if (verdict.kind !== "refused") return { verdict, key };
+			shards.note(shard, math.huge);
+		}
+		return { verdict: { kind: "refused" }, key: name };
+	};
+
+	public readonly resolve = ({ Shards: shards, Count }: StoredRequest, asker: Asker): FinalVerdict | undefined => {
+		const size: StockSize = { count: Count!, shards: shards! };
+		// Most often one shard has the answer, and the others need no write.
+		const looked = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
+		return looked?.kind === "granted" ? looked : this.askAll(size, asker, true);
+	};
+
+	/** The shard to ask next; undefined once all were seen empty. Yields when the last one has become empty. */
+	private pick(): number | undefined {
+		const { shards } = this;
+		// A read that fails only costs a turn at an empty shard.
+		if (this.home !== undefined && shards.leftIn(this.home) === 0 && shards.open().size() > 1) shards.refresh();
+		if (this.home !== undefined && shards.leftIn(this.home) > 0) return this.home;
+		const open = shards.open();
+		this.home = open[math.floor(this.keys.context.store.platform.random() * open.size())] ?? open.pop();
+		return this.home;
+	}
+
+	private sell(shard: number, data: object): Result<Grant | undefined> {
+		const { Sold } = data as ShardData;
+		const serial = nextSerial(this.size, shard, Sold);
+		return ok(serial !== undefined ? { data: { ...data, Sold: Sold + 1 }, answer: serial } : undefined);
+	}
+
+	/** Asks every shard for a request's answer. An empty one can grant it no more, and needs no fence. Yields. */
+	private askAll(size: StockSize, asker: Asker, fences: boolean): FinalVerdict | undefined {
+		let granted: FinalVerdict | undefined;
+		let isWhole = true;
+		const isWanted = (): boolean => granted === undefined && asker.isWanted();
+		const jobs = new Array<() => void>();
+		for (const shard of $range(1, math.min(size.shards, size.count))) {
+			const needsFence = (data: unknown): boolean =>
+				fences && nextSerial(size, shard, (data as ShardData).Sold) !== undefined;
+			jobs.push(() => {
+				const verdict = this.keys.queueOf(shardKey(this.name, shard)).ask({ ...asker, isWanted, needsFence });
+				if (verdict?.kind === "granted") granted = verdict;
+				isWhole &&= verdict !== undefined;
+			});
+		}
+		runAll(this.keys.context.store.platform, jobs);
+		return granted ?? (isWhole ? { kind: "closed" } : undefined);
+	}
+}

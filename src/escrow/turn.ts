@@ -1,0 +1,183 @@
+import { BatonError } from "../errors";
+import { Delivered, withDelivered } from "../record/inbox/inbox";
+import { StoredEscrow, StoredRecord } from "../record/types";
+import { Result } from "../result";
+import { timeOf } from "./requestId";
+
+/** New requests wait while a key's answers take so many bytes. */
+export const ANSWER_BYTES = 32 * 1024;
+/** What an answer takes beside its value, in bytes. */
+const FRAME_BYTES = 22;
+/** About what a record takes beside its data and answers. */
+const META_BYTES = 1000;
+/** Answers are archived at this age, by one server in so many seconds, and so many at once. */
+const SWEEP = { ageSeconds: 180, periodSeconds: 10, most: 50 };
+/** A turn lasts `seconds`, or as long as the key's quota needs for the record. None is booked further ahead. */
+const PACE = { seconds: 0.3, bytesPerSecond: 55_000, aheadSeconds: 45 };
+
+const UNUSED: StoredEscrow = { Seq: 0, Floor: 0, Answers: {} };
+
+/** What `decide` has made of the key's data. */
+export interface Grant {
+	readonly data: object;
+	readonly answer: defined;
+}
+
+/** One request, as one key gets it. With neither function it only looks for the answer. */
+export interface Ask {
+	readonly id: string;
+	/** Of the origin, until it gives up. Undefined from it is a refusal. */
+	readonly decide?: (data: object) => Result<Grant | undefined>;
+	/** Of an heir: whether the origin could still be granted on these data. */
+	readonly needsFence?: (data: unknown) => boolean;
+	/** The highest `Seq` on which a run has granted it. That run may yet land. */
+	readonly grantedOn?: number;
+}
+
+/** `closed`: it is not granted, and not for `decide`'s sake. `forgotten`: the archive has to tell. */
+export type Verdict =
+	| { readonly kind: "granted"; readonly answer: defined }
+	| { readonly kind: "refused" | "forgotten" }
+	| { readonly kind: "closed"; readonly cause?: BatonError };
+
+/** All that one server has for one key. */
+export interface TurnRequest<A extends Ask> {
+	readonly asks: ReadonlyArray<A>;
+	/** Ids whose settlement is stored, and ids whose answers are in the archive. */
+	readonly settled: ReadonlyArray<string>;
+	readonly archived: ReadonlyArray<string>;
+	/** Unix seconds on the store's clock. */
+	readonly now: number;
+	/** The key's data with its waiting messages, migrated and checked. Left out while something is in the way. */
+	readonly open?: () => Result<Delivered>;
+	readonly migrations: ReadonlyArray<string>;
+	/** Whether the record has to be written in any case. */
+	readonly isDirty: boolean;
+	readonly bytesOf: (value: unknown) => number;
+}
+
+export interface Turn<A extends Ask> {
+	readonly write?: StoredRecord;
+	/** They count once the call is answered. An ask without one waits. */
+	readonly verdicts: ReadonlyMap<A, Verdict>;
+	/** Those that this very write grants, and the state that it rests on. */
+	readonly granted: ReadonlyArray<A>;
+	readonly found: StoredEscrow;
+	readonly answerBytes: number;
+	/** The old answers that this server is to archive. */
+	readonly claimed?: ReadonlyMap<string, defined>;
+}
+
+/** The record while a turn changes it. */
+class Draft<A extends Ask> {
+	public readonly answers: Map<string, defined>;
+	public readonly granted = new Array<A>();
+	public floor: number;
+	public bytes: number;
+	public writes: boolean;
+	public isFull = false;
+	/** The key's data after the grants so far. */
+	public delivered?: Delivered;
+	private opened?: Result<Delivered>;
+
+	public constructor(
+		private readonly record: StoredRecord,
+		private readonly found: StoredEscrow,
+		private readonly request: TurnRequest<A>,
+	) {
+		this.answers = table.clone(found.Answers) as unknown as Map<string, defined>;
+		this.floor = found.Floor;
+		this.writes = request.isDirty;
+		for (const id of request.settled) this.remove(id);
+		for (const id of request.archived) if (this.remove(id)) this.floor = math.max(this.floor, timeOf(id));
+		this.bytes = this.answers.isEmpty() ? 0 : request.bytesOf(this.answers);
+	}
+
+	public verdictOf(ask: A): Verdict | undefined {
+		const known = this.answers.get(ask.id);
+		if (known !== undefined) return known === false ? { kind: "closed" } : { kind: "granted", answer: known };
+		if (timeOf(ask.id) <= this.floor) return { kind: "forgotten" };
+		if (ask.needsFence?.(this.record.Data) === true) this.store(ask.id, false);
+		const verdict: Verdict | undefined = ask.decide !== undefined ? this.decided(ask) : { kind: "closed" };
+		// Only a write ends the earlier run's chance to land.
+		if (verdict !== undefined && (ask.grantedOn ?? -1) >= this.found.Seq) this.writes = true;
+		return verdict;
+	}
+
+	private decided(ask: A): Verdict | undefined {
+		const { open } = this.request;
+		if (open === undefined) return undefined;
+		this.isFull = this.bytes >= ANSWER_BYTES;
+		if (this.isFull) return undefined;
+		this.opened ??= open();
+		if (!this.opened.success) return { kind: "closed", cause: this.opened.error };
+		const before = this.delivered ?? this.opened.value;
+		const grant = ask.decide!(before.data as object);
+		if (!grant.success) return { kind: "closed", cause: grant.error };
+		if (grant.value === undefined) return { kind: "refused" };
+		this.delivered = { data: grant.value.data, taken: before.taken };
+		this.store(ask.id, grant.value.answer);
+		this.granted.push(ask);
+		return { kind: "granted", answer: grant.value.answer };
+	}
+
+	private store(id: string, answer: defined): void {
+		this.answers.set(id, answer);
+		this.bytes += FRAME_BYTES + (typeIs(answer, "boolean") ? 5 : this.request.bytesOf(answer));
+		this.writes = true;
+	}
+
+	private remove(id: string): boolean {
+		const wasThere = this.answers.delete(id);
+		this.writes ||= wasThere;
+		return wasThere;
+	}
+}
+
+function oldAnswers(answers: ReadonlyMap<string, defined>, now: number): Map<string, defined> | undefined {
+	const old = new Map<string, defined>();
+	let count = 0;
+	for (const [id, answer] of answers) {
+		if (timeOf(id) >= now - SWEEP.ageSeconds) continue;
+		old.set(id, answer);
+		if (++count === SWEEP.most) break;
+	}
+	return count > 0 ? old : undefined;
+}
+
+/**
+ * One server's turn at a shared key: forgets what may be forgotten, answers its requests, and books its next turn.
+ *
+ * Harmless when it runs again: a grant is stored with its answer, which is then repeated. Its caller must not let it run after
+ * the call has returned, since the answer may be forgotten by then. Pure, if the functions of `request` are.
+ */
+export function turn<A extends Ask>(record: StoredRecord, request: TurnRequest<A>): Turn<A> {
+	const { now } = request;
+	const found = record.Meta.Escrow ?? UNUSED;
+	const draft = new Draft(record, found, request);
+	const verdicts = new Map<A, Verdict>();
+	for (const ask of request.asks) {
+		const verdict = draft.verdictOf(ask);
+		if (verdict !== undefined) verdicts.set(ask, verdict);
+	}
+	// A key that is full of abandoned answers has no other write.
+	const maySweep = (draft.writes || draft.isFull) && math.abs(now - (found.Swept ?? 0)) > SWEEP.periodSeconds;
+	const claimed = maySweep ? oldAnswers(draft.answers, now) : undefined;
+	const outcome = { verdicts, granted: draft.granted, found, answerBytes: draft.bytes, claimed };
+	if (!draft.writes && claimed === undefined) return outcome;
+	const { delivered } = draft;
+	const changed = delivered !== undefined ? withDelivered(record, delivered) : record;
+	const seconds = math.max(
+		PACE.seconds,
+		(request.bytesOf(changed.Data) + draft.bytes + META_BYTES) / PACE.bytesPerSecond,
+	);
+	const Escrow: StoredEscrow = {
+		Seq: found.Seq + 1,
+		Floor: draft.floor,
+		Next: math.clamp(found.Next ?? 0, now, now + PACE.aheadSeconds) + seconds,
+		Swept: claimed !== undefined ? math.floor(now) : found.Swept,
+		Answers: draft.answers as unknown as StoredEscrow["Answers"],
+	};
+	const Migrations = delivered !== undefined ? request.migrations : changed.Meta.Migrations;
+	return { ...outcome, write: { ...changed, Meta: { ...changed.Meta, Migrations, Escrow } } };
+}

@@ -1,0 +1,39 @@
+import { serverState } from "../driver/serverState";
+import { Platform } from "../platform/platform";
+import { Changes } from "../util/changes";
+import { perPlatform } from "../util/perPlatform";
+
+/** How long a closing server waits for its requests, in seconds. The players' next servers settle what is left. */
+const CLOSE_SECONDS = 10;
+
+/** The threads of a server's escrows. */
+export class Work {
+	public isClosing = false;
+	/** Of each thread that runs: what cuts its idle waits short. */
+	private readonly running = new Set<{ readonly wake?: () => void }>();
+	private readonly ended: Changes;
+
+	public constructor(private readonly platform: Platform) {
+		this.ended = new Changes(platform);
+		serverState(platform).enter(undefined, (deadline) => {
+			this.isClosing = true;
+			for (const { wake } of table.clone(this.running)) wake?.();
+			this.ended.until(() => this.running.isEmpty(), math.min(deadline, platform.clock() + CLOSE_SECONDS));
+			// No lock rests on these writes.
+			return true;
+		});
+	}
+
+	/** Runs `body` at once, in a thread that a closing server waits for. Does not yield. */
+	public start(body: () => void, wake?: () => void): void {
+		const job = { wake };
+		this.running.add(job);
+		this.platform.task.spawn(() => {
+			body();
+			this.running.delete(job);
+			this.ended.tell();
+		});
+	}
+}
+
+export const workOf = perPlatform((platform) => new Work(platform));
