@@ -74,3 +74,12 @@ export interface ScanFigures extends Pick<CrashFigures, "lostSeconds"> {
 	/** The most that scans took of one frame. */
 	frameSeconds: number;
 }
+
+/** How the payments to a guild bank, or the buyers of a limited item, have fared. Seconds are virtual. */
+export interface EconomyFigures {
+	p95Seconds: number;
+	/** Served, until the last answer. */
+	perSecond: number;
+	served: number;
+	failed: number;
+}

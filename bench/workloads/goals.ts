@@ -1,5 +1,6 @@
 import { CrashPlan } from "./crashes";
-import { ChurnFigures, CrashFigures, OutageFigures, ScanFigures, TradeFigures } from "./figures";
+import { EconomyPlan } from "./economy";
+import { ChurnFigures, CrashFigures, EconomyFigures, OutageFigures, ScanFigures, TradeFigures } from "./figures";
 import { ScannedServer } from "./scans";
 import { TradePlan } from "./trades";
 
@@ -88,5 +89,15 @@ export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures):
 		["seconds lost", figures.lostSeconds, 4],
 		["crashes with a torn gift", figures.tornCrashes, isOrdinary ? 0 : math.huge],
 		["seconds of scanning in a frame", figures.frameSeconds, isOrdinary ? 0.025 : math.huge],
+	]);
+}
+
+/** The goals that escrows have missed. Transactions have none. */
+export function economyMisses({ by, goal }: EconomyPlan, figures: EconomyFigures): Array<string> {
+	if (by !== "escrow") return [];
+	return missed([
+		["seconds of waiting, p95", figures.p95Seconds, goal.p95Seconds],
+		["payments a second too few", (goal.perSecond ?? 0) - figures.perSecond, 0],
+		["failed requests", figures.failed, 0],
 	]);
 }

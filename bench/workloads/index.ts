@@ -4,7 +4,8 @@ import { dropIns, peers, profileService } from "../peers";
 import { Boot } from "../peers/openPeer";
 import { measureChurn } from "./churn";
 import { CrashPlan, LONG_SECONDS, measureWorkload, sessionsOf } from "./crashes";
-import { churnMisses, crashMisses, outageMisses, scanMisses, tradeMisses } from "./goals";
+import { EconomyPlan, measureEconomy } from "./economy";
+import { churnMisses, crashMisses, economyMisses, outageMisses, scanMisses, tradeMisses } from "./goals";
 import { measureOutage, OutagePlan } from "./outage";
 import { measureScans, SCANNED_SERVERS } from "./scans";
 import { measureTrades, TradePlan } from "./trades";
@@ -12,6 +13,7 @@ import { measureTrades, TradePlan } from "./trades";
 type Job =
 	| TradePlan
 	| OutagePlan
+	| EconomyPlan
 	| { readonly scanned: string; readonly crashes: number; readonly seed: number }
 	| (Omit<CrashPlan, "sessions"> & { readonly library: string; readonly crashes: number })
 	| { readonly servers: number; readonly seed: number };
@@ -19,6 +21,10 @@ type Job =
 /** Plays a job of `tools/bench`, given as JSON. Returns it with its figures and the goals that it missed. */
 export function playJob(text: string, boot: Boot): object {
 	const job = decodeJson(text) as Job;
+	if ("by" in job) {
+		const figures = measureEconomy(job);
+		return { ...job, ...figures, misses: economyMisses(job, figures) };
+	}
 	if ("servers" in job) {
 		const figures = measureChurn(job.servers, job.seed);
 		return { ...job, ...figures, misses: churnMisses(figures) };

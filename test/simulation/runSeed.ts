@@ -2,6 +2,7 @@ import { SeededRandom } from "../../kit/cloud/random";
 import { World } from "../../kit/cloud/world";
 import { Book, Violation } from "./book";
 import { playCalmCrash } from "./calmCrash";
+import { playEconomy } from "./economy/economySeed";
 import { playEveryday } from "./everydaySeed";
 import { drawSize } from "./gameSize";
 import { heal } from "./healing";
@@ -39,6 +40,8 @@ export interface SeedReport {
  * were, so that what was found in them is played again.
  */
 const FIRST_RICH = 1_000_000;
+/** Likewise, from this seed on every other main game has strict conflicts. */
+const FIRST_STRICT = 40_000_000;
 
 /** The games that every so many seeds play after their main one. An everyday game takes about as long as that. */
 const SIDE_GAMES = [
@@ -46,6 +49,7 @@ const SIDE_GAMES = [
 	{ name: "crash", every: 1, play: playCalmCrash },
 	{ name: "strained", every: 3, play: playStrained },
 	{ name: "everyday", every: 5, play: playEveryday },
+	{ name: "economy", every: 4, play: playEconomy },
 ];
 
 /** How a seed is to be played. */
@@ -90,7 +94,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	const world = new World({
 		seed,
 		profile: random.chance(0.5) ? "fast" : "live",
-		switches: drawSwitches(random.fork("switches")),
+		switches: { ...drawSwitches(random.fork("switches")), strictConflicts: seed >= FIRST_STRICT && seed % 2 === 0 },
 	});
 	const book = new Book(world);
 	const injections = new Injections(world, spared);

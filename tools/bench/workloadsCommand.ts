@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { writeTableTo } from "./document.ts";
+import { benchEconomy } from "./economy.ts";
 import { benchScans } from "./scans.ts";
 import { churnTable, headlineTable, matrixTable, titleOf } from "./showWorkloads.ts";
 import { benchTrades } from "./trades.ts";
@@ -11,11 +12,13 @@ export const WORKLOADS_USAGE = `npm run bench -- --workloads   crashes servers o
     --workload pets,rpg   --players 1,12,50   --library Baton,Baton.ProfileService,ProfileStore   --crashes 20   --seed 1   --workers 2
 npm run bench -- --churn 2000  runs so many servers in a row, and fails if what they leave behind grows
 npm run bench -- --trades  plays only the busy servers with trades, and fails if Baton misses a goal; takes --json, --write, --seed, --workers
+npm run bench -- --economy plays only the guild banks and limited drops, by escrow and by transaction; takes the same
 npm run bench -- --scans   crashes large servers on the drop-in, whose scans take time; takes the same, and --crashes`;
 
 export const WORKLOADS_OPTIONS = {
 	workloads: { type: "boolean" },
 	trades: { type: "boolean" },
+	economy: { type: "boolean" },
 	scans: { type: "boolean" },
 	workload: { type: "string" },
 	players: { type: "string" },
@@ -25,9 +28,10 @@ export const WORKLOADS_OPTIONS = {
 	churn: { type: "string" },
 } as const;
 
+type Part = "workloads" | "trades" | "economy" | "scans";
+
 type Arguments = Partial<
-	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, "workloads" | "trades" | "scans"> | "crashes", string> &
-		Record<"workloads" | "trades" | "scans" | "json" | "write", boolean>
+	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, Part> | "crashes", string> & Record<Part | "json" | "write", boolean>
 >;
 
 /** A mistake on the command line. */
@@ -44,7 +48,7 @@ function names(flag: string, text: string | undefined, known: ReadonlyArray<stri
 	return text?.split(",");
 }
 
-/** Runs `--workloads`, `--churn`, `--trades` and `--scans`. Returns whether every goal was met. */
+/** Runs `--workloads`, `--churn`, `--trades`, `--economy` and `--scans`. Returns whether every goal was met. */
 export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const seed = whole("seed", given.seed ?? "1");
 	const workers = whole("workers", given.workers ?? String(Math.min(2, availableParallelism())));
@@ -55,6 +59,11 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		crashes: given.crashes === undefined ? undefined : whole("crashes", given.crashes),
 	};
 	const isWhole = Object.values(filter).every((value) => value === undefined);
+	if (given.economy === true) {
+		if (!isWhole || (given.workloads ?? given.trades ?? given.scans ?? given.churn) !== undefined)
+			throw new UsageError("--economy takes only --json, --write, --seed and --workers");
+		return benchEconomy(await makeTestPlace(), { ...given, seed, workers });
+	}
 	if (given.scans === true) {
 		const { workload, library, players, workloads, trades, churn } = given;
 		if ((workload ?? library ?? players ?? workloads ?? trades ?? churn) !== undefined)

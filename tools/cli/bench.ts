@@ -5,6 +5,7 @@ import { playBench, playBusy, playCpu, playCrashes } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { writeTableTo } from "../bench/document.ts";
+import { benchEconomy } from "../bench/economy.ts";
 import { benchRecordServer, rateLines } from "../bench/recordServer.ts";
 import { benchServerScale } from "../bench/serverScale.ts";
 import { benchJson, benchMarkdown, benchTable, crashesText, markdownTable } from "../bench/show.ts";
@@ -14,7 +15,7 @@ import { textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 
-const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays servers with trades, then measures CPU
+const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays trades and escrows, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into docs/cost.md
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; takes --write
@@ -120,7 +121,8 @@ async function main(): Promise<void> {
 	const bench = await step("count requests and waits", (onProgress) =>
 		playBench(place, { seed: 1, onProgress, onLog: note }),
 	);
-	if (!(await benchTrades(place, { seed: 1, workers: 2, write, json }))) process.exitCode = 1;
+	for (const benchGoals of [benchTrades, benchEconomy])
+		if (!(await benchGoals(place, { seed: 1, workers: 2, write, json }))) process.exitCode = 1;
 	const cpu = await measureCpu(place, write);
 	if (write === true) writeTable("the requests and waits", benchMarkdown(bench));
 	const all = { ...bench, cells: [...bench.cells, ...cpu.cells] };
