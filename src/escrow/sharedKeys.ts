@@ -13,7 +13,7 @@ export const STOCK_STORE = "CKStock";
 
 /** The wait for a turn at a key with 30 servers, and the wait from which Baton warns, in seconds. */
 const FAIR_SECONDS = 9;
-const OVERLOAD_SECONDS = 20;
+const OVERLOAD_SECONDS = 30;
 
 /** The keys of one store that decide requests. Nothing here yields unless it says so. */
 export class SharedKeys {

@@ -1,5 +1,6 @@
 import { dropIn } from "./dropIn";
 import { edits } from "./edits";
+import { escrow } from "./escrow";
 import { leaving } from "./leaving";
 import { locks } from "./locks";
 import { messages } from "./messages";
@@ -28,6 +29,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...sharing,
 	...edits,
 	...dropIn,
+	...escrow,
 ];
 
 /** Breaks a place by the mutant of this name, before any other module of it is loaded. */

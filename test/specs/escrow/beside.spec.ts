@@ -1,0 +1,257 @@
+import { Boot } from "../../../bench/peers/openPeer";
+import { World } from "../../../kit/cloud/world";
+import { DataDriver, editing, httpBackend, Profile, receipts } from "../../../src";
+import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
+import { soldSerials } from "../../simulation/economy/audit";
+import { BANK, Bazaar, Counter, START_COINS, Wallet, wallet } from "../../simulation/economy/bazaar";
+import { failureOf, same } from "../assertions";
+import { RecordServer } from "../backend/recordServer";
+import { Game } from "../game";
+import { receiptOf } from "../receipts/shop";
+import { RELEASES } from "../releases/builds";
+import { answerCount, openCount, PAID, play, recordOf, Shop } from "./fixture";
+
+declare const __BATON_BOOT: Boot | undefined;
+
+const RELEASE = "47c3ce2";
+const driverOf = (shop: Bazaar) => shop.players as DataDriver<Wallet>;
+
+function oldPlayers(world: World, release: (typeof RELEASES)[number] = RELEASE, shareWith?: "ProfileStore") {
+	const driver = { name: "Players", defaults: wallet(), shareWith };
+	return new Game<Wallet>(world, { release, driver }).attach();
+}
+
+/** The bank has granted a deposit, and the player has left without the answer. */
+function leaveOpen(shop: Shop): void {
+	shop.fault("Counters", { effect: "hang", lands: true });
+	shop.startDeposit();
+	shop.world.wait(3);
+	shop.server.shutdown();
+}
+
+export = () => {
+	describe("rule X19: beside earlier releases", () => {
+		for (const release of RELEASES) {
+			it(`${release} refuses a record with an open request, and loads it once that is settled`, () =>
+				play((shop, world) => {
+					const old = oldPlayers(world, release);
+					leaveOpen(shop);
+					same(old.arrive(1).cause?.type, "outdated", "the old server's error");
+					const heir = shop.next();
+					heir.expectDeposit(true);
+					heir.server.shutdown();
+					same(old.joinUntilIn(1).profile.data.coins, START_COINS - PAID, "coins on the old server");
+				}));
+		}
+
+		for (const api of ["driver", "shareWith", "ProfileStore"] as const) {
+			it(`${RELEASE} refuses a request of ${api} that only a tail has`, () =>
+				play(
+					(shop, world) => {
+						const old = oldPlayers(world, RELEASE, api === "driver" ? undefined : "ProfileStore");
+						world.wait(20);
+						shop.fault("Players", { effect: "failBefore" });
+						shop.startDeposit();
+						world.wait(5);
+						shop.server.crash();
+						same(
+							`${openCount(world)} ${old.arrive(1).cause?.type}`,
+							"0 outdated",
+							"requests, and the error",
+						);
+						const heir = shop.next();
+						heir.expectDeposit(false);
+						same(heir.ann.data().log.d, "tr", "the steps");
+					},
+					{ api },
+				));
+		}
+
+		it(`${RELEASE} leaves a message for such a record waiting, and keeps a key's answers`, () =>
+			play((shop, world) => {
+				leaveOpen(shop);
+				const old = new Game<Wallet>(world, {
+					release: RELEASE,
+					driver: { name: "Players", defaults: wallet() },
+				});
+				old.run(() => old.driver.message("reset", wallet).send(1, true)).unwrap();
+				const defaults: Counter = { coins: 0, lots: {}, served: {} };
+				const banks = new Game<Counter>(world, { release: RELEASE, driver: { name: "Counters", defaults } });
+				banks.run(() => {
+					const bank = banks.driver.lockless(BANK).unwrap();
+					bank.update((data) => ({ ...data, lots: { hat: 1 } }));
+					bank.close().unwrap();
+				});
+				const heir = shop.next();
+				heir.expectDeposit(true);
+				same(heir.counter().lots.hat, 1, "the old server's lot");
+			}));
+
+		it(`${RELEASE} finishes the trade of a partner, and carries the request`, () =>
+			play((shop, world) => {
+				const [old, bob] = [oldPlayers(world), shop.guest(2)];
+				shop.fault("Counters", { effect: "hang", lands: true });
+				shop.startDeposit();
+				world.wait(20);
+				// After the journal, both prepares and the decision.
+				shop.fault("Players", { effect: "crashAfter", durableOnly: true, nth: 4 });
+				shop.server.spawn(() => shop.trade(shop.ann, bob, 0));
+				world.waitUntil(() => !shop.server.alive);
+				old.joinUntilIn(2);
+				shop.next().expectDeposit(true);
+			}));
+	});
+
+	it("the original ProfileStore carries an open request", () =>
+		play(
+			(shop, world) => {
+				leaveOpen(shop);
+				const server = world.startServer();
+				server.run(() => {
+					const original = __BATON_BOOT!(server, "test", "specs", "dropIn", "originalStore");
+					const store = (original as { library: ProfileStoreModule }).library.New("Players", wallet());
+					const profile = store.StartSessionAsync("Player_1");
+					profile.Data.items.push("hat");
+					profile.EndSession();
+					profile.OnAfterSave.Wait();
+				});
+				const heir = shop.next();
+				heir.expectDeposit(true);
+				same(heir.ann.data().items.join(), "hat", "the items");
+			},
+			{ api: "ProfileStore" },
+		));
+
+	it("rule X1: a migration neither sees nor drops a request", () =>
+		play((shop) => {
+			leaveOpen(shop);
+			const migrate = (data: unknown) => {
+				const { coins, log, CKEscrow } = data as Wallet & { CKEscrow?: unknown };
+				return { coins, log, items: [tostring(CKEscrow)], serials: [] };
+			};
+			const heir = new Shop(shop.world, { driver: { migrations: [{ name: "one", migrate }] } });
+			shop.world.wait(3);
+			same(`${heir.ann.data().items.join()} ${heir.ann.data().log.d}`, "nil tg", "what it saw, and the steps");
+			heir.server.shutdown();
+			same(`${openCount(shop.world)} ${recordOf(shop.world)!.Meta.Migrations.join()}`, "0 one", "the record");
+		}));
+
+	describe("a restore", () => {
+		/** The last version of each hour stays readable. */
+		const HOUR = 3700;
+
+		it("of a player brings a request back, which gets its answer while that is kept", () =>
+			play((shop, world) => {
+				leaveOpen(shop);
+				const moment = world.cloudTime();
+				world.wait(HOUR);
+				const heir = shop.next();
+				heir.server.run(() => driverOf(heir).restoreAt(1, moment, { waitForLock: true })).unwrap();
+				same(`${openCount(world)} ${recordOf(world)!.Meta.Migrations.join()}`, "1 CKEscrow:open", "the record");
+				shop.next().expectDeposit(true);
+			}));
+
+		it("of a key keeps its answers", () =>
+			play((shop, world) => {
+				shop.pay("e", shop.ann, 0);
+				world.wait(200);
+				const moment = world.cloudTime();
+				world.wait(HOUR);
+				leaveOpen(shop);
+				const admin = new Bazaar(world);
+				admin.server.run(() => admin.counters.restoreAt(BANK, moment)).unwrap();
+				same(answerCount(world), 1, "answers");
+				same(shop.next().ann.data().log.d, "tg", "the steps");
+			}));
+	});
+
+	describe("an erasure", () => {
+		it("of a player in the middle of a request brings no record back", () =>
+			play((shop, world) => {
+				shop.fault("Counters", { effect: "delay", seconds: 6, count: 1 });
+				const running = shop.startDeposit();
+				world.wait(1);
+				const admin = new Bazaar(world);
+				admin.server.run(() => driverOf(admin).erase(1)).unwrap();
+				shop.statusOf(running);
+				world.wait(200);
+				same(recordOf(world), undefined, "the record");
+			}));
+
+		it("of a key refunds its open requests", () =>
+			play((shop, world) => {
+				leaveOpen(shop);
+				const admin = new Bazaar(world);
+				admin.server.run(() => admin.counters.erase(BANK)).unwrap();
+				shop.next().expectDeposit(false);
+			}));
+	});
+
+	it("a Robux purchase during a request is stored with it, and can pay for a sword", () =>
+		play((shop, world) => {
+			const grant = editing((data: Wallet) => data.items.push("ticket"));
+			const process = receipts(driverOf(shop), { [receiptOf().ProductId]: grant });
+			shop.fault("CKStock", { effect: "hang", lands: true, nth: 2 });
+			shop.startSword();
+			const decision = shop.server.run(() => process({ ...receiptOf(), PlayerId: 1 }));
+			same(decision, Enum.ProductPurchaseDecision.PurchaseGranted, "the decision");
+			world.wait(3);
+			shop.server.crash();
+			const { items, serials } = shop.next().ann.data();
+			same(
+				`${items.join()} ${serials.join()} ${soldSerials(world, 1).join()}`,
+				"ticket 1 1",
+				"items and serials",
+			);
+		}));
+
+	describe("on other backends", () => {
+		it("in memory, nothing reaches a data store", () =>
+			play(
+				(shop, world) => {
+					same(
+						`${shop.pay()} ${shop.buySword()} ${shop.buySword("s2")}`,
+						"committed committed refused",
+						"all",
+					);
+					world.wait(200);
+					same(shop.counter().coins, PAID, "the bank");
+					for (const store of ["Counters", "CKStock", "CKAnswers"])
+						same(world.trace.count({ store }), 0, `calls of ${store}`);
+				},
+				{ count: 1, driver: { backend: "Memory" } },
+			));
+
+		it("on the record server, a crash after the grant loses nothing, also once the answer is archived [long]", () =>
+			play((first, world) => {
+				first.server.shutdown();
+				const url = "https://records.example/v1";
+				world.services.web.serve(url, new RecordServer().handle);
+				const options = { count: 2, driver: { backend: httpBackend({ url }) } };
+				const shop = new Shop(world, options);
+				same(shop.buySword("s1"), "committed", "the first sale");
+				const profile = shop.ann.profile as Profile<Wallet>;
+				profile.onChanged.connect(({ log }) => log.d === "tg" && shop.server.crash());
+				shop.startDeposit();
+				world.wait(200);
+				const other = new Bazaar(world, options);
+				const bob = other.guest(2);
+				other.server.run(() => other.deposit.run(bob.profile, BANK, { tag: "b", coins: 0 })).unwrap();
+				world.wait(20);
+				const heir = new Shop(world, options);
+				world.wait(5);
+				same(`${heir.ann.data().log.d} ${heir.counter().served.d}`, "tg 1", "steps and times served");
+				same(heir.server.run(() => heir.sword.left()).unwrap(), 1, "units left");
+				for (const store of ["Counters", "CKStock", "CKAnswers"])
+					same(world.trace.count({ service: "DataStore", store }), 0, `calls of ${store}`);
+			}));
+	});
+
+	it("a value that is no record refunds at once, and stays", () =>
+		play((shop, world) => {
+			world.store("Counters").set(BANK, "foreign");
+			const result = shop.server.run(() => shop.deposit.run(shop.ann.profile, BANK, { tag: "d", coins: PAID }));
+			same(failureOf(result).cause?.type, "invalid_record", "the cause");
+			same(`${shop.ann.data().coins} ${world.store("Counters").get(BANK)}`, `${START_COINS} foreign`, "after");
+		}));
+};
