@@ -344,6 +344,7 @@ export class Server implements CallingServer {
 	private beforePlayersChange(): void {
 		this.dataStores.beforePlayersChange();
 		this.world.services.beforePlayersChange();
+		this.world.census.clear();
 	}
 
 	private die(how: string): void {

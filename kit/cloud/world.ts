@@ -74,6 +74,9 @@ export class World {
 	private bodyFailure: string | undefined;
 	private lastTraceback: { cause: unknown; traceback: string } | undefined;
 
+	/** What {@link playersOn} has counted, since every request asks. A server clears it when its players change. */
+	public readonly census = new Map<boolean, number>();
+
 	public constructor(public readonly options: WorldOptions = {}) {
 		this.scheduler = options.scheduler ?? new Scheduler();
 		this.moments = new Moments(this.scheduler);
@@ -210,8 +213,17 @@ export class World {
 
 	/** Players online, on all servers. */
 	public playersOnline(): number {
-		let count = this.switches.otherPlayers;
-		for (const server of this.servers) if (server.alive) count += server.playerCount();
+		return this.switches.otherPlayers + this.playersOn(false) + this.playersOn(true);
+	}
+
+	/** The players on its live servers, or on those in Studio. */
+	public playersOn(isStudio: boolean): number {
+		const known = this.census.get(isStudio);
+		if (known !== undefined) return known;
+		let count = 0;
+		for (const server of this.servers)
+			if (server.alive && server.isStudio === isStudio) count += server.playerCount();
+		this.census.set(isStudio, count);
 		return count;
 	}
 

@@ -1,3 +1,4 @@
+import pLimit from "p-limit";
 import type { EconomyFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
 import { writeTableTo } from "./document.ts";
@@ -64,13 +65,15 @@ export async function benchEconomy(place: string, { seed, workers, write, json }
 		(row.profiles === "standIns" ? ["escrow"] : ["escrow", "transaction"]).map((by) => ({ ...row, by, seed })),
 	);
 	const results: Array<Result> = [];
-	await step("play banks and drops", (progress) =>
-		playJobs<Result>(place, jobs, workers, (result) => {
+	await step("play banks and drops", async (progress) => {
+		const onResult = (result: Result): void => {
 			results.push(result);
 			progress(`${results.length}/${jobs.length} ${result.title}`);
 			for (const miss of result.misses) note(`missed by ${result.title}: ${miss}`);
-		}),
-	);
+		};
+		// A VM for each, since the largest fills most of its heap.
+		await pLimit(workers).map(jobs, (job) => playJobs<Result>(place, [job], 1, onResult));
+	});
 	const cell = ({ title }: Row, way: string): string =>
 		cellOf(results.find((result) => result.title === title && result.by === way));
 	const table = markdownTable([

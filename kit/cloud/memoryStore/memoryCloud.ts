@@ -19,10 +19,7 @@ export class MemoryCloud {
 
 	/** Players online now. To be asked before their number changes, too: the quota goes by the most there were. */
 	public users(): number {
-		let count = this.isStudio ? 0 : this.world.switches.otherPlayers;
-		for (const server of this.world.servers) {
-			if (server.alive && server.isStudio === this.isStudio) count += server.playerCount();
-		}
+		const count = (this.isStudio ? 0 : this.world.switches.otherPlayers) + this.world.playersOn(this.isStudio);
 		this.mostUsers = math.max(this.mostUsers, count);
 		return count;
 	}
