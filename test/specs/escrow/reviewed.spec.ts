@@ -1,0 +1,212 @@
+import { escrow } from "../../../src";
+import { ownedTasks } from "../../../src/platform/ownedTasks";
+import { APIS, BANK, Bazaar, Counter, START_COINS, Wallet, wallet } from "../../simulation/economy/bazaar";
+import { must, same } from "../assertions";
+import { Game } from "../game";
+import { answerCount, openCount, PAID, play, recordOf, Shop } from "./fixture";
+
+/** The bank has granted a deposit, and the player has left without the answer. */
+function leaveOpen(shop: Shop): void {
+	shop.fault("Counters", { effect: "hang", lands: true });
+	shop.startDeposit();
+	shop.world.wait(3);
+	shop.server.shutdown();
+}
+
+/** An escrow whose order and answer are buffers. */
+function ofBuffers({ players, counters }: Bazaar) {
+	return escrow<Wallet, Counter, buffer, { bytes: buffer }, buffer>(players, counters, "bytes", {
+		take: (_, bytes) => ({ bytes }),
+		decide: (_, { bytes }) => buffer.fromstring(`${buffer.tostring(bytes)}!`),
+		give: (data, { bytes }, answer) => data.items.push(`${buffer.tostring(bytes)} ${buffer.tostring(answer)}`),
+	});
+}
+
+export = () => {
+	it("47c3ce2 does not drop a request that was made in the frame of a trade [long]", () => {
+		for (const nth of $range(1, 6))
+			play((shop, world) => {
+				const driver = { name: "Players", defaults: wallet() };
+				const [old, bob] = [new Game<Wallet>(world, { release: "47c3ce2", driver }).attach(), shop.guest(2)];
+				world.wait(20);
+				shop.fault("Players", { effect: "crashAfter", durableOnly: true, nth });
+				shop.startDeposit();
+				shop.server.spawn(() => shop.trade(shop.ann, bob, 5));
+				world.wait(10);
+				shop.server.crash();
+				world.wait(20);
+				for (const user of [2, 1]) old.arrive(user);
+				for (const player of old.server.players())
+					old.run(() => {
+						const loaded = old.driver.waitForProfile(player);
+						if (loaded.success) loaded.value.update(({ coins, log }) => ({ ...wallet(), coins, log }));
+					});
+				old.server.shutdown();
+				const heir = shop.next();
+				const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
+				same(coins, 2 * START_COINS, `all coins after a crash at write ${nth}`);
+			});
+	});
+
+	for (const api of APIS) {
+		it(`on ${api}, an heir gets buffers of the order and the answer as they were`, () =>
+			play(
+				(shop, world) => {
+					const [made, bytes] = [ofBuffers(shop), buffer.fromstring("abc")];
+					shop.fault("Counters", { effect: "hang", lands: true });
+					shop.start(() => made.run(shop.ann.profile, BANK, bytes));
+					buffer.writestring(bytes, 0, "xyz");
+					world.wait(3);
+					shop.server.shutdown();
+					const heir = new Shop(world, { api });
+					heir.server.run(() => ofBuffers(heir));
+					world.wait(5);
+					same(heir.ann.data().items.join(), "abc abc!", "the goods");
+				},
+				{ api },
+			));
+
+		it(`on ${api}, a request is settled although its script is destroyed`, () =>
+			play(
+				(shop, world) => {
+					const { profile } = shop.ann;
+					const first = shop.server.startScript(() =>
+						shop.deposit.run(profile, BANK, { tag: "d", coins: PAID }),
+					);
+					const second = shop.server.startScript(() => shop.sword.run(profile, { tag: "s", coins: 0 }));
+					first.destroy();
+					second.destroy();
+					world.wait(15);
+					shop.expectDeposit(true);
+					same(`${shop.ann.data().serials.join()} ${openCount(world)}`, "1 0", "serials and open requests");
+				},
+				{ api },
+				{ connect: (server) => ({ task: ownedTasks(server.task) }) },
+			));
+
+		it(`on ${api}, ten clicks a second with a leave and a return to that server keep all coins [long]`, () =>
+			play(
+				(shop, world) => {
+					for (const click of $range(1, 20)) {
+						shop.startDeposit(`d${click}`, shop.ann, 1);
+						shop.startSword(`s${click}`);
+						world.wait(0.1);
+					}
+					shop.ann.leave();
+					world.wait(0.1);
+					const back = shop.guest(1);
+					world.wait(40);
+					const { coins, serials, log } = back.data();
+					same(coins + shop.counter().coins + 7 * serials.size(), START_COINS, "all coins");
+					for (const [tag, steps] of pairs(log)) must(steps === "tg" || steps === "tr", `${tag}: ${steps}`);
+					const left = shop.server.run(() => shop.sword.left()).unwrap();
+					same(`${left + serials.size()} ${openCount(world)}`, "10 0", "all units, and open requests");
+				},
+				{ api, shards: 3 },
+			));
+
+		it(`on ${api}, a settlement on top of a trade that fails is made once [long]`, () =>
+			play(
+				(shop, world) => {
+					const bob = shop.guest(2);
+					shop.fault("Counters", { effect: "delay", seconds: 3, count: 1 });
+					shop.startDeposit();
+					world.wait(2);
+					shop.fault("Players", { effect: "failBefore", key: "Player_2", until: world.now() + 100 });
+					shop.server.spawn(() => shop.trade(shop.ann, bob, 5));
+					world.wait(200);
+					shop.server.shutdown();
+					const heir = shop.next();
+					const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
+					same(`${coins} ${heir.ann.data().log.d}`, `${2 * START_COINS} tg`, "all coins, and the steps");
+				},
+				{ api },
+			));
+
+		it(`on ${api}, a payment on top of a trade that never finishes is not granted [long]`, () =>
+			play(
+				(shop) => {
+					const bob = shop.guest(2);
+					shop.fault("Players", { effect: "failBefore", key: "Player_2" });
+					shop.server.spawn(() => shop.trade(bob, shop.ann, 500));
+					const running = shop.startDeposit("d", shop.ann, 1200);
+					const status = shop.statusOf(running);
+					shop.server.shutdown();
+					const heir = shop.next();
+					const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
+					same(`${status} ${coins} ${heir.counter().coins}`, `aborted ${2 * START_COINS} 0`, "after");
+				},
+				{ api },
+			));
+	}
+
+	it("a lockless profile of the key and an escrow on one server keep each other's changes", () =>
+		play((shop, world) => {
+			const bank = shop.server.run(() => shop.counters.lockless(BANK)).unwrap();
+			shop.server.run(() => bank.update((data) => ({ ...data, coins: data.coins + 1 })));
+			same(shop.pay(), "committed", "the status");
+			shop.server.run(() => bank.close()).unwrap();
+			same(`${shop.counter().coins} ${answerCount(world)}`, `${PAID + 1} 1`, "the bank and its answers");
+		}));
+
+	it("a request is served while its own server has the key in a transaction", () =>
+		play((shop, world) => {
+			shop.pay("e", shop.ann, 0);
+			const keys = shop.server.run(() => [BANK, "Other"].map((key) => shop.counters.lockless(key).unwrap()));
+			shop.server.spawn(() => shop.counters.transaction(keys, (all) => all.map((d) => ({ ...d, coins: 1 }))));
+			world.wait(0.1);
+			same(`${shop.pay()} ${shop.counter().coins}`, `committed ${PAID + 1}`, "the status and the bank");
+		}));
+
+	it("a server's session of the key keeps its answers", () =>
+		play((shop, world) => {
+			leaveOpen(shop);
+			const admin = new Bazaar(world);
+			admin.server.run(() => {
+				const bank = admin.counters.load(BANK).unwrap();
+				bank.update((data) => ({ ...data, lots: { hat: 1 } }));
+				bank.release().unwrap();
+			});
+			shop.next().expectDeposit(true);
+		}));
+
+	it("a payment that check refuses takes nothing", () =>
+		play(
+			(shop, world) => {
+				same(shop.pay("d", shop.ann, 987), "invalid_data", "the status");
+				world.wait(10);
+				same(`${shop.ann.data().coins} ${openCount(world)}`, `${START_COINS} 0`, "coins and open requests");
+			},
+			{ driver: { check: (data: unknown): data is object => (data as Wallet).coins !== 13 } },
+		));
+
+	it("a throttled key grants once", () =>
+		play((shop, world) => {
+			shop.fault("Counters", { effect: "throttle", until: world.now() + 20 });
+			same(shop.pay(), "committed", "the status");
+			shop.expectDeposit(true);
+		}));
+
+	it("answers are removed when a slow archive has taken them [long]", () =>
+		play((shop, world) => {
+			leaveOpen(shop);
+			const heir = shop.next();
+			world.wait(200);
+			heir.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
+			heir.pay("a");
+			heir.start(() => heir.buy.run(heir.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
+			world.wait(4.9);
+			heir.ann.leave();
+			world.wait(30);
+			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
+		}));
+
+	it("works with the API of 0.1", () =>
+		play(
+			(shop) => {
+				same(shop.pay(), "committed", "the status");
+				shop.expectDeposit(true);
+			},
+			{ driver: { api: "0.1" } as never },
+		));
+};
