@@ -1,3 +1,4 @@
+import { economy } from "./economy/cases.ts";
 import { type Check, checksOf } from "./engine/checks.ts";
 import type { Suite } from "./engine/model.ts";
 import { inbox } from "./inbox/cases.ts";
@@ -8,7 +9,7 @@ import { silence } from "./silence/cases.ts";
 import { spill } from "./spill/cases.ts";
 import { tails } from "./tails/cases.ts";
 
-export const SUITES: ReadonlyArray<Suite> = [patch, silence, inbox, kept, instant, tails, spill];
+export const SUITES: ReadonlyArray<Suite> = [patch, silence, inbox, kept, instant, tails, spill, economy];
 
 /** The checks whose names hold all of the words. */
 export function checksFor(words: ReadonlyArray<string>): Array<Check> {

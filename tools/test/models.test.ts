@@ -57,6 +57,7 @@ for (const [name, text] of [
 	["kept: tries 2, lose 0, late 0", "holds in 818 states"],
 	["inbox: an operator reverts", "holds in 1,345 states"],
 	["tails: transaction; generations 3, lose 2", "holds in 6,180 states"],
+	["economy: heirs 1, errors 1, tails", "holds in 1,635 states"],
 	["spill: without erase ", "an erased player's tail is in the spill"],
 	["patch: without allBases", "data that the player never had"],
 ] as const) {

@@ -1,0 +1,104 @@
+import type { Move } from "../engine/model.ts";
+import { copyOf } from "../engine/values.ts";
+import { type Call, type Errand, type Key, type On, ORIGIN, type Run, type World } from "./state.ts";
+
+/** What a run may make of one request. The game's `decide` may grant or refuse at every run. */
+function withRequest(on: On, run: Run, call: Call, id: number, { grantedOn }: Errand): Array<Run> {
+	const { key, replies } = run;
+	const answer = key.answers[id];
+	const isHeir = call.session !== ORIGIN;
+	replies[id] = "no";
+	if (answer === "fence") return [run];
+	if (answer === "grant" && (on.known || isHeir)) {
+		replies[id] = "give";
+	} else if (id <= key.floor) {
+		if (on.look) replies[id] = "look";
+	} else if (isHeir) {
+		if (!on.fence || key.isSoldOut) return [run];
+		key.answers[id] = "fence";
+		run.writes = true;
+	} else {
+		const granting = copyOf(run);
+		granting.key.answers[id] = "grant";
+		granting.replies[id] = "give";
+		granting.grants.push(id);
+		granting.writes = true;
+		if (on.doubt && grantedOn >= key.seq) run.writes = true;
+		if (!key.isSoldOut) return [granting, run];
+	}
+	return [run];
+}
+
+/** Everything that the transform of a call may return for a value of its key. */
+function runsOf(on: On, world: World, call: Call, key: Key): Array<Run> {
+	const { errands } = world.sessions[call.session]!;
+	const first: Run = { key: copyOf(key), replies: errands.map(() => undefined), grants: [], writes: false };
+	for (const id of call.forgotten) {
+		first.writes ||= key.answers[id] !== undefined;
+		first.key.answers[id] = undefined;
+	}
+	return call.asked.reduce(
+		(runs, id) => runs.flatMap((run) => withRequest(on, run, call, id, errands[id]!)),
+		[first],
+	);
+}
+
+function write(world: World, shard: number, key: Key): void {
+	if (world.budget.stale) world.previous[shard] = world.keys[shard];
+	world.keys[shard] = { ...key, seq: key.seq + 1 };
+}
+
+/** Whether nobody has written the key since the call's last run read it. */
+export function canLand(world: World, { run, shard }: Call): boolean {
+	return run?.key.seq === world.keys[shard]!.seq;
+}
+
+/** The store lands what a call's last run has returned, or runs its transform. `find` gives the call in any state. */
+export function storeMoves(on: On, world: World, move: Move<World>, name: string, find: (of: World) => Call): void {
+	const call = find(world);
+	const { run: last, shard } = call;
+	if (call.replies !== undefined) return;
+	if (last !== undefined && canLand(world, call)) {
+		const land = (next: World): void => {
+			write(next, shard, last.key);
+			for (const id of last.grants) next.granted[id]! += 1;
+			Object.assign(find(next), { run: undefined, replies: last.replies });
+		};
+		move(`${name} lands`, land, "sure");
+		return;
+	}
+	const stale = last === undefined ? world.previous[shard] : undefined;
+	for (const key of stale === undefined ? [world.keys[shard]!] : [world.keys[shard]!, stale]) {
+		for (const run of runsOf(on, world, call, key)) {
+			const replies = call.asked.map((id) => `, ${run.replies[id]} ${id}`).join("");
+			const change = (next: World): void => {
+				if (key === stale && --next.budget.stale! === 0) next.previous = [];
+				const { errands } = next.sessions[call.session]!;
+				for (const id of run.grants) errands[id]!.grantedOn = Math.max(errands[id]!.grantedOn, key.seq);
+				Object.assign(find(next), run.writes ? { run } : { run: undefined, replies: run.replies });
+			};
+			const label = `${name} runs on Seq ${key.seq}${replies}${run.writes ? "" : ", and writes nothing"}`;
+			move(label, change, key === stale ? "luck" : "sure");
+		}
+	}
+}
+
+/** What other servers do to a key. Any answer may count as old at any time, so nothing rests on a clock. */
+export function otherServerMoves(on: On, world: World, move: Move<World>, shard: number): void {
+	const key = world.keys[shard]!;
+	if (world.keys.length > 1 && !key.isSoldOut) {
+		move(`others buy the rest of shard ${shard}`, (next) => write(next, shard, { ...key, isSoldOut: true }));
+	}
+	key.answers.forEach((answer, id) => {
+		if (answer === "grant" && on.archive && !world.archive[id]) {
+			move(`a sweep archives ${id}`, (next) => (next.archive[id] = true));
+		} else if (answer !== undefined) {
+			move(`a sweep removes ${id} from key ${shard}`, (next) => {
+				const swept = copyOf(key);
+				swept.answers[id] = undefined;
+				if (on.floor) swept.floor = Math.max(key.floor, id);
+				write(next, shard, swept);
+			});
+		}
+	});
+}
