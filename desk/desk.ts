@@ -2,6 +2,7 @@ import {
 	BatonError,
 	checkName,
 	err,
+	gameDataIn,
 	IMPORT_ADVICE,
 	listVersions,
 	ok,
@@ -105,7 +106,7 @@ export class Desk {
 	public dataAt(who: number | string, unixSeconds: number): Result<unknown> {
 		return this.withKey(who, (key) => {
 			const found = recordAt(this.at, key, unixSeconds);
-			return found.success ? ok(found.value.record.Data) : found;
+			return found.success ? ok(gameDataIn(found.value.record.Data)) : found;
 		});
 	}
 

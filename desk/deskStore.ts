@@ -15,6 +15,7 @@ import {
 	MessageRules,
 	Messenger,
 	ok,
+	ownMigrations,
 	Platform,
 	Reach,
 	RecordRules,
@@ -121,10 +122,10 @@ export class DeskStore {
 		});
 	}
 
-	/** What a driver would work with whose game has these migrations. Does not yield. */
+	/** What a driver would work with whose game has written a record with these migrations. Does not yield. */
 	public context(migrations: ReadonlyArray<string>): ClearingContext<object> {
 		const { platform, store, markers } = this;
-		const gate = new UnknownData(store.name, migrations, platform);
+		const gate = new UnknownData(store.name, ownMigrations(migrations), platform);
 		return {
 			store,
 			markers,

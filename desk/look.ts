@@ -1,6 +1,7 @@
 import {
 	BatonError,
 	err,
+	gameDataIn,
 	holderWroteAt,
 	isAnyJournal,
 	isPointer,
@@ -11,6 +12,7 @@ import {
 	lookAt,
 	ok,
 	ONE_TRY,
+	ownMigrations,
 	RawRecord,
 	ReadRecord,
 	readThrough,
@@ -25,6 +27,7 @@ import {
 } from "../src/internal";
 import { DeskStore, LOCK_AGE } from "./deskStore";
 import { waitingUpdates } from "./globalUpdates";
+import { answersIn, OpenRequest, openRequestsIn } from "./requests";
 import { isUnmoved } from "./unmoved";
 
 /** Who has a record. All times are Unix seconds. */
@@ -79,10 +82,12 @@ export interface Look {
 	readonly fresh?: "saved" | "silent" | "untold";
 	readonly unfinished?: Unfinished;
 	readonly waiting?: ReadonlyArray<WaitingMessage>;
-	/** Described in `server/src/desk/types.ts`, as are the next two. */
+	/** Described in `server/src/desk/types.ts`, as are the rest. */
 	readonly sharing?: "shared" | "unmoved";
 	readonly forHandler?: ReadonlyArray<HandlerMessage>;
 	readonly metaTags?: object;
+	readonly requests?: ReadonlyArray<OpenRequest>;
+	readonly answers?: number;
 }
 
 export function holderOf(lock: StoredLock, wroteAt: number): Holder {
@@ -198,14 +203,17 @@ export function lookOf(desk: DeskStore, key: string, found: ReadRecord | undefin
 	const { Lock, Meta } = record;
 	const unfinished = unfinishedOf(desk, record);
 	const settled = unfinished === undefined ? ok(record.Data) : settledData(desk, key, Meta.Migrations);
+	const stored = settled.success ? settled.value : record.Data;
 	return {
 		key,
 		kind: "record",
 		problem: settled.success ? undefined : settled.error.message,
-		data: settled.success ? settled.value : record.Data,
+		data: gameDataIn(stored),
+		requests: openRequestsIn(stored),
+		answers: answersIn(record),
 		userIds,
 		writtenAt: updatedTime,
-		migrations: Meta.Migrations,
+		migrations: ownMigrations(Meta.Migrations),
 		holder: Lock !== undefined ? holderOf(Lock, holderWroteAt(record, updatedTime) ?? updatedTime) : undefined,
 		unfinished,
 		waiting: (Meta.Inbox ?? []).map(messageOf),
@@ -213,7 +221,7 @@ export function lookOf(desk: DeskStore, key: string, found: ReadRecord | undefin
 	};
 }
 
-/** The data of a record that carries a trade or transaction, as the next load finds them. Yields. */
+/** The stored data of a record that carries a trade or transaction, as the next load finds them. Yields. */
 function settledData(desk: DeskStore, key: string, migrations: ReadonlyArray<string>): Result<unknown> {
 	const context = desk.context(migrations);
 	const look = { purpose: "peek", memory: new KeyMemory(context), retry: ONE_TRY, pause: (why: BatonError) => why };

@@ -1,6 +1,7 @@
 import {
 	BatonError,
 	err,
+	gameDataIn,
 	isAmong,
 	isShared,
 	ok,
@@ -21,6 +22,7 @@ import { DeskStore } from "./deskStore";
 import { handledIds } from "./globalUpdates";
 import { toIso } from "./isoTime";
 import { Look, lookOf, metaTagsOf, partsOfId } from "./look";
+import { OpenRequest, openRequestsIn } from "./requests";
 import { takeOver } from "./takeOver";
 import { firstResult, FirstResult, keepCopy, Target } from "./undo";
 import { isUnmoved } from "./unmoved";
@@ -47,6 +49,7 @@ export interface Restoration {
 	readonly droppedTailOf?: string;
 	readonly first?: FirstResult;
 	readonly metaTags?: object;
+	readonly requests?: ReadonlyArray<OpenRequest>;
 }
 
 /** What putting `snapshot` in place of `current` does. Pure. */
@@ -67,7 +70,7 @@ function restorationOf(
 		...(now.Meta?.TransactionIds ?? []).filter((id) => !TransactionIds.includes(id)),
 		...purchaseIdsOf(now).filter((id) => !bought.includes(id)),
 	];
-	return { key, data: record.Data, versionAt: info.updatedTime ?? 0, takenBack, repeated };
+	return { key, data: gameDataIn(record.Data), versionAt: info.updatedTime ?? 0, takenBack, repeated };
 }
 
 /** Why a version from before the switch cannot replace what is stored now. Pure. */
@@ -93,7 +96,8 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 	if (problem !== undefined) return err(problem);
 	const now = lookOf(desk, key, found.value);
 	const metaTags = metaTagsOf(withTagsOf(snapshot.record, current ?? snapshot.record));
-	return ok({ ...restorationOf(key, snapshot, current, repeated), now, metaTags });
+	const requests = openRequestsIn(snapshot.record.Data);
+	return ok({ ...restorationOf(key, snapshot, current, repeated), now, metaTags, requests });
 }
 
 /**

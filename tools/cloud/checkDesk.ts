@@ -8,6 +8,7 @@ import { startRecordServer, TOKEN } from "../host/recordServer.ts";
 import { type Finished, runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 import { buildServer } from "../release/serverPackage.ts";
+import { checkRequests } from "./checkRequests.ts";
 import { checkReruns, checkSwitched } from "./checkReruns.ts";
 import { checkIncident, checkOddities } from "./checkSupport.ts";
 import { DeskScene } from "./deskScene.ts";
@@ -85,6 +86,7 @@ export async function checkDesk(): Promise<void> {
 		await DeskScene.during(folder, checkIncident);
 		await DeskScene.during(folder, checkReruns);
 		await DeskScene.during(folder, checkSwitched);
+		await DeskScene.during(folder, checkRequests);
 	} finally {
 		double.close();
 	}

@@ -122,6 +122,21 @@ test("only the game's data are sealed, and they come back byte for byte", () => 
 	}
 });
 
+test("open requests stay readable beside sealed data, and only their orders are sealed", () => {
+	const secret = '{ "secret": ["},\\"", null, {}], "CKEscrow": {"Kind":"CKEscrow"} }';
+	const open = `"Open":{"id":{"Name":"buy","Order":${secret}},"other":{"Name":"sell","Order":"secret"}}`;
+	for (const data of [
+		`{"a":${secret},"b":12345678901234567890,"CKEscrow":{"Kind":"CKEscrow",${open},"Own":"secret"}}`,
+		`{"CKEscrow":{"Kind":"CKEscrow",${open},"List":[${secret}]}}`,
+	]) {
+		const text = `{"Data":${data}}`;
+		assert.match(seal(text), /"CKEscrow":\{"Kind":"CKEscrow","Open":\{"id":\{"Name":"buy"/);
+		assert.doesNotMatch(seal(text), /secret/);
+		assert.equal(unseal(JSON.stringify(JSON.parse(seal(text)))), text);
+	}
+	assert.doesNotMatch(seal('{"Data":{"CKEscrow":{"Kind":"mine","Open":{}}}}'), /CKEscrow/);
+});
+
 test("the progress bar fills on a terminal, and stays out of a pipe", (context) => {
 	const { isTTY } = process.stderr;
 	context.after(() => (process.stderr.isTTY = isTTY));

@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { changeWords } from "../../server/src/cli/changes.ts";
 import { readPlayers } from "../../server/src/cli/players.ts";
 import { readTime } from "../../server/src/cli/values.ts";
-import { shortLookWords } from "../../server/src/cli/words.ts";
+import { requestChangeWords, shortLookWords } from "../../server/src/cli/words.ts";
 import { serverEnv } from "../../server/src/serverEnv.ts";
 import { newFile } from "../host/recordServer.ts";
 import { runNode } from "../lib/process.ts";
@@ -193,4 +193,14 @@ test("the server reads .env, but leaves no database or token of its own for it",
 	const { env, warnings } = serverEnv([], {});
 	assert.deepEqual([env, warnings.length], [{}, 1]);
 	assert.match(warnings[0]!, /BATON_DATABASE in .env is ignored, since baton.db exists/);
+});
+
+test("a preview names the open requests that a restore drops or brings back", () => {
+	const request = (id: string) => ({ id, name: id, key: "Stall_7", madeAt: new Date(), order: { price: 30 } });
+	const lines = requestChangeWords(["kept", "newer"].map(request), ["kept", "older"].map(request));
+	assert.match(
+		lines.join("\n"),
+		/^.*dropped.*\n {2}newer on Stall_7 \{"price":30\}.*\n.*open again.*\n {2}older on .*$/,
+	);
+	assert.deepEqual(requestChangeWords([request("kept")], [request("kept")]), []);
 });

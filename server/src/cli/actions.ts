@@ -21,6 +21,7 @@ import {
 	counted,
 	erasedWords,
 	lookWords,
+	requestChangeWords,
 	restoredWords,
 	sentWords,
 	shortLookWords,
@@ -160,7 +161,7 @@ function revived<T>(result: object): T {
 	) as T;
 }
 
-function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags }: RestorePreview): Preview {
+function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, requests }: RestorePreview): Preview {
 	if (repeated) return { key, lines: ["That was done before, so nothing changes."], notes: ["done before"] };
 	const isHeld = now.holder !== undefined;
 	const lines = [
@@ -169,6 +170,7 @@ function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags }:
 		...(isDeepStrictEqual(now.metaTags, metaTags)
 			? []
 			: changeWords(now.metaTags ?? {}, metaTags ?? {}, "MetaTags")),
+		...requestChangeWords(now.requests, requests),
 		...takenBackWords(takenBack),
 		...(isHeld
 			? [

@@ -2,6 +2,7 @@ import type {
 	Erased,
 	Holder,
 	Look,
+	OpenRequest,
 	Recipient,
 	Restored,
 	Sent,
@@ -81,6 +82,17 @@ function handlerWords({ forHandler = [] }: Look): Lines {
 	];
 }
 
+function requestWords({ name, key, order, madeAt }: OpenRequest, now: number): string {
+	return `  ${name}${key === name ? "" : ` on ${key}`} ${JSON.stringify(order)}, made ${ago(madeAt, now)}`;
+}
+
+function escrowWords({ requests = [], answers }: Look, now: number): Lines {
+	const lines = requests.map((request) => requestWords(request, now));
+	if (lines.length > 0)
+		lines.unshift(`${counted(lines.length, "request is", "requests are")} paid for and still open:`);
+	return answers === undefined ? lines : [...lines, `It holds ${counted(answers, "answer")} to escrow requests.`];
+}
+
 function capped(lines: Lines, most: number): Lines {
 	if (most === Infinity) return lines;
 	const rest =
@@ -112,7 +124,7 @@ export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = I
 	if (at === undefined) lines.push(holder === undefined ? "No server has it." : holderWords(holder, look.fresh, now));
 	if (unfinished !== undefined) lines.push(unfinishedWords(unfinished));
 	if (problem !== undefined) lines.push(`The data above are as stored. ${problem.replace(/^Baton: /, "")}`);
-	return [...lines, ...letters];
+	return [...lines, ...capped(escrowWords(look, now), mostLines), ...letters];
 }
 
 /** The same for a preview, whose question must not drown in an inventory. */
@@ -167,6 +179,19 @@ export function takenBackWords(ids: ReadonlyArray<string>): Lines {
 	if (ids.length === 0) return [];
 	return [
 		`That takes back these messages, purchases or trades, whose ids stay used: ${ids.map((id) => JSON.stringify(id)).join(", ")}.`,
+	];
+}
+
+/** What a restore does to a player's open requests. */
+export function requestChangeWords(now: ReadonlyArray<OpenRequest> = [], then: ReadonlyArray<OpenRequest> = []): Lines {
+	const only = (these: typeof now, others: typeof now, title: string): Lines => {
+		const lacking = these.filter(({ id }) => !others.some((other) => other.id === id));
+		const lines = lacking.map((request) => requestWords(request, Date.now()));
+		return lines.length > 0 ? capped([title, ...lines], PREVIEW_LINES) : [];
+	};
+	return [
+		...only(now, then, "These open requests are dropped, though their keys may have served them:"),
+		...only(then, now, "These requests are open again. Each is refunded unless its key still knows a grant:"),
 	];
 }
 

@@ -59,10 +59,14 @@ function restoredOf(raw: Raw): Outcome<Restored> {
 	return dated<Outcome<Restored>>(raw.first === undefined ? raw : { ...raw, first: dated(raw.first as Raw) });
 }
 
+function withDatedRequests(raw: Raw): Raw {
+	return raw.requests === undefined ? raw : { ...raw, requests: (raw.requests as Array<Raw>).map(dated) };
+}
+
 function lookOf(raw: Raw): Look {
 	const { holder, userIds = [], migrations = [], waiting = [] } = raw;
 	return dated({
-		...raw,
+		...withDatedRequests(raw),
 		userIds,
 		migrations,
 		holder: holder && dated(holder),
@@ -219,7 +223,7 @@ export class Desk {
 
 	private async preview(args: Raw): Promise<RestorePreview> {
 		const raw = await this.ask("preview", args);
-		return dated({ ...raw, now: lookOf(raw.now as Raw) });
+		return dated({ ...withDatedRequests(raw), now: lookOf(raw.now as Raw) });
 	}
 
 	private async ask<T extends object = Raw>(

@@ -1,20 +1,49 @@
 import { randomUUID } from "node:crypto";
+import { endOfString, mapMembers, type Member, membersOf, textOfMembers } from "./jsonMembers.js";
 
 /**
  * The game's data pass through Luau as sealed text. Decoded there, they would lose nulls, the digits of large numbers and the
  * difference of `{}` and `[]`. A seal is an object with one field, whose name no stored value can know.
  */
 const SEAL = `{"${randomUUID()}":"`;
+/** One field that stands for all the game's fields, in data that have an envelope beside them. */
+const FIELDS_SEAL = `"${randomUUID()}":"`;
+/** The name and the `Kind` of the field that holds open escrow requests, as `src/record/openRequests.ts` has it. */
+const ENVELOPE = '"CKEscrow"';
 
 /** Paths of the game's data in a record, a journal, the copy for an undo, and a spill. The record server adds `value`. */
 const DATA_PATH = /^("value"\n)?(("Pending"\n|"Record"\n|"Entries"\n.*\n)?"Data"|"T"\n.*\n.*\n"P")$/s;
 const DEEPEST_PATH = 5;
 
-/** Where the string that opens at `from` closes. */
-function endOfString(text: string, from: number): number {
-	let at = from + 1;
-	while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
-	return at;
+function sealed(opening: string, raw: string): string {
+	return `${opening}${Buffer.from(raw).toString("base64")}"`;
+}
+
+function sealValue(raw: string): string {
+	return `${sealed(SEAL, raw)}}`;
+}
+
+function isEnvelope({ name, value }: Member): boolean {
+	return name === ENVELOPE && membersOf(value).some((field) => field.name === '"Kind"' && field.value === ENVELOPE);
+}
+
+/** Of an envelope, only the game's parts are sealed: the orders, and the data that it wraps. */
+function sealEnvelope(envelope: string): string {
+	const sealOrder = (request: Member): string =>
+		mapMembers(request.value, ({ name, value }) => (name === '"Order"' ? sealValue(value) : value));
+	return mapMembers(envelope, ({ name, value }) => {
+		if (name === '"Kind"') return value;
+		return name === '"Open"' ? mapMembers(value, sealOrder) : sealValue(value);
+	});
+}
+
+/** Luau has to see a player's open requests. Otherwise each write would take away the fence that protects them (X19). */
+function sealData(raw: string): string {
+	const members = raw.includes(ENVELOPE) ? membersOf(raw) : [];
+	const envelope = members.find(isEnvelope);
+	if (envelope === undefined) return sealValue(raw);
+	const own = textOfMembers(members.filter((member) => member !== envelope));
+	return `{${own === "" ? "" : `${sealed(FIELDS_SEAL, own)},`}${ENVELOPE}:${sealEnvelope(envelope.value)}}`;
 }
 
 /** JSON from a store, with the game's data sealed. Any other text stays as it is. */
@@ -22,7 +51,7 @@ export function seal(text: string): string {
 	/** For each open bracket, the last string inside it: before another bracket, that is its key. */
 	const path: Array<string> = [];
 	let data: { readonly from: number; readonly depth: number } | undefined;
-	let [sealed, done] = ["", 0];
+	let [result, done] = ["", 0];
 	for (let at = 0; at < text.length; at++) {
 		const char = text[at];
 		if (char === '"') {
@@ -40,21 +69,24 @@ export function seal(text: string): string {
 			const raw = text.slice(data.from, at + 1);
 			// The code knows an erased entry of a journal by its empty data.
 			const isErased = raw.length === 2 && path.includes('"Entries"');
-			sealed +=
-				text.slice(done, data.from) + (isErased ? raw : `${SEAL}${Buffer.from(raw).toString("base64")}"}`);
+			result += text.slice(done, data.from) + (isErased ? raw : sealData(raw));
 			[data, done] = [undefined, at + 1];
 		}
 	}
-	return sealed + text.slice(done);
+	return result + text.slice(done);
+}
+
+function opened(text: string, opening: string, closing: string): string {
+	const [first, ...rest] = text.split(opening);
+	const parts = rest.map((part) => {
+		const end = part.indexOf('"');
+		if (!part.startsWith(closing, end)) throw new Error("sealed data were changed");
+		return Buffer.from(part.slice(0, end), "base64").toString() + part.slice(end + closing.length);
+	});
+	return first! + parts.join("");
 }
 
 /** JSON from Luau, with the data as they came. */
 export function unseal(text: string): string {
-	const [first, ...rest] = text.split(SEAL);
-	const opened = rest.map((part) => {
-		const end = part.indexOf('"');
-		if (part[end + 1] !== "}") throw new Error("sealed data were changed");
-		return Buffer.from(part.slice(0, end), "base64").toString() + part.slice(end + 2);
-	});
-	return first! + opened.join("");
+	return opened(opened(text, SEAL, '"}'), FIELDS_SEAL, '"');
 }

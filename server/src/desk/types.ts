@@ -78,6 +78,22 @@ export interface Look {
 	readonly forHandler?: ReadonlyArray<HandlerMessage>;
 	/** ProfileService's `MetaData.MetaTags`, if there are any. */
 	readonly metaTags?: object;
+	/** The player's open requests of escrows and stocks, the oldest first, if there are any. */
+	readonly requests?: ReadonlyArray<OpenRequest>;
+	/** Of a key that escrows have written: how many answers it holds for players who may not have them yet. */
+	readonly answers?: number;
+}
+
+/** A payment that is taken, and neither answered nor refunded. The server that has the player, or gets it next, settles it. */
+export interface OpenRequest {
+	readonly id: string;
+	/** Of its escrow or stock. */
+	readonly name: string;
+	/** The shared key that decides it; for a stock, its name. */
+	readonly key: string;
+	readonly madeAt: Date;
+	/** What the game's `take` has returned. */
+	readonly order: unknown;
 }
 
 export interface HandlerMessage {
@@ -173,6 +189,8 @@ export interface RestorePreview extends Restoration {
 	readonly now: Look;
 	/** ProfileService's meta tags after the restore, if there are any. */
 	readonly metaTags?: object;
+	/** The open requests after the restore, if there are any. They replace those of `now`. */
+	readonly requests?: ReadonlyArray<OpenRequest>;
 }
 
 export interface Restored extends Restoration {

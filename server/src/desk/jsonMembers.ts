@@ -1,0 +1,42 @@
+/** One field of a JSON object. Both parts are JSON, as they stand in its text. */
+export interface Member {
+	readonly name: string;
+	readonly value: string;
+}
+
+/** Where the string that opens at `from` closes. */
+export function endOfString(text: string, from: number): number {
+	let at = from + 1;
+	while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+	return at;
+}
+
+/** The fields of a JSON object, without decoding them. Any other value has none. */
+export function membersOf(text: string): Array<Member> {
+	const members: Array<Member> = [];
+	if (!text.startsWith("{")) return members;
+	let [depth, from, colon] = [0, 1, 0];
+	for (let at = 1; at < text.length; at++) {
+		const char = text[at];
+		if (char === '"') at = endOfString(text, at);
+		else if (char === "{" || char === "[") depth += 1;
+		else if (depth > 0) depth -= Number(char === "}" || char === "]");
+		else if (char === ":") colon = at;
+		else if ((char === "," || char === "}") && colon > from) {
+			members.push({ name: text.slice(from, colon).trim(), value: text.slice(colon + 1, at).trim() });
+			from = at + 1;
+		}
+	}
+	return members;
+}
+
+/** Fields as they stand between an object's braces. */
+export function textOfMembers(members: ReadonlyArray<Member>): string {
+	return members.map(({ name, value }) => `${name}:${value}`).join();
+}
+
+/** A JSON object with other values in its fields. Any other value stays as it is. */
+export function mapMembers(text: string, valueOf: (member: Member) => string): string {
+	const members = membersOf(text).map((member) => ({ ...member, value: valueOf(member) }));
+	return members.length > 0 ? `{${textOfMembers(members)}}` : text;
+}
