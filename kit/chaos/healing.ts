@@ -2,6 +2,7 @@ import { CalmGame } from "./calmGame";
 import { Chaos } from "./chaos";
 import { GameServer } from "./gameServers";
 import { Scene } from "./party";
+import { openRequests } from "./requests";
 import { User } from "./users";
 
 /** Which rule is broken, and how. */
@@ -47,7 +48,10 @@ export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
 	return barred.isEmpty() ? judge(scene, last, played) : barred;
 }
 
-/** Everybody joins the last server, and stays until all purchases are granted. What hinders them, if anything does. */
+/**
+ * Everybody joins the last server, and stays until all purchases are granted and all escrow requests are settled. What
+ * hinders them, if anything does.
+ */
 function visit({ world, users, servers }: Scene, played: ReadonlyArray<User>): ReadonlyArray<Violation> {
 	const deadline = world.now() + JOIN_SECONDS;
 	for (;;) {
@@ -59,9 +63,11 @@ function visit({ world, users, servers }: Scene, played: ReadonlyArray<User>): R
 			return seat === undefined || world.now() - seat.since < STAY_SECONDS;
 		});
 		const open = users.orders.filter(({ isGranted }) => !isGranted);
-		if (away.isEmpty() && open.isEmpty()) return [];
+		// Younger ones do not count, or a game that keeps making requests would never be done.
+		const unsettled = openRequests(world, SAVE_SECONDS);
+		if (away.isEmpty() && open.isEmpty() && unsettled.isEmpty()) return [];
 		if (world.now() < deadline) continue;
-		const { kicks } = servers.at(LAST_PLACE).server;
+		const { kicks, name: last } = servers.at(LAST_PLACE).server;
 		return [
 			...away.map(({ name, id }) => ({
 				text: "everybody can play again once nothing goes wrong any more",
@@ -71,6 +77,13 @@ function visit({ world, users, servers }: Scene, played: ReadonlyArray<User>): R
 				text: "every purchase is granted in the end",
 				detail: `${id} of ${user.name} is not`,
 			})),
+			// A record that the game has not loaded again, such as another save slot, had no chance.
+			...unsettled
+				.filter(({ writer }) => writer === last)
+				.map(({ name, place }) => ({
+					text: "every escrow request is settled in the end",
+					detail: `"${name}" of ${place} is not`,
+				})),
 		];
 	}
 }

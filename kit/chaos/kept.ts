@@ -15,6 +15,8 @@ const PLACES = new Map([
 	[ROSTER, "Baton's list of servers"],
 	["CKRequests", "Baton's handoff"],
 	["CKLines", "Baton's queue for a key"],
+	["CKStock", "Baton's count of a stock"],
+	["CKAnswers", "Baton's archive of an escrow's answers"],
 ]);
 
 /** What a store, map or topic and its key are for; undefined if they are the game's. */

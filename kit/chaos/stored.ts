@@ -2,6 +2,15 @@ import { decodeJson, tryEncodeJson } from "../cloud/json";
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** What Baton keeps in `Data.CKEscrow`, as in its `record/openRequests.ts`. The kit imports nothing of the package. */
+interface Envelope {
+	readonly Kind?: unknown;
+	readonly Open?: Readonly<Record<string, { readonly Name: string }>>;
+	/** The game's own field of that name, or its data if they are a list. */
+	readonly Own?: unknown;
+	readonly List?: object;
+}
+
 /** Longer values are cut in the story. */
 const SHOWN = 60;
 
@@ -12,9 +21,21 @@ export function isRecord(value: unknown): value is { readonly Data?: unknown } {
 	return typeIs(Meta, "table") || typeIs(MetaData, "table");
 }
 
-/** The game's data in what is stored: of a record its `Data`, else the value itself. */
+function envelopeIn(data: unknown): Envelope | undefined {
+	const field = typeIs(data, "table") ? (data as { readonly CKEscrow?: Envelope }).CKEscrow : undefined;
+	return typeIs(field, "table") && field.Kind === "CKEscrow" ? field : undefined;
+}
+
+/** The open escrow requests in a record's `Data`, by their ids. */
+export function requestsIn(data: unknown): NonNullable<Envelope["Open"]> {
+	return envelopeIn(data)?.Open ?? {};
+}
+
+/** The game's data in what is stored: of a record its `Data` without open requests, else the value itself. */
 export function dataIn(value: unknown): unknown {
-	return isRecord(value) && typeIs(value.Data, "table") ? value.Data : value;
+	if (!isRecord(value) || !typeIs(value.Data, "table")) return value;
+	const envelope = envelopeIn(value.Data);
+	return envelope === undefined ? value.Data : (envelope.List ?? { ...value.Data, CKEscrow: envelope.Own });
 }
 
 /** A value as JSON with its fields in alphabetical order, so that equal values have one text. */

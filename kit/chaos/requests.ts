@@ -1,0 +1,32 @@
+import { World } from "../cloud/world";
+import { isRecord, requestsIn } from "./stored";
+
+/** An escrow's payment that is neither answered nor refunded. */
+export interface OpenRequest {
+	readonly name: string;
+	/** The store and key of the record that has it. */
+	readonly place: string;
+	/** The server that has last written that record. */
+	readonly writer?: string;
+}
+
+/** A request's id begins with the store's time, in so many hex digits. */
+const TIME_DIGITS = 8;
+
+/** The requests in all stores that have been open for at least `seconds`. */
+export function openRequests(world: World, seconds: number): ReadonlyArray<OpenRequest> {
+	const open = new Array<OpenRequest>();
+	for (const name of world.dataStores.storeNames()) {
+		const store = world.store(name);
+		for (const key of store.keys()) {
+			const value = store.get(key);
+			if (!isRecord(value)) continue;
+			for (const [id, { Name }] of pairs(requestsIn(value.Data))) {
+				if (world.cloudTime() - (tonumber(id.sub(1, TIME_DIGITS), 16) ?? 0) < seconds) continue;
+				const version = world.dataStores.shelf(name, "global").keys.get(key)?.live();
+				open.push({ name: Name, place: `${name}/${key}`, writer: version?.writer });
+			}
+		}
+	}
+	return open;
+}
