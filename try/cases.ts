@@ -217,6 +217,19 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 		],
 	},
 	{
+		title: "A limited item",
+		cases: [
+			{
+				id: "limited-drop",
+				name: "Limited drop: a server crashes as it sells",
+				danger: "Four players race for three numbered swords, and S1 is about to crash before it hears what it has sold.",
+				verdict: "Each sword has one owner, also those that S1 has sold. The fourth player has the coins back.",
+				lead: 0.3,
+				speed: 1,
+			},
+		],
+	},
+	{
 		title: "Reaching any player",
 		cases: [
 			{

@@ -12,6 +12,8 @@ export interface GameData {
 	readonly coins: number;
 	/** The virtual second at which the user last did something. */
 	readonly played?: number;
+	/** The serial of a limited item. */
+	readonly sword?: number;
 	/** What costs are measured with. */
 	readonly bag?: Bag;
 }

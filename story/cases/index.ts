@@ -1,4 +1,5 @@
 import { crashCases } from "./crash";
+import { dropCases } from "./drop";
 import { foundationCases } from "./foundation";
 import { handoffCases } from "./handoff";
 import { impatientCases } from "./impatient";
@@ -18,6 +19,7 @@ export const cases: ReadonlyArray<StoryCase> = [
 	...tradeCases,
 	...impatientCases,
 	...transactionCases,
+	...dropCases,
 	...receiptCases,
 	...reachCases,
 ];

@@ -12,6 +12,7 @@ import { type OpenOptions, type PageSetting, pageTests } from "../page/pageTests
 const PICTURES: ReadonlyArray<readonly [name: string, query: string, options: OpenOptions]> = [
 	["wide", "?case=crash-play-kept", {}],
 	["inventory", "?case=crash-inventory", {}],
+	["drop", "?case=limited-drop", {}],
 	["wide-dark", "?case=trade-interrupted-3", { dark: true }],
 	["narrow", "?case=transaction-mixed-stores", { width: 360, height: 740 }],
 	["narrow-dark", "?case=other-server-connected", { width: 360, height: 740, dark: true }],

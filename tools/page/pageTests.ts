@@ -333,6 +333,23 @@ async function unsaved({ open }: PageSetting): Promise<void> {
 	assert.match(await page.locator(".verdict").innerText(), /Play lost\s+[0-3]\.\d s/);
 }
 
+async function drop({ open }: PageSetting): Promise<void> {
+	const page = await open("?case=limited-drop");
+	const stage = page.locator(".stage");
+	for (let steps = 0; (await page.locator('.server[data-state="crashed"]').count()) === 0; steps++) {
+		await page.keyboard.press("ArrowRight");
+		assert.doesNotMatch(await stage.innerText(), /CKEscrow/);
+		assert.ok(steps < 100, "S1 crashes at some step");
+	}
+	assert.match(await stage.innerText(), /Answers\s+no\. 1/);
+	assert.match(await page.locator('[data-record$="Player_7"]').innerText(), /coins 40\s+Paid\s+Sword, price 60/);
+	await toTheEnd(page);
+	const end = await stage.innerText();
+	assert.deepEqual(end.match(/(?<=gets sword no\. )\d/g)?.sort(), ["1", "2", "3"]);
+	assert.match(end, /gets the 60 coins back[^]*Sold\s+3/);
+	assert.doesNotMatch(end, /Paid|CKEscrow/);
+}
+
 async function mishaps({ open }: PageSetting): Promise<void> {
 	const page = await open("?case=other-server-connected");
 	const plain = await verdict(page);
@@ -431,6 +448,7 @@ export const pageTests: ReadonlyArray<PageTest> = [
 	{ name: "a link shows the same thing: case, seed, speed, latency", run: links },
 	{ name: "play, pause, step, scrub, restart and keys", run: controls },
 	{ name: "what is not saved is shown, and who has taken it over after a crash", run: unsaved },
+	{ name: "a limited drop shows its shard, the payments, and the swords or refunds", run: drop },
 	{ name: "faults by hand play again with that fault, and can be taken back", run: mishaps },
 	{ name: "at 360 px nothing sticks out, and Play is in view", run: narrow },
 	{ name: "dark and light, and little motion", run: preferences },

@@ -81,7 +81,7 @@ function read(players: Map<string, Known>, { at, server, text }: TimelineEntry):
 		earner.note = `plays, and has earned ${earner.earned} coins`;
 		return;
 	}
-	const deed = /^Player_(\d+) (clicks .*|gets the pet)$/.exec(text);
+	const deed = /^Player_(\d+) ((?:clicks|pays|gets) .*)$/.exec(text);
 	const doer = deed !== null ? players.get(deed[1]!) : undefined;
 	if (deed !== null && doer?.state === "in") {
 		doer.note = deed[2]!;

@@ -1,5 +1,6 @@
 import type { Recording, StoredChange } from "../../story/results/recording.ts";
 import type { Range } from "./range.ts";
+import { partsOf } from "./requests.ts";
 import { shortId } from "./servers.ts";
 
 /** One line of a record. */
@@ -14,7 +15,7 @@ export interface Field {
 export interface RecordView {
 	readonly anchor: string;
 	readonly title: string;
-	readonly kind: "record" | "journal" | "marker";
+	readonly kind: "record" | "journal" | "marker" | "shard";
 	/** None where nothing is stored. */
 	readonly fields: ReadonlyArray<Field>;
 	/** When it changed last. */
@@ -37,6 +38,7 @@ interface Stored {
 	readonly Pending?: { readonly Id: string; readonly Data: unknown };
 	readonly Meta?: {
 		readonly PendingTransaction?: { readonly Key: string };
+		readonly Escrow?: { readonly Answers: Readonly<Record<string, number | false>> };
 		readonly ReleasedToken?: string;
 		readonly TransactionIds?: ReadonlyArray<string>;
 		readonly Inbox?: ReadonlyArray<{ readonly Name: string; readonly Value: unknown }>;
@@ -50,7 +52,7 @@ interface Stored {
 /** Only tells the data store's time. */
 const CLOCK_PREFIX = "CKProbe_clock";
 const JOURNAL_PREFIX = "CKTxn_";
-const MARKERS = "CKMarkers";
+const KINDS: Readonly<Record<string, RecordView["kind"]>> = { CKMarkers: "marker", CKStock: "shard" };
 
 /** The place of a key on the stage. */
 export function recordAnchor(store: string, key: string): string {
@@ -83,11 +85,12 @@ export function recordAt(
 	const { store, key } = changes[0]!;
 	let last: StoredChange | undefined;
 	for (const change of changes) if (change.at <= at) last = change;
-	const kind = store === MARKERS ? "marker" : key.startsWith(JOURNAL_PREFIX) ? "journal" : "record";
+	const kind = KINDS[store] ?? (key.startsWith(JOURNAL_PREFIX) ? "journal" : "record");
 	const titles = {
 		record: `${store} / ${key}`,
 		journal: `Trade journal ${shortId(key.slice(JOURNAL_PREFIX.length))}`,
 		marker: `Transaction marker ${shortId(key)}`,
+		shard: `Stock ${key.replace(/\/(\d+)$/, ", shard $1")}`,
 	};
 	return {
 		anchor: recordAnchor(store, key),
@@ -101,14 +104,29 @@ export function recordAt(
 function fieldsOf(value: unknown, kind: RecordView["kind"], nameOf: (jobId: string) => string): Array<Field> {
 	if (kind === "marker") return [{ name: "decided", text: String(value), tone: "held" }];
 	const stored = value as Stored;
+	if (kind === "shard") return shardFields(stored);
 	return kind === "journal" ? journalFields(stored) : profileFields(stored, nameOf);
+}
+
+function shardFields({ Data, Meta }: Stored): Array<Field> {
+	const serials = Object.values(Meta?.Escrow?.Answers ?? {}).filter((answer) => answer !== false);
+	const answers = serials.sort((a, b) => a - b).map((serial) => `no. ${serial}`);
+	return [
+		{ name: "Sold", text: `${(Data as { readonly Sold: number }).Sold}` },
+		{ name: "Answers", text: answers.join(", ") || "none" },
+	];
 }
 
 function profileFields(
 	{ Data, Lock: lock, Pending: pending, Meta: meta = {} }: Stored,
 	nameOf: (id: string) => string,
 ) {
-	const fields: Array<Field> = [{ name: "Data", text: dataText(Data) }];
+	const { data, open } = partsOf(Data);
+	const fields: Array<Field> = [{ name: "Data", text: dataText(data) }];
+	if (open.length > 0) {
+		const text = open.map(({ Name, Order }) => `${Name}, ${dataText(Order)}`).join("; ");
+		fields.push({ name: "Paid", text, tone: "open" });
+	}
 	if (lock === undefined) fields.push({ name: "Lock", text: "free", tone: "free" });
 	else {
 		const what = lock.Tx === true ? " (transaction)" : "";

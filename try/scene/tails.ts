@@ -1,5 +1,6 @@
 import type { Recording } from "../../story/results/recording.ts";
 import { dataText, SHOWN_CHARACTERS, valueText } from "./records.ts";
+import { ENVELOPE } from "./requests.ts";
 
 /** What a server keeps for the case that it crashes, at one moment. */
 export interface TailsView {
@@ -63,6 +64,7 @@ function patchText(patch: Patch): string {
 	if (typeof patch !== "object") return dataText(patch);
 	if (patch instanceof Array) return patch.length === 1 ? valueText(patch[0]) : "changed in part";
 	const parts = Object.entries(patch).map(([name, part]) => {
+		if (name === ENVELOPE) return isGone(part) ? "order settled" : "order open";
 		if (isGone(part)) return `no ${name}`;
 		const hasParts = typeof part === "object" && !(part instanceof Array);
 		if (hasParts && JSON.stringify(part).length > SHOWN_CHARACTERS)

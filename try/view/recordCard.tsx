@@ -5,7 +5,7 @@ import { Word } from "./word.tsx";
 /** Virtual seconds for which a change is marked. */
 const FRESH_SECONDS = 0.4;
 
-/** What a key holds: a player's record, a journal, a marker. */
+/** What a key holds: a player's record, a journal, a marker, a shard of a stock. */
 export function RecordCard({ record, at }: { readonly record: RecordView; readonly at: number }) {
 	const { anchor, title, kind, fields, changedAt } = record;
 	const isFresh = at - changedAt < FRESH_SECONDS;
