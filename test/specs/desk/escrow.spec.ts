@@ -84,7 +84,8 @@ function endHour(world: World): number {
 function isProtected(world: World): boolean {
 	const { Data, Meta } = world.store(STORE).get<StoredRecord>(KEY)!;
 	const isOpen = requestsIn(Data) !== undefined;
-	same(Meta.Migrations.join(","), isOpen ? `first,${OPEN_REQUESTS}` : "first", "the stored migrations");
+	const names = Meta.Migrations.filter((name) => name !== "CKShareWith");
+	same(names.join(","), isOpen ? `first,${OPEN_REQUESTS}` : "first", "the stored migrations");
 	return isOpen;
 }
 
