@@ -12,7 +12,7 @@ export const meanings = {
 	shard: "Counts what is sold of a limited item, for all servers. Nobody locks it: one write decides who gets which number.",
 	Sold: "How many are sold. The next buyer gets the next number, as long as there is one.",
 	Answers:
-		"The numbers that buyers were granted. Each stays here until its buyer's data have it, so a crash cannot lose it.",
+		"The numbers that buyers were granted. Each stays here at least until its buyer's data have it, so a crash cannot lose it.",
 	Paid: "What the player has paid for and not got yet. It is saved with the payment, so any server can give the item or the coins back.",
 	Data: "What is saved of this player: coins, items, and the second or the step at which the player last did something.",
 	Lock: "The server that may change these data now. No other server may write them.",
