@@ -50,6 +50,13 @@ export interface StockDefinition<T, Input, Order> {
 
 /** An exchange between a player and a shared key. */
 export interface Escrow<T extends object, Input, Answer> {
+	/** Runs a request whose `take` needs no input. */
+	run(
+		this: Escrow<T, undefined, unknown>,
+		profile: EscrowProfile<T>,
+		key: string,
+		input?: undefined,
+	): Result<EscrowOutcome<Answer>>;
 	/**
 	 * Takes the payment at once, has `key` decide, and gives the goods or the refund. Yields for 90 s at most. Throws what
 	 * `take` throws, and if `profile` is none of these players'.
@@ -63,6 +70,8 @@ export interface Escrow<T extends object, Input, Answer> {
 
 /** Sells each serial once, over all servers. */
 export interface Stock<T extends object, Input> {
+	/** Runs a request whose `take` needs no input. */
+	run(this: Stock<T, undefined>, profile: EscrowProfile<T>, input?: undefined): Result<EscrowOutcome<number>>;
 	/** As `Escrow.run`. The answer is the serial. Once this server has seen the stock sold out, it refuses at once. */
 	run(profile: EscrowProfile<T>, input: Input): Result<EscrowOutcome<number>>;
 	/**

@@ -14,7 +14,13 @@ const CHECKER = "luau-analyze";
 /** Roblox still has both of its type checkers. */
 const SOLVERS = ["new", "old"];
 /** The scripts of test/luau/types, and which checkers read each. */
-const USES = { "Use.luau": SOLVERS, "Edit.luau": SOLVERS, "DropIn.luau": SOLVERS, "Frozen.luau": ["new"] };
+const USES = {
+	"Use.luau": SOLVERS,
+	"Edit.luau": SOLVERS,
+	"DropIn.luau": SOLVERS,
+	"Escrow.luau": SOLVERS,
+	"Frozen.luau": ["new"],
+};
 
 /** Types that only Roblox has, as far as Baton's types name them. */
 const ROBLOX =

@@ -255,7 +255,10 @@ export class LuauTypeWriter {
 		const shown = [...members].filter(
 			(member) => !ts.isConstructorDeclaration(member) && !isPrivate(member) && !isStatic(member),
 		);
-		const fields = shown.map((member) => this.member(member, self, file));
+		// Luau gets the last overload of a method, which has to be the most general one.
+		const isLast = ({ name }: ts.ClassElement | ts.TypeElement, place: number): boolean =>
+			name === undefined || name.getText() !== shown[place + 1]?.name?.getText();
+		const fields = shown.filter(isLast).map((member) => this.member(member, self, file));
 		for (const member of members) {
 			if (!ts.isConstructorDeclaration(member)) continue;
 			for (const parameter of member.parameters) {

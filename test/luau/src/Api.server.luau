@@ -103,6 +103,45 @@ local function run()
 		expect(traded:unwrap(), "committed", "a trade")
 		expect(one.data.coins, 1, "the coins after the trade")
 	end)
+	local function pay(data: Data, price: number): number?
+		if data.coins < price then
+			return nil
+		end
+		data.coins -= price
+		return price
+	end
+	case("escrow", function()
+		local payer, banks = driver:load(40):unwrap(), newDriver("Banks")
+		payer:set("coins", 10)
+		local deposit = Baton.escrow(driver, banks, "deposit", {
+			take = pay,
+			decide = function(bank: Data, coins: number): number?
+				bank.coins += coins
+				return bank.coins
+			end,
+		})
+		expect(deposit:run(payer, "Bank", 7):unwrap().answer, 7, "the answer of an escrow")
+		expect(deposit:run(payer, "Bank", 7):unwrap().status, "cancelled", "a second deposit")
+		expect(payer.data.coins, 3, "the coins after a deposit")
+	end)
+	case("stock", function()
+		local payer = driver:load(41):unwrap()
+		payer:set("coins", 10)
+		local pet = Baton.stock(driver, "Pet", {
+			count = 1,
+			take = pay,
+			give = function(data: Data, _: number, serial: number)
+				table.insert(data.pets, `pet {serial}`)
+			end,
+			refund = function(data: Data, price: number)
+				data.coins += price
+			end,
+		})
+		expect(pet:left():unwrap(), 1, "the units of a new stock")
+		expect(pet:run(payer, 4):unwrap().status, "committed", "the first sale")
+		expect(pet:run(payer, 4):unwrap().status, "refused", "the second sale")
+		expect(`{payer.data.coins}, {table.concat(payer.data.pets)}`, "6, pet 1", "what the buyer has")
+	end)
 	case("editing", function()
 		local one, other = driver:load(4):unwrap(), driver:load(5):unwrap()
 		one:edit(function(data: any)
