@@ -1,5 +1,16 @@
-import { transaction } from "@rbxts/baton";
+import { escrow } from "@rbxts/baton";
 import { guilds, playerData } from "./data";
+
+// Defined as this module loads, before any player does: one may come with a payment that a crash has left open.
+const donation = escrow(playerData, guilds, "donation", {
+	take: (data, coins: number) => {
+		if (data.coins < coins) return undefined;
+		data.coins -= coins;
+		return coins;
+	},
+	decide: (guild, coins) => (guild.bank += coins),
+	refund: (data, coins) => (data.coins += coins),
+});
 
 /** Moves coins from the player to a guild's bank, which players of other servers fill at the same time. */
 export function donate(player: Player, guildName: unknown, coins: unknown): string {
@@ -7,14 +18,8 @@ export function donate(player: Player, guildName: unknown, coins: unknown): stri
 	if (coins < 1 || coins % 1 !== 0) return "That is no amount";
 	const mine = playerData.profileOf(player);
 	if (mine === undefined) return "Your data are not here";
-	const guild = guilds.lockless(`Guild_${guildName}`);
-	if (!guild.success) return guild.error.message;
-	const result = transaction([mine, guild.value], (ctx) => {
-		if (ctx.get(mine).coins < coins) return false;
-		ctx.edit(mine, (data) => (data.coins -= coins));
-		ctx.edit(guild.value, (data) => (data.bank += coins));
-	});
-	// `undecided` is neither yes nor no: the data say so later by themselves.
+	const result = donation.run(mine, `Guild_${guildName}`, coins);
+	// After `undecided`, the bank gets the coins or the player gets them back, without any code here.
 	if (!result.success) return result.error.message;
-	return result.value === "committed" ? `You gave ${coins} coins to ${guildName}` : "You cannot pay that";
+	return result.value.status === "committed" ? `You gave ${coins} coins to ${guildName}` : "You cannot pay that";
 }
