@@ -52,6 +52,15 @@ end
 `;
 }
 
+function wholeTypeScript(code: string, names: ReadonlyArray<string>): string {
+	return `${code}\nexport = { ${names.join(", ")} };\n`;
+}
+
+function wholeLuau(code: string, names: ReadonlyArray<string>): string {
+	const fields = names.map((name) => `${name} = ${name}`).join(", ");
+	return `local Baton = require(game:GetService("ServerScriptService").Baton)\n${code}\nreturn { ${fields} }\n`;
+}
+
 /** The server code of both example games, with their scripts as modules that hand out the driver. */
 function exampleSources(): Record<string, string> {
 	const read = (...path: Array<string>): string => readFileSync(fromRoot("example", ...path), "utf8");
@@ -68,14 +77,15 @@ function exampleSources(): Record<string, string> {
 /** Plays every example of the documentation and of `example/` that spends or gives something, in `test/impatient`. */
 export async function checkImpatientPlayer(packed: Packed, progress: (text: string) => void): Promise<void> {
 	const sources = exampleSources();
-	for (const example of spendingExamples("ts")) {
-		if (example.isDropIn === true) sources["dropIn/ts.ts"] = `${example.code}\nexport = { store, sellPet };\n`;
-		else sources[`ts/${example.name}.ts`] = typeScriptModule(example);
-	}
-	for (const example of spendingExamples("luau")) {
-		if (example.isDropIn === true)
-			sources["dropIn/luau.luau"] = `${example.code}\nreturn { store = store, sellPet = sellPet }\n`;
-		else sources[`luau/${example.name}.luau`] = luauModule(example);
+	for (const [language, inScene, whole] of [
+		["ts", typeScriptModule, wholeTypeScript],
+		["luau", luauModule, wholeLuau],
+	] as const) {
+		for (const example of spendingExamples(language)) {
+			const file = `${language}/${example.name}.${language}`;
+			if (example.hasNoScene !== true) sources[file] = inScene(example);
+			if (example.exports !== undefined) sources[`whole/${file}`] = whole(example.code, example.exports);
+		}
 	}
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "impatient"], progress, sources);

@@ -14,14 +14,17 @@ export interface SpendingExample extends Place {
 	readonly clickFrom?: RegExp;
 	/** What a click calls. */
 	readonly call?: string;
-	/** It is for ProfileStore's API, and is played by `test/impatient/src/dropIn.spec.ts`. */
-	readonly isDropIn?: true;
+	/** The block is also a module of its own, which hands these names to a spec of `test/impatient/src`. */
+	readonly exports?: ReadonlyArray<string>;
+	/** It has no driver of players, so only that spec plays it. */
+	readonly hasNoScene?: true;
 }
 
 const WHOLE = /^/;
+const ESCROW = "docs/escrow.md";
 const GIVE = "give(player, friend, 60)";
 
-/** Each for a driver has a scene of the same name in `test/impatient/src/docScenes.ts`. */
+/** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
 const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	readmeBonus: { page: "README.md", has: /onReady/ },
 	indexBonus: { page: "docs/index.md", has: /onReady/ },
@@ -33,7 +36,27 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.update/s, call: GIVE },
 	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
-	sellAsync: { page: "docs/moving-over.md", has: /TradeAsync/, isDropIn: true },
+	sellAsync: { page: "docs/moving-over.md", has: /TradeAsync/, exports: ["store", "sellPet"], hasNoScene: true },
+	guildBank: {
+		page: ESCROW,
+		has: /function useBank/,
+		call: 'useBank(player, "Guild_1", "deposit", 30)',
+		exports: ["playerData", "useBank"],
+	},
+	limitedDrop: {
+		page: ESCROW,
+		has: /function buyCrown/,
+		call: "buyCrown(player)",
+		exports: ["playerData", "buyCrown"],
+	},
+	market: {
+		page: ESCROW,
+		has: /function listItem/,
+		call: 'listItem(player, "only", 30)',
+		exports: ["playerData", "listItem", "buyItem", "collectCoins"],
+	},
+	counter: { page: ESCROW, has: /function countDragon/, exports: ["countDragon", "allDragons"], hasNoScene: true },
+	dropInBank: { page: ESCROW, has: /ProfileStore\.New/, exports: ["store", "donate"], hasNoScene: true },
 	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
 	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
 	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
@@ -59,7 +82,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 ];
 
 const CHANGES_DATA =
-	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync)\(|\.Data\.\w+ [-+]?= /;
+	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock)\(|\.Data\.\w+ [-+]?= /;
 
 /** The examples with their code in one language. Throws if a block changes data and is not listed here. */
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {

@@ -16,7 +16,7 @@ interface Example {
 function play(language: string, leaver: number, leavesAt: number): string {
 	const cloud = new Cloud();
 	const server = cloud.startServer({ scripts: false });
-	const { store, sellPet } = server.require<Example>(`ServerScriptService/Game/dropIn/${language}`);
+	const { store, sellPet } = server.require<Example>(`ServerScriptService/Game/whole/${language}/sellAsync`);
 	const load = () => ["ann", "bob", "cid"].map((key) => server.run(() => store.StartSessionAsync(key)!));
 	const profiles = load();
 	const [ann, buyers] = [profiles[0], [profiles[1], profiles[2]]];

@@ -8,6 +8,7 @@ export interface Data {
 	readonly coins: number;
 	readonly items: ReadonlyArray<string | { readonly id: string; readonly kind: string }>;
 	readonly pets: ReadonlyArray<string | { readonly id: string }>;
+	readonly crown?: number;
 }
 
 /** The names that a block of the documentation uses without making them, at the server's start. */

@@ -8,6 +8,8 @@ const CLICK_SECONDS = 0.1;
 /** Enough to outlast the commit, and then a call of the example's own. */
 const CLICKS_AFTER_COMMIT = 30;
 const SETTLE_SECONDS = 40;
+/** A load does not wait for the escrow requests that it finds. */
+const REQUEST_SECONDS = 5;
 
 /** Who leaves, and when: during the commit, or in what the first clicks after it have begun. */
 type Leaving = readonly [who: "nobody" | "ann" | "bob", when: "during" | "after"];
@@ -137,9 +139,10 @@ export class Stage {
 		return result.unwrap() === "committed";
 	}
 
-	/** Unlike a look at the record, a load applies waiting messages; unlike a join, it gives no bonus. */
+	/** Unlike a look at the record, a load applies waiting messages and settles open requests; unlike a join, it gives no bonus. */
 	private load({ userId }: Client): Data {
 		const profile = this.server.run(() => this.started.playerData.load(userId).unwrap());
+		this.cloud.wait(REQUEST_SECONDS);
 		this.server.run(() => profile.release().unwrap());
 		return profile.data;
 	}
@@ -148,9 +151,10 @@ export class Stage {
 		const counts = { banked: 0, listed: 0 };
 		for (const store of ["Banks", "Guilds", "Listings", "Stalls"].map((name) => this.cloud.store(name))) {
 			for (const key of store.keys()) {
-				const data = store.get<{ Data?: { bank?: number; item?: unknown } }>(key)?.Data;
+				const data = store.get<{ Data?: { bank?: number; item?: unknown; lots?: Array<defined> } }>(key)?.Data;
 				counts.banked += data?.bank ?? 0;
 				if (data?.item !== undefined) counts.listed += 1;
+				counts.listed += data?.lots?.size() ?? 0;
 			}
 		}
 		return counts;
