@@ -54,6 +54,11 @@ const INSTEAD: Readonly<Record<string, string>> = {
 	Transactable: "{\n\tkey: string,\n\tactive: boolean,\n\tupdate: (self: any, change: (data: T) -> T) -> any,\n}",
 	// Before the new checker knows `T`, it takes the type of the first value that a function returns, such as `false`.
 	TradeChange: "any",
+	// In a generic call, the new checker wants a table's fields to have exactly their types, so none can be optional or a union.
+	EscrowDefinition:
+		"{\n\ttake: (data: T, input: any) -> ...any,\n\tdecide: (shared: Shared, order: any) -> ...any,\n\tgive: any,\n\trefund: any,\n}",
+	StockDefinition:
+		"{\n\tcount: number,\n\tshards: any,\n\ttake: (data: T, input: any) -> ...any,\n\tgive: any,\n\trefund: any,\n}",
 	// Parts of `Handoff` that no game calls.
 	Sweep: "any",
 	PeerTails: "any",
@@ -88,6 +93,9 @@ export const BEHIND_OVERLOADS: Readonly<Record<string, string>> = {
 /** Functions whose TypeScript types Luau cannot express. */
 const SIGNATURES: Readonly<Record<string, string>> = {
 	editing: "<T, A...>(change: (T, A...) -> ...any, ...EditPath) -> (T, A...) -> any",
+	// Their definitions tell Luau no input and no answer. A game may name both in the type of its variable.
+	escrow: "<T, Shared>(players: EscrowPlayers<T>, shared: DataDriver<Shared>, name: string, definition: EscrowDefinition<T, Shared, any, any, any>) -> Escrow<T, any, any>",
+	stock: "<T>(players: EscrowPlayers<T>, name: string, definition: StockDefinition<T, any, any>) -> Stock<T, any>",
 };
 
 /** The same for the parameters of methods: the old checker has no names of fields. */
@@ -417,11 +425,16 @@ export class LuauTypeWriter {
 		if (home === undefined) return isPack(name, from) ? `${name}...` : name;
 		this.need(name, home);
 		if (types.length === 0) return name;
-		const parts = types.map((each) =>
-			ts.isTupleTypeNode(each)
-				? packed(each.elements.map((part) => this.element(part, file)))
-				: this.type(each, file),
-		);
+		const { typeParameters } = this.find(home, name) as ts.InterfaceDeclaration;
+		const isTyped = (each: ts.TypeNode): boolean =>
+			!UNTYPED_PARAMETERS.has(typeParameters?.[given!.indexOf(each)]?.name.text ?? "");
+		const parts = types
+			.filter(isTyped)
+			.map((each) =>
+				ts.isTupleTypeNode(each)
+					? packed(each.elements.map((part) => this.element(part, file)))
+					: this.type(each, file),
+			);
 		return `${name}<${parts.join(", ")}>`;
 	}
 

@@ -21,18 +21,20 @@ local function decide(guild: Guild, amount: number): string?
 	return "thanks"
 end
 
-local deposit = Baton.escrow(playerData, guilds, "deposit", { take = take, decide = decide })
+local deposit: Baton.Escrow<Data, number, string> =
+	Baton.escrow(playerData, guilds, "deposit", { take = take, decide = decide })
 local outcome = deposit:run(profile, "Guild_1", 5):unwrap()
 local answer: string? = outcome.answer
-local count: number? = outcome.answer -- refused
-print(answer, count, outcome.status == "committed")
+local count: number? = answer -- refused
+print(count, outcome.status == "committed")
 deposit:run(profile, "Guild_1", "five") -- refused
 deposit:run(profile, 1, 5) -- refused
 deposit:run("Ann", "Guild_1", 5) -- refused
-Baton.escrow(playerData, guilds, "idle", { take = take }) -- refused
+Baton.escrow(playerData, guilds, "swapped", { take = decide, decide = take }) -- refused
 
 local crowns = Baton.stock(playerData, "Crown", {
 	count = 100,
+	shards = 4,
 	take = function(data: Data): boolean?
 		return data.coins > 0
 	end,
@@ -44,7 +46,6 @@ local serial: number? = crowns:run(profile):unwrap().answer
 local left: number = crowns:left():unwrap()
 local text: string = crowns:left():unwrap() -- refused
 print(serial, left, text)
-Baton.stock(playerData, "Hat", { take = take }) -- refused
 
 local store = Baton.ProfileStore.New("Store", template)
 local session = store:StartSessionAsync("1")
