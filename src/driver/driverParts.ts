@@ -69,6 +69,8 @@ export class DriverParts<T extends object> {
 	/** As `DataDriver.onSaved`. */
 	public readonly onSaved: Signal<[userId: number, data: DeepReadonly<T> | undefined]>;
 	public follower?: RecordFollower;
+	/** What escrows keep for this driver, by the function that has made it. */
+	public readonly made = new Map<Callback, object>();
 	/** A session has begun, or is taken back, with open escrow requests. The first escrow replaces this. Does not yield. */
 	public onRequests: (session: Session<T>) => void = ({ key, live }) => {
 		const { store } = this.context;

@@ -86,8 +86,8 @@ export interface DriverOptions<T extends object> {
 	readonly retryBase?: number;
 	/**
 	 * Where transactions keep their decisions, in a store named `CKMarkers`. If a transaction has profiles of several
-	 * drivers, this option must be the same for all of them. `"Memory"` needs the `backend` `"Memory"`. Default: the
-	 * driver's own `backend`.
+	 * drivers, this option must be the same for all of them. `"Memory"` needs the `backend` `"Memory"`. Stocks and the
+	 * archive of escrows are kept there too, so it must not change later. Default: the driver's own `backend`.
 	 */
 	readonly markers?: "DataStore" | "Memory" | BackendFactory;
 	/** How many seconds a player who joins waits for another server before the player is kicked. Default: 15. */

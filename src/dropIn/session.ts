@@ -23,6 +23,10 @@ const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash loses its play since the last " +
 	'save. If the listener may run every 3 s, call ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1)';
 
+const ESCROW_WARNING =
+	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +
+	"change, it undoes payments and goods: keep those fields in Data alone";
+
 /** Seconds that a save waits for listeners that yield. The originals commonly read `Data` after as long. */
 const LISTENER_SECONDS = 0.2;
 /** The same for a trade, which must not begin on half of what they write. */
@@ -241,8 +245,10 @@ export class Session implements Scanned {
 	 * `Data` is as before. Does not yield. Throws what it throws.
 	 */
 	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined): void {
-		const { platform } = this.context.library;
+		const { library } = this.context;
+		const { platform } = library;
 		refuseWhileDeciding(platform, what, 0);
+		if (this.host.listens("before")) library.warnOnce(ESCROW_WARNING);
 		const data = this.host.data();
 		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
 		const checkpoint = new Checkpoint([data]);

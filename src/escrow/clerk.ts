@@ -3,6 +3,7 @@ import { BatonError } from "../errors";
 import { StoredRequest } from "../record/openRequests";
 import { undefinedEscrow } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
+import { OTHER_FORMAT } from "../session/ledger";
 import { Session } from "../session/session";
 import { Waiter } from "../util/waiter";
 import {
@@ -87,7 +88,9 @@ export class Clerk {
 		const { store, gate } = this.payers.parts.context;
 		const at = this.whereOf(payer);
 		const others = payer.requests();
-		if ((others as unknown as Map<string, unknown>).size() >= MOST_OPEN) return err(tooManyRequests(at, MOST_OPEN));
+		const isFull = (others as unknown as Map<string, unknown>).size() >= MOST_OPEN;
+		const obstacle = kind.obstacle ?? payer.closedError() ?? (isFull ? tooManyRequests(at, MOST_OPEN) : undefined);
+		if (obstacle !== undefined) return err(gate.refusals.report(obstacle));
 		const id = newRequestId(store);
 		let taken: Result<Open | undefined> = ok(undefined);
 		const refused = payer.change(`"take" of "${kind.name}"`, (data) => {
@@ -127,9 +130,10 @@ export class Clerk {
 			return ok({ status: "committed", answer: writableCopy(verdict.answer) as defined });
 		if (verdict.kind === "refused") return ok({ status: "refused" });
 		const { cause } = verdict;
-		// A fault of the game's code or data, which a game that ignores results would never see.
-		if (cause?.type === "invalid_data") this.payers.parts.context.gate.refusals.report(cause);
-		return err(abortedRequest(this.whereOf(payer), kind.name, cause));
+		const aborted = abortedRequest(this.whereOf(payer), kind.name, cause);
+		// Few games look at the answer. Failing services have their own warnings, and players do leave.
+		const isTold = cause !== undefined && cause.type !== "roblox" && cause.type !== "released";
+		return err(isTold ? this.payers.parts.context.gate.refusals.report(aborted) : aborted);
 	}
 
 	/** Settles what earlier sessions have left; only that of one kind, if it is given. Does not yield. */
@@ -145,7 +149,8 @@ export class Clerk {
 				continue;
 			}
 			const open: Open = { kind, payer, id, request };
-			this.serve(open, () => this.resolve(open));
+			if (kind.obstacle !== undefined) store.platform.warn(kind.obstacle.message);
+			else this.serve(open, () => this.resolve(open));
 		}
 	}
 
@@ -189,7 +194,7 @@ export class Clerk {
 	/** Yields until the record is known to have the settlement, or the session has ended. Returns whether it has. */
 	private saveSettlement({ payer, id }: Open): boolean {
 		const { session } = payer;
-		const isStored = (): boolean => !hasStored(payer, id);
+		const isStored = (): boolean => !hasStored(payer, id) && session.writes.lastStored() !== OTHER_FORMAT;
 		const { clock } = this.payers.parts.context.store.platform;
 		session.changes.until(() => isStored() || session.hasEnded(), clock() + SETTLE_SECONDS);
 		return this.saveUntil(payer, isStored, math.huge);

@@ -6,6 +6,7 @@ import { err, ok, Result } from "../result";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { Clerk } from "./clerk";
+import { otherRealm, Realm } from "./escrowErrors";
 import { keyKind } from "./keyKind";
 import { Kind, Steps } from "./kind";
 import { Payer, Payers, payersOf } from "./payer";
@@ -42,6 +43,12 @@ function define(payers: Payers, kind: Kind): Clerk {
 	const clerk = (clerksOf(payers.parts).clerk ??= new Clerk(payers));
 	if (!clerk.define(kind)) error(`Baton: an escrow or stock "${kind.name}" is defined already`, 3);
 	return clerk;
+}
+
+function realmOf({ context, settings }: DriverParts<object>): Realm {
+	const { name: store, traits, platform } = context.store;
+	if (!traits.isShared) return { store, realm: "in memory" };
+	return { store, realm: platform.isStudio && settings.studio === "separate" ? "Studio's own" : "live" };
 }
 
 /** Throws at the caller of `run`. */
@@ -118,7 +125,10 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	checkOptions(`escrow "${name}"`, definition, { ...STEPS, decide: STEP }, 2);
 	const parts = shared["parts"] as unknown as DriverParts<object>;
 	const own = table.clone(definition) as unknown as Steps & { decide: (shared: object, order: unknown) => unknown };
-	const kind = keyKind(keysOf(parts), name, own, own.decide);
+	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
+	// An heir would ask another key than the origin has.
+	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
+	const kind: Kind = { ...keyKind(keysOf(parts), name, own, own.decide), obstacle };
 	return new OpenEscrow(define(payers, kind), kind, parts) as Escrow<T, Input, Answer>;
 }
 

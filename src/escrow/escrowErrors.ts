@@ -8,7 +8,25 @@ export interface Where {
 	readonly key: string;
 }
 
+/** Which servers have the records of a store. */
+export interface Realm {
+	readonly store: string;
+	readonly realm: "live" | "Studio's own" | "in memory";
+}
+
 const named = ({ store, key }: Where): string => `"${key}" in store "${store}"`;
+
+/** The players' records and the shared keys are not both live, both Studio's own, or both in memory. */
+export function otherRealm(name: string, players: Realm, keys: Realm): BatonError {
+	const advice =
+		players.realm === "live" && keys.realm === "Studio's own"
+			? 'Give that driver studio: "live"'
+			: "Keep both alike";
+	const message =
+		`Baton: the escrow "${name}" takes and settles nothing here: the records of store "${players.store}" are ` +
+		`${players.realm}, and those of store "${keys.store}" are ${keys.realm}. ${advice}.`;
+	return new BatonError("unsupported", message, { store: keys.store });
+}
 
 export function tooManyRequests(player: Where, most: number): BatonError {
 	const message = `Baton: ${named(player)} has ${most} open requests. Nothing was taken. Try again when some are settled.`;

@@ -9,7 +9,7 @@ import { ClearingContext } from "../recovery/context";
 import { ok, Result } from "../result";
 import { TRY_SECONDS } from "../util/retry";
 import { loadedKey } from "./escrowErrors";
-import { Ask, Turn, turn, TurnRequest } from "./turn";
+import { Ask, Turn, turn, TurnRequest, turnWithoutRecord } from "./turn";
 
 /** An ask that notes which runs have granted it. */
 export interface TrackedAsk extends Ask {
@@ -121,6 +121,7 @@ export class KeyCall<A extends TrackedAsk> {
 		const { gate, messages, store } = context;
 		const entry = entryOf(value, heldTime, gate.rules, known);
 		if (entry.keep === "mine" || entry.keep === "released") error("Baton: an escrow has no lock");
+		if (entry.keep === "invalid") return { entry, done: turnWithoutRecord(batch.asks, now) };
 		if (entry.record === undefined) return { entry };
 		const isFree = entry.keep === undefined;
 		const record = isFree

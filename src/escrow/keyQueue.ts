@@ -62,6 +62,8 @@ export class KeyQueue {
 	/** On the platform's clock: when removals go alone, and when this server's booked turn comes. */
 	private removalAt = math.huge;
 	private turnAt = 0;
+	/** When a turn follows one that has left something. */
+	private retryAt = 0;
 	/** Turns in a row that have left something. */
 	private losses = 0;
 	/** The key's `Seq`, and the time, when this server began to wait for a write. */
@@ -92,6 +94,9 @@ export class KeyQueue {
 		const { platform } = this.parts.context.store;
 		const asked: Asked = { ...question, since: platform.clock(), verdict: new Waiter(platform) };
 		this.asks = [...this.asks, asked];
+		// The slow pause of an old request must not hold up a new one.
+		if (this.retryAt > platform.clock() + PAUSE.last)
+			this.retryAt = platform.clock() + PAUSE.first * platform.random();
 		this.wake();
 		if (question.deadline !== undefined) {
 			asked.verdict.wait(question.deadline - platform.clock());
@@ -156,7 +161,7 @@ export class KeyQueue {
 		for (;;) {
 			const hasRemovals = !this.settled.isEmpty() || !this.archived.isEmpty();
 			const removalAt = work.isClosing ? 0 : this.removalAt;
-			const dueAt = math.max(this.turnAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
+			const dueAt = math.max(this.turnAt, this.retryAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
 			const hasWork = hasRemovals || !this.asks.isEmpty();
 			if (dueAt > platform.clock() && (hasWork || !work.isClosing)) this.changes.wait(dueAt - platform.clock());
 			else if (hasWork) {
@@ -189,7 +194,7 @@ export class KeyQueue {
 		}
 		const isUrgent = this.asks.some(({ since }) => clock() - since < PAUSE.slow);
 		const longest = math.min(PAUSE.first * 2 ** (this.losses - 1), isUrgent ? PAUSE.last : PAUSE.slow);
-		this.turnAt = math.max(this.turnAt, clock() + longest * random());
+		this.retryAt = clock() + longest * random();
 	}
 
 	private nextBatch(): Batch<Asked> {
@@ -208,7 +213,7 @@ export class KeyQueue {
 			this.turnAt = store.platform.clock() + math.min(booked - (store.now() ?? booked), PAUSE.slow);
 		for (const id of batch.settled) this.settled.delete(id);
 		for (const id of batch.archived) this.archived.delete(id);
-		if (this.settled.isEmpty()) this.removalAt = math.huge;
+		if (this.settled.isEmpty() && this.archived.isEmpty()) this.removalAt = math.huge;
 		if (batch.asks.every((asked) => done.verdicts.has(asked))) this.losses = 0;
 		for (const asked of batch.asks) if (done.verdicts.has(asked)) this.answer(asked, done.verdicts.get(asked));
 		if (done.claimed !== undefined && !this.isArchiving) this.archive(done.claimed);

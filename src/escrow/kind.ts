@@ -1,6 +1,7 @@
 import { storedSize } from "../backend/throughput";
 import { Admission } from "../data/check/storable";
 import { detached } from "../data/copies";
+import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { StoredRequest } from "../record/openRequests";
 import { err, ok, Result } from "../result";
@@ -33,6 +34,8 @@ export interface Kind {
 	readonly name: string;
 	readonly steps: Steps;
 	readonly keys: SharedKeys;
+	/** Why this server must neither begin nor settle its requests. */
+	readonly obstacle?: BatonError;
 	/** Whether a stored request is of its form. */
 	readonly fits: (request: StoredRequest) => boolean;
 	/** For the origin, which decides until `deadline` on the platform's clock. Yields. Undefined once it is not wanted. */

@@ -21,7 +21,7 @@ export interface Payer {
 	readonly requests: () => OpenRequests;
 	/** Why it takes no change now; undefined if it does. */
 	readonly closedError: () => BatonError | undefined;
-	/** One change of the data and the requests, for the public call `what`. Throws what it throws. Returns why it failed. */
+	/** One change of the data and the requests, unless it is closed. Throws what `change` throws. Returns why it failed. */
 	readonly change: (what: string, change: PayerChange) => BatonError | undefined;
 	readonly startSave: () => void;
 }
@@ -67,9 +67,8 @@ function dropInPayer({ id }: StoreDriver, own: DropInSession): Payer {
 		requests: () => own.requests() ?? {},
 		closedError,
 		change: (what, change) => {
-			const closed = closedError();
-			if (closed === undefined) own.changeWithRequests(what, change);
-			return closed;
+			own.changeWithRequests(what, change);
+			return undefined;
 		},
 		startSave: () => own.save(true),
 	};

@@ -4,7 +4,6 @@ import { DataGate } from "../record/dataGate";
 import { MessageRules } from "../record/inbox/messageRules";
 import { ClearingContext } from "../recovery/context";
 import { Changes } from "../util/changes";
-import { perPlatform } from "../util/perPlatform";
 import { Archive, ARCHIVE_STORE } from "./archive";
 import { overloaded } from "./escrowErrors";
 import { KeyQueue } from "./keyQueue";
@@ -76,17 +75,11 @@ export class SharedKeys {
 
 type Parts = DriverParts<object>;
 
-/** By driver, then by the function that has made it. */
-const madeOn = perPlatform(() => new Map<Parts, Map<Callback, object>>());
-
 /** Something that a driver has one of, made at first use. */
 export function perDriver<R extends object>(make: (parts: Parts) => R): (parts: Parts) => R {
 	return (parts) => {
-		const byDriver = madeOn(parts.context.store.platform);
-		const made = byDriver.get(parts) ?? new Map<Callback, object>();
-		byDriver.set(parts, made);
-		if (!made.has(make)) made.set(make, make(parts));
-		return made.get(make) as R;
+		if (!parts.made.has(make)) parts.made.set(make, make(parts));
+		return parts.made.get(make) as R;
 	};
 }
 

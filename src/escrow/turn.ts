@@ -146,6 +146,16 @@ function oldAnswers(answers: ReadonlyMap<string, defined>, now: number): Map<str
 }
 
 /**
+ * The turn at a key whose value is no record, so that its answers are gone. A young request waits: its origin could still be
+ * granted, should the key be repaired. Pure.
+ */
+export function turnWithoutRecord<A extends Ask>(asks: ReadonlyArray<A>, now: number): Turn<A> {
+	const verdicts = new Map<A, Verdict>();
+	for (const ask of asks) if (timeOf(ask.id) < now - SWEEP.ageSeconds) verdicts.set(ask, { kind: "forgotten" });
+	return { verdicts, granted: [], found: UNUSED, answerBytes: 0 };
+}
+
+/**
  * One server's turn at a shared key: forgets what may be forgotten, answers its requests, and books its next turn.
  *
  * Harmless when it runs again: a grant is stored with its answer, which is then repeated. Its caller must not let it run after

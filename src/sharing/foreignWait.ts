@@ -28,6 +28,8 @@ export class ForeignWait {
 	/** Whether another server has asked for the record since this load has. */
 	public isSuperseded = false;
 	private asked?: { readonly token: string; readonly at: number };
+	/** Whose name its first try to ask has found in the record. */
+	private replaces?: { readonly token: string; readonly asker?: string };
 	private publishedAt = -math.huge;
 
 	public constructor(
@@ -85,11 +87,19 @@ export class ForeignWait {
 		const record = found as SharedRecord;
 		const { Token: token } = record.Lock!;
 		if (this.asked === undefined) {
-			if (this.change(token, (now) => ({ ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } }))) {
+			let isLate = false as boolean;
+			const naming = (now: SharedRecord): SharedRecord | undefined => {
+				const asker = now.MetaData.ForceLoadSession?.[1];
+				// An earlier try may have landed without an answer, and a newer load have come since.
+				if (this.replaces?.token !== token) this.replaces = { token, asker };
+				isLate = asker !== undefined && asker !== this.replaces.asker && asker !== tag[1];
+				return isLate ? undefined : { ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } };
+			};
+			if (this.change(token, naming)) {
 				this.asked = { token, at: store.platform.clock() };
 				this.deadline = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
 			}
-			return true;
+			return !isLate || this.giveWay();
 		}
 		return this.isAsking(record) ? this.waitsFor(token) : this.giveWay();
 	}

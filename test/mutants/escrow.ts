@@ -1,4 +1,5 @@
 import { Archive } from "../../src/escrow/archive";
+import { Clerk } from "../../src/escrow/clerk";
 import { KeyQueue } from "../../src/escrow/keyQueue";
 import { Shards } from "../../src/escrow/shards";
 import { SharedKeys } from "../../src/escrow/sharedKeys";
@@ -172,6 +173,15 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 			replace(queues(load), "ask", (ask) => (queue, question) => {
 				const isOther = (queue as unknown as { key: string }).key.match("/[2-9]$")[0] !== undefined;
 				return isOther && question.decide === undefined ? { kind: "closed" } : ask(queue, question);
+			}),
+	},
+	{
+		name: "live players trade with Studio's keys",
+		rules: ["X20"],
+		breaks: (load) =>
+			replace(classOf<Clerk>(load, "src/escrow/clerk", "Clerk"), "define", (define) => (clerk, kind) => {
+				(kind as Writable<typeof kind>).obstacle = undefined;
+				return define(clerk, kind);
 			}),
 	},
 	{

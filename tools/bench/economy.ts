@@ -60,7 +60,7 @@ function goalOf({ goal: { p95Seconds, perSecond } }: Row): string {
 
 /** Plays guild banks and limited drops, and prints their table. Returns whether every goal was met. */
 export async function benchEconomy(place: string, { seed, workers, write, json }: TradesOptions): Promise<boolean> {
-	const jobs = ROWS.toReversed().flatMap((row) =>
+	const jobs = [...ROWS].reverse().flatMap((row) =>
 		// Stand-ins have no records that a transaction could prepare.
 		(row.profiles === "standIns" ? ["escrow"] : ["escrow", "transaction"]).map((by) => ({ ...row, by, seed })),
 	);

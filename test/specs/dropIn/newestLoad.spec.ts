@@ -29,7 +29,7 @@ function winner(
 	seed: number,
 	gap: number,
 	[first, others]: [Make, Make],
-	trouble: (holder: Server) => void,
+	trouble: (holder: Server, older: Server) => void,
 ): string | undefined {
 	let text: string | undefined;
 	simulate({ seed, profile: "live" }, (world) => {
@@ -37,7 +37,7 @@ function winner(
 		const [older, newer] = [serverOn(world, others), serverOn(world, others)];
 		holder.load();
 		world.wait(5 + (seed % 3));
-		trouble(holder.server);
+		trouble(holder.server, older.server);
 		older.load();
 		world.wait(gap);
 		newer.load();
@@ -62,6 +62,21 @@ export = () => {
 				same(winner(1, gap, [original, original], crash), "newer", "on the original");
 				for (const seed of $range(1, 6))
 					same(winner(seed, gap, [baton, baton], crash), "newer", `seed ${seed}`);
+			});
+		}
+
+		for (const [name, hit] of [
+			["second call is slow", { effect: "delay", seconds: 4, nth: 2 }],
+			["second call hangs", { effect: "hang", nth: 2 }],
+			["first write is answered late", { effect: "delay", stage: "respond", seconds: 8, durableOnly: true }],
+		] as const) {
+			it(`although the older load's ${name}, as on the original [long]`, () => {
+				const trouble = (holder: Server, server: Server) => {
+					holder.crash();
+					server.world.faults.add({ service: "DataStore", store: "Players", server, count: 1, ...hit });
+				};
+				const winners = [original, baton].map((make) => winner(1, 3, [make, make], trouble) ?? "");
+				same(winners.join(" "), "newer newer", "on the original and on Baton");
 			});
 		}
 

@@ -9,7 +9,7 @@ import { RecordServer } from "../backend/recordServer";
 import { Game } from "../game";
 import { receiptOf } from "../receipts/shop";
 import { RELEASES } from "../releases/builds";
-import { answerCount, openCount, PAID, play, recordOf, Shop } from "./fixture";
+import { answerCount, leaveOpen, openCount, PAID, play, recordOf, Shop } from "./fixture";
 
 declare const __BATON_BOOT: Boot | undefined;
 
@@ -19,14 +19,6 @@ const driverOf = (shop: Bazaar) => shop.players as DataDriver<Wallet>;
 function oldPlayers(world: World, release: (typeof RELEASES)[number] = RELEASE, shareWith?: "ProfileStore") {
 	const driver = { name: "Players", defaults: wallet(), shareWith };
 	return new Game<Wallet>(world, { release, driver }).attach();
-}
-
-/** The bank has granted a deposit, and the player has left without the answer. */
-function leaveOpen(shop: Shop): void {
-	shop.fault("Counters", { effect: "hang", lands: true });
-	shop.startDeposit();
-	shop.world.wait(3);
-	shop.server.shutdown();
 }
 
 export = () => {

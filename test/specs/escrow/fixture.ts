@@ -102,6 +102,14 @@ export class Shop extends Bazaar {
 	}
 }
 
+/** The bank has granted a deposit, and the player has left without the answer. */
+export function leaveOpen(shop: Shop): void {
+	shop.fault("Counters", { effect: "hang", lands: true });
+	shop.startDeposit();
+	shop.world.wait(3);
+	shop.server.shutdown();
+}
+
 export function recordOf(world: World, store = "Players", key = "Player_1"): StoredRecord | undefined {
 	return world.store(store).get<StoredRecord>(key);
 }

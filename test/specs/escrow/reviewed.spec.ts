@@ -3,15 +3,7 @@ import { ownedTasks } from "../../../src/platform/ownedTasks";
 import { APIS, BANK, Bazaar, Counter, START_COINS, Wallet, wallet } from "../../simulation/economy/bazaar";
 import { must, same } from "../assertions";
 import { Game } from "../game";
-import { answerCount, openCount, PAID, play, recordOf, Shop } from "./fixture";
-
-/** The bank has granted a deposit, and the player has left without the answer. */
-function leaveOpen(shop: Shop): void {
-	shop.fault("Counters", { effect: "hang", lands: true });
-	shop.startDeposit();
-	shop.world.wait(3);
-	shop.server.shutdown();
-}
+import { answerCount, leaveOpen, openCount, PAID, play, recordOf, Shop } from "./fixture";
 
 /** An escrow whose order and answer are buffers. */
 function ofBuffers({ players, counters }: Bazaar) {

@@ -1,0 +1,138 @@
+import { escrow } from "../../../src";
+import { StoreOfProfiles, StoreProfile } from "../../../src/dropIn/storeTypes";
+import { statusOf } from "../../simulation/economy/audit";
+import { BANK, Bazaar, START_COINS, Wallet } from "../../simulation/economy/bazaar";
+import { must, same } from "../assertions";
+import { leaveOpen, openCount, play, recordOf, Shop } from "./fixture";
+
+export = () => {
+	it("rule X20: Studio does not refund a request that the live key has granted", () =>
+		play(
+			(shop, world) => {
+				leaveOpen(shop);
+				const studio = new Shop(world, { api: "ProfileStore", server: { isStudio: true } });
+				world.wait(15);
+				studio.server.shutdown();
+				shop.next().expectDeposit(true);
+			},
+			{ api: "ProfileStore" },
+		));
+
+	it("rule X20: Studio does not move coins between a live record and a key of its own", () =>
+		play(
+			(shop, world) => {
+				shop.server.shutdown();
+				const studio = new Shop(world, { api: "ProfileStore", server: { isStudio: true } });
+				studio.pay();
+				studio.server.shutdown();
+				const live = shop.next();
+				same(live.ann.data().coins + live.counter().coins, START_COINS, "the live game's coins");
+			},
+			{ api: "ProfileStore" },
+		));
+
+	it("a new request does not wait out the slow pause of an old one [long]", () => {
+		const seconds = new Array<number>();
+		for (const seed of $range(1, 6))
+			play(
+				(shop, world) => {
+					leaveOpen(shop);
+					const healed = world.now() + 120;
+					world.faults.add({ service: "DataStore", store: "Counters", effect: "failBefore", until: healed });
+					const heir = new Shop(world);
+					const bob = heir.guest(2);
+					world.wait(healed + 1 - world.now());
+					const running = heir.startDeposit("b", bob);
+					heir.statusOf(running);
+					seconds.push(math.round(running.seconds!));
+				},
+				{},
+				{ seed },
+			);
+		must(math.max(...seconds) <= 6, `seconds on a healthy key: ${seconds.join()}`);
+	});
+
+	it("a key that was loaded for a while serves at once when it is free [long]", () => {
+		const seconds = new Array<number>();
+		for (const seed of $range(1, 4))
+			play(
+				(shop, world) => {
+					const admin = new Bazaar(world);
+					const bank = admin.server.run(() => admin.counters.load(BANK)).unwrap();
+					for (const click of $range(1, 8)) shop.pay(`x${click}`);
+					admin.server.run(() => bank.release()).unwrap();
+					const running = shop.startDeposit();
+					shop.statusOf(running);
+					seconds.push(math.round(running.seconds!));
+				},
+				{},
+				{ seed },
+			);
+		must(math.max(...seconds) <= 6, `seconds on a free key: ${seconds.join()}`);
+	});
+
+	it("rule X3: an heir that has migrated saves its settlement within 5 s", () =>
+		play((shop, world) => {
+			leaveOpen(shop);
+			const heir = new Shop(world, { driver: { migrations: [{ name: "one", migrate: (data) => data }] } });
+			world.wait(15);
+			same(`${heir.ann.data().log.d} ${openCount(world)}`, "tg 0", "the steps, and open requests");
+		}));
+
+	it("answers that were archived during a call are removed [long]", () =>
+		play((shop, world) => {
+			leaveOpen(shop);
+			const heir = shop.next();
+			world.wait(200);
+			heir.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
+			heir.pay("a");
+			heir.fault("Counters", { effect: "delay", seconds: 3.5, count: 1, stage: "respond" });
+			heir.start(() => heir.buy.run(heir.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
+			world.wait(4.9);
+			heir.ann.leave();
+			world.wait(30);
+			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
+		}));
+
+	it("an heir is refunded if the key holds no record", () =>
+		play((shop, world) => {
+			world.store("Counters").set(BANK, "foreign");
+			shop.fault("Counters", { effect: "hang" });
+			shop.startDeposit();
+			world.wait(3);
+			shop.server.shutdown();
+			const heir = new Shop(world);
+			world.wait(200);
+			same(heir.ann.data().log.d, "tr", "the steps");
+		}));
+
+	it("an OnSave listener, which could undo a payment, is warned of once", () =>
+		play(
+			(shop) => {
+				shop.pay("a");
+				same(shop.warned("has an OnSave listener"), 0, "warnings without one");
+				shop.server.run(() => (shop.ann.profile as StoreProfile<Wallet>).OnSave.Connect(() => {}));
+				shop.pay("b");
+				same(shop.warned("has an OnSave listener"), 1, "warnings");
+			},
+			{ api: "ProfileStore" },
+		));
+
+	it("a refund for the key's sake is warned of, since few games look at the answer", () =>
+		play((shop, world) => {
+			const admin = new Bazaar(world);
+			admin.server.run(() => admin.counters.load(BANK)).unwrap();
+			same(`${shop.pay()} ${shop.warned("with driver.load, so it decides no request")}`, "aborted 1", "told");
+		}));
+
+	it("rule X20: a mock player does not change a real key", () =>
+		play(
+			(shop) => {
+				const { Mock } = shop.players as StoreOfProfiles<Wallet>;
+				const gift = escrow(Mock, shop.counters, "mock", { take: () => true, decide: (bank) => ++bank.coins });
+				const result = shop.server.run(() => gift.run(Mock.StartSessionAsync("Player_9"), BANK, undefined));
+				same(`${statusOf(result)} ${shop.counter().coins}`, "unsupported 0", "status and bank");
+			},
+			{ api: "ProfileStore" },
+		));
+};
