@@ -63,7 +63,7 @@ export interface Escrow<T extends object, Input, Answer> {
 	 *
 	 * Errors: `aborted` if the payment is refunded for the `cause`. `undecided` if nobody knows yet; Baton finds out by itself.
 	 * With nothing taken: `busy` at 50 open requests, `invalid_data`, `invalid_key`, `already_loaded`, `released`,
-	 * `profile_closed`, and the other errors of `profile.edit`.
+	 * `profile_closed`, `unsupported` if only the players or only the keys are live, and the other errors of `profile.edit`.
 	 */
 	run(profile: EscrowProfile<T>, key: string, input: Input): Result<EscrowOutcome<Answer>>;
 }

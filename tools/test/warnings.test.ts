@@ -13,6 +13,7 @@ const PASSED_ON = [
 	"src/dropIn/records.ts",
 	"src/dropIn/trade.ts",
 	"src/dropIn/trade.ts",
+	"src/escrow/clerk.ts",
 	"src/platform/roblox.ts",
 	"src/util/parallel.ts",
 ];
