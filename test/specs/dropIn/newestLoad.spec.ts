@@ -80,6 +80,25 @@ export = () => {
 			});
 		}
 
+		for (const seconds of [12, 16, 20, 25]) {
+			it(`although the older load is cut off for ${seconds} s, and then finds the newer's session [long]`, () => {
+				const trouble = (holder: Server, server: Server) => {
+					const { world } = server;
+					const from = world.now() + 2.5;
+					holder.crash();
+					world.faults.add({
+						service: "DataStore",
+						server,
+						effect: "failBefore",
+						from,
+						until: from + seconds,
+					});
+				};
+				for (const seed of $range(1, 3))
+					same(winner(seed, 3, [baton, baton], trouble), "newer", `seed ${seed}`);
+			});
+		}
+
 		for (const [name, first] of [
 			["Baton", baton],
 			["ProfileStore", original],

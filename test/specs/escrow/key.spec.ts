@@ -53,6 +53,18 @@ function crowd(world: World, servers: number): Array<Running> {
 }
 
 export = () => {
+	it("rule X6: a call that arrives again after its answer is forgotten writes nothing", () => {
+		play((shop, world) => {
+			const fault = shop.fault("Counters", { effect: "duplicate", seconds: 150, count: 1, durableOnly: true });
+			shop.startDeposit();
+			world.wait(140);
+			const { Seq } = stateOf(world, "Counters", BANK)!;
+			same(`${fault.hits} ${answerCount(world, "Counters", BANK)}`, "1 0", "hits, and answers before");
+			world.wait(15);
+			same(stateOf(world, "Counters", BANK)!.Seq, Seq, "the key's Seq");
+		});
+	});
+
 	for (const api of APIS) {
 		for (const hit of HITS) {
 			it(`rules X5 and X6: on ${api}, ${hit.effect} ${hit.seconds ?? ""} at each write gives or refunds once [long]`, () => {
