@@ -43,7 +43,9 @@ const pay = (data: { paid?: number }): true => {
 	data.paid = (data.paid ?? 0) + 1;
 	return true;
 };
-const refund = (data: { paid?: number }): void => void (data.paid! -= 1);
+const refund = (data: { paid?: number }): void => {
+	data.paid! -= 1;
+};
 
 /** Records in memory, which answer as late as a data store. */
 function standIns({ world, task }: Server): BackendFactory {

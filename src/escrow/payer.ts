@@ -1,9 +1,9 @@
 import { DataDriver } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
-import type { ProfileHost } from "../dropIn/profileHost";
-import type { Session as DropInSession } from "../dropIn/session";
-import type { StoreDriver } from "../dropIn/storeDriver";
-import type { StoreContext } from "../dropIn/stores";
+import { ProfileHost } from "../dropIn/profileHost";
+import { Session as DropInSession } from "../dropIn/session";
+import { StoreDriver } from "../dropIn/storeDriver";
+import { StoreContext } from "../dropIn/stores";
 import { BatonError } from "../errors";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { edited } from "../session/editing";
@@ -54,7 +54,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 			);
 			return changed.success ? undefined : changed.error;
 		},
-		startSave: () => void store.platform.task.spawn(() => session.profile.save()),
+		startSave: () => store.platform.task.spawn(() => session.profile.save()),
 	};
 }
 

@@ -44,11 +44,7 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		name: "a request is sent before its payment is saved",
 		rules: ["X2"],
 		breaks: (load) =>
-			replace(
-				classOf<SharedKeys>(load, "src/escrow/sharedKeys", "SharedKeys"),
-				"whileSaving",
-				() => () => true as never,
-			),
+			replace(classOf<SharedKeys>(load, "src/escrow/sharedKeys", "SharedKeys"), "whileSaving", () => () => true),
 	},
 	{
 		name: "a settled request stays in the record",

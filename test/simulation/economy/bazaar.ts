@@ -177,10 +177,12 @@ export class Bazaar {
 	public enter(user: number): Guest | undefined {
 		const { players, server } = this;
 		const player = server.join(user);
-		const leave = (): void => server.leave(player);
+		const leave = (): undefined => {
+			server.leave(player);
+		};
 		if ("attach" in players) {
 			const loaded = players.waitForProfile(player);
-			if (!loaded.success) return void leave();
+			if (!loaded.success) return leave();
 			const profile = loaded.value;
 			const data = () => profile.data as Wallet;
 			const replace: Guest["replace"] = (change) => {
@@ -194,7 +196,7 @@ export class Bazaar {
 		const [fine, profile] = pcall(() =>
 			"StartSessionAsync" in players ? players.StartSessionAsync(key) : players.LoadProfileAsync(key),
 		);
-		if (!fine || profile === undefined) return void leave();
+		if (!fine || profile === undefined) return leave();
 		return {
 			user,
 			profile,
@@ -233,6 +235,6 @@ export class Bazaar {
 	/** A key's data, with the outcome of a decided commit. Yields. */
 	public counter(key = BANK): Counter {
 		const found = this.server.run(() => this.counters.peek(key)).unwrap();
-		return (found as Counter | undefined) ?? { coins: 0, lots: {}, served: {} };
+		return found ?? { coins: 0, lots: {}, served: {} };
 	}
 }
