@@ -1,4 +1,5 @@
 import {
+	Checkpoint,
 	FrontSession,
 	LateChanges,
 	OpenRequests,
@@ -8,7 +9,6 @@ import {
 	Waiter,
 	withWholeLists,
 } from "../frontEnd/entry";
-import { Checkpoint } from "./checkpoint";
 import { decide, refuseWhileDeciding } from "./deciding";
 import { LateFields } from "./lateFields";
 import { Library } from "./library";

@@ -1,5 +1,4 @@
-import { signed, TableChange, tradeTables, valueOf } from "../frontEnd/entry";
-import { Checkpoint } from "./checkpoint";
+import { Checkpoint, signed, TableChange, tradeTables, valueOf } from "../frontEnd/entry";
 import { decide, refuseWhileDeciding } from "./deciding";
 import { Library } from "./library";
 import { hostOf, ProfileHost } from "./profileHost";

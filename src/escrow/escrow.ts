@@ -7,6 +7,7 @@ import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { Clerk } from "./clerk";
 import { otherRealm, Realm } from "./escrowErrors";
+import { guardedSteps } from "./guardedSteps";
 import { keyKind } from "./keyKind";
 import { Kind, Steps } from "./kind";
 import { Payer, Payers, payersOf } from "./payer";
@@ -57,10 +58,16 @@ function payerOf({ payers }: Clerk, { name }: Kind, profile: unknown): Payer {
 	return (
 		payers.ofProfile(profile) ??
 		error(
-			`Baton: run of "${name}" needs a profile that was loaded from store "${store.name}"; call it with a colon`,
+			`Baton: run of "${name}" needs a profile that was loaded from store "${store.name}", as profileOf gives it`,
 			3,
 		)
 	);
+}
+
+/** Luau passes the first argument as `self` to a method that is called with a dot. Throws at the caller of `method`. */
+function checkReceiver(receiver: unknown, method: string): void {
+	if (!(receiver instanceof OpenEscrow || receiver instanceof OpenStock))
+		error(`Baton: call ${method} with a colon, as in sale:${method}(...)`, 3);
 }
 
 class OpenEscrow implements Escrow<object, unknown, defined> {
@@ -71,8 +78,12 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 	) {}
 
 	public run(profile: unknown, key: string, input: unknown): Result<EscrowOutcome<defined>> {
+		checkReceiver(this, "run");
 		const { clerk, kind, shared } = this;
 		const payer = payerOf(clerk, kind, profile);
+		// A group's id, or an input whose key was left out, would be taken for a user id.
+		if (!typeIs(key, "string"))
+			error(`Baton: run of "${kind.name}" needs the shared key as a string, not ${typeOf(key)}`, 2);
 		const named = shared.keys.of(key);
 		if (!named.success) return named;
 		const { name: store } = shared.context.store;
@@ -90,6 +101,7 @@ class OpenStock implements Stock<object, unknown> {
 	) {}
 
 	public run(profile: unknown, input: unknown): Result<EscrowOutcome<number>> {
+		checkReceiver(this, "run");
 		const { clerk, kind } = this;
 		const { name, shards, size } = kind;
 		const payer = payerOf(clerk, kind, profile);
@@ -102,6 +114,7 @@ class OpenStock implements Stock<object, unknown> {
 	}
 
 	public left(): Result<number> {
+		checkReceiver(this, "left");
 		const { keys, shards } = this.kind;
 		return inOwnThread(keys.context.store.platform, () => shards.left());
 	}
@@ -124,11 +137,12 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	const payers = checked("escrow", players, name, definition, ["take", "decide"]);
 	checkOptions(`escrow "${name}"`, definition, { ...STEPS, decide: STEP }, 2);
 	const parts = shared["parts"] as unknown as DriverParts<object>;
-	const own = table.clone(definition) as unknown as Steps & { decide: (shared: object, order: unknown) => unknown };
+	const decide = definition.decide as (shared: object, order: unknown) => unknown;
+	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
 	// An heir would ask another key than the origin has.
 	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
-	const kind: Kind = { ...keyKind(keysOf(parts), name, own, own.decide), obstacle };
+	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
 	return new OpenEscrow(define(payers, kind), kind, parts) as Escrow<T, Input, Answer>;
 }
 
@@ -147,7 +161,7 @@ export function stock<T extends object, Input, Order>(
 	const problem = name.size() > most ? `it has over ${most} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
 	if (problem !== undefined) error(`Baton: stock: the name "${name}" cannot be used: ${problem}`, 2);
 	const { count, shards = 1 } = definition;
-	const steps = table.clone(definition) as unknown as Steps;
+	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
 	return new OpenStock(define(payers, kind), kind);
 }

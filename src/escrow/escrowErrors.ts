@@ -41,6 +41,17 @@ export function unfitValue(at: Where, name: string, path: string, reason: string
 	return new BatonError("invalid_data", message, { ...at, path });
 }
 
+export function missingRefund(name: string): string {
+	return (
+		`Baton: "take" of "${name}" changes the player's data, but there is no "refund", so a crash or a refusal would lose ` +
+		`the payment. Nothing was taken. Write a refund; an empty one keeps what was taken.`
+	);
+}
+
+export function ignoredResult(): string {
+	return "it returned new data and left its first argument alone. Change that in place.";
+}
+
 export function failedDecide(at: Where, name: string, why: string): BatonError {
 	const message = `Baton: "decide" of "${name}" failed on ${named(at)}, so its request is refunded: ${why}`;
 	return new BatonError("invalid_data", message, at);

@@ -1,6 +1,7 @@
 import { writableCopy } from "../data/copies";
 import { err, ok, Result } from "../result";
 import { edited } from "../session/editing";
+import { warnOfIgnoredData } from "../session/ignoredData";
 import { noYield } from "../util/noYield";
 import { failedDecide } from "./escrowErrors";
 import { admitValue, Kind, Steps } from "./kind";
@@ -20,8 +21,10 @@ export function keyKind(
 		const at = { store: store.name, key };
 		let returned: unknown;
 		const change = (draft: object): unknown => (returned = decide(draft, writableCopy(order)));
-		const ran = noYield(() => edited({ change }, gate.forGame(before), undefined), platform.task.cancel);
+		const shown = gate.forGame(before);
+		const ran = noYield(() => edited({ change }, shown, undefined), platform.task.cancel);
 		if (!ran.ok) return err(failedDecide(at, name, ran.message));
+		if (ran.value === shown) warnOfIgnoredData(platform, decide, returned, shown);
 		const answer = admitValue(platform, at, [name, "answer"], returned);
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);

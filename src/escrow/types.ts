@@ -33,7 +33,7 @@ export interface EscrowDefinition<T, Shared, Input, Order, Answer> {
 	readonly decide: (shared: Draft<Shared>, order: Order) => Answer | false | undefined;
 	/** Gives the goods. It cannot refuse. */
 	readonly give?: (data: Draft<T>, order: Order, answer: Answer) => void;
-	/** Undoes `take`. It cannot refuse. */
+	/** Undoes `take`, and is needed if that changes the data. It cannot refuse. */
 	readonly refund?: (data: Draft<T>, order: Order) => void;
 }
 
@@ -59,7 +59,7 @@ export interface Escrow<T extends object, Input, Answer> {
 	): Result<EscrowOutcome<Answer>>;
 	/**
 	 * Takes the payment at once, has `key` decide, and gives the goods or the refund. Yields for 90 s at most. Throws what
-	 * `take` throws, and if `profile` is none of these players'.
+	 * `take` throws, if that takes something and there is no `refund`, and if `profile` is none of these players'.
 	 *
 	 * Errors: `aborted` if the payment is refunded for the `cause`. `undecided` if nobody knows yet; Baton finds out by itself.
 	 * With nothing taken: `busy` at 50 open requests, `invalid_data`, `invalid_key`, `already_loaded`, `released`,

@@ -30,6 +30,7 @@ export {
 	withWholeLists,
 } from "../sharing/rawRecord";
 export { Changes } from "../util/changes";
+export { Checkpoint } from "../util/checkpoint";
 export { noYield, valueOf } from "../util/noYield";
 export { inOwnThread } from "../util/ownThread";
 export { perPlatform } from "../util/perPlatform";

@@ -10,7 +10,7 @@ const warned = perPlatform(() => new Set<string>());
  * for `update`, and does nothing. Does not yield.
  */
 export function warnOfIgnoredData(platform: Platform, change: Callback, returned: unknown, data: object): void {
-	if (!typeIs(returned, "table") || !hasFieldsOf(returned, data) || sameData(returned, data)) return;
+	if (!looksLikeNewData(returned, data)) return;
 	const [source, line] = debug.info(change, "sl");
 	const place = `${source}:${line}`;
 	if (warned(platform).has(place)) return;
@@ -19,6 +19,11 @@ export function warnOfIgnoredData(platform: Platform, change: Callback, returned
 		`Baton: the function at ${place} returned new data and left its draft alone, so nothing has changed. ` +
 			`Write to the draft; or, to return data, use update or ctx.set, or leave out editing()`,
 	);
+}
+
+/** Whether a function that was given `data` seems to have returned their successor. */
+export function looksLikeNewData(returned: unknown, data: object): boolean {
+	return typeIs(returned, "table") && hasFieldsOf(returned, data) && !sameData(returned, data);
 }
 
 /** An arrow function also returns tables by accident, as in `data.tags.add(tag)`. */

@@ -119,6 +119,9 @@ local function run()
 				bank.coins += coins
 				return bank.coins
 			end,
+			refund = function(data: Data, coins: number)
+				data.coins += coins
+			end,
 		})
 		expect(deposit:run(payer, "Bank", 7):unwrap().answer, 7, "the answer of an escrow")
 		expect(deposit:run(payer, "Bank", 7):unwrap().status, "cancelled", "a second deposit")

@@ -40,6 +40,7 @@ class Teller extends Post {
 				give: (data, _, answer) => {
 					data.letters = [answer];
 				},
+				refund: (data, { coins }) => (data.coins += coins),
 			}),
 		);
 	}

@@ -326,6 +326,7 @@ export = () => {
 						take: (data) => data.pop(),
 						decide: () => "gem",
 						give: (data, _, gem) => data.push(gem),
+						refund: (data, coin) => data.push(coin),
 					});
 					return { swap, profile: lists.load("a", { waitForLock: true }).unwrap() };
 				});

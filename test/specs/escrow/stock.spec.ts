@@ -54,6 +54,19 @@ export = () => {
 			);
 	});
 
+	it("a sold-out stock sells the next serials once its count is raised", () =>
+		play(
+			(shop, world) => {
+				same(buyElsewhere(shop, 2, 5).join(","), "committed,committed,committed,committed,refused", "sales");
+				shop.ann.leave();
+				const later = new Shop(world, { count: 7, shards: 3 });
+				const statuses = [1, 2, 3, 4].map((at) => later.buySword(`s${at}`));
+				same(statuses.join(","), "committed,committed,committed,refused", "later sales");
+				same([...later.ann.data().serials].sort().join(","), "5,6,7", "their serials");
+			},
+			{ count: 4, shards: 3 },
+		));
+
 	it("rule X16: a server with another number of shards sells nothing", () =>
 		play(
 			(shop, world) => {

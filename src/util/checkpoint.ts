@@ -24,6 +24,19 @@ export class Checkpoint {
 		}
 	}
 
+	public isUnchanged(): boolean {
+		for (const [source, copy] of this.tables) {
+			for (const [key] of pairs(source)) if (!copy.has(key)) return false;
+			for (const [key, child] of copy) {
+				const now = rawget(source, key);
+				// NaN differs from itself.
+				if (!rawequal(now, child) && (now === now || child === child)) return false;
+			}
+		}
+		for (const [bytes, text] of this.buffers) if (buffer.tostring(bytes) !== text) return false;
+		return true;
+	}
+
 	public restore(): void {
 		for (const [source, copy] of this.tables) {
 			if (isFrozen(source)) continue;

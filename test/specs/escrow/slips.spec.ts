@@ -1,0 +1,85 @@
+import { escrow, EscrowDefinition, stock } from "../../../src";
+import { APIS, BANK, Counter, START_COINS, Wallet } from "../../simulation/economy/bazaar";
+import { same, thrownBy } from "../assertions";
+import { openCount, PAID, play, Shop } from "./fixture";
+
+type Definition = EscrowDefinition<Wallet, Counter, undefined, unknown, unknown>;
+
+const pay = (data: Wallet) => (data.coins -= PAID);
+const payBack = (data: Wallet) => (data.coins += PAID);
+const richer = (data: { coins: number }) => ({ ...data, coins: data.coins + PAID });
+
+function statusOf(shop: Shop, steps: Partial<Definition>): string {
+	const definition: Definition = { take: pay, decide: () => true, refund: payBack, ...steps };
+	const made = escrow(shop.players, shop.counters, "slip", definition);
+	return shop.statusOf(shop.start(() => made.run(shop.ann.profile, BANK)));
+}
+
+export = () => {
+	for (const api of APIS) {
+		describe(`on ${api}`, () => {
+			const check = (title: string, body: Parameters<typeof play>[0]) => it(title, () => play(body, { api }));
+
+			check("a take that pays without a refund throws, and takes nothing", (shop, world) => {
+				const { players, counters, server, ann } = shop;
+				const sale = escrow(players, counters, "sale", { take: pay, decide: () => false });
+				const drop = stock(players, "drop", { take: (data) => data.items.push("ticket"), count: 1 });
+				server.run(() => {
+					thrownBy(() => sale.run(ann.profile, BANK), '"take" of "sale"', 'no "refund"');
+					thrownBy(() => drop.run(ann.profile), '"take" of "drop"', 'no "refund"');
+				});
+				world.wait(10);
+				const { coins, items } = ann.data();
+				same(
+					`${coins} ${items.includes("ticket")} ${openCount(world)}`,
+					`${START_COINS} false 0`,
+					"the player",
+				);
+			});
+
+			check("an empty refund keeps a fee", (shop) => {
+				same(statusOf(shop, { decide: () => false, refund: () => undefined }), "refused", "the status");
+				same(shop.ann.data().coins, START_COINS - PAID, "coins");
+			});
+
+			for (const step of ["take", "decide"] as const) {
+				check(`a ${step} that returns new data is warned of`, (shop) => {
+					statusOf(shop, { [step]: richer });
+					same(shop.warned("returned new data"), 1, "warnings");
+				});
+			}
+
+			for (const step of ["give", "refund"] as const) {
+				check(`a ${step} that returns new data leaves its request open`, (shop, world) => {
+					statusOf(shop, { decide: () => step === "give", [step]: richer });
+					world.wait(10);
+					same(
+						`${shop.warned("returned new data")} ${openCount(world)}`,
+						"1 1",
+						"warnings and open requests",
+					);
+				});
+			}
+
+			check("steps that change their data may return whatever they like", (shop, world) => {
+				const both = (data: { coins: number }) => {
+					data.coins += 1;
+					return richer(data);
+				};
+				same(statusOf(shop, { take: both, decide: both, give: both }), "committed", "the status");
+				world.wait(10);
+				same(`${shop.warned("returned new data")} ${openCount(world)}`, "0 0", "warnings and open requests");
+			});
+		});
+	}
+
+	it("a call with a dot, or with a number for a key, says what to do", () =>
+		play(({ deposit, sword, ann }) => {
+			const dotted = (value: object) => value as Record<"run" | "left", (...args: Array<unknown>) => unknown>;
+			thrownBy(() => dotted(deposit).run(ann.profile, BANK, 1), "call run with a colon");
+			thrownBy(() => dotted(sword).run(ann.profile), "call run with a colon");
+			thrownBy(() => dotted(sword).left(), "call left with a colon");
+			thrownBy(() => deposit.run(ann.profile, 7 as never, { tag: "d", coins: PAID }), "as a string, not number");
+			same(ann.data().coins, START_COINS, "coins");
+		}));
+};
