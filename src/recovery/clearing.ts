@@ -84,6 +84,8 @@ export interface ClearingRequest {
 	readonly deadline?: number;
 	/** Deals with another server's session lock. Does not yield. */
 	readonly meet?: (lock: StoredLock) => void;
+	/** Whether {@link Clearing.proof} has not lapsed since it was set. Does not yield. */
+	readonly isProved?: () => boolean;
 	/** Asked before every further try. May pause, unless the next try is to be `atOnce`. Returns the error to end with. */
 	readonly goesOn: (why: BatonError, next: NextTry) => BatonError | undefined;
 }
@@ -359,11 +361,17 @@ export class Clearing<T extends object> {
 		if (request.purpose === "fetch" || request.purpose === "peek") return this.readJournal(pointer, again);
 		const { problemOf } = context.gate.rules;
 		const recovery = new Recovery(context.store, context.ttlSeconds);
-		const resolved = recovery.resolve(request.key, pointer, this.claim, this.tail, problemOf);
+		let hasLapsed = false as boolean;
+		const isProved = (): boolean => {
+			hasLapsed = this.proof !== undefined && request.isProved?.() === false;
+			return !hasLapsed;
+		};
+		const resolved = recovery.resolve(request.key, pointer, this.claim, this.tail, problemOf, isProved);
 		if (resolved.success) {
 			if (resolved.value !== undefined) this.report(resolved.value);
 			return { again, atOnce: true };
 		}
+		if (hasLapsed) return { again, atOnce: true };
 		const token = typeIs(pointer, "table") ? (pointer as { Token?: unknown }).Token : undefined;
 		const isAbandoned = request.abandons !== undefined && request.abandons === token && this.abandons === undefined;
 		if (resolved.error.type !== "recovery_failed" || !isAbandoned) return { failed: resolved.error };

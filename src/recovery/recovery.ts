@@ -91,8 +91,9 @@ export class Recovery {
 
 	/**
 	 * Finishes the trade that `pending` names, for the record `key`. `claim` tells which locks may be taken. `tail` is
-	 * what the lock's server had not saved, and `problemOf` tells whether a load works with that. Returns the lock that was
-	 * taken, if there was one. Yields. Errors: `recovery_failed`, with a {@link RecoveryReason} in its message; `roblox`.
+	 * what the lock's server had not saved, and `problemOf` tells whether a load works with that. `isProved` tells
+	 * whether the claim's proof still counts. Returns the lock that was taken, if there was one. Yields.
+	 * Errors: `recovery_failed`, with a {@link RecoveryReason} in its message; `roblox`.
 	 */
 	public resolve(
 		key: string,
@@ -100,6 +101,7 @@ export class Recovery {
 		claim?: Claim,
 		tail?: StoredTail,
 		problemOf?: RecordRules["problemOf"],
+		isProved?: () => boolean,
 	): Result<TakenLock | undefined> {
 		if (!isPointer(pending)) return err(this.failure(key, "malformed pending transaction"));
 		const pointer = pending;
@@ -112,13 +114,13 @@ export class Recovery {
 		if (entry === undefined) return err(this.failure(key, "transaction participant is missing or invalid"));
 		const applies = journal.State === "Committed" && !isSettled(journal, key);
 		const request = { claim: claim ?? this.byAge(), pointer, entry: applies ? entry : undefined, tail, problemOf };
-		const settled = this.tried(() =>
-			this.store.update(
-				key,
-				STEP_SECONDS,
-				asTransform((value, updatedTime) => recoverParticipant(value, updatedTime, request)),
-			),
-		);
+		const unproved = { ...request, claim: { ...request.claim, stoppedProof: undefined } };
+		const settled = this.tried(() => {
+			// The journal and earlier tries may have taken seconds, in which the holder has come back.
+			const now = isProved?.() === false ? unproved : request;
+			const transform = asTransform((value, updatedTime) => recoverParticipant(value, updatedTime, now));
+			return this.store.update(key, STEP_SECONDS, transform);
+		});
 		if (!settled.success) return settled;
 		const { report } = settled.value;
 		if (report.write === undefined && report.keep === "owned") {

@@ -167,6 +167,7 @@ export class Acquirer<T extends object> {
 			abandons,
 			deadline: request.deadline,
 			meet: request.waitsForLock && context.handoff !== undefined ? meet : undefined,
+			isProved: () => (met.watch?.prove() ?? fallback?.prove()) !== undefined,
 			goesOn: (why, following) => {
 				// What the store refuses for good has not landed, and will not.
 				if (following.obstacle === undefined && why.retryable === false) return why;

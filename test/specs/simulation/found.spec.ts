@@ -22,6 +22,7 @@ const FAULTS: ReadonlyArray<Found> = [
 	["main", [38702975], "the lock's renewal during a stuck trade stores the tail that it ends"],
 	["main", [39009728], "a server warns of a spill that hangs before a crash can cost 10 s"],
 	["strained", [39007401, 39008280, 39010941], "a slow proof makes no look that comes too early to count"],
+	["main", [40002384], "a proof lapses while a trade is recovered, if the holder beats again (rule 3.3)"],
 	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
 	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
 ];
