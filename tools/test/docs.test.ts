@@ -106,7 +106,7 @@ void test("a link to a part of a page leads to a heading of that page", () => {
 	const slug = (heading: string): string =>
 		heading
 			.toLowerCase()
-			.replaceAll(/[^\w ]+/g, "")
+			.replaceAll(/[^\w -]+/g, "")
 			.trim()
 			.replaceAll(" ", "-");
 	for (const page of pages()) {
