@@ -25,7 +25,8 @@ export async function makeLivePlace(): Promise<string> {
 /** What the place must print in a session on the emulated cloud. The facts are the business of specs. */
 const EXPECTED = [
 	/An earlier check was stopped\. The keys that it had left are removed: 1\./,
-	/done after 4 min \d\d s\. (\d+) of \1 as promised/,
+	// The manual says five minutes.
+	/done after (?:4 min [3-5]|5 min [0-2])\d s\. (\d+) of \1 as promised/,
 	/ ([1-9]\d*) of \1 working, ([1-9]\d*) of \2 enough\./,
 	/^the screen has all of/m,
 	/^data stores: BatonLiveCheck( CKMarkers)?$/m,
