@@ -1,4 +1,5 @@
 import TestEZ from "@rbxts/testez";
+import { Pauses } from "./pauses";
 
 /** The parts of TestEZ that are used, as they are at run time. */
 interface PlanNode {
@@ -8,6 +9,7 @@ interface PlanNode {
 }
 
 interface Plan {
+	addChild(phrase: string, kind: "BeforeEach", modifier: "None"): { callback: () => void };
 	visitAllNodes(visit: (node: PlanNode) => void): void;
 }
 
@@ -32,7 +34,7 @@ interface TestEngine {
 
 const engine = TestEZ as unknown as TestEngine;
 
-/** Real seconds that one spec module may take. */
+/** Real seconds that one spec may take. */
 const LIMIT_SECONDS = 120;
 
 /** How many failures a summary tells in full, and how long each may be, in bytes. */
@@ -66,7 +68,7 @@ function isSelected(module: Instance, words: ReadonlyArray<string>): boolean {
 	return words.every((word) => path.find(word, 1, true)[0] !== undefined);
 }
 
-function runModule(module: ModuleScript, summary: Summary): void {
+function runModule(module: ModuleScript, summary: Summary, beforeSpec: () => void): void {
 	const title = module.Name.gsub("%.spec$", "")[0];
 	// eslint-disable-next-line @typescript-eslint/no-require-imports -- a module that is found at run time
 	const [loaded, method] = pcall(() => require(module) as () => void);
@@ -77,6 +79,7 @@ function runModule(module: ModuleScript, summary: Summary): void {
 		if (node.modifier !== "Focus") return;
 		summary.fail(module, node.getFullName(), "focused: a focused spec hides all the others");
 	});
+	plan.addChild("pause", "BeforeEach", "None").callback = beforeSpec;
 	engine.TestRunner.runPlan(plan).visitAllNodes(({ planNode, status, errors }) => {
 		if (planNode.type === "It" && status === "Success") summary.passed += 1;
 		if (errors.size() === 0) return;
@@ -87,17 +90,24 @@ function runModule(module: ModuleScript, summary: Summary): void {
 }
 
 /** Runs one module in a thread of its own, and gives up on it after a while. */
-function runWithLimit(module: ModuleScript, summary: Summary): void {
+function runWithLimit(module: ModuleScript, summary: Summary, pauses: Pauses): void {
 	let isOver = false;
-	const began = os.clock();
-	task.spawn(() => {
-		const [success, message] = pcall(() => runModule(module, summary));
+	let began = os.clock();
+	const beforeSpec = (): void => {
+		began = os.clock();
+		pauses.take();
+	};
+	const thread = task.spawn(() => {
+		pauses.thread = coroutine.running();
+		pauses.take();
+		const [success, message] = pcall(() => runModule(module, summary, beforeSpec));
 		if (!success) summary.fail(module, module.Name, tostring(message));
 		isOver = true;
 	});
 	while (!isOver) {
 		if (os.clock() - began > LIMIT_SECONDS) {
-			return summary.fail(module, module.Name, `it has not ended within ${LIMIT_SECONDS} s`);
+			task.cancel(thread);
+			return summary.fail(module, module.Name, `a spec has not ended within ${LIMIT_SECONDS} s`);
 		}
 		task.wait();
 	}
@@ -123,10 +133,13 @@ export function runSpecs(
 	const watching = game.GetService("ScriptContext").Error.Connect((message) => {
 		if (current !== undefined) summary.fail(current, "an error in a thread that a spec started", message);
 	});
-	for (const module of modules) {
-		current = module;
-		runWithLimit(module, summary);
-	}
+	const pauses = new Pauses();
+	pauses.during(() => {
+		for (const module of modules) {
+			current = module;
+			runWithLimit(module, summary, pauses);
+		}
+	});
 	// Errors of threads are told a moment later.
 	task.wait();
 	watching.Disconnect();

@@ -1,6 +1,7 @@
 import { checkCostTable } from "../bench/check.ts";
 import { checkCloudRun } from "../cloud/check.ts";
 import { checkDesk } from "../cloud/checkDesk.ts";
+import { checkScriptTimeout } from "../cloud/checkTimeout.ts";
 import { checkReleasedExample } from "../compat/examples.ts";
 import { checkDocCode } from "../docs/check.ts";
 import { checkImpatientPlayer } from "../docs/impatient.ts";
@@ -44,6 +45,7 @@ async function placeLane(): Promise<void> {
 	await tally.check("picture of a crash", () => checkPictures(testPlace));
 	await tally.check("Studio script", checkStudioScript);
 	await tally.check("specs by way of Open Cloud's double", () => checkCloudRun(testPlace));
+	await tally.check("specs within Roblox's script timeout", checkScriptTimeout);
 	await tally.check("the desk, as it is published", checkDesk);
 	if (!(await tally.check("compile the package", compilePackage))) return;
 	await tally.check("live check", checkLivePlace);

@@ -13,7 +13,7 @@ interface Summary {
 }
 
 /** The Luau of one task: every `parts`th spec module, from the `part`th on, of those whose path holds all words. */
-function scriptOf(words: ReadonlyArray<string>, part: number, parts: number): string {
+export function scriptOf(words: ReadonlyArray<string>, part: number, parts: number): string {
 	const list = words.map((word) => `"${word.toLowerCase()}"`).join(", ");
 	return [
 		`local test = game:GetService("ServerScriptService").Baton.test`,

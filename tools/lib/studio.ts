@@ -12,18 +12,16 @@ const THREAD = `return function() describe("thread", function() it("spawns", fun
 /** What the script must print of the modules above. */
 const EXPECTED = [/✖ bad bad fails/, /the reason/, /in a thread/, /^2 passed, 2 failed$/];
 
-/**
- * Checks the server script that runs the specs on Play in Studio: in the host, over three small spec modules of which
- * two fail. Needs the compiled test place.
- */
-export async function checkStudioScript(): Promise<void> {
+/** Builds a place with the runner of specs and these spec modules, and removes it after `use`. */
+export async function withSpecPlace<T>(
+	modules: Readonly<Record<string, string>>,
+	use: (place: string) => Promise<T>,
+): Promise<T> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-studio-"));
 	try {
 		const specs = join(folder, "specs");
 		mkdirSync(specs);
-		for (const [name, source] of Object.entries({ good: GOOD, bad: BAD, thread: THREAD })) {
-			writeFileSync(join(specs, `${name}.spec.luau`), source);
-		}
+		for (const [name, source] of Object.entries(modules)) writeFileSync(join(specs, `${name}.spec.luau`), source);
 		const project = {
 			name: "studio",
 			tree: {
@@ -32,6 +30,7 @@ export async function checkStudioScript(): Promise<void> {
 					$className: "ServerScriptService",
 					Baton: {
 						$className: "Folder",
+						kit: { $path: fromRoot("build", "test", "kit") },
 						test: {
 							$className: "Folder",
 							specs: { $path: "specs" },
@@ -51,13 +50,21 @@ export async function checkStudioScript(): Promise<void> {
 		writeFileSync(join(folder, "default.project.json"), JSON.stringify(project));
 		const place = join(folder, "studio.rbxlx");
 		await buildPlace(join(folder, "default.project.json"), place);
-		const { output } = await runScripts(place);
-		for (const pattern of EXPECTED) {
-			if (!output.some((line) => pattern.test(line))) {
-				throw new Error(`the Studio script should print ${pattern}; it printed:\n${output.join("\n")}`);
-			}
-		}
+		return await use(place);
 	} finally {
 		rmSync(folder, { recursive: true, force: true });
+	}
+}
+
+/**
+ * Checks the server script that runs the specs on Play in Studio: in the host, over three small spec modules of which
+ * two fail. Needs the compiled test place.
+ */
+export async function checkStudioScript(): Promise<void> {
+	const { output } = await withSpecPlace({ good: GOOD, bad: BAD, thread: THREAD }, (place) => runScripts(place));
+	for (const pattern of EXPECTED) {
+		if (!output.some((line) => pattern.test(line))) {
+			throw new Error(`the Studio script should print ${pattern}; it printed:\n${output.join("\n")}`);
+		}
 	}
 }
