@@ -7,7 +7,10 @@ import { stepTo } from "./check/unstorable";
 export interface Migration {
 	/** Each record remembers this name, so that the step runs only once. Never change it, and never use it again. */
 	readonly name: string;
-	/** Gets the old data and returns them in the new format. Must not yield. */
+	/**
+	 * Gets a copy of the old data, which it may change in place, and returns all of them in the new format. A field that it
+	 * leaves out is erased. Must not yield.
+	 */
 	readonly migrate: (data: unknown) => unknown;
 }
 

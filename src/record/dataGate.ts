@@ -13,6 +13,7 @@ import { Hints } from "../data/hints";
 import { unescapeOdd } from "../data/oddValues";
 import { Refusals } from "../data/refusals";
 import { LegacyRules } from "../legacy/importLegacy";
+import { writableCopy } from "../data/copies";
 import { checkMigrationNames, compareMigrations, Migration, reconcile, runMigrations } from "../data/migrations";
 import { Admission } from "../data/check/storable";
 import { Attachments, Codec } from "./payload";
@@ -177,7 +178,7 @@ export class DataGate<T extends object> {
 	 * have the record.
 	 */
 	public receive({ Data, Meta }: StoredRecord, pause?: () => void): void {
-		// A migration may change its data in place, so they must not be frozen.
+		// Migrations work on a copy, so the walk would be in vain.
 		if (compareMigrations(Meta.Migrations, this.migrationNames) === "same") this.admission.receive(Data, pause);
 	}
 
@@ -196,7 +197,7 @@ export class DataGate<T extends object> {
 		const found = this.payloads.dataOf(payload);
 		const store = this.options.name;
 		const { Migrations } = record.Meta;
-		const migrated = runMigrations(found, Migrations, this.options.migrations, this.platform.task.cancel);
+		const migrated = this.migrated(found, record);
 		if (!migrated.success) {
 			const { type: kind, message } = migrated.error;
 			const text = `Baton: "${key}" in store "${store}" was left as stored: ${message}`;
@@ -224,7 +225,7 @@ export class DataGate<T extends object> {
 			this.warned.add(warning);
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
-		// A migration may have changed the stored tables in place, so nothing is taken from their payload then.
+		// Migrated data share no table with the stored payload.
 		const packed = isSameFormat
 			? this.packed(key, admitted, payload)
 			: this.packed(key, admitted, undefined, attached);
@@ -232,6 +233,17 @@ export class DataGate<T extends object> {
 		// Data with buffers were copied, and nothing has changed by that.
 		const stored = filled === found ? packed.value : (payload as object);
 		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
+	}
+
+	/**
+	 * The game's data of `record` after the migrations that they lack. Those get a copy, since they may change it in place,
+	 * and the record may be opened again, or be written as it is if one fails.
+	 */
+	private migrated(found: unknown, { Data, Meta }: StoredRecord): Result<unknown> {
+		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "behind") return ok(found);
+		const copy = writableCopy(found);
+		if (found !== Data && this.options.codec !== undefined) this.admission.allowGaps(copy);
+		return runMigrations(copy, Meta.Migrations, this.options.migrations, this.platform.task.cancel);
 	}
 
 	/** Imported data after the migrations that they still need. `fresh` fills those of a new user. Throws if one fails. */
@@ -260,10 +272,7 @@ export class DataGate<T extends object> {
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
 		if (format === "outdated" || format === "mismatch") return undefined;
 		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
-		// A migration may change its data in place.
-		const data = format === "behind" ? deepClone(Data) : Data;
-		if (data !== Data && Data !== record.Data && this.options.codec !== undefined) this.admission.allowGaps(data);
-		const migrated = runMigrations(data, Meta.Migrations, this.options.migrations, this.platform.task.cancel);
+		const migrated = this.migrated(Data, record);
 		if (!migrated.success) return { text: migrated.error.message };
 		return this.problemWith(this.mended(reconcile(migrated.value, this.defaults), Data, []), "data", Data);
 	}

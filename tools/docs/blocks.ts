@@ -44,7 +44,8 @@ export function blocksOf(page: string, text: string, language: Language = "ts"):
 	return blocks;
 }
 
-function blocksIn(page: string, language: Language): ReadonlyArray<CodeBlock> {
+/** The blocks of a page in one language. */
+export function blocksIn(page: string, language: Language): ReadonlyArray<CodeBlock> {
 	return blocksOf(page, readFileSync(fromRoot(page), "utf8"), language);
 }
 

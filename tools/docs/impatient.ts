@@ -3,6 +3,7 @@ import { StepFailure } from "../lib/failure.ts";
 import { makeGame, type Packed, runKit } from "../lib/packedGame.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeModel } from "../release/model.ts";
+import { migrationSamples } from "./migrations.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
 
 /** The fields of `ServerNames` and `ClickNames` in `test/impatient/src/scene.ts`. */
@@ -74,7 +75,7 @@ function exampleSources(): Record<string, string> {
 	};
 }
 
-/** Plays every example of the documentation and of `example/` that spends or gives something, in `test/impatient`. */
+/** Plays every example of the documentation and of `example/` that spends, gives or migrates something, in `test/impatient`. */
 export async function checkImpatientPlayer(packed: Packed, progress: (text: string) => void): Promise<void> {
 	const sources = exampleSources();
 	for (const [language, inScene, whole] of [
@@ -85,6 +86,9 @@ export async function checkImpatientPlayer(packed: Packed, progress: (text: stri
 			const file = `${language}/${example.name}.${language}`;
 			if (example.hasNoScene !== true) sources[file] = inScene(example);
 			if (example.exports !== undefined) sources[`whole/${file}`] = whole(example.code, example.exports);
+		}
+		for (const { name, code, exported } of migrationSamples(language)) {
+			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);
 		}
 	}
 	await makeModel(packed.folder);

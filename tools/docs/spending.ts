@@ -34,7 +34,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
 	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
 	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
-	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.update/s, call: GIVE },
+	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
 	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
 	sellAsync: { page: "docs/moving-over.md", has: /TradeAsync/, exports: ["store", "sellPet"], hasNoScene: true },
 	guildBank: {
@@ -63,6 +63,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	receipts: { page: "docs/receipts.md", has: /ProcessReceipt/ },
 	boundReceipts: { page: "docs/receipts.md", has: /boundReceipts/ },
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
+	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	tradeSword: { page: "docs/trades.md", has: /"sword"/, clickFrom: WHOLE },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 };
@@ -75,8 +76,6 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// Only defines a message, which the desk sends.
 	{ page: "docs/outside.md", has: /"grant"/ },
-	// A test without players.
-	{ page: "docs/testing.md", has: /MemoryRecords/ },
 	// The README's bonus again, in a form that needs Flamework.
 	{ page: "docs/recipes.md", has: /DailyCoins/ },
 ];
@@ -84,16 +83,20 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 const CHANGES_DATA =
 	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock)\(|\.Data\.\w+ [-+]?= /;
 
+/** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
+const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
+
 /** The examples with their code in one language. Throws if a block changes data and is not listed here. */
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
 	const growing = growingPrograms(language).at(-1)!;
 	const blocks = [...growing, ...singleBlocks(language).flat()].filter(({ code }) => CHANGES_DATA.test(code));
 	const at = ({ page, has }: Place): Array<CodeBlock> =>
 		blocks.filter((block) => block.page === page && has.test(block.code));
-	const known = [...Object.values(EXAMPLES), ...NOT_PLAYED].flatMap(at);
+	const harmless = NOT_PLAYED.flatMap(at).filter(({ code }) => !RETURNS_FRESH_TABLE.test(code));
+	const known = [...Object.values(EXAMPLES).flatMap(at), ...harmless];
 	const unknown = blocks.filter((block) => !known.includes(block)).map(({ page, line }) => `${page}:${line}`);
 	if (unknown.length > 0)
-		throw new StepFailure(`${unknown.join(", ")} changes data: list it in tools/docs/spending.ts`);
+		throw new StepFailure(`${unknown.join(", ")} changes data: list it in EXAMPLES of tools/docs/spending.ts`);
 	return Object.entries(EXAMPLES).map(([name, example]) => {
 		const found = at(example);
 		if (found.length !== 1)

@@ -3,6 +3,8 @@ import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
 import type { ClickNames, Data, Found, Library, Round, Scene, ServerNames, Started } from "./scene";
 
 const NOTHING: Data = { coins: 0, items: [], pets: [] };
+/** A field that no example knows of, and that no default brings back. */
+const KEEPSAKE = { keepsake: "kept" };
 const COMMITS = ["trade", "transaction", "purchase"] as const;
 const CLICK_SECONDS = 0.1;
 /** Enough to outlast the commit, and then a call of the example's own. */
@@ -117,7 +119,7 @@ export class Stage {
 		const client = this.server.join(++this.users);
 		this.cloud.wait(3);
 		const profile = this.started.playerData.profileOf(client.player)!;
-		this.server.run(() => profile.update((data) => ({ ...data, ...NOTHING, ...owned })).unwrap());
+		this.server.run(() => profile.update((data) => ({ ...data, ...NOTHING, ...KEEPSAKE, ...owned })).unwrap());
 		return client;
 	}
 
@@ -144,6 +146,7 @@ export class Stage {
 		const profile = this.server.run(() => this.started.playerData.load(userId).unwrap());
 		this.cloud.wait(REQUEST_SECONDS);
 		this.server.run(() => profile.release().unwrap());
+		assert("keepsake" in profile.data, "the example has erased a field that it does not know of");
 		return profile.data;
 	}
 

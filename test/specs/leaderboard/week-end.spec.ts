@@ -111,6 +111,19 @@ export = () => {
 			});
 		});
 
+		it("migrates the data once, although the board reads them first and the migration works in place", () => {
+			before(330, (arena, world) => {
+				crashOnSunday(arena, world);
+				waitUntil(world, 10);
+				const migrate = (stored: unknown) => {
+					(stored as { coins: number }).coins *= 2;
+					return stored;
+				};
+				const monday = new Arena(world, WEEKLY, { driver: { migrations: [{ name: "doubled", migrate }] } });
+				same(monday.arrive(7).profile?.data.coins, 580, "the coins");
+			});
+		});
+
 		for (const release of ["70559e7", "47c3ce2"] as const) {
 			it(`leaves a tail that ${release} recovers`, () => {
 				before(330, (arena, world) => {

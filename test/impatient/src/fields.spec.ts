@@ -1,0 +1,81 @@
+import type { DataDriver, Migration } from "@rbxts/baton";
+import { Cloud, GameServer } from "@rbxts/baton-kit";
+import type { Library } from "./scene";
+
+type Language = "ts" | "luau";
+
+interface Veteran {
+	readonly gold?: number;
+	readonly coins?: number;
+	readonly gems?: number;
+	readonly pets?: ReadonlyArray<string>;
+	readonly house?: { readonly rooms: number };
+}
+
+/** What no sample is about. */
+const BELONGINGS: Veteran = { gems: 40, pets: ["Rex"], house: { rooms: 3 } };
+
+function libraryOf(server: GameServer, language: Language): Library {
+	return server.require<Library>(`ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`);
+}
+
+function visit(server: GameServer, playerData: DataDriver<Veteran>): Veteran {
+	return server.run(() => {
+		const profile = playerData.load(1).unwrap();
+		profile.release().unwrap();
+		return profile.data;
+	});
+}
+
+/** Every field, so that a failure shows them all. */
+function told({ gold = 0, coins = 0, gems, pets, house }: Veteran): string {
+	return `${gold + coins} gold or coins, ${gems} gems, ${pets?.[0]}, ${house?.rooms} rooms`;
+}
+
+/** What a veteran has under the sample, after a visit to a version with the first `known` migrations of its list. */
+function migrated(language: Language, name: string, known: number): Veteran {
+	const cloud = new Cloud();
+	const server = cloud.startServer({ scripts: false });
+	const sample = server.require<{ playerData?: DataDriver<Veteran>; migrations?: Array<Migration> }>(
+		`ServerScriptService/Game/migrations/${language}/${name}`,
+	);
+	const driverOn = (on: GameServer, defaults: Veteran, count: number): DataDriver<Veteran> => {
+		const Baton = libraryOf(on, language);
+		const migrations = sample.migrations?.filter((_, index) => index < count);
+		return on.run(() => new Baton.DataDriver({ name: "PlayerData", defaults, migrations }));
+	};
+	const [first, second] = [cloud.startServer({ scripts: false }), cloud.startServer({ scripts: false })];
+	visit(first, driverOn(first, { ...BELONGINGS, gold: 70 }, 0));
+	visit(second, driverOn(second, {}, known));
+	return visit(server, sample.playerData ?? driverOn(server, {}, math.huge));
+}
+
+export = () => {
+	for (const language of ["ts", "luau"] as const) {
+		for (const { Name: name } of script.Parent!.WaitForChild("migrations").WaitForChild(language).GetChildren()) {
+			it(`the migrations of ${name} (${language}) keep every other field`, () => {
+				for (const known of [0, 1]) {
+					expect(told(migrated(language, name, known))).to.equal("70 gold or coins, 40 gems, Rex, 3 rooms");
+				}
+			});
+		}
+
+		it(`the test without the kit (${language}) keeps every other field`, () => {
+			const server = new Cloud().startServer({ scripts: false });
+			const Baton = libraryOf(server, language);
+			const records = new Baton.MemoryRecords();
+			server.run(() => {
+				const backend = Baton.memoryBackend(records);
+				const earlier = new Baton.DataDriver({ name: "Test", defaults: BELONGINGS, backend });
+				earlier.load(1).unwrap();
+				earlier.close().unwrap();
+			});
+			// The sample makes its own records, and is to find that player in them.
+			rawset(Baton.MemoryRecords, "new", () => records);
+			const { startServer } = server.require<{ startServer: () => DataDriver<Veteran> }>(
+				`ServerScriptService/Game/whole/${language}/withoutKit`,
+			);
+			expect(told(visit(server, server.run(startServer)))).to.equal("10 gold or coins, 40 gems, Rex, 3 rooms");
+		});
+	}
+};
