@@ -31,6 +31,11 @@ export class CheckStore {
 		return key;
 	}
 
+	/** The keys that {@link clean} has yet to remove. */
+	public noted(): Array<string> {
+		return [...this.keys];
+	}
+
 	/** Removes the noted keys that begin with `prefix`, as fast as the budget allows. Yields. */
 	public clean(prefix: string): void {
 		for (const key of [...this.keys]) {
@@ -43,12 +48,15 @@ export class CheckStore {
 	/** Removes what a run has left that was stopped; answers how many keys. Yields, and throws where it cannot look. */
 	public cleanLeftOvers(): number {
 		let count = 0;
+		this.waitForBudget(Enum.DataStoreRequestType.StandardList, 1);
 		const pages = this.store.ListKeysAsync("", 0, "", true);
 		for (;;) {
 			for (const { KeyName } of pages.GetCurrentPage() as Array<DataStoreKey>) {
 				if (this.remove(KeyName)) count += 1;
+				else this.left += 1;
 			}
 			if (pages.IsFinished) return count;
+			this.waitForBudget(Enum.DataStoreRequestType.StandardList, 1);
 			pages.AdvanceToNextPageAsync();
 		}
 	}

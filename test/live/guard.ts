@@ -14,7 +14,7 @@ function holds(text: string, words: ReadonlyArray<string>): boolean {
 }
 
 /** The data stores of this experience that are not the check's; not all, where there are many. Yields, and throws. */
-function otherStores(): Array<string> {
+export function otherStores(): Array<string> {
 	const pages = DataStoreService.ListDataStoresAsync();
 	for (;;) {
 		const names = (pages.GetCurrentPage() as Array<DataStoreInfo>).map((each) => each.DataStoreName);

@@ -17,9 +17,13 @@ const VARIABLES = {
 	ROBLOX_PLACE_ID: "the id of the place that is written over: use one that is for nothing else",
 };
 
-/** Reads the target from the environment. Throws what is missing or no good; the key itself is never shown. */
-export function readTarget(env: NodeJS.ProcessEnv): CloudTarget {
-	const missing = Object.entries(VARIABLES).filter(([name]) => (env[name] ?? "") === "");
+/**
+ * Reads the target from the environment. Throws what is missing or no good; the key itself is never shown. Where only the
+ * key is needed, an id that is not set is "".
+ */
+export function readTarget(env: NodeJS.ProcessEnv, needs: "all" | "key" = "all"): CloudTarget {
+	const needed = Object.entries(VARIABLES).slice(0, needs === "key" ? 1 : undefined);
+	const missing = needed.filter(([name]) => (env[name] ?? "").trim() === "");
 	if (missing.length > 0) {
 		const lines = missing.map(([name, what]) => `  ${name}: ${what}`);
 		throw new StepFailure(`Nothing was sent to Roblox. Set in the environment:\n${lines.join("\n")}`);
@@ -30,10 +34,11 @@ export function readTarget(env: NodeJS.ProcessEnv): CloudTarget {
 			`ROBLOX_OPEN_CLOUD_URL is for tests on this machine: http://127.0.0.1:<port>, not ${url}`,
 		);
 	}
-	const universe = env.ROBLOX_UNIVERSE_ID!;
-	const place = env.ROBLOX_PLACE_ID!;
+	const universe = env.ROBLOX_UNIVERSE_ID ?? "";
+	const place = env.ROBLOX_PLACE_ID ?? "";
 	for (const [name, id] of Object.entries({ ROBLOX_UNIVERSE_ID: universe, ROBLOX_PLACE_ID: place })) {
-		if (!/^[1-9]\d*$/.test(id)) throw new StepFailure(`${name} must be a number, not "${id}". Nothing was sent.`);
+		if (!/^([1-9]\d*)?$/.test(id))
+			throw new StepFailure(`${name} must be a number, not "${id}". Nothing was sent.`);
 	}
-	return { url, key: env.ROBLOX_OPEN_CLOUD_API_KEY!, universe, place };
+	return { url, key: env.ROBLOX_OPEN_CLOUD_API_KEY!.trim(), universe, place };
 }
