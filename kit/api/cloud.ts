@@ -10,8 +10,8 @@ import { FollowingClock, hostOfSpecs, KitHost } from "./host";
 export interface CloudOptions {
 	/** The same seed gives the same run. Default: 1. */
 	readonly seed?: number;
-	/** How long Roblox's services take: as `live` ones do (default), or as `fast` ones. */
-	readonly services?: "live" | "fast";
+	/** How long Roblox's services take: `live` as in Studio (default), `near` as measured on Roblox's servers, or `fast`. */
+	readonly services?: "live" | "near" | "fast";
 	/** How Roblox's services behave where that is not known for sure, and their limits. */
 	readonly switches?: WorldOptions["switches"];
 }

@@ -13,11 +13,18 @@ export interface LatencyProfile {
 	readonly MemoryStore: LatencyRange;
 	readonly Http: LatencyRange;
 	readonly delivery: LatencyRange;
+	/** What a data store call takes more if it writes. Default: nothing. */
+	readonly write?: LatencyRange;
+	/** Seconds that it takes more to read a key that is missing. Default: none. */
+	readonly missing?: number;
 }
 
-export type LatencyProfileName = "fast" | "live";
+export type LatencyProfileName = "fast" | "near" | "live";
 
-/** The two latency profiles. `live` is as measured on Roblox in 2026; `fast` keeps every call well under 0.3 s. */
+/**
+ * `near` is as measured on Roblox's servers, and `live` as in Studio, with the documented time of a message. `fast` is made up.
+ * Nobody has timed MemoryStore or HTTP: those times are guesses.
+ */
 export const latencyProfiles: Record<LatencyProfileName, LatencyProfile> = {
 	fast: {
 		DataStore: [0.03, 0.08],
@@ -25,6 +32,15 @@ export const latencyProfiles: Record<LatencyProfileName, LatencyProfile> = {
 		MemoryStore: [0.01, 0.03],
 		Http: [0.02, 0.05],
 		delivery: [0.05, 0.1],
+	},
+	near: {
+		DataStore: [0.025, 0.045],
+		write: [0.18, 0.24],
+		missing: 0.045,
+		Messaging: [0.02, 0.05],
+		MemoryStore: [0.01, 0.03],
+		Http: [0.02, 0.05],
+		delivery: [0.06, 0.1],
 	},
 	live: {
 		DataStore: [0.3, 0.6],
@@ -40,12 +56,23 @@ export interface Legs {
 	readonly arrive: number;
 	readonly apply: number;
 	readonly respond: number;
+	/** What it takes more if it writes: half before the write is stored, and half after. */
+	readonly write: number;
 }
 
 /** Draws the legs of one call. `applyShare` of its time passes at the service. */
 export function drawLegs(profile: LatencyProfile, service: ServiceName, random: SeededRandom, applyShare = 0.2): Legs {
 	const [low, high] = profile[service];
 	const total = random.between(low, high);
+	if (service === "DataStore" && profile.write !== undefined) {
+		// Most of a read has passed when a transform gets its result.
+		return {
+			arrive: total * 0.8,
+			apply: total * 0.1,
+			respond: total * 0.1,
+			write: random.between(...profile.write),
+		};
+	}
 	const way = (1 - applyShare) / 2;
-	return { arrive: total * way, apply: total * applyShare, respond: total * way };
+	return { arrive: total * way, apply: total * applyShare, respond: total * way, write: 0 };
 }

@@ -1,6 +1,7 @@
 import { Runner } from "./tasks";
 import { Scheduler } from "./scheduler";
 import { EmulatedSignal } from "./signal";
+import { Switches } from "./switches";
 
 /** A player as the emulated server shows it; a new object for each join. */
 export class EmulatedPlayer {
@@ -63,12 +64,12 @@ export class EmulatedPlayers {
 	public constructor(
 		private readonly runner: Runner,
 		private readonly scheduler: Scheduler,
-		deferredSignals: boolean,
+		switches: Switches,
 		private readonly note: (text: string) => void,
 		private readonly beforeChange: () => void,
 	) {
-		this.PlayerAdded = new EmulatedSignal(runner, scheduler, deferredSignals);
-		this.PlayerRemoving = new EmulatedSignal(runner, scheduler, deferredSignals);
+		this.PlayerAdded = new EmulatedSignal(runner, scheduler, switches);
+		this.PlayerRemoving = new EmulatedSignal(runner, scheduler, switches);
 	}
 
 	public GetPlayers(): Array<Player> {

@@ -26,12 +26,27 @@ export interface CallDescriptor {
 	readonly arrive?: () => void;
 	/** Whether arrive or apply has to run on the calling server (a transform): not while it is paused or dead. */
 	readonly needsServer?: () => boolean;
-	/**
-	 * With strict conflicts: runs when the call is due to be applied. If another write has come first, it reads anew and
-	 * returns true, and the call takes as long again. An error is the call's answer.
-	 */
-	readonly startsOver?: () => boolean;
+	/** Whether the call, as far as it is decided, writes. Default: if its `op` is one that always does. */
+	readonly writes?: () => boolean;
+	/** For an update whose conflicts cost time. */
+	readonly race?: Race;
+	/** It has read the server's own copy, which saves the time of a read where writes have a time of their own. */
+	readonly isRead?: boolean;
+	/** It reads a key that is missing. */
+	readonly isMiss?: boolean;
 }
+
+/** An update's race with other writes of its key. An error of either function is the call's answer. */
+export interface Race {
+	/** Whether the loser makes the whole way again, or only the half between its read and its write. */
+	readonly goesBack: boolean;
+	/** Asked when the write is due: whether another one has come first. */
+	readonly isLost: () => boolean;
+	/** Runs the transform on what is stored now. */
+	readonly readAgain: () => void;
+}
+
+const WRITING_OPS = new Set(["SetAsync", "IncrementAsync", "RemoveAsync"]);
 
 /** What is known while a call is applied. */
 export interface ApplyContext {
@@ -112,7 +127,7 @@ export class Requests {
 /** One call under way. */
 class Flight<T> {
 	private readonly entry: TraceCall;
-	private readonly legs: Legs;
+	private legs: Legs;
 	private fault: Fault | undefined;
 	private attempt = 0;
 	private settled = false;
@@ -127,7 +142,11 @@ class Flight<T> {
 		const { service, op, store, key } = descriptor;
 		this.entry = setting.trace.begin(server.name, service, op, store, key);
 		const random = setting.randomOf(`${server.name} ${store} ${key}`);
-		this.legs = drawLegs(setting.latency, service, random, descriptor.startsOver !== undefined ? 0.5 : undefined);
+		this.legs = drawLegs(setting.latency, service, random, descriptor.race !== undefined ? 0.5 : undefined);
+		if (descriptor.isRead === true && this.legs.write > 0)
+			this.legs = { ...this.legs, arrive: 0, apply: 0, respond: 0 };
+		else if (descriptor.isMiss === true)
+			this.legs = { ...this.legs, arrive: this.legs.arrive + (setting.latency.missing ?? 0) };
 	}
 
 	public send(): void {
@@ -160,17 +179,36 @@ class Flight<T> {
 			const [success, cause] = pcall(arrive);
 			if (!success) return this.fail(tostring(cause), this.legs.respond);
 		}
-		this.moment("apply", this.legs.apply + this.delayAt("apply", "arrive"), () =>
-			this.whenServerCan(() => this.applyNow()),
-		);
+		this.applyAfter(this.legs.apply + this.delayAt("apply", "arrive"));
+	}
+
+	private applyAfter(seconds: number): void {
+		this.moment("apply", seconds + this.halfWrite(), () => this.whenServerCan(() => this.applyNow()));
+	}
+
+	private halfWrite(): number {
+		const { writes, op } = this.descriptor;
+		return (writes?.() ?? WRITING_OPS.has(op)) ? this.legs.write / 2 : 0;
+	}
+
+	private startOver(race: Race): void {
+		const again = (): void => {
+			const [success, cause] = pcall(race.readAgain);
+			if (!success) return this.fail(tostring(cause), this.legs.respond);
+			if (this.descriptor.writes!()) this.applyAfter(this.legs.apply);
+			else this.applyNow();
+		};
+		const { respond, arrive, write } = this.legs;
+		if (race.goesBack) this.moment("apply", write / 2 + respond + arrive, () => this.server.runner.act(again));
+		else again();
 	}
 
 	private applyNow(): void {
-		const { startsOver } = this.descriptor;
-		if (startsOver !== undefined) {
-			const [success, hasLost] = pcall(startsOver);
-			if (!success) return this.fail(tostring(hasLost), this.legs.respond);
-			if (hasLost) return this.moment("apply", this.legs.apply, () => this.whenServerCan(() => this.applyNow()));
+		const { race } = this.descriptor;
+		if (race !== undefined) {
+			const [success, isLost] = pcall(race.isLost);
+			if (!success) return this.fail(tostring(isLost), this.legs.respond);
+			if (isLost) return this.startOver(race);
 		}
 		let outcome = this.decide();
 		if (outcome === undefined) return;
@@ -213,7 +251,7 @@ class Flight<T> {
 			value = this.commit(again);
 		}
 		if (fault !== undefined && effect === "duplicate") this.landLater(fault, 1, () => this.land(undefined));
-		this.answer(value, this.legs.respond + this.delayAt("respond", "arrive"));
+		this.answer(value, this.legs.respond + this.halfWrite() + this.delayAt("respond", "arrive"));
 	}
 
 	private landLater({ seconds, afterWrites }: Fault, usual: number, land: () => void): void {

@@ -20,6 +20,8 @@ export class Scheduler {
 	public now = 0;
 	/** How many events have run. */
 	public steps = 0;
+	/** How many nested deferred calls of scripts have led to the code that runs. */
+	private depth = 0;
 	private readonly heap = new Array<ScheduledEvent>();
 	private order = 0;
 	private stepsThisMoment = 0;
@@ -54,8 +56,25 @@ export class Scheduler {
 		this.deferred.push(action);
 	}
 
+	/** The same for a script's call, unless that would nest over `most` of them. Returns whether it will run. */
+	public deferNested(most: number, action: () => void): boolean {
+		const depth = this.depth + 1;
+		if (depth > most) return false;
+		this.defer(() => {
+			this.depth = depth;
+			action();
+			this.depth = 0;
+		});
+		return true;
+	}
+
 	/** Runs the next event and what it deferred; false when there is none. */
 	public step(): boolean {
+		// Code that runs between two steps, as a game's spec does, may have deferred something.
+		if (this.deferred.size() > 0) {
+			this.settle();
+			return true;
+		}
 		for (;;) {
 			const event = this.pop();
 			if (event === undefined) return false;
@@ -86,6 +105,7 @@ export class Scheduler {
 
 	/** The time of the next event. */
 	public nextAt(): number | undefined {
+		if (this.deferred.size() > 0) return this.now;
 		for (;;) {
 			const event = this.heap[0];
 			if (event === undefined || event.action !== undefined) return event?.at;

@@ -89,15 +89,15 @@ export class Server implements CallingServer {
 		);
 		this.clocks = new Clocks(scheduler, world.startTime, random.between(0, 100000), options.skew ?? 0);
 		const note = (text: string): void => world.trace.note(this.name, text);
-		this.playersService = new EmulatedPlayers(this.runner, scheduler, switches.deferredSignals, note, () =>
+		this.playersService = new EmulatedPlayers(this.runner, scheduler, switches, note, () =>
 			this.beforePlayersChange(),
 		);
 		this.dataStores = new ServerDataStores(world, this);
 		this.kicks = this.playersService.kicks;
-		this.restartScheduled = new EmulatedSignal(this.runner, scheduler, switches.deferredSignals);
+		this.restartScheduled = new EmulatedSignal(this.runner, scheduler, switches);
 		const services = world.services.forServer(this);
 		this.memoryStores = services.memoryStores;
-		this.task = createTaskLibrary(this.runner, scheduler, switches.frames);
+		this.task = createTaskLibrary(this.runner, scheduler, switches);
 		this.platform = {
 			jobId: this.jobId,
 			isStudio: this.isStudio,

@@ -1,6 +1,7 @@
 import { Runner } from "./tasks";
 import { Scheduler } from "./scheduler";
 import { EmulatedScript } from "./script";
+import { Switches } from "./switches";
 
 /** `RBXScriptConnection`. */
 export class SignalConnection<T extends Array<unknown>> {
@@ -20,7 +21,7 @@ export class SignalConnection<T extends Array<unknown>> {
 }
 
 /**
- * `RBXScriptSignal`: each handler runs in a thread of its own. With `deferred`, handlers run at the end of the resumption
+ * `RBXScriptSignal`: each handler runs in a thread of its own. With `deferredSignals`, handlers run at the end of the resumption
  * cycle, and one that was disconnected meanwhile is not called.
  */
 export class EmulatedSignal<T extends Array<unknown>> {
@@ -29,7 +30,7 @@ export class EmulatedSignal<T extends Array<unknown>> {
 	public constructor(
 		private readonly runner: Runner,
 		private readonly scheduler: Scheduler,
-		private readonly deferred: boolean,
+		private readonly switches: Switches,
 	) {}
 
 	public Connect(callback: (...args: T) => void): SignalConnection<T> {
@@ -49,9 +50,12 @@ export class EmulatedSignal<T extends Array<unknown>> {
 
 	/** Calls every handler that is connected now. */
 	public fire(...args: T): void {
+		const { deferredSignals, deferDepth } = this.switches;
 		for (const connection of [...this.connections]) {
-			if (this.deferred) this.scheduler.defer(() => this.call(connection, args));
-			else this.call(connection, args);
+			if (!deferredSignals) this.call(connection, args);
+			else if (!this.scheduler.deferNested(deferDepth, () => this.call(connection, args))) {
+				this.runner.logError("Maximum event re-entrancy depth exceeded");
+			}
 		}
 	}
 
@@ -65,7 +69,8 @@ export class EmulatedSignal<T extends Array<unknown>> {
 		const connection = new SignalConnection<T>(callback, once, this.runner.currentScript(), (gone) => {
 			this.connections = this.connections.filter((other) => other !== gone);
 		});
-		this.connections.push(connection);
+		if (this.switches.handlerOrder === "newestFirst") this.connections.unshift(connection);
+		else this.connections.push(connection);
 		return connection;
 	}
 }

@@ -7,10 +7,21 @@ export interface Switches {
 	readonly frames: boolean;
 	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. */
 	readonly deferredSignals: boolean;
+	/** The order in which the handlers of one signal run. */
+	readonly handlerOrder: "newestFirst" | "oldestFirst";
+	/** How deep calls of `task.defer` and deferred events nest. The next one is dropped, with an error in the output. */
+	readonly deferDepth: number;
+	/** Whether a bindable keeps what follows a gap in a list, up to the list's length. */
+	readonly listGaps: "kept" | "cut";
 	/** Data store errors carry a code (`old`: "403: Cannot write …") or a name (`new`: "DataStoreService: …"). */
 	readonly errorTexts: "old" | "new";
 	/** A server's own writes renew its read cache of that key. */
 	readonly ownWritesUpdateCache: boolean;
+	/**
+	 * `UpdateAsync` starts from the read cache, and asks nobody if its transform cancels. With `lateReplaces`, the answer that
+	 * comes last is cached; with `inOrder`, the newest.
+	 */
+	readonly updateCache: "off" | "inOrder" | "lateReplaces";
 	/** A key found missing is cached like a value. */
 	readonly cacheMissing: boolean;
 	/** A cached read yields until the next resumption; false: it returns at once. */
@@ -29,19 +40,23 @@ export interface Switches {
 	readonly updateBase: "newest" | "older" | "unchecked";
 	/**
 	 * A write conflict costs time: half of an `UpdateAsync` passes between its read and its write, and one that has lost the
-	 * race starts that half again. False: the loser runs its transform again and writes at once.
+	 * race starts that half again. False: the loser runs its transform again and writes at once. With `measured` it
+	 * starts the whole call again, and pays another write.
 	 */
-	readonly strictConflicts: boolean;
+	readonly strictConflicts: boolean | "measured";
 	/** A cancelled `UpdateAsync` returns the stored value; false: nil. */
 	readonly cancelReturnsStored: boolean;
 	/** A key over its throughput: the call fails with `KeyThrottled`, or waits. */
 	readonly keyThroughput: "error" | "wait";
 	/** Limits of rate and throughput are in force. */
 	readonly limits: boolean;
-	/** Requests of each type that a new server has beyond a minute's worth, or what was `measured` (600 reads, 35 lists). */
-	readonly startupBurst: number | "measured";
-	/** What a server does not use of its budget piles up; false: up to a minute's worth. */
-	readonly budgetPilesUp: boolean;
+	/**
+	 * Requests of each type that a new server has beyond a minute's worth. Or what a `server` has in all (120 reads or writes,
+	 * 15 ordered writes, 6 lists), or what was `measured` in Studio (600, 300 and 35).
+	 */
+	readonly startupBurst: number | "server" | "measured";
+	/** What a server does not use of its budget piles up without end, or up to `threeMinutes`' worth; false: a minute's. */
+	readonly budgetPilesUp: boolean | "threeMinutes";
 	/** Budgets come back once a second; false: steadily. */
 	readonly budgetTicks: boolean;
 	/** Seconds that must pass between two writes of one key by a server (6 in the past). */
@@ -94,19 +109,23 @@ export interface Switches {
 export const defaultSwitches: Switches = {
 	frames: true,
 	deferredSignals: true,
+	handlerOrder: "newestFirst",
+	deferDepth: 80,
+	listGaps: "kept",
 	errorTexts: "new",
 	ownWritesUpdateCache: true,
-	cacheMissing: true,
+	updateCache: "lateReplaces",
+	cacheMissing: false,
 	cachedReadYields: true,
 	nanStorable: true,
 	transformErrorPropagates: false,
 	updateBase: "newest",
-	strictConflicts: false,
+	strictConflicts: "measured",
 	cancelReturnsStored: false,
 	keyThroughput: "error",
 	limits: true,
-	startupBurst: "measured",
-	budgetPilesUp: true,
+	startupBurst: "server",
+	budgetPilesUp: "threeMinutes",
 	budgetTicks: false,
 	writeCooldown: 0,
 	createdTimeSurvivesRemoval: true,

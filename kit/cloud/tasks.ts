@@ -2,6 +2,7 @@ import { TaskLibrary } from "../../src/platform/platform";
 import { collectSince } from "./garbage";
 import { Scheduler } from "./scheduler";
 import { EmulatedScript } from "./script";
+import { Switches } from "./switches";
 
 /** What the threads of one server (or of the spec's body) run on. */
 export interface Running {
@@ -13,7 +14,7 @@ export interface Running {
 }
 
 /** Hears a thread's uncaught error. */
-export type ThreadErrorHandler = (cause: unknown, traceback: string, thread: thread) => void;
+export type ThreadErrorHandler = (cause: unknown, traceback: string, thread?: thread) => void;
 
 /**
  * Resumes the threads of one server. A dead server's threads are never resumed; a paused server's are held until it goes
@@ -101,6 +102,11 @@ export class Runner {
 			if (!success) this.onError(cause, debug.traceback(thread), thread);
 		}
 		running.current = outer;
+	}
+
+	/** An error that the engine only writes to the output: the calling thread goes on. */
+	public logError(message: string): void {
+		if (this.alive) this.onError(message, debug.traceback(undefined, 2));
 	}
 
 	/** Runs `callback` in a thread of its own. */
@@ -227,7 +233,7 @@ export function frameAt(now: number, due: number, phase: number): number {
  * The `task` library of one server. With `frames`, waits end on the first frame of 1/60 s at or after they are due, as on
  * Roblox; without, exactly when due.
  */
-export function createTaskLibrary(runner: Runner, scheduler: Scheduler, frames: boolean): TaskLibrary {
+export function createTaskLibrary(runner: Runner, scheduler: Scheduler, { frames, deferDepth }: Switches): TaskLibrary {
 	const phase = scheduler.now;
 	const dueAt = (seconds: number): number => {
 		const due = scheduler.now + math.max(seconds, 0);
@@ -247,7 +253,9 @@ export function createTaskLibrary(runner: Runner, scheduler: Scheduler, frames: 
 		},
 		defer: (target, ...args) => {
 			const thread = runner.threadOf(target);
-			scheduler.defer(() => runner.resume(thread, ...args));
+			if (!scheduler.deferNested(deferDepth, () => runner.resume(thread, ...args))) {
+				runner.logError(`Maximum re-entrancy depth (${deferDepth}) exceeded calling task.defer`);
+			}
 			return thread;
 		},
 		delay: (seconds, target, ...args) => {

@@ -1,6 +1,7 @@
 import { RollingSum } from "./key-history";
 import { RequestKind, StoreErrors } from "./errors";
 import { Scheduler, ScheduledEvent } from "../scheduler";
+import { Switches } from "../switches";
 import { World } from "../world";
 
 /** Requests that wait for budget, per kind. */
@@ -15,8 +16,8 @@ interface BucketOptions {
 	readonly start: number;
 	/** It fills once a second. */
 	readonly ticks: boolean;
-	/** It has no cap; false: a minute's worth. */
-	readonly pilesUp: boolean;
+	/** It holds the requests of so many minutes at most. */
+	readonly minutes: number;
 }
 
 /** Requests that come back at so many a minute. */
@@ -51,9 +52,9 @@ class Bucket {
 		this.filledAt = now;
 		const rate = this.perMinute();
 		const filled = this.level + (rate / 60) * passed;
-		if (this.options.pilesUp) this.level = filled;
+		const cap = rate * this.options.minutes;
 		// A startup burst beyond the cap is not taken away.
-		else if (this.level < rate) this.level = math.min(rate, filled);
+		if (this.level < cap) this.level = math.min(cap, filled);
 	}
 
 	/** Seconds until one request fits. */
@@ -117,9 +118,10 @@ function isList(kind: RequestKind): boolean {
 	return kind === "StandardList" || kind === "OrderedList";
 }
 
-/** What a new server has: 600 reads, 600 writes and 35 lists were measured, on a server with one player. */
-function measuredStart(kind: RequestKind): number {
-	return serverRates[kind][0] * (isList(kind) ? 7 : 10);
+/** What a new server has of a kind, if it gets `rate` a minute. */
+function startOf(kind: RequestKind, rate: number, burst: Switches["startupBurst"]): number {
+	if (burst === "server") return isList(kind) ? 6 : serverRates[kind][0] === 60 ? 120 : 15;
+	return burst === "measured" ? serverRates[kind][0] * (isList(kind) ? 7 : 10) : rate + burst;
 }
 
 /** The most that `SetRateLimitForRequestType` takes. */
@@ -133,7 +135,7 @@ export class ExperienceBudget {
 		for (const kind of kinds) {
 			const [base, perPlayer] = experienceRates[kind];
 			const rate = (): number => base + perPlayer * world.playersOnline();
-			const options = { start: rate(), ticks: world.switches.budgetTicks, pilesUp: false };
+			const options = { start: rate(), ticks: world.switches.budgetTicks, minutes: 1 };
 			this.buckets.set(kind, new Bucket(world.scheduler, rate, options));
 		}
 	}
@@ -186,14 +188,14 @@ export class ServerBudget {
 		private readonly warn: (message: string) => void,
 	) {
 		const { startupBurst, budgetTicks, budgetPilesUp, budgetRules } = world.switches;
+		const minutes = budgetPilesUp === "threeMinutes" ? 3 : budgetPilesUp ? math.huge : 1;
 		this.rates = { ...(budgetRules === "former" ? formerRates : serverRates) };
 		for (const kind of kinds) {
 			const rate = (): number => {
 				const [base, perPlayer] = this.rates[kind];
 				return base + perPlayer * playerCount();
 			};
-			const start = startupBurst === "measured" ? measuredStart(kind) : rate() + startupBurst;
-			const options = { start, ticks: budgetTicks, pilesUp: budgetPilesUp };
+			const options = { start: startOf(kind, rate(), startupBurst), ticks: budgetTicks, minutes };
 			this.buckets.set(kind, new Bucket(world.scheduler, rate, options));
 			this.queues.set(kind, []);
 		}
@@ -229,6 +231,11 @@ export class ServerBudget {
 		bucket.fill();
 		this.configured.add(kind);
 		this.rates[kind] = [base, perPlayer];
+	}
+
+	/** Takes one more request for a call that is under way, also beyond the budget. */
+	public spend(kind: RequestKind): void {
+		if (this.world.switches.limits) this.bucket(kind).take(1);
 	}
 
 	/** Gives back one request that was not used after all. */

@@ -20,6 +20,11 @@ export interface StoredVersion {
 	before?: StoredVersion;
 }
 
+/** The version, unless it is a tombstone. */
+export function unlessDeleted(version: StoredVersion | undefined): StoredVersion | undefined {
+	return version !== undefined && !version.deleted ? version : undefined;
+}
+
 const HOUR = 3600000;
 const THIRTY_DAYS = 30 * 24 * HOUR;
 /** How long what was replaced is remembered for stale reads: longer than any read cache. */
@@ -75,8 +80,7 @@ export class KeyHistory {
 
 	/** The newest version, unless the key is removed. */
 	public live(): StoredVersion | undefined {
-		const current = this.current;
-		return current !== undefined && !current.deleted ? current : undefined;
+		return unlessDeleted(this.current);
 	}
 
 	/** Whether a list of keys meets it at `time`: a removed key stays for 30 days. */
@@ -118,6 +122,6 @@ export class KeyHistory {
 	public asOf(time: number): StoredVersion | undefined {
 		let version = this.current;
 		while (version !== undefined && version.time > time) version = version.before;
-		return version !== undefined && !version.deleted ? version : undefined;
+		return unlessDeleted(version);
 	}
 }

@@ -10,13 +10,13 @@ import { ApplyOutcome, CallDescriptor } from "../requests";
 import { Server } from "../server";
 import { World } from "../world";
 import { kilobytes, READ_KILOBYTES, ServerBudget, throughputWait, WRITE_KILOBYTES } from "./budget";
-import { ReadCache } from "./cache";
+import { Copy, ReadCache } from "./cache";
 import { describeKeyCall } from "./call";
 import { Shelf, WriteExtras } from "./cloud";
 import { metadataProblem, RequestKind, StoreErrors, tooLarge, userIdsProblem, VALUE_BYTES } from "./errors";
 import { Packed, unpackStored } from "./json-copy";
 import { KeyInfoSnapshot } from "./key-info";
-import { KeyHistory, StoredVersion } from "./key-history";
+import { KeyHistory, StoredVersion, unlessDeleted } from "./key-history";
 import { KeyPage, ListedKeys, ListPages } from "./pages";
 import { UpdateRun } from "./update";
 import { takeNumberKeys } from "../numberKeys";
@@ -48,7 +48,7 @@ export class StoreHandle implements Store {
 		public readonly name: string,
 		public readonly scope: string,
 	) {
-		this.cache = new ReadCache(world.scheduler, world.switches.cacheMissing);
+		this.cache = new ReadCache(world.scheduler, world.switches);
 		this.shelf = world.dataStores.shelf(name, scope);
 	}
 
@@ -58,20 +58,20 @@ export class StoreHandle implements Store {
 		if (useCache) {
 			const cached = this.cache.find(key);
 			if (cached !== undefined) {
-				this.answerFromCache(key);
+				this.answerFromCache("GetAsync", key);
 				return answerOf(this.server, cached.version);
 			}
 		}
 		const history = this.history(key);
-		const version = this.world.requests.call<StoredVersion | undefined>(this.server, call, (context) => {
+		const copy = this.world.requests.call<Copy>(this.server, call, (context) => {
 			const found =
 				context.staleSeconds !== undefined && useCache
 					? history.asOf(this.world.dataStores.now() - context.staleSeconds * 1000)
 					: history.live();
-			return this.countRead(history, found, "GetAsync") ?? { answer: found };
+			return this.countRead(history, found, "GetAsync") ?? { answer: this.cache.copyOf(found) };
 		});
-		this.cache.put(key, version);
-		return answerOf(this.server, version);
+		this.cache.put(key, copy);
+		return answerOf(this.server, copy.version);
 	}
 
 	public SetAsync(key: string, value: unknown, userIds?: Array<number>, options?: SetOptions): string {
@@ -107,24 +107,36 @@ export class StoreHandle implements Store {
 		key: string,
 		transform: (value: unknown, info: KeyInfo | undefined) => TransformReturn,
 	): ReadAnswer {
-		const call = this.describe("UpdateAsync", key, ["StandardRead", "StandardWrite"]);
+		const { switches, requests } = this.world;
+		const cached = switches.updateCache !== "off" ? this.cache.find(key) : undefined;
+		const kinds: Array<RequestKind> = cached !== undefined ? ["StandardWrite"] : ["StandardRead", "StandardWrite"];
+		const call = this.describe("UpdateAsync", key, kinds);
 		const run = new UpdateRun(this, key, this.history(key), transform);
-		const { version, cancelled } = this.world.requests.call(
-			this.server,
-			{
-				...call,
-				arrive: () => run.arrive(),
-				needsServer: () => run.needsServer(),
-				startsOver: this.world.switches.strictConflicts ? () => run.startsOver() : undefined,
-			},
-			(context) => run.apply(context),
+		const cancelledOn = ({ version }: Copy): ReadAnswer =>
+			answerOf(this.server, switches.cancelReturnsStored ? unlessDeleted(version) : undefined);
+		if (cached !== undefined && this.server.runner.alive) {
+			const [fine, writes] = pcall(() => run.startFrom(cached));
+			if (!fine) requests.refuse(this.server, call, tostring(writes));
+			if (!writes) {
+				this.answerFromCache("UpdateAsync", key);
+				return cancelledOn(cached);
+			}
+		}
+		const { copy, cancelled } = requests.call(this.server, { ...call, ...run.describe() }, (context) =>
+			run.apply(context),
 		);
 		if (cancelled) {
 			this.budget.giveBack("StandardWrite");
-			return answerOf(this.server, this.world.switches.cancelReturnsStored ? version : undefined);
+			this.noteRead(key, copy);
+			return cancelledOn(copy);
 		}
-		this.afterWrite(key, version);
-		return answerOf(this.server, version);
+		if (switches.ownWritesUpdateCache) this.cache.put(key, copy);
+		return answerOf(this.server, copy.version);
+	}
+
+	/** An update has read the key. */
+	public noteRead(key: string, { version, step }: Copy): void {
+		if (this.world.switches.updateCache !== "off") this.cache.put(key, { version: unlessDeleted(version), step });
 	}
 
 	public RemoveAsync(key: string): ReadAnswer {
@@ -141,7 +153,7 @@ export class StoreHandle implements Store {
 				},
 			};
 		});
-		if (this.world.switches.ownWritesUpdateCache) this.cache.put(key, undefined);
+		this.afterWrite(key, undefined);
 		return answerOf(this.server, before);
 	}
 
@@ -184,7 +196,7 @@ export class StoreHandle implements Store {
 			const stored = history.readable(this.world.dataStores.now()).find((kept) => kept.id === version);
 			return this.countRead(history, stored, "GetVersionAsync") ?? { answer: stored };
 		});
-		return answerOf(this.server, found !== undefined && !found.deleted ? found : undefined);
+		return answerOf(this.server, unlessDeleted(found));
 	}
 
 	public GetVersionAtTimeAsync(key: string, timestamp: number): ReadAnswer {
@@ -201,7 +213,7 @@ export class StoreHandle implements Store {
 			}
 			return this.countRead(history, stored, "GetVersionAtTimeAsync") ?? { answer: stored };
 		});
-		return answerOf(this.server, found !== undefined && !found.deleted ? found : undefined);
+		return answerOf(this.server, unlessDeleted(found));
 	}
 
 	/** The keys that begin with `prefix`. With `excludeDeleted`, a page may be empty although more follow. Yields. */
@@ -310,12 +322,13 @@ export class StoreHandle implements Store {
 	}
 
 	private afterWrite(key: string, version: StoredVersion | undefined): void {
-		if (this.world.switches.ownWritesUpdateCache) this.cache.put(key, version);
+		if (this.world.switches.ownWritesUpdateCache) this.cache.put(key, this.cache.copyOf(version));
 	}
 
-	private answerFromCache(key: string): void {
-		const call = this.world.trace.begin(this.server.name, "DataStore", "GetAsync", this.name, key);
+	private answerFromCache(op: string, key: string): void {
+		const call = this.world.trace.begin(this.server.name, "DataStore", op, this.name, key);
 		call.outcome = "cached";
+		call.answeredAt = call.at;
 		if (!this.world.switches.cachedReadYields) return;
 		const thread = coroutine.running();
 		this.world.scheduler.defer(() => this.server.runner.resume(thread));
@@ -326,7 +339,8 @@ export class StoreHandle implements Store {
 		const call = describeKeyCall(this, op, key, kinds);
 		const admit: CallDescriptor["admit"] = (proceed, refuse) =>
 			call.admit?.(() => this.coolDown(op, key, proceed), refuse);
-		return { ...call, admit };
+		const isMiss = kinds[0] === "StandardRead" && this.shelf.keys.get(key)?.live() === undefined;
+		return { ...call, admit, isMiss };
 	}
 
 	private coolDown(op: string, key: string, proceed: () => void): void {

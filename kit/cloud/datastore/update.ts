@@ -1,20 +1,21 @@
 import { KeyInfo, TransformReturn } from "../../../src/platform/platform";
-import { ApplyContext, ApplyOutcome } from "../requests";
+import { ApplyContext, ApplyOutcome, CallDescriptor } from "../requests";
+import { Copy } from "./cache";
 import { Packed, unpackStored } from "./json-copy";
 import { KeyInfoSnapshot } from "./key-info";
-import { KeyHistory, StoredVersion } from "./key-history";
+import { KeyHistory, unlessDeleted } from "./key-history";
 import type { StoreHandle } from "./store";
 
 /** What an update comes to: the version it wrote, or what it kept. */
 export interface UpdateAnswer {
-	readonly version: StoredVersion | undefined;
+	readonly copy: Copy;
 	readonly cancelled: boolean;
 }
 
 /** What one run of the transform decided, on what base. */
 interface Plan {
-	/** The version that the transform saw, a tombstone too. */
-	readonly base: StoredVersion | undefined;
+	/** What the transform saw; its version may be a tombstone. */
+	readonly base: Copy;
 	/** Undefined: keep what is stored. */
 	readonly packed?: Packed;
 	readonly userIds?: Array<number>;
@@ -28,8 +29,8 @@ interface Returned {
 }
 
 /**
- * One `UpdateAsync`: reads and runs the transform when the request arrives, and writes some time later; when another write
- * came in between, the transform runs again on that. One that decided to write nothing is done.
+ * One `UpdateAsync`: runs the transform on the server's copy, or reads when the request arrives, and writes some time later;
+ * when another write came in between, the transform runs again on that. One that decided to write nothing is done.
  */
 export class UpdateRun {
 	private plan: Plan | undefined;
@@ -42,36 +43,60 @@ export class UpdateRun {
 		private readonly transform: (value: unknown, info: KeyInfo | undefined) => TransformReturn,
 	) {}
 
-	/** Whether the next step runs the transform. */
-	public needsServer(): boolean {
-		return this.isStale(this.plan);
-	}
-
-	public arrive(): void {
-		const errors = this.handle.errors("UpdateAsync");
-		this.handle.world.dataStores.budget.take("StandardRead", errors);
-		this.plan = this.runTransform();
-	}
-
-	/** Runs the transform again if another write has come in between. Returns whether it then still wants to write. */
-	public startsOver(): boolean {
-		if (!this.isStale(this.plan)) return false;
-		this.plan = this.runTransform();
+	/** Runs the transform on the server's copy. Returns whether it wants to write. */
+	public startFrom({ version, step }: Copy): boolean {
+		const { current } = this.history;
+		// A copy tells no tombstone from a key that never was.
+		this.plan = this.runTransform({ version: version ?? (current?.deleted === true ? current : undefined), step });
 		return this.plan.packed !== undefined;
+	}
+
+	/** The steps of the call that run the transform. */
+	public describe(): Partial<CallDescriptor> {
+		const { strictConflicts } = this.handle.world.switches;
+		const race = {
+			goesBack: strictConflicts === "measured",
+			isLost: () => this.isLost(),
+			readAgain: () => (this.plan = this.read()),
+		};
+		return {
+			arrive: () => this.arrive(),
+			needsServer: () => this.isStale(this.plan),
+			writes: () => this.plan?.packed !== undefined,
+			race: strictConflicts === false ? undefined : race,
+			isRead: this.plan !== undefined,
+		};
+	}
+
+	private arrive(): void {
+		if (this.plan !== undefined) return;
+		this.handle.world.dataStores.budget.take("StandardRead", this.handle.errors("UpdateAsync"));
+		this.plan = this.read();
+		// A write that fails leaves the server with what it has read.
+		if (this.plan.packed !== undefined) this.handle.noteRead(this.key, this.plan.base);
+	}
+
+	private isLost(): boolean {
+		if (!this.isStale(this.plan)) return false;
+		const { world, budget } = this.handle;
+		if (world.switches.strictConflicts !== "measured") return true;
+		budget.spend("StandardWrite");
+		world.dataStores.budget.take("StandardWrite", this.handle.errors("UpdateAsync"));
+		return true;
 	}
 
 	public apply(context: ApplyContext): ApplyOutcome<UpdateAnswer> {
 		let plan = this.plan;
 		if (plan === undefined || context.attempt > 1 || this.isStale(plan)) {
-			plan = this.runTransform();
+			plan = this.read();
 			this.plan = plan;
 		}
 		const { packed, userIds, metadata, base } = plan;
 		if (packed === undefined) {
 			context.call.outcome = "cancelled";
-			return { answer: { version: this.history.live(), cancelled: true } };
+			return { answer: { copy: base, cancelled: true } };
 		}
-		const valid = (): boolean => this.history.current === base;
+		const valid = (): boolean => this.history.current === base.version;
 		const outcome = this.handle.writeOutcome(
 			this.history,
 			this.key,
@@ -86,24 +111,29 @@ export class UpdateRun {
 			this.handle.world.dataStores.budget.take("StandardWrite", this.handle.errors("UpdateAsync"));
 			this.charged = true;
 		}
-		return { commit: () => ({ version: write(), cancelled: false }), valid };
+		return { commit: () => ({ copy: this.handle.cache.copyOf(write()), cancelled: false }), valid };
 	}
 
 	private isStale(plan: Plan | undefined): boolean {
 		if (plan === undefined) return true;
 		if (this.handle.world.switches.updateBase === "unchecked") return false;
-		return plan.packed !== undefined && plan.base !== this.history.current;
+		return plan.packed !== undefined && plan.base.version !== this.history.current;
 	}
 
-	private runTransform(): Plan {
-		const { world, server } = this.handle;
+	private read(): Plan {
+		const { world, cache } = this.handle;
 		const newest = this.history.current;
 		const isOlder = world.switches.updateBase === "older" && this.plan === undefined;
-		const base = isOlder ? (newest?.before ?? newest) : newest;
-		const live = base === undefined || base.deleted ? undefined : base;
-		const counted = this.handle.countRead(this.history, live, "UpdateAsync");
+		const version = isOlder ? (newest?.before ?? newest) : newest;
+		const counted = this.handle.countRead(this.history, unlessDeleted(version), "UpdateAsync");
 		// A key read too much fails here even where reads would wait: a transform cannot be held up.
 		if (counted !== undefined) error(this.handle.errors("UpdateAsync").keyThrottled(), 0);
+		return this.runTransform(cache.copyOf(version));
+	}
+
+	private runTransform(base: Copy): Plan {
+		const { world, server } = this.handle;
+		const live = unlessDeleted(base.version);
 		const outcome = server.runner.callNow((): Returned => {
 			const info = live !== undefined ? new KeyInfoSnapshot(live) : undefined;
 			const [value, userIds, metadata] = this.transform(

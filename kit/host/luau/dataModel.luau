@@ -38,6 +38,8 @@ export type Options = {
 	players: any,
 	-- Its `Runner`, which knows the script that a thread belongs to.
 	runner: any,
+	-- Those of the emulated cloud, on one of its servers.
+	switches: any,
 	-- What `require("@name")` answers.
 	libraries: { [string]: () -> any }?,
 	-- Hears which module is required by the one that is being loaded; `from` is nil where none is.

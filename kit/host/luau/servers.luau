@@ -104,6 +104,7 @@ function servers.model(
 		globals = globals,
 		task = server.task,
 		runner = server.runner,
+		switches = server.world.switches,
 		clock = platform.clock,
 		time = platform.time,
 		random = platform.random,

@@ -72,14 +72,14 @@ end
 
 -- A signal, how to fire it, and how to disconnect all its handlers. Each handler runs in its own thread; with
 -- the `runner` of an emulated server, in one of the script that connected it.
-function signals.new(spawn: Spawn, runner: any): (any, Callback, () -> ())
+function signals.new(spawn: Spawn, runner: any, order: string?): (any, Callback, () -> ())
 	local handlers = {}
 	local signal = signals.from(spawn, function(callback)
 		local entry = { callback = callback, owner = runner and runner:currentScript() }
 		entry.connection = signals.connection(function()
 			table.remove(handlers, table.find(handlers, entry))
 		end)
-		table.insert(handlers, entry)
+		table.insert(handlers, if order == "oldestFirst" then #handlers + 1 else 1, entry)
 		return entry.connection
 	end)
 	local function fire(...: any)

@@ -1,5 +1,6 @@
 -- What becomes of the arguments of remotes and bindables. The rules are the "Argument limitations" in Roblox's guides to
--- both. Of mixed tables and gaps those only warn; there the kit does what developers have reported.
+-- both. Of mixed tables and gaps those only warn; there the kit does what was recorded of bindables, and what developers
+-- have reported of remotes.
 
 local api = import("api")
 local define = import("values/define")
@@ -23,7 +24,7 @@ local function nameOf(key: any): string
 	return `<{define.capitalized(kind)}> ({tostring(key)})`
 end
 
-local function copy(value: any, filter: Filter, open: { [any]: boolean }): any
+local function copy(value: any, filter: Filter, keepsGaps: boolean, open: { [any]: boolean }): any
 	if type(value) == "buffer" then
 		return buffer.fromstring(buffer.tostring(value))
 	elseif type(value) ~= "table" then
@@ -34,23 +35,27 @@ local function copy(value: any, filter: Filter, open: { [any]: boolean }): any
 	open[value] = true
 	local result = {}
 	if rawget(value, 1) ~= nil then
-		-- A list ends at its first gap, and its other keys are lost.
-		for index, item in ipairs(value) do
-			result[index] = copy(item, filter, open)
+		-- A list's other keys are lost.
+		for index = 1, rawlen(value) do
+			local item = rawget(value, index)
+			if item == nil and not keepsGaps then
+				break
+			end
+			result[index] = copy(item, filter, keepsGaps, open)
 		end
 	else
 		for key, item in next, value do
-			result[nameOf(key)] = copy(item, filter, open)
+			result[nameOf(key)] = copy(item, filter, keepsGaps, open)
 		end
 	end
 	open[value] = nil
 	return result
 end
 
-local function copyAll(filter: Filter, ...: any): ...any
+local function copyAll(filter: Filter, keepsGaps: boolean, ...: any): ...any
 	local args = table.pack(...)
 	for index = 1, args.n do
-		args[index] = copy(args[index], filter, {})
+		args[index] = copy(args[index], filter, keepsGaps, {})
 	end
 	return table.unpack(args, 1, args.n)
 end
@@ -73,16 +78,16 @@ function transfer.overNetwork(world: any, ...: any): ...any
 		local state = type(value) == "userdata" and define.states[value]
 		local isLost = type(value) == "function" or type(value) == "thread" or state and not isReplicated(state, world)
 		return if isLost then nil else value
-	end, ...)
+	end, false, ...)
 end
 
 local function itself(value: any): any
 	return value
 end
 
--- The values as they arrive at the other end of a bindable.
-function transfer.withinServer(...: any): ...any
-	return copyAll(itself, ...)
+-- The values as they arrive at the other end of a bindable of `world`.
+function transfer.withinServer(world: any, ...: any): ...any
+	return copyAll(itself, world.switches.listGaps ~= "cut", ...)
 end
 
 return transfer

@@ -67,7 +67,8 @@ end
 function tree.signalOf(state: State, name: string): any
 	state.events = state.events or {}
 	if state.events[name] == nil then
-		local signal, fire, clear = signals.new(state.world.task.spawn, state.world.runner)
+		local world = state.world
+		local signal, fire, clear = signals.new(world.task.spawn, world.runner, world.switches.handlerOrder)
 		state.events[name] = { signal = signal, fire = fire, clear = clear }
 	end
 	return state.events[name].signal

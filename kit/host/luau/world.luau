@@ -55,6 +55,7 @@ return function(options: any): any
 		options = options,
 		task = options.task,
 		runner = options.runner,
+		switches = options.switches or {},
 		supplied = options.supplied,
 		-- The states of the place's instances, in its order.
 		placed = {},

@@ -18,7 +18,7 @@ export = () => {
 			});
 		});
 
-		it("UpdateAsync sees the newest value, whatever is cached", () => {
+		it("UpdateAsync writes on the newest value, whatever is cached", () => {
 			onServer({}, (store, _server, world) => {
 				world.store("Coins").set("k", 1);
 				store.GetAsync("k");
@@ -79,6 +79,7 @@ export = () => {
 			for (const yields of [true, false]) {
 				withServer({ switches: { cachedReadYields: yields } }, (server, world) => {
 					const store = server.dataStores.GetDataStore("Coins");
+					world.store("Coins").set("k", 1);
 					server.run(() => store.GetAsync("k"));
 					const left = server.dataStores.GetRequestBudgetForRequestType("StandardRead");
 					const at = world.now();

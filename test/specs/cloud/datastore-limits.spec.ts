@@ -112,11 +112,11 @@ export = () => {
 						.map((kind) => dataStores.GetRequestBudgetForRequestType(kind))
 						.join(" ");
 				store.UpdateAsync("k", () => $tuple(1));
-				expect(left()).to.equal("599 599 600");
-				store.UpdateAsync("k", () => $tuple(undefined));
-				expect(left()).to.equal("598 599 600");
+				expect(left()).to.equal("119 119 120");
+				store.UpdateAsync("other", () => $tuple(undefined));
+				expect(left()).to.equal("118 119 120");
 				store.RemoveAsync("k");
-				expect(left()).to.equal("598 599 599");
+				expect(left()).to.equal("118 119 119");
 			});
 		});
 

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { simulate, withServer } from "../../../kit/cloud/simulate";
-import { expectText, thrownBy } from "../assertions";
+import { expectText, near, thrownBy } from "../assertions";
 import { onServer } from "../cloud/helpers";
 
 function left(server: Server, kind: string): number {
@@ -24,7 +24,7 @@ function writeMany(server: Server, count: number): { answered: number; failure?:
 
 // How long calls take, and how many there may be.
 export = () => {
-	it("a data store call takes 0.3 to 0.6 s [live]", () => {
+	it("a data store call takes 0.3 to 0.6 s in Studio [live]", () => {
 		const world = onServer({ profile: "live" }, (store, server) => {
 			for (let index = 0; index < 40; index++) {
 				store.UpdateAsync(`k${index}`, () => $tuple(1));
@@ -40,17 +40,54 @@ export = () => {
 		expect(longest <= 0.6 && longest > 0.55).to.equal(true);
 	});
 
+	it("on a server, a read takes 0.03 s, or 0.08 s if the key is missing, and a write 0.2 to 0.3 s [task]", () => {
+		onServer({ profile: "near" }, (store, server, world) => {
+			const timed = (call: () => unknown): number => {
+				const since = world.now();
+				call();
+				return world.now() - since;
+			};
+			const read = (key: string): number => timed(() => store.GetAsync(key, server.platform.uncachedRead));
+			for (const index of $range(1, 20)) {
+				const key = `k${index}`;
+				near(read(key), 0.08, 0.011, "the read of a missing key");
+				world.store("Coins").set(key, 1);
+				near(
+					timed(() => store.UpdateAsync(key, () => $tuple(2))),
+					0.25,
+					0.05,
+					"the write",
+				);
+				near(read(key), 0.035, 0.011, "the read");
+			}
+		});
+	});
+
 	describe("a server's budget", () => {
-		it("begins with 600 reads, 600 writes and 35 lists [live]", () => {
+		it("begins with 120 reads, 120 writes, 15 ordered writes and 6 lists [task]", () => {
 			withServer({}, (server) => {
+				const kinds = ["StandardRead", "StandardWrite", "OrderedWrite", "StandardList"];
+				expect(kinds.map((kind) => left(server, kind)).join(" ")).to.equal("120 120 15 6");
+			});
+		});
+
+		it("stops at 180 reads while it is not used [task]", () => {
+			withServer({}, (server, world) => {
+				world.wait(3600);
+				expect(left(server, "StandardRead")).to.equal(180);
+			});
+		});
+
+		it("begins with 600 reads, 600 writes and 35 lists in Studio [live]", () => {
+			withServer({ switches: { startupBurst: "measured" } }, (server) => {
 				expect(left(server, "StandardRead")).to.equal(600);
 				expect(left(server, "StandardWrite")).to.equal(600);
 				expect(left(server, "StandardList")).to.equal(35);
 			});
 		});
 
-		it("grows without a limit while it is not used [live]", () => {
-			withServer({}, (server, world) => {
+		it("grows without a limit in Studio while it is not used [live]", () => {
+			withServer({ switches: { startupBurst: "measured", budgetPilesUp: true } }, (server, world) => {
 				server.join(1);
 				world.wait(3600);
 				expect(left(server, "StandardRead")).to.equal(600 + 60 * 100);
@@ -75,7 +112,7 @@ export = () => {
 	});
 
 	it("the experience's limits are one for all its servers and Open Cloud [docs: error-codes-and-limits]", () => {
-		simulate({}, (world) => {
+		simulate({ switches: { startupBurst: 600 } }, (world) => {
 			const [one, two] = [world.startServer(), world.startServer()];
 			world.dataStores.budget.spend("StandardWrite", 100);
 			expect(writeMany(one, 150).answered).to.equal(150);

@@ -4,7 +4,7 @@ import { failureOf, must } from "../assertions";
 import { KEY } from "../game";
 import { PROFILES, Servers, withServers } from "./servers";
 
-const WORST_WRITE = { fast: 0.08, live: 0.5 };
+const WORST_WRITE = { fast: 0.08, near: 0.29, live: 0.5 };
 
 function sentBy(servers: Servers, world: World, since: number): Array<number> {
 	return world.trace
@@ -91,7 +91,9 @@ export = () => {
 					const taker = s2.arrive();
 					must(taker.cause?.type === "profile_locked", "the join worked");
 					expect(taker.seconds >= 15 && taker.seconds < 15 + WORST_WRITE[profile] + 0.1).to.equal(true);
-					const calls = world.trace.select({ service: "DataStore", key: KEY, server: s2.server, since });
+					const calls = world.trace
+						.select({ service: "DataStore", key: KEY, server: s2.server, since })
+						.filter(({ outcome }) => outcome !== "cached");
 					const pauses = calls.map((call, place) =>
 						place === 0 ? 0 : call.at - calls[place - 1].answeredAt!,
 					);

@@ -6,7 +6,7 @@ import { KEY } from "../game";
 import { awaitBeat, lastBeat, PROFILES, Servers, withoutTails, withServers } from "./servers";
 
 const SEEDS = 200;
-const ONE_WRITE = { fast: 0.08, live: 0.6 };
+const ONE_WRITE = { fast: 0.08, near: 0.29, live: 0.6 };
 
 /** What `body` measures with three servers. */
 function measured(profile: LatencyProfileName, seed: number, body: (servers: Servers, world: World) => number): number {

@@ -11,7 +11,7 @@ export interface Scenario {
 	readonly run: (setting: Setting) => void;
 }
 
-const TAKEN_WITHIN = { fast: 16, live: 18 };
+const TAKEN_WITHIN = { fast: 16, near: 16, live: 18 };
 
 function scenario(
 	number: number,

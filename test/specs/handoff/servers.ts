@@ -12,7 +12,7 @@ import { World } from "../../../kit/cloud/world";
 import { must } from "../assertions";
 import { Coins, Game, GameOptions, KEY, SETTLE_SECONDS, STORE } from "../game";
 
-export const PROFILES: ReadonlyArray<LatencyProfileName> = ["fast", "live"];
+export const PROFILES: ReadonlyArray<LatencyProfileName> = ["fast", "near", "live"];
 
 /** What a run of several servers is set up with. */
 export interface Setting {

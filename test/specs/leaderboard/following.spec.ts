@@ -7,6 +7,7 @@ import { memoryBackend } from "../../../src/backend/memory";
 import { leaderboard } from "../../../src/leaderboard/leaderboard";
 import { ROSTER_NAME } from "../../../src/tails/roster";
 import { trade } from "../../../src/transaction/trade";
+import { must } from "../assertions";
 import { Arena, BANNED, withArena } from "./arena";
 
 /** The board as a new server reads it once things are quiet. */
@@ -27,6 +28,8 @@ export = () => {
 					const arena = new Arena(world);
 					for (const name of ["B", "C"]) leaderboard(arena.driver, name, ({ coins }) => coins);
 					for (const user of $range(1, 50)) arena.set(arena.join(user).profile, user).unwrap();
+					// A server begins with 15 ordered writes.
+					world.wait(30);
 					arena.server.shutdown({ order });
 					for (const name of ["Coins", "B", "C"]) {
 						const stored = world.dataStores.orderedValues(name, "global");
@@ -187,7 +190,8 @@ export = () => {
 			world.wait(200);
 			const since = world.now();
 			world.wait(480);
-			expect(world.trace.count({ op: "GetAsync", store: arena.driver.name, since }) <= 8 * 30).to.equal(true);
+			const reads = world.trace.count({ op: "GetAsync", store: arena.driver.name, since });
+			must(reads <= 8 * 30, `${reads} reads`);
 			outage.remove();
 			expect(later(world).split(",").size()).to.equal(80);
 		});

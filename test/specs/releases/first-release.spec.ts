@@ -130,8 +130,8 @@ export = () => {
 				[old, fresh, old, fresh].forEach((host, hop) => {
 					const { profile, seconds } = host.arrive();
 					expect(profile?.data.coins).to.equal(100 + hop);
-					// Today's build uses the unscoped name from its second request on.
-					must(seconds < (host === old ? 1 : 5), `hop ${hop} took ${seconds} s`);
+					// Today's build uses the unscoped name from its second request on. The old one waits out its cache.
+					must(seconds < (hop === 0 ? 1 : 5), `hop ${hop} took ${seconds} s`);
 					host.change(profile!, (data) => plus(data, 1));
 					host.world.wait(10);
 				});

@@ -4,7 +4,7 @@ import { expectText, failureOf, must } from "../assertions";
 import { Coming, Game, KEY, play, recordOf, STORE, USER } from "../game";
 import { PROFILES, Servers, withServers } from "../handoff/servers";
 
-const ONE_WRITE = { fast: 0.08, live: 0.5 };
+const ONE_WRITE = { fast: 0.08, near: 0.29, live: 0.5 };
 
 function outage(host: Game, count?: number) {
 	return host.fault({ key: KEY, effect: "failBefore", count });
@@ -153,7 +153,8 @@ export = () => {
 					expect(s1.record(KEY)!.Meta.ReleasedToken).to.equal(token);
 					const again = s1.arrive();
 					must(again.profile === before.profile && again.profile.active, "not the same profile");
-					expect(again.seconds <= ONE_WRITE[profile] + 0.1).to.equal(true);
+					// The write starts from the server's copy, which lacks the release, and loses its race once.
+					expect(again.seconds <= 2 * ONE_WRITE[profile] + 0.1).to.equal(true);
 					expect(s1.holds()).to.equal(true);
 					expect(s1.record(KEY)!.Meta.ReleasedToken).to.equal(undefined);
 					servers.end(s1, again.player, 6);

@@ -35,6 +35,9 @@ function diePrepared(traders: Traders): void {
 	must(traders.points("A") && traders.points("B"), "not both are prepared");
 }
 
+/** From the cache, a decision needs its server no more once it is sent. */
+const NO_CACHE = { switches: { updateCache: "off" } } as const;
+
 export = () => {
 	describe("the answer to the decision is lost", () => {
 		for (const count of [1, 2, 5]) {
@@ -192,7 +195,7 @@ export = () => {
 					const answer = traders.answered();
 					must(!answer.success, "the trade is said to be committed");
 					finish(traders, fresh, "aborted");
-				});
+				}, NO_CACHE);
 			});
 		}
 	});

@@ -52,6 +52,8 @@ export = () => {
 								const refused = flush(heir);
 								same(refused.success || refused.error.type, "outdated", "the old server's answer");
 								flush(new Payers(world, [])).unwrap();
+								// The old server goes by its cached copy.
+								world.wait(5);
 							}
 							flush(heir).unwrap();
 							same(heir.balances(), stored >= MARKER ? ALL : NONE, "the coins");

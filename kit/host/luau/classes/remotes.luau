@@ -51,11 +51,11 @@ function RemoteFunction.InvokeServer(state: State, player: any, ...: any): ...an
 end
 
 function BindableEvent.Fire(state: State, ...: any)
-	tree.fire(state, "Event", transfer.withinServer(...))
+	tree.fire(state, "Event", transfer.withinServer(state.world, ...))
 end
 
 function BindableFunction.Invoke(state: State, ...: any): ...any
-	return transfer.withinServer(callbackOf(state, "OnInvoke")(transfer.withinServer(...)))
+	return transfer.withinServer(state.world, callbackOf(state, "OnInvoke")(transfer.withinServer(state.world, ...)))
 end
 
 return {

@@ -1,0 +1,99 @@
+import { Store } from "../../../src/platform/platform";
+import { Server } from "../../../kit/cloud/server";
+import { World, WorldOptions } from "../../../kit/cloud/world";
+import { near } from "../assertions";
+import { onServer } from "../cloud/helpers";
+
+/** What an update that cancels gets to see. */
+function seenBy(store: Store): unknown {
+	let seen: unknown;
+	store.UpdateAsync("k", (value) => {
+		seen = value;
+		return $tuple(undefined);
+	});
+	return seen;
+}
+
+function left({ dataStores }: Server): string {
+	return ["StandardRead", "StandardWrite"].map((kind) => dataStores.GetRequestBudgetForRequestType(kind)).join(" ");
+}
+
+/** The server has just read 1, and another has written 2 since. */
+function withOldCopy(options: WorldOptions, body: (store: Store, server: Server, world: World) => void): void {
+	onServer({ profile: "near", ...options }, (store, server, world) => {
+		world.store("Coins").set("k", 1);
+		seenBy(store);
+		world.store("Coins").set("k", 2);
+		body(store, server, world);
+	});
+}
+
+export = () => {
+	describe("an update that cancels", () => {
+		it("is answered from the server's copy, at once and at no cost [task]", () => {
+			withOldCopy({}, (store, server, world) => {
+				const [before, since] = [left(server), world.now()];
+				expect(seenBy(store)).to.equal(1);
+				expect(world.now() - since < 0.01).to.equal(true);
+				expect(left(server)).to.equal(before);
+			});
+		});
+
+		it("does not prolong the copy's 4 s [task]", () => {
+			withOldCopy({}, (store, server) => {
+				server.task.wait(3.9);
+				expect(seenBy(store)).to.equal(1);
+				server.task.wait(0.2);
+				expect(seenBy(store)).to.equal(2);
+			});
+		});
+
+		it("sees what a read without the cache has found [task]", () => {
+			withOldCopy({}, (store, server) => {
+				store.GetAsync("k", server.platform.uncachedRead);
+				expect(seenBy(store)).to.equal(2);
+			});
+		});
+
+		it("finds a key that was missing a moment ago [task]", () => {
+			onServer({}, (store, _server, world) => {
+				seenBy(store);
+				world.store("Coins").set("k", 1);
+				expect(seenBy(store)).to.equal(1);
+			});
+		});
+
+		it("sees the newest value with the cache off [guess]", () => {
+			withOldCopy({ switches: { updateCache: "off" } }, (store) => expect(seenBy(store)).to.equal(2));
+		});
+
+		it("sees the answer that came last, or the newest, by the switch [guess]", () => {
+			for (const updateCache of ["lateReplaces", "inOrder"] as const) {
+				withOldCopy({ switches: { updateCache } }, (store, server, world) => {
+					world.faults.add({
+						service: "DataStore",
+						op: "GetAsync",
+						effect: "delay",
+						stage: "respond",
+						seconds: 1,
+					});
+					server.spawn(() => store.GetAsync("k", server.platform.uncachedRead));
+					store.UpdateAsync("k", () => $tuple(3));
+					server.task.wait(1);
+					expect(seenBy(store)).to.equal(updateCache === "inOrder" ? 3 : 2);
+				});
+			}
+		});
+	});
+
+	it("a lost race costs the time of a write, and another write [task]", () => {
+		for (const strictConflicts of ["measured", false] as const) {
+			withOldCopy({ switches: { strictConflicts } }, (store, server, world) => {
+				const since = world.now();
+				expect(store.UpdateAsync("k", (value) => $tuple((value as number) * 10))[0]).to.equal(20);
+				near(world.now() - since, strictConflicts === false ? 0.21 : 0.42, 0.06, "the update");
+				expect(left(server)).to.equal(strictConflicts === false ? "119 119" : "119 118");
+			});
+		}
+	});
+};
