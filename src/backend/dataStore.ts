@@ -12,6 +12,7 @@ import {
 	RecordVersion,
 	Transform,
 } from "./backend";
+import { CachedKeys, cachedKeysOf } from "./cachedKeys";
 import { BackendContext } from "./factory";
 import { robloxErrorKind } from "./robloxErrors";
 import { StoreCall, storeError, transformError } from "./storeError";
@@ -19,6 +20,8 @@ import { withoutTestPlayers } from "./userIds";
 
 /** Largest page that Roblox gives (`ListVersionsAsync`, `ListKeysAsync`). */
 const PAGE_SIZE = 100;
+/** How often one update starts again because it has met an outdated copy. More would take other servers' writes each time. */
+const MOST_RESTARTS = 3;
 
 function recordInfo(info: KeyInfo | undefined): RecordInfo | undefined {
 	if (info === undefined) return undefined;
@@ -47,16 +50,30 @@ export interface DataStoreHooks {
 	readonly onFailed?: (key: string, text: string) => void;
 }
 
-/** The results of one transform's runs. Roblox may run it several times, and only the last run counts. */
-interface Runs<R> {
-	/** What the last run decided; undefined where it threw. */
-	change?: Change<R>;
-	/** What the last run was given; noted only for `onUpdated`. */
-	found?: KeyValue;
-	/** What the last run threw: a bug. Nothing is written. */
-	thrown?: string;
+/** One run of a transform. */
+interface Run<R> {
+	readonly found: KeyValue;
+	/** What it decided; undefined where it threw. */
+	readonly change?: Change<R>;
+	/** What it threw: a bug. Nothing is written. */
+	readonly thrown?: string;
+}
+
+/** One `UpdateAsync`. Roblox may run its transform several times, and only the last run counts. */
+interface Sent<R> {
+	readonly last?: Run<R>;
 	/** Whether an earlier run wanted to write. Roblox may have written that, and have run the transform again. */
-	mayHaveWritten?: boolean;
+	readonly mayHaveWritten: boolean;
+	/** Whether the last run has cancelled on what may be the server's cached copy. */
+	readonly isUnchecked: boolean;
+	readonly written?: KeyValue;
+	/** Roblox's text, if the call has failed. */
+	readonly failure?: string;
+}
+
+function runOn<R>(found: KeyValue, transform: Transform<R>): Run<R> {
+	const [fine, decided] = pcall(transform, found.value, recordInfo(found.info));
+	return fine ? { found, change: decided } : { found, thrown: tostring(decided) };
 }
 
 /** A standard Roblox data store. */
@@ -64,6 +81,7 @@ class DataStoreBackend implements Backend {
 	public readonly name = "DataStore";
 	public readonly hasStoreTime = true;
 	private readonly platform: Platform;
+	private readonly cached: CachedKeys;
 	private opened?: Store;
 
 	public constructor(
@@ -72,50 +90,38 @@ class DataStoreBackend implements Backend {
 		public readonly traits: BackendTraits | undefined,
 	) {
 		this.platform = context.platform;
+		this.cached = cachedKeysOf(context.platform, context.store, context.scope);
 	}
 
+	/** A write is checked by the store. An update that cancels is checked here, by a read, if it may have met the cache. */
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
-		const { onUpdated, onFailed } = this.hooks;
-		const runs: Runs<R> = { change: undefined, thrown: undefined };
-		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
-			if (runs.change?.write !== undefined) runs.mayHaveWritten = true;
-			if (onUpdated !== undefined) runs.found = { value: stored, info: storedInfo };
-			const [fine, decided] = pcall(transform, stored, recordInfo(storedInfo));
-			runs.change = fine ? decided : undefined;
-			runs.thrown = fine ? undefined : tostring(decided);
-			if (!fine || decided.write === undefined) return $tuple(undefined);
-			// A mock store is not Roblox's, and keeps all ids.
-			const userIds =
-				this.traits?.isShared === false ? [...decided.userIds] : withoutTestPlayers(decided.userIds);
-			return $tuple(decided.write, userIds, decided.metadata);
-		};
-		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
-		// From here to the end nothing yields, so a run of the transform that comes late cannot change the answer.
-		const { change, thrown, found = {}, mayHaveWritten = false } = runs;
-		if (answered) onUpdated?.(key, { found, written: value !== undefined ? { value, info } : undefined });
-		else onFailed?.(key, tostring(value));
-		if (answered && change?.write !== undefined && value !== undefined) {
-			const updatedTime = info !== undefined ? info.UpdatedTime / 1000 : undefined;
-			return ok({ report: change.report, wrote: true, updatedTime });
-		}
 		const call = this.call("the update", key);
-		if (thrown !== undefined) return err(transformError(call, thrown));
-		if (!answered) return err(this.failure(call, tostring(value)));
-		if (change === undefined) return err(storeError(call, "retryable", "the store did not call the transform"));
-		if (change.write === undefined) return ok({ report: change.report, wrote: false, mayHaveWritten });
-		return err(storeError(call, "retryable", "the store answered without what was written"));
+		const outdated = new Set<string>();
+		let newest: KeyValue | undefined;
+		for (let restarts = 0; restarts <= MOST_RESTARTS; restarts++) {
+			const sent = this.send(key, transform, outdated);
+			const version = sent.last?.found.info?.Version;
+			const isJustRead = newest !== undefined && newest.info?.Version === version;
+			if (!sent.isUnchecked || isJustRead) return this.answer(call, sent);
+			const read = this.get(call, true);
+			if (!read.success) return read;
+			newest = read.value;
+			if (newest.info?.Version === version) return this.answer(call, sent);
+			const last = runOn(newest, transform);
+			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
+			if (version !== undefined) outdated.add(version);
+		}
+		return err(storeError(call, "retryable", "the store gave only outdated copies"));
 	}
 
 	public read(key: string, fresh: boolean): Result<ReadRecord | undefined> {
-		return this.attempt(this.call("the read", key), (store) => {
-			const [value, info] = store.GetAsync(key, fresh ? this.platform.uncachedRead : undefined);
-			return this.found(value, info);
-		});
+		const read = this.get(this.call("the read", key), fresh);
+		return read.success ? ok(this.found(read.value.value, read.value.info)) : read;
 	}
 
 	public remove(key: string): Result<undefined> {
 		return this.attempt(this.call("the removal", key), (store) => {
-			store.RemoveAsync(key);
+			this.cached.during(key, () => store.RemoveAsync(key));
 			return undefined;
 		});
 	}
@@ -152,6 +158,70 @@ class DataStoreBackend implements Backend {
 			const [value, info] = store.GetVersionAtTimeAsync(key, math.floor(unixSeconds * 1000));
 			return this.found(value, info);
 		});
+	}
+
+	private get(call: StoreCall, fresh: boolean): Result<KeyValue> {
+		return this.attempt(call, (store) =>
+			this.cached.during(call.key, () => {
+				const [value, info] = store.GetAsync(call.key, fresh ? this.platform.uncachedRead : undefined);
+				return { value, info };
+			}),
+		);
+	}
+
+	/** Calls `UpdateAsync` once. The transform never gets one of the `outdated` versions first. */
+	private send<R>(key: string, transform: Transform<R>, outdated: ReadonlySet<string>): Sent<R> {
+		// A mock store is not Roblox's: it has no cache, and keeps all ids.
+		const isMock = this.traits?.isShared === false;
+		let last: Run<R> | undefined;
+		let runs = 0;
+		let mayHaveWritten = false as boolean;
+		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
+			runs += 1;
+			if (runs === 1 && storedInfo !== undefined && outdated.has(storedInfo.Version)) {
+				// Writing it back is bound to lose the race, and Roblox then hands over what is stored.
+				return $tuple(stored, storedInfo.GetUserIds(), storedInfo.GetMetadata());
+			}
+			if (last?.change?.write !== undefined) mayHaveWritten = true;
+			last = runOn({ value: stored, info: storedInfo }, transform);
+			const { change } = last;
+			if (change?.write === undefined) return $tuple(undefined);
+			return $tuple(
+				change.write,
+				isMock ? [...change.userIds] : withoutTestPlayers(change.userIds),
+				change.metadata,
+			);
+		};
+		const ended = this.cached.begin(key);
+		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
+		// The answer is a copy, so a run of the transform that comes late cannot change it.
+		const mayBeCached = ended() && !isMock && runs === 1;
+		return {
+			last,
+			mayHaveWritten,
+			isUnchecked: answered && mayBeCached && last !== undefined && last.change?.write === undefined,
+			written: answered && value !== undefined ? { value, info } : undefined,
+			failure: answered ? undefined : tostring(value),
+		};
+	}
+
+	private answer<R>(call: StoreCall, { last, mayHaveWritten, written, failure }: Sent<R>): Result<Answer<R>> {
+		const { onUpdated, onFailed } = this.hooks;
+		if (failure === undefined) onUpdated?.(call.key, { found: last?.found ?? {}, written });
+		else onFailed?.(call.key, failure);
+		const change = last?.change;
+		if (change?.write !== undefined && written !== undefined) {
+			return ok({
+				report: change.report,
+				wrote: true,
+				updatedTime: written.info !== undefined ? written.info.UpdatedTime / 1000 : undefined,
+			});
+		}
+		if (last?.thrown !== undefined) return err(transformError(call, last.thrown));
+		if (failure !== undefined) return err(this.failure(call, failure));
+		if (change === undefined) return err(storeError(call, "retryable", "the store did not call the transform"));
+		if (change.write === undefined) return ok({ report: change.report, wrote: false, mayHaveWritten });
+		return err(storeError(call, "retryable", "the store answered without what was written"));
 	}
 
 	private found(value: unknown, info: KeyInfo | undefined): ReadRecord | undefined {

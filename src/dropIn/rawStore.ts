@@ -1,4 +1,4 @@
-import { Carried, KeyInfo, RawRecord, recordOf, Store } from "../frontEnd/entry";
+import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Found, KeyValueStore, MockStore } from "./mockStore";
 
@@ -55,7 +55,9 @@ export class RawStore {
 	}
 
 	private request(key: string, call: (store: KeyValueStore) => Found): Found {
+		const ended = cachedKeysOf(this.library.platform, this.id.name, this.id.scope).begin(key);
 		const [fine, value, info] = pcall(() => call(this.open()));
+		ended();
 		if (fine) return $tuple(value, info);
 		this.library.fail(tostring(value), this.id.name, key);
 		error(value, 0);

@@ -1,4 +1,5 @@
 // All that the drop-in uses of the core. It is no public API.
+export { cachedKeysOf } from "../backend/cachedKeys";
 export { UpdateAnswer } from "../backend/dataStore";
 export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../backend/limits";
 export { robloxErrorKind } from "../backend/robloxErrors";

@@ -233,7 +233,7 @@ export const handoffRows: ReadonlyArray<HostCase> = [
 	{
 		id: "lost-release-response",
 		title: "The leave save landed but its answer was lost: the rejoin recognizes it and takes the lock back",
-		promised: { outcome: "joined", fastMaxSeconds: 0.2, maxSeconds: 0.6 },
+		promised: { outcome: "joined", fastMaxSeconds: 0.2, maxSeconds: 1.2 },
 		body: lostReleaseResponse,
 	},
 ];

@@ -60,7 +60,7 @@ export = () => {
 						expect(cancelled.updatedTime).to.equal(undefined);
 						expect((cancelled.report.value as { n: number }).n).to.equal(1);
 						expect(cancelled.report.info?.userIds[0]).to.equal(7);
-						world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "failBefore" });
+						world.faults.add({ service: "DataStore", effect: "failBefore" });
 						expect(failureOf(backend.update("k", look)).type).to.equal("roblox");
 					},
 					{ cancelReturnsStored },
@@ -139,6 +139,7 @@ export = () => {
 		function nothingAfter(runs: number): Backend {
 			const { platform } = new World().startServer();
 			const store = {
+				GetAsync: (): unknown => undefined,
 				UpdateAsync: (_self: unknown, _key: string, transform: (value: unknown) => unknown): unknown => {
 					for (let run = 0; run < runs; run++) transform(undefined);
 					return undefined;

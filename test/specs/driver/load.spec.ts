@@ -40,7 +40,7 @@ export = () => {
 				expect(cause.type).to.equal("profile_locked");
 				expect(cause.holder?.jobId).to.equal("elsewhere");
 				expect(cause.holder?.token).to.equal("foreign-token");
-				const waits = pauses(updates(world));
+				const waits = pauses(world.trace.select({ key: KEY }).filter(({ outcome }) => outcome !== "cached"));
 				near(waits[0], 0.5);
 				near(waits[1], 1);
 				for (let index = 2; index < waits.size() - 1; index++) near(waits[index], 2);

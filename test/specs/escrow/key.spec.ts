@@ -397,7 +397,9 @@ export = () => {
 				30,
 				"servers that were served",
 			);
-			const calls = world.trace.select({ store: "Counters", op: "UpdateAsync", since });
+			const calls = world.trace
+				.select({ store: "Counters", since })
+				.filter(({ outcome }) => outcome !== "cached");
 			must(calls.size() < 280, `${calls.size()} calls`);
 			const longest = math.max(...calls.map(({ at, answeredAt = at }) => answeredAt - at));
 			must(longest < 2, `a call of ${longest} s`);

@@ -116,6 +116,8 @@ export = () => {
 							holder = cause.holder?.jobId;
 						}),
 					);
+					// A release that starts from the server's copy cannot tell that it has not landed.
+					world.wait(5);
 					world.store(STORE).remove(KEY);
 					const theirs = thief.load();
 					thief.earn(theirs, 50).unwrap();

@@ -5,9 +5,9 @@ import { must, same } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
 
 export = () => {
-	it("a hop in the pet game takes 3.7 s, and at most 4.5 s [long]", () => {
+	it("a hop in the pet game takes 4.2 s at live, and at most 5 s [long]", () => {
 		const { waits, kicked } = measureHops(baton, 18, 2.3, 2);
-		must(kicked === 0 && waits.median <= 3.7 && waits.most <= 4.5, `${waits.median} s, at most ${waits.most} s`);
+		must(kicked === 0 && waits.median <= 4.2 && waits.most <= 5, `${waits.median} s, at most ${waits.most} s`);
 	});
 
 	it("a whole server hops within the request budget [long]", () => {

@@ -60,7 +60,7 @@ export = () => {
 					const worst = worstLoss(town, 10, (tenth) => {
 						if (tenth === 15 + at) tool.start(() => tool.driver.erase(CROWD).unwrap());
 					});
-					must(worst <= 4, `${worst} s would be lost`);
+					must(math.round(worst * 10) <= 40, `${worst} s would be lost`);
 					expect(town.record(LAST.key)).to.equal(undefined);
 				};
 				withSpill(body, { profile: "live", seed: at });

@@ -1,0 +1,190 @@
+import { transaction } from "../../../src";
+import { Backend, Transform } from "../../../src/backend/backend";
+import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { Server } from "../../../kit/cloud/server";
+import { withServer } from "../../../kit/cloud/simulate";
+import { Switches } from "../../../kit/cloud/switches";
+import { World } from "../../../kit/cloud/world";
+import { failureOf, must, same } from "../assertions";
+import { Game, KEY, playWith, SETTLE_SECONDS } from "../game";
+
+const CACHES = ["off", "inOrder", "lateReplaces"] as const;
+
+/** Takes 5 if they are there, and reports what it has found. */
+const withdraw: Transform<number> = (value) => {
+	const coins = (value ?? 0) as number;
+	return coins >= 5
+		? { write: coins - 5, userIds: [7], metadata: { team: "red" }, report: coins }
+		: { report: coins };
+};
+
+function withBank(switches: Partial<Switches>, body: (bank: Backend, world: World, server: Server) => void): void {
+	withServer({ profile: "near", switches }, (server, world) => {
+		world.store("Bank").set("k", 1);
+		server.run(() => body(dataStoreBackend({ platform: server.platform, store: "Bank" }), world, server));
+	});
+}
+
+/** The requests that have left the server. */
+function requests(world: World, since: number): string {
+	const sent = world.trace.select({ service: "DataStore", since }).filter(({ outcome }) => outcome !== "cached");
+	return sent.map(({ op }) => op).join();
+}
+
+function withTwo(updateCache: Switches["updateCache"], body: (one: Game, other: Game, world: World) => void): void {
+	playWith({ profile: "near", switches: { updateCache } }, (one, world) => {
+		const other = new Game(world).attach();
+		world.wait(SETTLE_SECONDS);
+		body(one, other, world);
+	});
+}
+
+export = () => {
+	for (const updateCache of CACHES) {
+		describe(`rule 0.4: no answer rests on a cached copy (${updateCache})`, () => {
+			for (const earlier of ["read", "update", "another backend", "the game"]) {
+				it(`a covered withdrawal is granted, after a look by: ${earlier}`, () =>
+					withBank({ updateCache }, (bank, world, { platform }) => {
+						if (earlier === "read") bank.read("k", true);
+						else if (earlier === "update") bank.update("k", withdraw);
+						else if (earlier === "the game") platform.dataStores.GetDataStore("Bank").GetAsync("k");
+						else dataStoreBackend({ platform, store: "Bank", scope: "global" }).read("k", false);
+						world.store("Bank").set("k", 8);
+						const { wrote, report, mayHaveWritten } = bank.update("k", withdraw).unwrap();
+						same(`${wrote} ${report} ${mayHaveWritten}`, "true 8 nil", "the answer");
+						same(world.store("Bank").get("k"), 3, "what is left");
+					}));
+			}
+
+			it("a refusal names what is stored now, and has not written", () =>
+				withBank({ updateCache }, (bank, world) => {
+					bank.read("k", true);
+					world.store("Bank").set("k", 2);
+					const { wrote, report, mayHaveWritten } = bank.update("k", withdraw).unwrap();
+					same(`${wrote} ${report} ${mayHaveWritten}`, "false 2 false", "the answer");
+				}));
+
+			it("a key that was missing, or removed, is found again", () =>
+				withBank({ updateCache, cacheMissing: true }, (bank, world) => {
+					bank.read("new", true);
+					bank.remove!("k");
+					for (const key of ["new", "k"]) {
+						world.store("Bank").set(key, 5);
+						must(bank.update(key, withdraw).unwrap().wrote, `${key} is not written`);
+					}
+				}));
+
+			it("a transform that throws on the copy alone is no error", () =>
+				withBank({ updateCache }, (bank, world) => {
+					bank.read("k", true);
+					world.store("Bank").set("k", 8);
+					bank.update("k", (value, info) =>
+						value === 1 ? error("too old") : withdraw(value, info),
+					).unwrap();
+				}));
+
+			it("a late read that puts an old copy back changes nothing", () =>
+				withBank({ updateCache }, (bank, world, server) => {
+					const late = { op: "GetAsync", effect: "delay", stage: "respond", seconds: 6, count: 1 } as const;
+					world.faults.add({ service: "DataStore", ...late });
+					server.spawn(() => bank.read("k", true));
+					server.task.wait(1);
+					bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
+					server.task.wait(5.5);
+					same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
+				}));
+
+			it("a check that fails is an error, and no refusal", () =>
+				withBank({ updateCache }, (bank, world) => {
+					bank.read("k", true);
+					world.faults.add({ service: "DataStore", op: "GetAsync", effect: "failBefore" });
+					same(failureOf(bank.update("k", withdraw)).retryable, true, "retryable");
+				}));
+
+			it("a call that cannot have met the cache costs one request, and so does a write", () =>
+				withBank({ updateCache }, (bank, world, server) => {
+					bank.update("k", withdraw).unwrap();
+					server.task.wait(4.1);
+					bank.update("k", withdraw).unwrap();
+					bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
+					same(requests(world, 0), "UpdateAsync, UpdateAsync, UpdateAsync", "the requests");
+				}));
+
+			it("a load and a restore work after a peek and a release elsewhere", () =>
+				withTwo(updateCache, (one, other, world) => {
+					for (const call of ["load", "restoreAt"]) {
+						const held = one.load();
+						other.run(() => other.driver.peek(KEY)).unwrap();
+						one.release(held).unwrap();
+						if (call === "load") other.release(other.load()).unwrap();
+						else other.run(() => other.driver.restoreAt(KEY, world.cloudTime())).unwrap();
+					}
+				}));
+
+			it("a lockless save works after a fetch and a release elsewhere", () =>
+				withTwo(updateCache, (one, other) => {
+					const held = one.load("Guild");
+					const guild = other.run(() => other.driver.lockless("Guild")).unwrap();
+					other.run(() => guild.fetch());
+					one.release(held).unwrap();
+					other.run(() => guild.update(({ coins }) => ({ coins: coins + 1 }))).unwrap();
+					other.save(guild).unwrap();
+					same(one.coins("Guild"), 1, "the coins");
+				}));
+
+			it("a transaction that meets another's lock follows it within 2 s", () =>
+				withTwo(updateCache, (one, other, world) => {
+					const started = [one, other].map((host, index) => {
+						const { profile } = host.join(index + 1);
+						const guild = host.run(() => host.driver.lockless("Guild")).unwrap();
+						return () =>
+							host.start(() =>
+								transaction([profile, guild], (ctx) =>
+									ctx.set(guild, { coins: ctx.get(guild).coins + 1 }),
+								),
+							);
+					});
+					const first = started[0]();
+					world.wait(0.3);
+					const second = started[1]();
+					world.waitUntil(() => first.answer !== undefined && second.answer !== undefined);
+					same(second.answer!.unwrap(), "committed", "the second");
+					const after = second.answeredAt! - first.answeredAt!;
+					must(after < 2, `${after} s after the first`);
+				}));
+
+			it("a save after a peek that was answered late kicks nobody", () =>
+				withTwo(updateCache, (one, _other, world) => {
+					one.release(one.load()).unwrap();
+					one.fault({ op: "GetAsync", effect: "delay", stage: "respond", seconds: 3, count: 1 });
+					one.start(() => one.driver.peek(KEY));
+					world.wait(1);
+					const { profile } = one.join();
+					world.wait(2.5);
+					one.earn(profile, 5).unwrap();
+					one.save(profile).unwrap();
+					same(`${one.coins()} ${one.server.kicks.size()}`, "5 0", "the coins, and the kicks");
+				}));
+		});
+	}
+
+	it("rule 0.4: a poll of a cached key costs one read", () =>
+		withBank({}, (bank, world) => {
+			bank.update("k", withdraw).unwrap();
+			const since = world.now();
+			bank.update("k", withdraw).unwrap();
+			same(requests(world, since), "GetAsync", "the requests");
+		}));
+
+	it("rule 0.4: an outdated copy that no read renews is passed by a write that loses its race", () =>
+		withBank({ updateCache: "off", updateBase: "older" }, (bank, world) => {
+			bank.read("k", true);
+			world.store("Bank").set("k", 8);
+			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
+			same(
+				`${world.store("Bank").get("k")} ${world.trace.durableWrites()}`,
+				"3 1",
+				"what is left, and the writes",
+			);
+		}));
+};
