@@ -87,10 +87,14 @@ export class Sender {
 		const { ledger, decisions } = this;
 		if (report.write !== undefined || report.keep === "mine") {
 			const seq = report.write !== undefined ? sent.seq : report.seq;
-			if (report.write !== undefined || mayHaveWritten === true) ledger.landed(sent, seq);
-			else if (sent.releases === true) ledger.foundReleased(sent);
+			// A run that wanted to write may also have lost its race to an earlier write, so it proves nothing.
+			const isOwn = report.write !== undefined || seq === sent.seq;
+			if (isOwn) ledger.landed(sent, seq);
 			// Found there by an earlier write, whose lock says what that one said.
-			else ledger.landed({ ...sent, presence: ledger.maySayPresent }, seq);
+			else if (sent.releases !== true) ledger.landed({ ...sent, presence: ledger.maySayPresent }, seq);
+			// It may have come before an earlier release with data.
+			else if (mayHaveWritten === true && sent.data === undefined) ledger.landed(sent, seq);
+			else ledger.foundReleased(sent);
 			// An earlier write that was found there may have been sent before these transactions were decided.
 			if (report.write !== undefined && !sent.decided.isEmpty()) decisions.seenClean(sent.decided);
 			this.context.onStored(part, report.write);
