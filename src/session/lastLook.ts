@@ -4,6 +4,8 @@ import { LiveData } from "./liveData";
 
 /** Seconds in which a store commonly reads a record. A release that is not even sent by then takes its look. */
 const READ_SECONDS = 0.3;
+/** A store that hands over the record within so many seconds has not read it. */
+const AT_ONCE_SECONDS = 0.01;
 /** A save that has taken so many seconds to reach the record is not called off: the next one would take as long. */
 const SLOW_SECONDS = 1;
 /** Seconds for which a mark leaves a release the time to take its look. */
@@ -23,6 +25,8 @@ interface DueLook {
 	readonly since: number;
 	/** Whether a write is on its way that will take it. */
 	isSent: boolean;
+	/** Whether a write was called off because it came too soon for it. */
+	wasEarly?: true;
 }
 
 type LookState = { readonly kind: "off" } | DueLook | { readonly kind: "taking" };
@@ -75,6 +79,7 @@ export class LastLook {
 		else if (!this.isLast) return body;
 		const sentAt = this.platform.clock();
 		return (record) => {
+			if (this.isEarly(planned, sentAt)) return "behind";
 			this.look(planned, data);
 			if (!this.isTaking() && data === this.live.latest) return body(record);
 			if (this.isLast || this.platform.clock() - sentAt < SLOW_SECONDS) return "behind";
@@ -95,6 +100,14 @@ export class LastLook {
 		const { state, platform } = this;
 		if (state.kind !== "due") return;
 		platform.task.delay(state.since + MARK_SECONDS - platform.clock(), () => this.look(state, this.live.latest));
+	}
+
+	/** The game has had no time for its late changes. It gets that of the call that is called off. Answers so once. */
+	private isEarly(planned: LookState, sentAt: number): boolean {
+		if (this.state !== planned || planned.kind !== "due" || planned.wasEarly === true) return false;
+		if (this.platform.clock() - sentAt >= AT_ONCE_SECONDS) return false;
+		planned.wasEarly = true;
+		return true;
 	}
 
 	private look(planned: LookState, data: object): void {

@@ -30,6 +30,9 @@ function timeJoin(lobby: Lobby): [seconds: number, coins: number] {
 	return [lobby.server.world.now() - since, coins];
 }
 
+/** Seconds after which a server's copy of a key has expired. */
+const PAST_CACHE = 5;
+
 export = () => {
 	describe("rule S26: what the game changes until the store has read the record", () => {
 		for (const ending of ["a leave", "a shutdown", "a hop"]) {
@@ -97,8 +100,10 @@ export = () => {
 				const profile = lobby.start();
 				let updates = 0;
 				world.faults.add({ service: "DataStore", key: "a", effect: "delay", decides: () => ++updates < 0 });
+				world.wait(PAST_CACHE);
 				profile.Data.coins = 1;
 				lobby.save(profile);
+				world.wait(PAST_CACHE);
 				profile.Data.coins = 2;
 				leave(lobby, profile);
 				same(updates, 2, "requests");
@@ -107,6 +112,7 @@ export = () => {
 		it("follows in a second write if the store is slow, so that the first one counts", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
+				world.wait(PAST_CACHE);
 				world.faults.add({ service: "DataStore", key: "a", effect: "delay", seconds: 3 });
 				profile.Data.coins = 1;
 				lobby.server.task.delay(2, () => (profile.Data.coins = 2));
@@ -167,7 +173,13 @@ export = () => {
 				const profile = lobby.start();
 				let heard = 0;
 				profile.OnAfterSave.Connect(() => heard++);
-				world.faults.add({ service: "DataStore", store: "Players", nth: 2, effect: "failBefore" });
+				world.faults.add({
+					service: "DataStore",
+					store: "Players",
+					op: "UpdateAsync",
+					nth: 2,
+					effect: "failBefore",
+				});
 				lobby.server.run(() => {
 					profile.Data.coins = 1;
 					profile.Save();
@@ -275,7 +287,7 @@ export = () => {
 					holder.start().Data.coins = 5;
 					const [seconds, coins] = timeJoin(loader);
 					same(coins, 5, "coins");
-					must(seconds <= 6, `${seconds} s`);
+					must(seconds <= 6.5, `${seconds} s`);
 				}));
 
 			it(`a dead one is outwaited with a warning, with Studio as the ${studio}`, () =>

@@ -358,6 +358,8 @@ export = () => {
 					const { server, start } = open();
 					const profiles = new Array<Profile>();
 					for (const n of $range(1, 15)) profiles.push(start(`p${n}`));
+					// From the cache, the original would read the tables at once.
+					world.wait(5);
 					for (const each of profiles)
 						each.OnLastSave.Connect(() => server.task.delay(0.03, () => (each.Data.coins = 5)));
 					if (effect === "hang") world.faults.add({ service: "MemoryStore", effect });

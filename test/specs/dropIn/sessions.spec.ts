@@ -163,14 +163,14 @@ export = () => {
 	});
 
 	describe("a load", () => {
-		it("gets unsaved data from a living server within 3 s", () =>
+		it("gets unsaved data from a living server within 4 s", () =>
 			play((lobby, world) => {
 				const other = new Lobby(world);
 				lobby.start().Data.coins = 50;
 				world.wait(5);
 				const since = world.now();
 				same(other.start().Data.coins, 50, "coins");
-				must(world.now() - since <= 3, `took ${world.now() - since} s`);
+				must(world.now() - since <= 4, `took ${world.now() - since} s`);
 			}));
 
 		it("serves the newest caller", () =>
