@@ -40,6 +40,8 @@ export interface Cell {
 	readonly outcome?: string;
 	/** Virtual seconds. */
 	readonly seconds?: number;
+	/** The same as others have measured it on Roblox. */
+	readonly onRoblox?: number;
 	/** Microseconds of CPU, for each of the row's sizes or numbers of players. */
 	readonly micros?: ReadonlyArray<number>;
 	readonly crashes?: Crashes;
@@ -51,7 +53,7 @@ export interface Cell {
 /** A row of the cost table. */
 export interface Row {
 	readonly id: string;
-	readonly part: "requests" | "waits" | "crashes" | "shared" | "pets" | "busy" | "cpu";
+	readonly part: "replay" | "requests" | "waits" | "crashes" | "shared" | "pets" | "busy" | "cpu";
 	readonly title: string;
 	/** What the figures of its cells are for, in their order. */
 	readonly points?: ReadonlyArray<string>;

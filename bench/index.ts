@@ -7,9 +7,10 @@ import { crashRows, measureCrashes } from "./crashes";
 import { CpuClock, cpuRows, measureCpu } from "./cpu";
 import { editRows, measureEdits } from "./edits";
 import { Library } from "./library";
-import { peers, profileService } from "./peers";
+import { dropIns, peers, profileService } from "./peers";
 import { Boot } from "./peers/openPeer";
 import { measurePetWaits, petRows } from "./petWaits";
+import { measureReplay, replayRows } from "./replay";
 import { countRequests, requestRows } from "./requests";
 import { measureSharedKey, sharedKeyRows } from "./sharedKey";
 import { measureStrains, strainRows } from "./strainedCrashes";
@@ -17,6 +18,7 @@ import { measureWait, waitRows } from "./waits";
 
 /** Every row of the table, in its order. */
 export const rows: ReadonlyArray<Row> = [
+	...replayRows,
 	...requestRows.map(({ id, part, title }) => ({ id, part, title })),
 	...petRows,
 	...waitRows,
@@ -30,6 +32,8 @@ export const rows: ReadonlyArray<Row> = [
 
 /** The columns of a part's table. ProfileService does the same work on its data as ProfileStore. */
 export function columnsOf(part: Row["part"]): ReadonlyArray<string> {
+	if (part === "replay")
+		return ["Baton", "Baton.ProfileStore", "Baton.ProfileService", "ProfileStore", "ProfileService"];
 	return part === "cpu" || part === "busy"
 		? ["Baton", "ProfileStore", "Lapis"]
 		: ["Baton", "ProfileStore", "ProfileService", "Lapis"];
@@ -56,8 +60,9 @@ export function play({ part, profile, seed, boot, cpuClock, crashes }: PlayOptio
 	if (part === "shared") return measureSharedKey(seed, libraryNames, emit);
 	const libraries: ReadonlyArray<Library> = [baton, ...peers(boot), profileService(boot)];
 	if (part === "busy") return measureBusy(libraries, boot, cpuClock, emit);
-	for (const library of libraries.filter(({ name }) => libraryNames.includes(name))) {
+	for (const library of [...libraries, ...dropIns(boot)].filter(({ name }) => libraryNames.includes(name))) {
 		if (part === "cpu") measureCpu(library, cpuClock, emit);
+		else if (part === "replay") measureReplay(library, seed, emit);
 		else if (part === "requests") for (const row of requestRows) emit(countRequests(row, library, seed));
 		else if (part === "pets") measurePetWaits(library, seed, emit);
 		else if (part === "crashes") {

@@ -96,7 +96,7 @@ function play(world: World, { servers, players, seconds = 0 }: Crowd): CrowdFigu
 /** Plays a crowd with live latencies. Throws if the bank's sum is wrong. */
 export function measureCrowd(crowd: Crowd, seed: number): CrowdFigures {
 	let figures: CrowdFigures | undefined;
-	simulate({ profile: "live", seed, switches: { strictConflicts: true } }, (world) => {
+	simulate({ profile: "live", seed }, (world) => {
 		figures = play(world, crowd);
 	});
 	return figures!;

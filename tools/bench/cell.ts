@@ -28,7 +28,7 @@ export interface Crashes {
 
 export interface BenchRow {
 	readonly id: string;
-	readonly part: "requests" | "waits" | "crashes" | "shared" | "pets" | "busy" | "cpu";
+	readonly part: "replay" | "requests" | "waits" | "crashes" | "shared" | "pets" | "busy" | "cpu";
 	readonly title: string;
 	/** What the figures of its cells are for, in their order. */
 	readonly points?: ReadonlyArray<string>;
@@ -44,6 +44,8 @@ export interface BenchCell {
 	readonly outcome?: string;
 	/** Virtual seconds. */
 	readonly seconds?: number;
+	/** The same as others have measured it on Roblox. */
+	readonly onRoblox?: number;
 	/** Microseconds of CPU, one for each of the row's points. */
 	readonly micros?: ReadonlyArray<number>;
 	readonly crashes?: Crashes;

@@ -54,6 +54,11 @@ export async function playBusy(place: string, options: BenchOptions): Promise<Be
 	return playPart(place, { part: "busy", profile: "live" }, options);
 }
 
+/** The steps that others have timed on Roblox, with the drop-ins too. Fails if a hop misses its goal. */
+export async function playReplay(place: string, options: BenchOptions): Promise<Bench> {
+	return playPart(place, { part: "replay", profile: "near" }, options);
+}
+
 /** Counts and waits, which are the same on every machine. */
 export async function playBench(place: string, options: BenchOptions): Promise<Bench> {
 	const [requests, ...waits] = await Promise.all(PARTS.map((part) => playPart(place, part, options)));

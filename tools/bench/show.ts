@@ -32,10 +32,15 @@ export function requestsText(requests: Requests): string {
 	return parts.length === 0 ? "none" : parts.join(", ");
 }
 
-function waitText({ text, outcome = "", seconds = 0 }: BenchCell): string {
+function secondsText(seconds: number): string {
+	return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
+}
+
+function waitText({ text, outcome = "joined", seconds = 0, onRoblox }: BenchCell): string {
 	if (text !== undefined) return text;
+	if (onRoblox !== undefined) return `${secondsText(seconds)} (${secondsText(onRoblox)})`;
 	const words = OUTCOMES[outcome] ?? `${outcome} after `;
-	return words === "" || words.endsWith(" ") ? `${words}${seconds.toFixed(seconds < 10 ? 2 : 1)} s` : words;
+	return words === "" || words.endsWith(" ") ? words + secondsText(seconds) : words;
 }
 
 /** What a row says of a library: counts, or the waits of both latency profiles as "fast / live". */
@@ -57,6 +62,7 @@ function cellText(cells: ReadonlyArray<BenchCell>): string {
 }
 
 const PARTS = {
+	replay: "Median, emulated at near (and on Roblox)",
 	pets: "Waits in the pet game, live",
 	requests: "Requests",
 	waits: "Waits, fast / live",

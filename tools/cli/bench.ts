@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 import { playPaths } from "../bench/paths.ts";
-import { playBench, playBusy, playCpu, playCrashes } from "../bench/play.ts";
+import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { writeTableTo } from "../bench/document.ts";
@@ -18,6 +18,7 @@ import { makeTestPlace } from "../lib/testPlace.ts";
 const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays trades and escrows, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into docs/cost.md
+npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the play lost
@@ -34,6 +35,7 @@ function readArguments() {
 				json: { type: "boolean" },
 				write: { type: "boolean" },
 				cpu: { type: "boolean" },
+				replay: { type: "boolean" },
 				paths: { type: "boolean" },
 				crashes: { type: "string" },
 				server: { type: "boolean" },
@@ -118,6 +120,15 @@ async function main(): Promise<void> {
 		print(benchTable(await measureCpu(place, write), process.stdout.columns));
 		return;
 	}
+	const replay = await step("replay the steps that were timed on Roblox", (onProgress) =>
+		playReplay(place, { seed: 1, onProgress, onLog: note }),
+	);
+	if (write === true) writeTable("the replay", benchMarkdown(replay));
+	if (json !== true) print(benchTable(replay, process.stdout.columns));
+	if (given.replay === true) {
+		if (json === true) print(benchJson(replay));
+		return;
+	}
 	const bench = await step("count requests and waits", (onProgress) =>
 		playBench(place, { seed: 1, onProgress, onLog: note }),
 	);
@@ -126,7 +137,8 @@ async function main(): Promise<void> {
 	const cpu = await measureCpu(place, write);
 	if (write === true) writeTable("the requests and waits", benchMarkdown(bench));
 	const all = { ...bench, cells: [...bench.cells, ...cpu.cells] };
-	print(json === true ? benchJson(all) : benchTable(all, process.stdout.columns));
+	const cells = [...all.cells, ...replay.cells];
+	print(json === true ? benchJson({ ...all, cells }) : benchTable(all, process.stdout.columns));
 }
 
 try {

@@ -1,0 +1,31 @@
+import { baton } from "../../../bench/baton";
+import { dropIns, peers, profileService } from "../../../bench/peers";
+import { HOP_GOALS, ON_ROBLOX, replay, STEPS } from "../../../bench/replay";
+import { must, near } from "../assertions";
+
+export = () => {
+	// In Studio, a library that knows only Roblox cannot run on an emulated server.
+	if (__BATON_BOOT === undefined) return;
+
+	for (const library of [peers(__BATON_BOOT)[0], profileService(__BATON_BOOT)]) {
+		it(`the unmodified ${library.name} takes as long as on Roblox, within 15 % [long]`, () => {
+			const times = replay(library, 2);
+			for (const step of STEPS) {
+				const real = ON_ROBLOX[library.name][step];
+				near(times[step], real, real * 0.15, step);
+			}
+		});
+	}
+
+	for (const library of [baton, ...dropIns(__BATON_BOOT)]) {
+		const goal = HOP_GOALS[library.name];
+		it(`${library.name} hops within ${goal} s, and waits behind a full queue as the originals do [long]`, () => {
+			const { hopKept, hopReleased, throttled } = replay(library, 2);
+			must(
+				math.max(hopKept, hopReleased) <= goal,
+				`${hopReleased} s if the holder releases, ${hopKept} s if it is asked`,
+			);
+			near(throttled, ON_ROBLOX.ProfileStore.throttled, 1, "the load behind the queue");
+		});
+	}
+};
