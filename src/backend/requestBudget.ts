@@ -42,6 +42,11 @@ export class RequestBudget {
 		return this.left() > RESERVE.most + this.platform.players.GetPlayers().size();
 	}
 
+	/** Whether a request would have to queue. Does not yield. */
+	public isEmpty(): boolean {
+		return (this.reported() ?? 1) < 1;
+	}
+
 	/** Whether commits need what is left. Does not yield. */
 	public isShort(): boolean {
 		return (this.claims > 0 || !this.isCounted) && !this.hasRoom(LEAD);
@@ -59,6 +64,12 @@ export class RequestBudget {
 
 	/** How many updates the server may send now; infinite if that is not known. */
 	private left(): number {
+		const left = this.reported();
+		this.isCounted ||= left !== undefined && left > 0;
+		return left !== undefined && this.isCounted ? left : math.huge;
+	}
+
+	private reported(): number | undefined {
 		const service = this.platform.dataStores as unknown as BudgetService;
 		const [fine, left] = pcall(() =>
 			math.min(
@@ -66,8 +77,7 @@ export class RequestBudget {
 				service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardWrite),
 			),
 		);
-		this.isCounted ||= fine && left > 0;
-		return fine && this.isCounted ? left : math.huge;
+		return fine ? left : undefined;
 	}
 }
 

@@ -81,7 +81,7 @@ export interface ClearingRequest {
 	/** Token of a trade's pointer, or id of a transaction, that an operator gives up. */
 	readonly abandons?: string;
 	/** Until when it tries to read the tail of a stale lock, on the platform's clock. */
-	readonly deadline?: number;
+	readonly deadline?: () => number;
 	/** Deals with another server's session lock. Does not yield. */
 	readonly meet?: (lock: StoredLock) => void;
 	/** Whether {@link Clearing.proof} has not lapsed since it was set. Does not yield. */
@@ -263,7 +263,7 @@ export class Clearing<T extends object> {
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
 		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
 		if (needsPresence) {
-			const tails = watch!.tailsByAge(request.deadline ?? context.store.platform.clock() + TAIL_SECONDS);
+			const tails = watch!.tailsByAge(request.deadline?.() ?? context.store.platform.clock() + TAIL_SECONDS);
 			if (!tails.success) return { again: tails.error, atOnce: false };
 			if (tails.value !== "alive") {
 				this.takeByAge(lock, tails.value);

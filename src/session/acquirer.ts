@@ -48,7 +48,7 @@ export interface LockRequest {
 	readonly waitsForLock: boolean;
 	/** Whether no player has joined for it: the lock's holder tells that to the player who is there. */
 	readonly isForNobody: boolean;
-	/** On the platform's clock: no try starts after it, but for a proof that began before, or a throttled key. */
+	/** On the platform's clock: no try starts after it, but for a proof that began before, a throttled key or an empty budget. */
 	readonly deadline: number;
 	/** Token of a trade's pointer, or id of a transaction, that is given up by an operator's word. */
 	readonly abandons?: string;
@@ -73,7 +73,7 @@ interface Met {
 interface Wait<T extends object> {
 	readonly clearing: Clearing<T>;
 	/** The seconds that the try may take. */
-	readonly patience: number;
+	readonly seconds: number;
 	/** For the drop-in, whose newest load wins: this load's place among the others. */
 	readonly order?: ForeignWait;
 }
@@ -156,9 +156,11 @@ export class Acquirer<T extends object> {
 			request.waitsForLock && context.foreign !== undefined ? new ForeignWait(context.foreign, key) : undefined;
 		const order = context.foreign?.fallsBack === true ? foreign : undefined;
 		const fallback = order !== undefined ? new FallbackWait(context, context.foreign!, order, key) : undefined;
+		const ownDeadline = (): number => request.deadline + pace.extraSeconds();
 		const meet = (lock: StoredLock): void => {
 			// A session that has begun since is a newer load's, and is not to be asked for.
-			if (lock.Tx === true || order?.waitsFor(lock.Token) !== false) this.meet(request, met, lock);
+			if (lock.Tx === true || order?.waitsFor(lock.Token) !== false)
+				this.meet({ ...request, deadline: ownDeadline() }, met, lock);
 		};
 		const clearing: Clearing<T> = new Clearing(context, {
 			key,
@@ -167,7 +169,7 @@ export class Acquirer<T extends object> {
 			memory: new KeyMemory(context),
 			token,
 			abandons,
-			deadline: request.deadline,
+			deadline: ownDeadline,
 			meet: request.waitsForLock && context.handoff !== undefined ? meet : undefined,
 			isProved: () => (met.watch?.prove() ?? fallback?.prove()) !== undefined,
 			goesOn: (why, following) => {
@@ -193,7 +195,9 @@ export class Acquirer<T extends object> {
 				if (order?.isSuperseded === true) return why;
 				const overdue = fallback?.prove();
 				const deadline = math.max(request.deadline, foreign?.deadline ?? 0);
-				const paced = { ...request, deadline: deadline + pace.extraSeconds() };
+				const park = (seconds: number): void =>
+					found === undefined ? pace.queueing(() => request.park(seconds)) : request.park(seconds);
+				const paced = { ...request, park, deadline: deadline + pace.extraSeconds() };
 				const ended =
 					overdue === undefined
 						? this.rest(
@@ -213,7 +217,13 @@ export class Acquirer<T extends object> {
 				return problem;
 			},
 		});
-		const taken = clearing.run<R>((known) => attempt(known, { clearing, patience, order }));
+		const taken = clearing.run<R>((known) =>
+			pace.queueing((queueSeconds) => {
+				const left = ownDeadline() - context.store.platform.clock();
+				const seconds = math.max(math.clamp(left, LAST_TRY_SECONDS, patience), queueSeconds);
+				return attempt(known, { clearing, seconds, order });
+			}),
+		);
 		met.watch?.stop();
 		if (taken.success) return taken;
 		if (mayLand && takesLock) this.giveBack(key, token, { ...context.gate.rules, elsewhere: clearing.elsewhere });
@@ -286,7 +296,7 @@ export class Acquirer<T extends object> {
 	private attempt(
 		request: LockRequest,
 		known: Known,
-		{ clearing, patience, order }: Wait<T>,
+		{ clearing, seconds, order }: Wait<T>,
 		pace: LoadPace,
 		got: Got,
 	): Result<Tried<StoredRecord>> {
@@ -301,10 +311,7 @@ export class Acquirer<T extends object> {
 			got.entered = decision.entered;
 			return decision;
 		};
-		const seconds = store.patient(
-			math.clamp(request.deadline - store.platform.clock(), LAST_TRY_SECONDS, patience),
-		);
-		const answer = store.update(request.key, seconds, asTransform(decide, request.userIds));
+		const answer = store.update(request.key, store.patient(seconds), asTransform(decide, request.userIds));
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (report.write !== undefined || report.keep === "mine") {

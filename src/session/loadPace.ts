@@ -8,15 +8,30 @@ const MEASURES_AFTER = 3;
 /** The share of a key's read throughput that one waiting load may use. */
 const READ_SHARE = 0.5;
 
-/** Lets one load wait out the throughput limit of its key. Nothing yields. */
+/** Lets one load wait out the throughput limit of its key, and its server's empty request budget. */
 export class LoadPace {
 	/** What the last try found stored, and when that was written, in Unix seconds on the store's clock. */
 	public found?: { readonly value: unknown; readonly writtenAt?: number };
 	private failures = 0;
 	private bytes?: number;
 	private isThrottled = false;
+	/** How long it has waited behind an empty budget. */
+	private queuedSeconds = 0;
 
 	public constructor(private readonly store: Store) {}
+
+	/**
+	 * Makes a try, or the pause after a failed one, and yields as that does. Its time does not count if the budget is empty. It
+	 * gets the seconds that it may then stay in Roblox's queue, where a second try would only line up behind it.
+	 */
+	public queueing<R>(step: (seconds: number) => R): R {
+		const { budget, platform } = this.store;
+		const wasEmpty = budget?.isEmpty() === true;
+		const began = platform.clock();
+		const result = step(wasEmpty ? WINDOW_SECONDS - this.queuedSeconds : 0);
+		if (wasEmpty) this.queuedSeconds = math.min(this.queuedSeconds + platform.clock() - began, WINDOW_SECONDS);
+		return result;
+	}
 
 	public failed(why: BatonError): void {
 		const { traits, platform } = this.store;
@@ -29,18 +44,14 @@ export class LoadPace {
 		this.bytes = fine ? text.size() : 0;
 	}
 
-	/**
-	 * Seconds that the load waits beyond its deadline. A large record needs no error for that, since Roblox may queue a
-	 * throttled write in silence. It gets two windows: the last holder's release may need the first.
-	 */
+	/** Seconds that the load waits beyond its deadline. */
 	public extraSeconds(): number {
-		if ((this.bytes ?? 0) >= LARGE_BYTES) return 2 * (WINDOW_SECONDS + this.leastPause());
-		return this.isThrottled ? WINDOW_SECONDS : 0;
+		return this.queuedSeconds + this.limitSeconds();
 	}
 
 	/** Whether only the limit is in the way: the record was found without a lock. */
 	public waitsForLimitOnly(): boolean {
-		if (this.extraSeconds() === 0) return false;
+		if (this.limitSeconds() === 0) return false;
 		const shape = shapeOf(this.found?.value);
 		return shape.kind === "record" && shape.record.Lock === undefined;
 	}
@@ -48,5 +59,14 @@ export class LoadPace {
 	/** The shortest pause between two tries, in seconds: each one reads the whole record. */
 	public leastPause(): number {
 		return (WINDOW_SECONDS * (this.bytes ?? 0)) / (READ_BYTES * READ_SHARE);
+	}
+
+	/**
+	 * Seconds that it waits for the key's limit. A large record needs no error for that, since Roblox may queue a throttled
+	 * write in silence. It gets two windows: the last holder's release may need the first.
+	 */
+	private limitSeconds(): number {
+		if ((this.bytes ?? 0) >= LARGE_BYTES) return 2 * (WINDOW_SECONDS + this.leastPause());
+		return this.isThrottled ? WINDOW_SECONDS : 0;
 	}
 }
