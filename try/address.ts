@@ -1,7 +1,12 @@
 import { caseOf } from "./cases.ts";
 import { isSpeed, type Speed } from "./playback/speeds.ts";
 
-export type Latency = "fast" | "live";
+export type Latency = "fast" | "near" | "live";
+
+/** The latency that a text names; `live` if it names none. */
+export function latencyOf(text: string | null): Latency {
+	return text === "fast" || text === "near" ? text : "live";
+}
 
 /** What the address holds: a link shows the same thing. */
 export interface Address {
@@ -28,7 +33,7 @@ export function readAddress(query: string): Address {
 		case: shown.id,
 		seed: isSeed(seed) ? seed : 1,
 		speed: isSpeed(speed) ? speed : shown.speed,
-		latency: params.get("latency") === "fast" ? "fast" : "live",
+		latency: latencyOf(params.get("latency")),
 		mishaps: (params.get("mishaps") ?? "").split(",").filter((mishap) => mishap !== ""),
 	};
 }

@@ -27,7 +27,8 @@ export const meanings = {
 	State: "How far the trade has come.",
 	Settled: "Who has got what the trade gives them.",
 	decided: "Whether the change counts.",
-	services: "How long Roblox's services take to answer: as long as on Roblox, or hardly any time.",
+	services:
+		"How long Roblox's services take to answer: as long as in Studio, as on Roblox's servers, or hardly any time.",
 	run: "Waiting times differ from run to run. The same number always shows the same run.",
 	lost: "What the player did right before the crash, and has to do again.",
 	trace: "A short name for everything that happened in this run. If two runs have the same name, they were the same.",

@@ -25,7 +25,7 @@ export type Outcome =
 	| "stale"
 	| "stolen";
 
-/** What a case is to show. Seconds of waiting; both latency profiles must keep to them. */
+/** What a case is to show. Seconds of waiting; all latency profiles must keep to them. */
 export interface Promised {
 	readonly outcome: Outcome;
 	readonly minSeconds?: number;

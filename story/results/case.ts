@@ -46,6 +46,10 @@ export interface Beside {
 	readonly coinsAfter: number;
 }
 
+/** The latency profiles of the emulated cloud. */
+export const PROFILES = ["fast", "near", "live"] as const;
+export type Profile = (typeof PROFILES)[number];
+
 /** One case in one latency profile. */
 export interface Play {
 	readonly measured: Measured;
@@ -54,9 +58,10 @@ export interface Play {
 	readonly failure?: string;
 }
 
-/** One case in both latency profiles. */
+/** One case in all latency profiles. */
 export interface PlayedCase extends CaseInfo {
 	readonly fast: Play;
+	readonly near: Play;
 	readonly live: Play;
 	readonly ok: boolean;
 }

@@ -7,7 +7,8 @@ import { failuresText, storyJson, storyText } from "../story/show.ts";
 
 const USAGE = `npm start                    plays all cases on the emulated cloud
 npm start -- <case>          tells one case step by step
-npm start -- <case> --live   the same with delays like Roblox's
+npm start -- <case> --near   the same with the delays of Roblox's servers
+npm start -- <case> --live   the same with the delays of Studio
 npm start -- <case> --trace  the same with every call
 npm start -- --counts        shows the requests of each case, or of one
 npm start -- --list          lists the cases
@@ -27,6 +28,7 @@ function readArguments() {
 			options: {
 				json: { type: "boolean" },
 				list: { type: "boolean" },
+				near: { type: "boolean" },
 				live: { type: "boolean" },
 				trace: { type: "boolean" },
 				counts: { type: "boolean" },

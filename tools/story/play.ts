@@ -4,6 +4,8 @@ import {
 	type Measured,
 	type Play,
 	type PlayedCase,
+	type Profile,
+	PROFILES,
 	type TimelineEntry,
 	keepsPromise,
 } from "../../story/results/case.ts";
@@ -63,16 +65,19 @@ async function playProfile(
 	return played;
 }
 
-/** Plays the story in both latency profiles, each in a VM of its own. */
+/** Plays the story in all latency profiles, each in a VM of its own. */
 export async function playStory(place: string, options: PlayOptions): Promise<Array<PlayedCase>> {
-	const [fast, live] = await Promise.all([playProfile(place, "fast", options), playProfile(place, "live", options)]);
-	return [...fast].map(([id, { info, play }]) => {
-		const other = live.get(id);
-		if (other === undefined) throw new Error(`the case ${id} was not played in the profile live`);
-		const ok = Object.entries({ fast: play, live: other.play }).every(
+	const runs = await Promise.all(PROFILES.map((profile) => playProfile(place, profile, options)));
+	return [...runs[0]!].map(([id, { info }]) => {
+		const plays = PROFILES.map((profile, index) => {
+			const played = runs[index]!.get(id);
+			if (played === undefined) throw new Error(`the case ${id} was not played in the profile ${profile}`);
+			return [profile, played.play] as const;
+		});
+		const ok = plays.every(
 			([profile, { measured, failure }]) =>
 				failure === undefined && keepsPromise(info.promised, measured, profile),
 		);
-		return { ...info, fast: play, live: other.play, ok };
+		return { ...info, ...(Object.fromEntries(plays) as Record<Profile, Play>), ok };
 	});
 }

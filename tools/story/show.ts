@@ -1,4 +1,11 @@
-import { type Measured, type PlayedCase, type Promised, keepsPromise } from "../../story/results/case.ts";
+import {
+	type Measured,
+	type PlayedCase,
+	type Profile,
+	PROFILES,
+	type Promised,
+	keepsPromise,
+} from "../../story/results/case.ts";
 import { traceHash } from "../../story/results/traceHash.ts";
 import { stepsOf } from "./steps.ts";
 
@@ -13,10 +20,11 @@ const red = (text: string): string => coloured(31, text);
 const green = (text: string): string => coloured(32, text);
 const grey = (text: string): string => coloured(90, text);
 
-const PROFILES = ["fast", "live"] as const;
-type Profile = (typeof PROFILES)[number];
-
-const SERVICES: Readonly<Record<Profile, string>> = { fast: "quick services", live: "delays like Roblox's" };
+const SERVICES: Readonly<Record<Profile, string>> = {
+	fast: "quick services",
+	near: "the delays of Roblox's servers",
+	live: "the delays of Studio",
+};
 
 const OUTCOMES: Readonly<Record<string, string>> = {
 	joined: "the player is in, with the right data",
@@ -39,10 +47,6 @@ const COUNTS = {
 	messages: "messages",
 	presenceOps: "presence",
 } as const;
-
-function seconds(value: number | undefined): string {
-	return value === undefined ? "" : `${value.toFixed(1)} s`;
-}
 
 function mark(isKept: boolean): string {
 	return isKept ? green("✔") : red("✖");
@@ -112,35 +116,41 @@ function comparison(played: PlayedCase, profile: Profile): Array<string> {
 function overviewText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
 		`Baton has played ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers, each with ` +
-		`${SERVICES.fast} ("fast") and with ${SERVICES.live} ("live"). The columns give how a case ended, how long ` +
+		`${SERVICES.fast} ("fast"), ${SERVICES.near} ("near") and ${SERVICES.live} ("live"). ` +
+		`The columns give how a case ended, how long ` +
 		`its player or caller waited in each run, the longest wait that Baton promises ("limit"), and the most ` +
-		`play that a crash cost ("lost").`;
-	const cellsOf = ({ promised, fast: { measured: fast }, live: { measured: live } }: PlayedCase): Array<string> => [
-		fast.outcome === promised.outcome ? live.outcome : fast.outcome,
-		seconds(fast.waitSeconds),
-		seconds(live.waitSeconds),
-		promised.maxSeconds === undefined ? "" : `${promised.maxSeconds} s`,
-		seconds(fast.lostSeconds === undefined ? live.lostSeconds : Math.max(fast.lostSeconds, live.lostSeconds ?? 0)),
-	];
+		`play that a crash cost ("lost"), all in seconds.`;
+	const cellsOf = (played: PlayedCase): Array<string> => {
+		const { outcome, maxSeconds } = played.promised;
+		const runs = PROFILES.map((profile) => played[profile].measured);
+		const lost = runs.flatMap(({ lostSeconds }) => lostSeconds ?? []);
+		return [
+			runs.find((run) => run.outcome !== outcome)?.outcome ?? outcome,
+			...runs.map(({ waitSeconds }) => waitSeconds.toFixed(1)),
+			maxSeconds === undefined ? "" : `${maxSeconds}`,
+			lost.length === 0 ? "" : Math.max(...lost).toFixed(1),
+		];
+	};
 	const below = (played: PlayedCase): Array<string> => [
 		grey(`    ${wrap(played.title, width, 4)}`),
 		...PROFILES.flatMap((profile) => (isKeptIn(played, profile) ? [] : comparison(played, profile))).map(
 			(line) => `    ${line}`,
 		),
 	];
-	return `${wrap(intro, width)}\n\n${table(cases, ["outcome", "fast", "live", "limit", "lost"], cellsOf, below)}`;
+	return `${wrap(intro, width)}\n\n${table(cases, ["outcome", ...PROFILES, "limit", "lost"], cellsOf, below)}`;
 }
 
 /** The requests that each case costs. */
 function countsText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
 		`What each case costs: data store "writes" and "removes", sequential "rounds" of those, "messages" between ` +
-		`servers, and MemoryStore calls ("presence"). Where two numbers stand, the first is with ${SERVICES.fast} ` +
-		`(fast) and the second with ${SERVICES.live} (live).`;
-	const cellsOf = ({ fast, live }: PlayedCase): Array<string> =>
-		(Object.keys(COUNTS) as Array<keyof typeof COUNTS>).map((key) =>
-			[...new Set([fast.measured[key], live.measured[key]])].join("/"),
-		);
+		`servers, and MemoryStore calls ("presence"). Where the runs differ, the numbers are those of ` +
+		`${PROFILES.join("/")}.`;
+	const cellsOf = (played: PlayedCase): Array<string> =>
+		(Object.keys(COUNTS) as Array<keyof typeof COUNTS>).map((key) => {
+			const counts = PROFILES.map((profile) => played[profile].measured[key]);
+			return new Set(counts).size === 1 ? `${counts[0]}` : counts.join("/");
+		});
 	return `${wrap(intro, width)}\n\n${table(cases, Object.values(COUNTS), cellsOf)}`;
 }
 
@@ -182,20 +192,27 @@ export interface View {
 	readonly seed: number;
 	/** The id of the one case to tell. */
 	readonly only?: string;
+	readonly near?: boolean;
 	readonly live?: boolean;
 	readonly trace?: boolean;
 	readonly counts?: boolean;
 }
 
+function profileOf({ near, live }: View): Profile {
+	return live === true ? "live" : near === true ? "near" : "fast";
+}
+
 /** The commands that show more of the same run. */
-function hintsText({ only, seed, live, trace, counts }: View): string {
+function hintsText(view: View): string {
+	const { only, seed, trace, counts } = view;
+	const profile = profileOf(view);
 	const start = `npm start -- ${seed === 1 ? "" : `--seed=${seed} `}`;
 	const same = only === undefined ? start : `${start}${only} `;
 	const hints: Array<string> = [];
 	if (only === undefined) hints.push(`One case:        ${start}<case>, such as limited-drop`);
 	else {
-		if (live !== true) hints.push(`Live delays:     ${same}--live`);
-		if (trace !== true) hints.push(`Every call:      ${same}${live === true ? "--live " : ""}--trace`);
+		if (profile === "fast") hints.push(`Other delays:    ${same}--near or --live`);
+		if (trace !== true) hints.push(`Every call:      ${same}${profile === "fast" ? "" : `--${profile} `}--trace`);
 	}
 	if (counts !== true) hints.push(`Request counts:  ${same}--counts`);
 	return hints.join("\n");
@@ -203,10 +220,10 @@ function hintsText({ only, seed, live, trace, counts }: View): string {
 
 /** The story for people: all cases or one, the verdict, and how to see more. */
 export function storyText(cases: ReadonlyArray<PlayedCase>, view: View): string {
-	const { only, live, trace, counts, width } = view;
+	const { only, trace, counts, width } = view;
 	const single = cases.find(({ id }) => id === only);
 	const parts: Array<string> = [];
-	if (single !== undefined) parts.push(caseText(single, live === true ? "live" : "fast", trace === true, width));
+	if (single !== undefined) parts.push(caseText(single, profileOf(view), trace === true, width));
 	if (counts === true) parts.push(countsText(cases, width));
 	else if (single === undefined) parts.push(overviewText(cases, width));
 	return [...parts, verdictText(cases, width), hintsText(view)].join("\n\n").trimEnd();
@@ -215,8 +232,8 @@ export function storyText(cases: ReadonlyArray<PlayedCase>, view: View): string 
 /** The errors that ended cases early. */
 export function failuresText(cases: ReadonlyArray<PlayedCase>): string {
 	const lines: Array<string> = [];
-	for (const { id, fast, live } of cases) {
-		for (const [profile, { failure }] of Object.entries({ fast, live })) {
+	for (const { id, fast, near, live } of cases) {
+		for (const [profile, { failure }] of Object.entries({ fast, near, live })) {
 			if (failure !== undefined) lines.push(red(`✖ ${id} (${profile})`), `  ${failure.replaceAll("\n", "\n  ")}`);
 		}
 	}
@@ -245,7 +262,7 @@ function inOrder(measured: Measured): Measured {
 /** The story for machines: one JSON object on one line. */
 export function storyJson(cases: ReadonlyArray<PlayedCase>): string {
 	return JSON.stringify({
-		cases: cases.map(({ id, group, title, promised, fast, live, ok }) => ({
+		cases: cases.map(({ id, group, title, promised, fast, near, live, ok }) => ({
 			id,
 			group,
 			title,
@@ -256,6 +273,7 @@ export function storyJson(cases: ReadonlyArray<PlayedCase>): string {
 				maxLostSeconds: promised.maxLostSeconds,
 			},
 			measured: inOrder(fast.measured),
+			near: inOrder(near.measured),
 			live: inOrder(live.measured),
 			ok,
 		})),

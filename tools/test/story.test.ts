@@ -30,7 +30,16 @@ test("a promise is kept by its outcome within its times, bounds included", () =>
 test("the JSON of the story has one line with one entry a case", () => {
 	const play = { measured: MEASURED, timeline: [] };
 	const text = storyJson([
-		{ id: "a", group: "g", title: "t", promised: { outcome: "joined" }, fast: play, live: play, ok: true },
+		{
+			id: "a",
+			group: "g",
+			title: "t",
+			promised: { outcome: "joined" },
+			fast: play,
+			near: play,
+			live: play,
+			ok: true,
+		},
 	]);
 	assert.equal(text.includes("\n"), false);
 	assert.deepEqual(JSON.parse(text), {
@@ -41,6 +50,7 @@ test("the JSON of the story has one line with one entry a case", () => {
 				title: "t",
 				promised: { outcome: "joined" },
 				measured: MEASURED,
+				near: MEASURED,
 				live: MEASURED,
 				ok: true,
 			},
@@ -80,6 +90,7 @@ const PLAYED: PlayedCase = {
 	title: "Four players on two servers race for three numbered swords; one server dies right after its sale",
 	promised: { outcome: "joined", maxSeconds: 13, fastMaxSeconds: 12, maxLostSeconds: 4 },
 	fast: { measured: { ...MEASURED, rounds: 8, lostSeconds: 3 }, timeline: TIMELINE },
+	near: { measured: { ...MEASURED, rounds: 8, waitSeconds: 11.5 }, timeline: [event(1, "start")] },
 	live: { measured: { ...MEASURED, rounds: 7, waitSeconds: 12.5, lostSeconds: 1 }, timeline: [event(0, "start")] },
 	ok: true,
 };
@@ -110,10 +121,13 @@ test("the overview, the counts and a case fit 80 columns", () => {
 });
 
 test("the overview explains its columns first, and ends with the verdict and how to see more", () => {
-	assert.match(shown({}), /"fast"[^]*"live"[^]*"limit"[^]*"lost"[^]*✔ \S+ +joined +2\.0 s +12\.5 s +13 s +3\.0 s\n/);
+	assert.match(
+		shown({}),
+		/"fast"[^]*"near"[^]*"live"[^]*"limit"[^]*"lost"[^]*✔ \S+ +joined +2\.0 +11\.5 +12\.5 +13 +3\.0\n/,
+	);
 	assert.match(shown({}), /Every promise is kept\.\n\n.*npm start -- <case>.*\n.*npm start -- --counts$/);
 	assert.match(shown({ seed: 5 }), /npm start -- --seed=5 --counts$/);
-	assert.match(shown({ counts: true }), /the first is with[^]*✔ \S+ +1 +0 +8\/7 +0 +0\n/);
+	assert.match(shown({ counts: true }), /fast\/near\/live[^]*✔ \S+ +1 +0 +8\/8\/7 +0 +0\n/);
 });
 
 test("a broken promise stands beside what happened, and in the verdict", () => {
@@ -130,6 +144,7 @@ test("a case names the trace of its latency profile, and shows all of it when as
 	const only = PLAYED.id;
 	assert.ok(shown({ only }).includes(`trace ${traceHash(TIMELINE)}`));
 	assert.ok(shown({ only, live: true }).includes(`trace ${traceHash(PLAYED.live.timeline)}`));
+	assert.ok(shown({ only, near: true }).includes(`trace ${traceHash(PLAYED.near.timeline)}`));
 	assert.doesNotMatch(shown({ only }), /UpdateAsync/);
 	const traced = shown({ only, trace: true });
 	for (const { text } of TIMELINE) assert.ok(traced.includes(text.replace(/^[\d.]+ S1 /, "")), text);

@@ -1,4 +1,4 @@
-import { type Address, isSeed } from "../address.ts";
+import { type Address, isSeed, latencyOf } from "../address.ts";
 import { speeds } from "../playback/speeds.ts";
 import type { Playback } from "../playback/usePlayback.ts";
 import { Word } from "./word.tsx";
@@ -70,10 +70,11 @@ export function Controls({ playback, at, address, onRestart, onChange }: Props) 
 						aria-label="Services"
 						value={address.latency}
 						onChange={({ currentTarget }) => {
-							onChange({ latency: currentTarget.value === "fast" ? "fast" : "live", mishaps: [] });
+							onChange({ latency: latencyOf(currentTarget.value), mishaps: [] });
 						}}
 					>
-						<option value="live">as on Roblox</option>
+						<option value="live">as in Studio</option>
+						<option value="near">as on a server</option>
 						<option value="fast">quick</option>
 					</select>
 				</div>

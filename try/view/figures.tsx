@@ -38,7 +38,7 @@ export function Figures({ recording, trace, of }: Props) {
 
 /** The command that plays the same without a browser. */
 function commandOf({ case: id, latency, seed }: Address): string {
-	return `npm start -- ${id}${latency === "live" ? " --live" : ""}${seed === 1 ? "" : ` --seed ${seed}`}`;
+	return `npm start -- ${id}${latency === "fast" ? "" : ` --${latency}`}${seed === 1 ? "" : ` --seed ${seed}`}`;
 }
 
 function costOf({ durableWrites, removes, messages }: NonNullable<Recording["measured"]>): string {
