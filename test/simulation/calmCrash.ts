@@ -6,6 +6,7 @@ import { CALM, Game, keyOf, Lobby } from "./lobby";
 import { rush } from "./rushes";
 import { SideReport } from "./sideGame";
 import { failureText } from "./timeline";
+import { drawWorld } from "./platforms";
 
 /**
  * One busy server crashes while its tails can be written, so that nothing excuses a loss. Saves may fail, and another
@@ -13,7 +14,7 @@ import { failureText } from "./timeline";
  */
 export function playCalmCrash(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("calm crash");
-	const world = new World({ seed, profile: random.chance(0.3) ? "fast" : "live" });
+	const world = drawWorld({ seed, profile: random.chance(0.3) ? "fast" : "live" });
 	const book = new Book(world);
 	const rules: Game = {
 		...CALM,

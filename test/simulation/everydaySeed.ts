@@ -1,13 +1,13 @@
 import { SeededRandom } from "../../kit/cloud/random";
-import { World } from "../../kit/cloud/world";
 import { EverydayGame } from "./everydayGame";
 import { SideReport } from "./sideGame";
+import { drawWorld } from "./platforms";
 
 /** Plays the {@link EverydayGame} of a seed, in a world of its own. */
 export function playEveryday(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("everyday");
 	const profile = random.chance(0.5) ? "fast" : "live";
-	const world = new World({ seed, profile, switches: { deferredSignals: random.chance(0.7) } });
+	const world = drawWorld({ seed, profile, switches: { deferredSignals: random.chance(0.7) } });
 	const [fine, cause] = pcall(() => world.run(() => new EverydayGame(world, random).play()));
 	return {
 		failure: fine ? undefined : `seed ${seed}, its everyday game: ${cause}`,

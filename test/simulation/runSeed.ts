@@ -1,5 +1,4 @@
 import { SeededRandom } from "../../kit/cloud/random";
-import { World } from "../../kit/cloud/world";
 import { Book, Violation } from "./book";
 import { playCalmCrash } from "./calmCrash";
 import { playEconomy } from "./economy/economySeed";
@@ -13,6 +12,7 @@ import { playStrained } from "./strained";
 import { failureText } from "./timeline";
 import { drawSwitches, makeWeather, Mood, Weather } from "./weather";
 import { Workload } from "./workload";
+import { drawWorld } from "./platforms";
 
 /** What a run came to. */
 export interface SeedReport {
@@ -40,8 +40,6 @@ export interface SeedReport {
  * were, so that what was found in them is played again.
  */
 const FIRST_RICH = 1_000_000;
-/** Likewise, from this seed on every other main game has strict conflicts. */
-const FIRST_STRICT = 40_000_000;
 
 /** The games that every so many seeds play after their main one. An everyday game takes about as long as that. */
 const SIDE_GAMES = [
@@ -91,10 +89,10 @@ export function playSeed(seed: number, { spared = new Set(), only }: SeedOptions
  */
 function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	const random = new SeededRandom(seed).fork("simulation");
-	const world = new World({
+	const world = drawWorld({
 		seed,
 		profile: random.chance(0.5) ? "fast" : "live",
-		switches: { ...drawSwitches(random.fork("switches")), strictConflicts: seed >= FIRST_STRICT && seed % 2 === 0 },
+		switches: drawSwitches(random.fork("switches")),
 	});
 	const book = new Book(world);
 	const injections = new Injections(world, spared);

@@ -5,6 +5,7 @@ import { World } from "../../kit/cloud/world";
 import { DataDriver } from "../../src/driver/dataDriver";
 import { Profile } from "../../src/session/profile";
 import { SideReport } from "./sideGame";
+import { drawWorld } from "./platforms";
 
 interface Plot {
 	/** When its owner last played. */
@@ -153,7 +154,7 @@ export function playUnderStrain(world: World, strain: Strain, playSeconds: numbe
 export function playStrained(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("strained");
 	const strain = drawStrain(random);
-	const world = new World({ seed, profile: "live", maxSeconds: 2000 });
+	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000 });
 	const [fine, cause] = pcall(() => world.run(() => playUnderStrain(world, strain, random.between(0, 20))));
 	const drawn = [...(strain as object as Map<string, unknown>)].map(([name, value]) => `${name} ${value}`).sort();
 	return {

@@ -196,15 +196,15 @@ export function makeWeather(
 
 /** How the platform of a seed behaves where Roblox does not say. */
 export function drawSwitches(random: SeededRandom): Partial<Switches> {
-	// Budgets that run dry, which those measured never do here.
+	// Budgets that run dry sooner than those measured.
 	const isDry = random.chance(0.3);
 	return {
 		memorySetTellsCreation: !random.chance(0.2),
 		deferredSignals: random.chance(0.4),
 		frames: random.chance(0.7),
 		selfDelivery: random.chance(0.7),
-		startupBurst: isDry ? 0 : "measured",
-		budgetPilesUp: !isDry,
+		startupBurst: isDry ? 0 : "server",
+		budgetPilesUp: isDry ? false : "threeMinutes",
 		budgetRules: random.chance(0.85) ? "current" : "former",
 		teardownSeconds: random.chance(0.3) ? 3 : 0,
 		shutdownError: random.chance(0.5) ? "dataModel" : "webService",

@@ -1,6 +1,5 @@
 import { Boot } from "../../../bench/peers/openPeer";
 import { Server } from "../../../kit/cloud/server";
-import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
 import { ProfileServiceModule } from "../../../src/dropIn/serviceTypes";
@@ -12,6 +11,7 @@ import { Alarm, Judge } from "./judge";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
+import { drawWorld } from "../platforms";
 
 /**
  * An alarm stands if the original is free of it with other latencies too, and with a little less luck. The drop-in's saves may
@@ -45,7 +45,7 @@ export function dropInOf(program: Program): OpenApi {
 }
 
 function play(program: Program, openApi: OpenApi, seed: number, schedule?: ReadonlyArray<number>, luck?: Luck): Ledger {
-	const world = new World({ seed, profile: program.profile, maxSeconds: 10_000 });
+	const world = drawWorld({ seed, profile: program.profile, maxSeconds: 10_000 });
 	const ledger = new Ledger(world);
 	world.run(() => {
 		new Game(program, openApi, ledger, luck).play(schedule);

@@ -6,6 +6,7 @@ import { SideReport } from "../sideGame";
 import { drawSwitches } from "../weather";
 import { hasOpenRequest, problemsIn, soldSerials, statusOf } from "./audit";
 import { APIS, BANK, Bazaar, BazaarOptions, Guest, Order, SWORD_PRICE, Wallet } from "./bazaar";
+import { drawWorld } from "../platforms";
 
 const KEYS = [BANK, "Stall_1", "Stall_2"];
 const LOT_PRICE = 5;
@@ -235,11 +236,11 @@ class Fair {
 /** Players deposit, list, buy and race for a limited sword, while everything goes wrong. */
 export function playEconomy(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("economy");
-	const world = new World({
+	const world = drawWorld({
 		seed,
 		profile: random.chance(0.7) ? "live" : "fast",
 		maxSeconds: 10_000,
-		switches: { ...drawSwitches(random.fork("switches")), strictConflicts: true },
+		switches: drawSwitches(random.fork("switches")),
 	});
 	const fair = new Fair(world, random);
 	let problems: ReadonlyArray<string> = [];

@@ -8,6 +8,7 @@ import { SeedReport } from "../runSeed";
 import { Library, Session, STORE } from "./games";
 import { Judge } from "./judge";
 import { Kind, Member, startMember } from "./member";
+import { drawWorld } from "../platforms";
 
 /** What a long search has to come by. */
 export const RARE_STATES = [
@@ -194,7 +195,7 @@ class Fleet {
 /** Plays the mixed fleet of a seed. The same seed plays the same game. */
 export function playFleet(seed: number, boot: Boot): SeedReport {
 	const random = new SeededRandom(seed).fork("fleet");
-	const world = new World({ seed, profile: random.chance(0.5) ? "fast" : "live", maxSeconds: 3000 });
+	const world = drawWorld({ seed, profile: random.chance(0.5) ? "fast" : "live", maxSeconds: 3000 });
 	const judge = new Judge(world, KEYS);
 	const isCalm = random.chance(0.2);
 	const [fine, cause] = pcall(() => world.run(() => new Fleet(world, boot, random, judge, isCalm).play()));

@@ -9,6 +9,7 @@ import { audit } from "./audit";
 import { Crowd } from "./crowd";
 import { Ledger } from "./ledger";
 import { ABSENT, GUILD, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
+import { drawWorld } from "../platforms";
 
 const USERS = [...PLAYERS, ABSENT];
 /** By the seed and not by a draw, which would change the games that `found.spec.ts` keeps. */
@@ -23,7 +24,7 @@ const JOIN_SECONDS = 700;
 export function playImpatient(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("impatient");
 	const profile = random.chance(0.3) ? "fast" : "live";
-	const world = new World({ seed, profile, switches: { deferredSignals: random.chance(0.5) } });
+	const world = drawWorld({ seed, profile, switches: { deferredSignals: random.chance(0.5) } });
 	const ledger = new Ledger(world, HANDLER_SEEDS.includes(seed % 7));
 	const [fine, cause] = pcall(() =>
 		world.run(() => {
