@@ -7,7 +7,7 @@ import { runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 
 // The released commands, flags, variables and routes. A release adds to these lists; nothing leaves them.
-// The first line of flags is that of 70559e7, the second what 47c3ce2 has added.
+// The first line of flags is that of 70559e7, the second what 47c3ce2 has added, a third what 2e3cb52 has.
 
 const COMMANDS = [
 	{
@@ -16,13 +16,14 @@ const COMMANDS = [
 		flags: [
 			"--yes --json --fresh --store=S --scope=S --key=P_{UserId} --id=x --limit=5 --per-minute=5",
 			"--at=x --from=x --column=x --out=x --audit-log=x --abandon-transaction=x --create --purge",
+			"--value-column=x --field-column=x --to=handler --undo-days=5",
 		],
 		named: [
 			...["look", "versions", "send", "restore", "erase", "sweep", "undo", "reopen"].map(
 				(name) => `baton ${name}`,
 			),
 			...["BATON_STORE", "BATON_SERVER", "BATON_TOKEN", "ROBLOX_OPEN_CLOUD_API_KEY", "ROBLOX_UNIVERSE_ID"],
-			"BATON_AUDIT_LOG",
+			...["BATON_AUDIT_LOG", "BATON_SEND_TO", "BATON_SCOPE", "BATON_KEY_PATTERN"],
 		],
 	},
 	{

@@ -137,7 +137,7 @@ export = () => {
 		}
 	});
 
-	it("the last release leaves a kept message for a server that knows it", () => {
+	it("47c3ce2 leaves a kept message for a server that knows it", () => {
 		playPets(
 			(shop, other, world) => {
 				keepOne(shop);

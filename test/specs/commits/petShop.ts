@@ -1,4 +1,4 @@
-import { editing, receipts, trade, transaction } from "../../../src";
+import * as today from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
 import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { Message } from "../../../src/message/message";
@@ -11,7 +11,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 import { same } from "../assertions";
 import { Game, recordWith, SETTLE_SECONDS, Started, STORE } from "../game";
-import { Release } from "../releases/builds";
+import { Release, released } from "../releases/builds";
 
 export interface Pets {
 	coins: number;
@@ -36,6 +36,7 @@ export const answerOf = (result: Result<unknown>) =>
 export class PetShop extends Game<Pets> {
 	public readonly tip: Message<number>;
 	public readonly ended = new Array<string>();
+	private readonly baton: typeof today;
 
 	public constructor(world: World, driver: Partial<DriverOptions<Pets>> = {}, release?: Release) {
 		const ended = new Array<string>();
@@ -45,6 +46,7 @@ export class PetShop extends Game<Pets> {
 		};
 		super(world, { release, driver: { defaults: { coins: 0, pets: [] }, onSessionEnd, ...driver } });
 		this.ended = ended;
+		this.baton = release !== undefined ? released(release) : today;
 		this.tip = this.driver.message<number>("tip", (data, coins) => ({ ...data, coins: data.coins + coins }));
 		this.attach();
 	}
@@ -59,6 +61,7 @@ export class PetShop extends Game<Pets> {
 
 	/** Starts a commit, and yields until Bob sees his pet. `guild` also pays the guild a coin, `send` pays Dan one. */
 	public begin(kind: Kind): Started<string> {
+		const { editing, receipts, trade, transaction } = this.baton;
 		const [ann, bob] = [this.of(ANN), this.of(BOB)];
 		const guild = kind === "guild" ? this.guild() : undefined;
 		const started = this.start(() => {

@@ -1,6 +1,7 @@
 import { editing, trade } from "../../../src";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { STORE } from "../game";
+import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, petOf, playPets } from "./petShop";
 
 export = () => {
@@ -196,22 +197,24 @@ export = () => {
 		});
 	}
 
-	it("rule E10: a server that closes with a stuck commit leaves all or none to the last release", () => {
-		for (const nth of [1, 2]) {
-			playPets(
-				(shop, other) => {
-					shop.outage({ key: keyOf(BOB), nth });
-					shop.begin("trade");
-					for (const user of [ANN, BOB]) shop.pay(user);
-					shop.desert();
-					// A record that is settled takes its edits.
-					expect(shop.warned("edits are dropped")).to.equal(nth === 1 ? 2 : 1);
-					expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
-						nth === 1 ? `${ANN} 0` : `${BOB} 1`,
-					);
-				},
-				{ release: "47c3ce2" },
-			);
-		}
-	});
+	for (const release of RECENT_RELEASES) {
+		it(`rule E10: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
+			for (const nth of [1, 2]) {
+				playPets(
+					(shop, other) => {
+						shop.outage({ key: keyOf(BOB), nth });
+						shop.begin("trade");
+						for (const user of [ANN, BOB]) shop.pay(user);
+						shop.desert();
+						// A record that is settled takes its edits.
+						expect(shop.warned("edits are dropped")).to.equal(nth === 1 ? 2 : 1);
+						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
+							nth === 1 ? `${ANN} 0` : `${BOB} 1`,
+						);
+					},
+					{ release },
+				);
+			}
+		});
+	}
 };

@@ -13,6 +13,7 @@ import { answerCount, leaveOpen, openCount, PAID, play, recordOf, Shop } from ".
 
 declare const __BATON_BOOT: Boot | undefined;
 
+/** The last one without escrows. */
 const RELEASE = "47c3ce2";
 const driverOf = (shop: Bazaar) => shop.players as DataDriver<Wallet>;
 
@@ -23,7 +24,7 @@ function oldPlayers(world: World, release: (typeof RELEASES)[number] = RELEASE, 
 
 export = () => {
 	describe("rule X19: beside earlier releases", () => {
-		for (const release of RELEASES) {
+		for (const release of RELEASES.filter((_, index) => index <= RELEASES.indexOf(RELEASE))) {
 			it(`${release} refuses a record with an open request, and loads it once that is settled`, () =>
 				play((shop, world) => {
 					const old = oldPlayers(world, release);

@@ -1,6 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { must, same } from "../assertions";
+import { LATER_RELEASES } from "../releases/builds";
 import { Arena, BANNED, SUNDAY } from "./arena";
 
 const MIDNIGHT = SUNDAY + 3600;
@@ -124,7 +125,7 @@ export = () => {
 			});
 		});
 
-		for (const release of ["70559e7", "47c3ce2"] as const) {
+		for (const release of LATER_RELEASES) {
 			it(`leaves a tail that ${release} recovers`, () => {
 				before(330, (arena, world) => {
 					const old = new Arena(world, WEEKLY, { release });

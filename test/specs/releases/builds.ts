@@ -9,6 +9,12 @@ export type Release = (typeof RELEASES)[number];
 /** Those that have tails, messages and leaderboards. */
 export const LATER_RELEASES = RELEASES.filter((release) => release !== "0c1bb75");
 
+/** Those that have shared records, the spill and edits during a commit. */
+export const RECENT_RELEASES = LATER_RELEASES.filter((release) => release !== "70559e7");
+
+/** Those that have escrows, stocks, kept messages and the roster. */
+export const ESCROW_RELEASES = RECENT_RELEASES.filter((release) => release !== "47c3ce2");
+
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;
 }

@@ -5,6 +5,7 @@ import { Profile } from "../../../src/session/profile";
 import { Generation, TAILS_NAME } from "../../../src/tails/generation";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
+import { RECENT_RELEASES } from "./builds";
 import { Build, Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
 
 const USERS = [1, 2, 3, 4];
@@ -51,15 +52,17 @@ function playServer(world: World, build: Build, random: SeededRandom, round: num
 }
 
 export = () => {
-	it("servers of 47c3ce2 and of today take turns through crashes, and then the game is rolled back [long]", () => {
-		for (const seed of $range(1, 6)) {
-			simulate({ seed }, (world) => {
-				const random = new SeededRandom(seed).fork("upgrade");
-				const builds: Array<Build> = ["47c3ce2", "today", "47c3ce2", "today", "today", "47c3ce2", "47c3ce2"];
-				builds.forEach((build, index) => playServer(world, build, random, index + 1));
-			});
-		}
-	});
+	for (const release of RECENT_RELEASES) {
+		it(`servers of ${release} and of today take turns through crashes, and then the game is rolled back [long]`, () => {
+			for (const seed of $range(1, 6)) {
+				simulate({ seed }, (world) => {
+					const random = new SeededRandom(seed).fork("upgrade");
+					const builds: Array<Build> = [release, "today", release, "today", "today", release, release];
+					builds.forEach((build, index) => playServer(world, build, random, index + 1));
+				});
+			}
+		});
+	}
 
 	it("a sweep of 47c3ce2 clears a crashed server of today, and today's takes it off the roster [long]", () => {
 		withBuilds(["today", "47c3ce2"], (fresh, old, world) => {

@@ -3,10 +3,13 @@ import { trade, transaction } from "../../../src";
 import { same } from "../assertions";
 import { canonical } from "../dropIn/programs";
 import { Game, KEY, STORE } from "../game";
-import { Release } from "../releases/builds";
+import { RECENT_RELEASES, Release } from "../releases/builds";
 import { clashing, Data, driver, dropIn, GAP, NAN, recordIn, sameAs, WRITERS } from "./writers";
 
-const CROSSINGS: ReadonlyArray<{ writer?: Release; reader?: Release }> = [{ writer: "47c3ce2" }, { reader: "47c3ce2" }];
+const CROSSINGS: ReadonlyArray<{ writer?: Release; reader?: Release }> = [
+	...RECENT_RELEASES.map((writer) => ({ writer })),
+	...RECENT_RELEASES.map((reader) => ({ reader })),
+];
 const KINDS = ["drop-in", "driver"] as const;
 
 export = () => {
@@ -31,7 +34,7 @@ export = () => {
 			}
 
 			for (const { writer, reader } of CROSSINGS) {
-				it(`a tail goes from the ${from} to the ${to}, ${writer !== undefined ? "from" : "to"} 47c3ce2`, () => {
+				it(`a tail goes from the ${from} to the ${to}, ${writer !== undefined ? "from" : "to"} ${writer ?? reader}`, () => {
 					simulate({}, (world) => {
 						const hotbar = () => ["axe", undefined, "bow", "map"];
 						WRITERS["drop-in"](world, { hotbar: hotbar(), pets: ["Rex"] }).leave();
@@ -51,7 +54,7 @@ export = () => {
 	}
 
 	for (const { writer, reader } of CROSSINGS) {
-		it(`attachments and odd values in a tail apply ${writer !== undefined ? "from" : "to"} 47c3ce2`, () => {
+		it(`attachments and odd values in a tail apply ${writer !== undefined ? "from" : "to"} ${writer ?? reader}`, () => {
 			simulate({}, (world) => {
 				const first = dropIn(world, writer);
 				first.server.run(() => [1, 2].forEach((coins) => first.store.MessageAsync(KEY, { coins })));

@@ -8,6 +8,7 @@ import { Office } from "../desk/office";
 import { canonical } from "../dropIn/programs";
 import { Game, KEY, STORE, USER } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
+import { RECENT_RELEASES } from "../releases/builds";
 import { clashing, Data, driver, dropIn, GAP, NAN, recordIn, sameAs, WRITERS } from "./writers";
 
 /** Written back as it is read, this list is cut after its first element. */
@@ -268,16 +269,18 @@ export = () => {
 		});
 	});
 
-	it("a record that 47c3ce2 has stored opens whole", () => {
-		simulate({}, (world) => {
-			const fields = () => ({
-				list: [0 / 0, undefined, undefined, undefined, 1],
-				name: `${GAP}'`,
-				"CKCarried'": 1,
+	for (const release of RECENT_RELEASES) {
+		it(`a record that ${release} has stored opens whole`, () => {
+			simulate({}, (world) => {
+				const fields = () => ({
+					list: [0 / 0, undefined, undefined, undefined, 1],
+					name: `${GAP}'`,
+					"CKCarried'": 1,
+				});
+				WRITERS["drop-in"](world, fields(), release).leave();
+				world.wait(4);
+				same(WRITERS["drop-in"](world, {}).found, canonical(fields()), "the load");
 			});
-			WRITERS["drop-in"](world, fields(), "47c3ce2").leave();
-			world.wait(4);
-			same(WRITERS["drop-in"](world, {}).found, canonical(fields()), "the load");
 		});
-	});
+	}
 };

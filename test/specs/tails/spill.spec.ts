@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: a server of the last release waits for a holder that has spilled, and misreads nothing", () => {
+	it("rule T5.4: a server of an earlier release waits for a holder that has spilled, and misreads nothing", () => {
 		withSpill((town, world) => {
 			town.server.crash();
 			expect(new Game(world, { release: "70559e7" }).attach().arrive().cause?.type).to.equal("profile_locked");
