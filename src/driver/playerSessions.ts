@@ -146,6 +146,10 @@ export class PlayerSessions<T extends object> {
 
 	private begin(player: Player, announced = false): Stay<T> | undefined {
 		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
+		// The user is back in the frame of the leave, which has to come first.
+		const leaver = this.byUser.get(player.UserId);
+		if (leaver !== undefined && this.departed.has(leaver.player))
+			this.platform.task.spawn(() => this.letGo(leaver));
 		const stay: Stay<T> = {
 			player,
 			// Where the option "key" fails, the load refuses the key with a message for people.
@@ -224,10 +228,18 @@ export class PlayerSessions<T extends object> {
 		const stay = this.stays.get(player);
 		this.departed.add(player);
 		if (stay === undefined) return;
-		this.forget(stay);
 		stay.present = false;
+		// Roblox promises no order of handlers, and those of the game may still edit the profile.
+		if (stay.session !== undefined) this.platform.task.defer(() => this.letGo(stay));
+		else this.letGo(stay);
+	}
+
+	/** Yields until the profile is released. */
+	private letGo(stay: Stay<T>): void {
+		const { player, session } = stay;
+		if (this.stays.get(player) !== stay) return;
+		this.forget(stay);
 		stay.loaded.resolve(err(this.leftError(player)));
-		const { session } = stay;
 		if (session === undefined) this.parts.slots.get(stay.key)?.unpark();
 		// After a rejoin the profile is the new instance's.
 		if (session !== undefined && session.profile.player === player) session.profile.release();

@@ -33,13 +33,15 @@ export function followProfiles<T extends object>(
 		stops.set(player, OpenProfile.watch(profile, showNow));
 		showNow();
 	};
+	const stop = (player: Player): void => {
+		stops.get(player)?.();
+		stops.delete(player);
+	};
 	driver.onReady.connect(follow);
 	// The connection must outlive the calling script.
 	driver.platform.task.spawn(() =>
-		players.PlayerRemoving.Connect((player) => {
-			stops.get(player)?.();
-			stops.delete(player);
-		}),
+		// After the game's handlers, whichever Roblox calls first: they may still edit.
+		players.PlayerRemoving.Connect((player) => driver.platform.task.defer(stop, player)),
 	);
 	for (const player of players.GetPlayers()) {
 		const profile = driver.get(player.UserId);

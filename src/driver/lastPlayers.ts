@@ -1,0 +1,22 @@
+import { Platform } from "../platform/platform";
+
+/** Seconds without a leave after which no more are expected: a shutdown need not fire `PlayerRemoving` at all. */
+const QUIET_SECONDS = 1;
+/** The rest of the shutdown belongs to the saves. */
+const MOST_SECONDS = 3;
+
+/**
+ * Yields while the players of a closing server leave, since the game's `PlayerRemoving` handlers may still edit these
+ * profiles. Each leave releases its own at once.
+ */
+export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<{ readonly active: boolean }>): void {
+	const latest = platform.clock() + MOST_SECONDS;
+	let quietAt = platform.clock() + QUIET_SECONDS;
+	let open = profiles;
+	while (!open.isEmpty() && platform.clock() < math.min(quietAt, latest)) {
+		platform.task.wait();
+		const still = open.filter(({ active }) => active);
+		if (still.size() < open.size()) quietAt = platform.clock() + QUIET_SECONDS;
+		open = still;
+	}
+}
