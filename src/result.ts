@@ -13,7 +13,7 @@ export interface Err {
 	readonly success: false;
 	/** What went wrong: its `type` is for your code, its `message` for people. */
 	readonly error: BatonError;
-	/** Throws the error. */
+	/** Prints the error's message, and throws the error. */
 	unwrap(): never;
 }
 
@@ -28,6 +28,8 @@ function valueOf<T>(this: Ok<T>): T {
 }
 
 function raise(this: Err): never {
+	// Roblox shows no text for a thrown table. It is no warning, since the caller may catch it.
+	print(this.error.message);
 	error(this.error, 2);
 }
 

@@ -22,6 +22,15 @@ export const SHUTDOWN_SECONDS = 28;
 /** Seconds that the server waits for its drivers: longer than each of them, so that each can say what it leaves. */
 const PATIENCE_SECONDS = 29;
 
+/** Roblox says "BindToClose failed because the model is already being closed." The others allow for a rewording. */
+const CLOSING = ["closed", "closing", "shutting down"];
+/** Studio's command bar says "BindToClose can only be called on the server." It has no shutdown to wait for. */
+const NO_SERVER = ["only be called"];
+
+function mentions(text: string, phrases: ReadonlyArray<string>): boolean {
+	return phrases.some((phrase) => text.lower().find(phrase, 1, true)[0] !== undefined);
+}
+
 /** What the drivers of one server share. */
 export class ServerState {
 	/** Stands in for `game.JobId` where that is empty (Studio). */
@@ -92,9 +101,16 @@ export class ServerState {
 	private bind(): void {
 		const [isHeard, why] = pcall(() => this.platform.bindToClose(() => this.closeAll()));
 		if (isHeard) return;
-		// Nobody would tell when to release what is loaded from now on, so nothing may be loaded.
-		this.platform.warn(`Baton: this server is closing already, so nothing is loaded on it any more. ${why}`);
-		this.closeAll();
+		const text = tostring(why);
+		if (mentions(text, CLOSING)) {
+			// Nobody would tell when to release what is loaded from now on, so nothing may be loaded.
+			this.platform.warn(`Baton: this server is closing already, so nothing is loaded on it any more. ${why}`);
+			this.closeAll();
+		} else if (!mentions(text, NO_SERVER)) {
+			this.platform.warn(
+				`Baton: BindToClose has failed, so release all profiles before this server ends. ${why}`,
+			);
+		}
 	}
 
 	private closeAll(): void {

@@ -34,6 +34,8 @@ export function robloxPlatform(): Platform {
 	if (server !== undefined) return server;
 	const uncachedRead = new Instance("DataStoreGetOptions");
 	uncachedRead.UseCache = false;
+	// A game may seed `math.random` alike on all servers, as for a daily shop.
+	const generator = new Random();
 	const platform: Platform = {
 		jobId: jobIdOfCopy(),
 		placeId: game.PlaceId,
@@ -48,7 +50,7 @@ export function robloxPlatform(): Platform {
 		uncachedRead,
 		clock: () => os.clock(),
 		time: () => DateTime.now().UnixTimestampMillis / 1000,
-		random: () => math.random(),
+		random: () => generator.NextNumber(),
 		bindToClose: (callback) => game.BindToClose(callback),
 		restartScheduled: game.ServerRestartScheduled,
 		warn: (message) => warn(message),
