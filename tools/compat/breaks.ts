@@ -64,8 +64,24 @@ function strictMember(node: ts.Node): string | undefined {
 	return `${head}: ${genericsOf(node)}(${parameters}) => ${node.type!.getText()};`;
 }
 
+/**
+ * Whether a method such as `set<D, K extends FieldOf<D>>` is as it was. TypeScript does not find it assignable to a copy of
+ * itself, since the bound keeps a `D` of its own.
+ */
+function isSameDependent(member: ts.Node, today: ts.Declaration): boolean {
+	if (!ts.isMethodSignature(member) || !ts.isInterfaceDeclaration(today)) return false;
+	const isDependent = member.typeParameters?.slice(1).some(({ constraint }) => constraint !== undefined) === true;
+	return isDependent && today.members.some((other) => other.getText() === member.getText());
+}
+
 /** The claims for one export. `was` and `now` name it in the two packages. */
-function claimsOf(name: string, node: ts.Declaration, was: string, isInput: boolean): Array<Claim> {
+function claimsOf(
+	name: string,
+	node: ts.Declaration,
+	today: ts.Declaration,
+	was: string,
+	isInput: boolean,
+): Array<Claim> {
 	const now = `now.${name}`;
 	const value = (label: string, before: string, after: string): Array<Claim> => [
 		[label, after, before],
@@ -91,7 +107,8 @@ function claimsOf(name: string, node: ts.Declaration, was: string, isInput: bool
 	if (isInput) return [...claims, [name, before, after]];
 	for (const member of type.members) {
 		const key = member.name?.getText();
-		if (hasFlag(member, ts.ModifierFlags.NonPublicAccessibilityModifier)) continue;
+		if (hasFlag(member, ts.ModifierFlags.NonPublicAccessibilityModifier) || isSameDependent(member, today))
+			continue;
 		if (ts.isConstructorDeclaration(member)) {
 			claims.push([`new ${name}`, `Arguments<typeof ${before}>`, `Arguments<typeof ${after}>`]);
 		} else if (hasFlag(member, ts.ModifierFlags.Static)) {
@@ -140,7 +157,7 @@ export function findBreaks(released: Declarations, today: Declarations, inputs: 
 	const claims = [...kept].flatMap(([node, name]) => {
 		const source = ts.isVariableDeclaration(node) ? name : `Was${name}`;
 		imports.push(`import { ${source} as Was${name} } from ${specifierOf(node.getSourceFile().fileName)};`);
-		return claimsOf(name, node as ts.Declaration, `Was${name}`, inputs.test(name));
+		return claimsOf(name, node as ts.Declaration, after.get(name)!, `Was${name}`, inputs.test(name));
 	});
 	const path = today.entry.replace(/\.d\.ts$/, ".claims.ts");
 	// One claim a line, so that a diagnostic's line names it.

@@ -117,6 +117,7 @@ export interface OpenOptions { name: string; wait?: number | boolean }
 export interface Profile<T> { data: T; reason: Reason; save(key: string | number, force?: boolean): number }
 export declare class Driver { private secret; constructor(options?: OpenOptions); static make(): Driver }
 export declare function trade<T>(profile: Profile<T>): string;
+export interface Fields { set<D, K extends keyof D>(data: D, field: K): void }
 `;
 
 function brokenBy(text: string, replacement: string): string {
@@ -151,6 +152,7 @@ test("the comparison passes additions, and finds each kind of removal and narrow
 		["string | number", "string", "Profile.save"],
 		[", force?: boolean", "", "Profile.save"],
 		["force?", "force", "Profile.save"],
+		["field: K", "field: K, value: D[K]", "Fields.set"],
 		["options?", "options", "new Driver"],
 		["static make", "static create", "Driver.make"],
 	] as const;
