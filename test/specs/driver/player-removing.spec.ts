@@ -13,7 +13,9 @@ type Setting = readonly [isEarly: boolean, switches: Partial<Switches>];
 const SETTINGS = new Array<Setting>();
 for (const isEarly of [true, false]) {
 	for (const deferredSignals of [true, false]) {
-		SETTINGS.push([isEarly, { deferredSignals }]);
+		for (const handlerOrder of ["newestFirst", "oldestFirst"] as const) {
+			SETTINGS.push([isEarly, { deferredSignals, handlerOrder }]);
+		}
 	}
 }
 
@@ -45,7 +47,7 @@ function visit(lobby: Game): number {
 export = () => {
 	for (const setting of SETTINGS) {
 		const [isEarly, switches] = setting;
-		const signals = `${switches.deferredSignals === true ? "deferred" : "immediate"} signals`;
+		const signals = `${switches.deferredSignals === true ? "deferred" : "immediate"} signals, ${switches.handlerOrder}`;
 		describe(`a PlayerRemoving handler from ${isEarly ? "before" : "after"} attach, with ${signals}`, () => {
 			it("has its edit stored by the release, which begins in the same frame", () => {
 				withHandler(setting, payFive, (lobby) => {
