@@ -47,7 +47,7 @@ export = () => {
 				const server = cloud.startServer({ scripts: false });
 				const { robloxPlatform } = server.require<Library>(LIBRARY);
 				return server.run(() => {
-					(getfenv(robloxPlatform as never) as unknown as { math: typeof math }).math.randomseed(20);
+					server.globals.math.randomseed(20);
 					return robloxPlatform().random();
 				});
 			});
