@@ -1,6 +1,7 @@
 import { checkCostTable } from "../bench/check.ts";
 import { checkCloudRun } from "../cloud/check.ts";
 import { checkDesk } from "../cloud/checkDesk.ts";
+import { checkLiveTasks, checkSlowHop, SLOW_RELEASE } from "../cloud/checkLive.ts";
 import { checkScriptTimeout } from "../cloud/checkTimeout.ts";
 import { checkReleasedExample } from "../compat/examples.ts";
 import { checkDocCode } from "../docs/check.ts";
@@ -49,6 +50,10 @@ async function placeLane(): Promise<void> {
 	await tally.check("the desk, as it is published", checkDesk);
 	if (!(await tally.check("compile the package", compilePackage))) return;
 	await tally.check("live check", checkLivePlace);
+	await tally.check("test:live by way of Open Cloud's double", checkLiveTasks);
+	const slowHop = `test:live fails on the hop of ${SLOW_RELEASE}`;
+	if (await isInHistory(SLOW_RELEASE)) await tally.check(slowHop, checkSlowHop);
+	else tally.lack(SLOW_RELEASE, slowHop);
 	await tally.check("Luau games", () => checkLuau(testPlace));
 	await tally.check("chaos in the tutorial games", (onResult) => checkTutorials({ games: 8, onResult }));
 	await tally.check("the kit's chaos command", checkChaosCommand);
