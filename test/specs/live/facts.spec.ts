@@ -9,7 +9,8 @@ const NOT_YET: ReadonlyArray<string> = [];
 /** A cloud that behaves otherwise than Roblox was measured, and the fact that must tell. */
 const CHANGED: ReadonlyArray<readonly [what: string, switches: Partial<Switches>]> = [
 	["A transform that throws", { transformErrorPropagates: true }],
-	["Four writers count one key up, then one alone", { updateBase: "older" }],
+	// An update that starts from the cache reads nothing, so nothing older either.
+	["Four writers count one key up, then one alone", { updateBase: "older", updateCache: "off" }],
 	["Four writers count one key up, then one alone", { updateBase: "unchecked" }],
 	["NaN and infinity are stored as", { nanStorable: false }],
 	["A server hears its own message after", { selfDelivery: false }],
@@ -19,7 +20,7 @@ const CHANGED: ReadonlyArray<readonly [what: string, switches: Partial<Switches>
 
 /** What differs, as the live check tells it of a Studio session on this cloud. */
 function differences(switches: Partial<Switches>, profile: LatencyProfileName = "live"): Array<string> {
-	const world = new World({ profile, switches });
+	const world = new World({ profile, switches: { startupBurst: "measured", ...switches } });
 	// The facts make transforms throw and yield.
 	world.expectThreadErrors.push("on purpose", "cannot yield");
 	let found = new Array<string>();
@@ -50,11 +51,12 @@ export = () => {
 	});
 
 	for (const [what, switches] of CHANGED) {
-		for (const [name, value] of pairs(switches)) {
-			it(`a Roblox that has changed is noticed: ${what} (${name}: ${value})`, () => {
-				expect(tells(differences(switches), what)).to.equal(true);
-			});
-		}
+		const changed = new Array<string>();
+		for (const [name, value] of pairs(switches)) changed.push(`${name}: ${value}`);
+		changed.sort();
+		it(`a Roblox that has changed is noticed: ${what} (${changed.join(", ")})`, () => {
+			expect(tells(differences(switches), what)).to.equal(true);
+		});
 	}
 
 	it("a Roblox that has become quicker is noticed", () => {

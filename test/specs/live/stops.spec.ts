@@ -7,7 +7,7 @@ function press(
 	look: (server: Server, world: World, said: (words: string) => boolean) => void,
 	prepare?: (world: World) => void,
 ): void {
-	const world = new World({ profile: "live" });
+	const world = new World({ profile: "live", switches: { startupBurst: "measured" } });
 	world.expectThreadErrors.push("on purpose", "cannot yield");
 	prepare?.(world);
 	world.run(() => {
@@ -48,7 +48,7 @@ export = () => {
 		press(
 			{},
 			(_server, world, said) => {
-				world.wait(40);
+				world.waitUntil(() => said("done after"), 90);
 				expect(said("No case was played. MemoryStoreService does not answer")).to.equal(true);
 				expect(said("0 of 0 as promised, ")).to.equal(true);
 			},
