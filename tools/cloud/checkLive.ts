@@ -137,7 +137,7 @@ const GOOD = [
 	/\| A trade that the crash cuts .* as promised/,
 	/\| After a trade, .* as promised/,
 	/\| After them, the payers and the key have .* as promised/,
-	/\| The coins of the key and its payers .* as promised/,
+	/\| The coins of the keys and their payers .* as promised/,
 	/\| The roster lists the servers +\| a and b /,
 	/\| An update that cancels, soon after another, sees +\| the cached copy +\| the cached copy +\| the same/,
 	/\| A cached copy lasts +\| 4\.\d\d s /,
@@ -206,13 +206,14 @@ const OTHER_CLOUDS: ReadonlyArray<readonly [switches: EmulationOptions["switches
 		[
 			/^An update that cancels, soon after another, sees: the other server's write \(DIFFERS; the emulator: the cached copy/,
 			/^Such updates cost: reads/,
+			/^A read that is answered after a write: leaves/,
 			/^A lost race costs: no request/,
 		],
 	],
 	[
-		{ updateCache: "lateReplaces", cacheMissing: true, memorySetTellsCreation: false },
+		{ updateCache: "inOrder", cacheMissing: true, memorySetTellsCreation: false },
 		[
-			/^A read that is answered after a write: replaces the newer copy/,
+			/^A read that is answered after a write: leaves the newer copy/,
 			/^After a key was found missing, an update sees: the cached copy/,
 			/^A map's SetAsync answers, .*: true, true/,
 		],

@@ -68,8 +68,8 @@ export const transaction: Scene = {
 	b: (stage) => stage.link.tell("seconds", pay(stage, USERS.transaction.b)),
 };
 
-function move({ bank }: Stage, profile: Baton.Profile<Coins>, amount: number): string {
-	return valueOf(bank.run(profile, "escrow", amount)).status;
+function move({ bank }: Stage, profile: Baton.Profile<Coins>, amount: number, key = "escrow"): string {
+	return valueOf(bank.run(profile, key, amount)).status;
 }
 
 /** All players of a server deposit, when the other server's do. Yields. */
@@ -97,25 +97,31 @@ export const escrow: Scene = {
 		const count = 2 * PAYERS * DEPOSITS;
 		found.figure(`Baton: the slowest of ${count} deposits to one key`, math.max(seconds, link.hear("seconds")));
 		found.promise("After them, the key has", storedCoins(guilds, ["escrow"]), `${count * AMOUNT}`);
-		// That read has left a copy in this server's cache, in which the next withdrawal is not covered.
+		// The read leaves a copy in this server's cache, in which the withdrawal is not covered. On a busy key, a refusal
+		// would write, and so find the copy out.
+		link.hear("opened");
+		valueOf(guilds.peek("quiet"));
 		link.tell("read");
 		link.hear("deposited");
-		const status = move(stage, payers[0], -(count + 1) * AMOUNT);
+		const status = move(stage, payers[0], -2 * AMOUNT, "quiet");
 		found.promise("A withdrawal that the other server has just covered", status, "committed");
 		stage.together(PAYERS, (index) => stage.leave(payers[index - 1]));
 		link.hear("left");
-		let coins = valueOf(guilds.peek("escrow"))?.coins ?? 0;
+		let coins = 0;
+		for (const key of ["escrow", "quiet"]) coins += valueOf(guilds.peek(key))?.coins ?? 0;
 		for (const firstId of [USERS.escrow.a, USERS.escrow.b]) {
 			for (let index = 1; index <= PAYERS; index++) coins += valueOf(players.peek(firstId + index))?.coins ?? 0;
 		}
-		found.promise("The coins of the key and its payers", `${coins}`, `${2 * PAYERS * 100}`);
+		found.promise("The coins of the keys and their payers", `${coins}`, `${2 * PAYERS * 100}`);
 	},
 	b: (stage) => {
 		const { link } = stage;
 		const { payers, seconds } = deposit(stage, USERS.escrow.b);
 		link.tell("seconds", seconds);
+		move(stage, payers[0], AMOUNT, "quiet");
+		link.tell("opened");
 		link.hear("read");
-		move(stage, payers[0], AMOUNT);
+		move(stage, payers[0], AMOUNT, "quiet");
 		link.tell("deposited");
 		stage.together(PAYERS, (index) => stage.leave(payers[index - 1]));
 		link.tell("left");

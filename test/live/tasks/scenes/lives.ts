@@ -84,7 +84,7 @@ export const roster: Scene = {
 
 export const crash: Scene = {
 	title: "A crash",
-	requests: 30,
+	requests: 50,
 	a: (stage) => {
 		const { found, link, players } = stage;
 		link.hear("crashed");
@@ -118,7 +118,7 @@ export const crash: Scene = {
 
 export const shutdown: Scene = {
 	title: "A shutdown",
-	requests: 10,
+	requests: 5,
 	a: (stage) => {
 		stage.shutDown();
 		const servers = listed(stage).gsub(" %(overdue%)", "")[0];
