@@ -1,4 +1,4 @@
-import { Platform } from "../platform/platform";
+import { KeyInfo, Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
 import { DEFAULT_SCOPE } from "./limits";
 
@@ -6,60 +6,62 @@ import { DEFAULT_SCOPE } from "./limits";
 const CACHE_SECONDS = 4;
 /** A call that ends sooner has not left the server: the quickest measured read took twice as long. */
 const LOCAL_SECONDS = 0.01;
+/** Seconds for which a key is remembered after its last call: longer than a session goes without a write. */
+const KEPT_SECONDS = 900;
 
-/** This server's recent calls of one key. */
-interface Calls {
+/** What this server knows of one key. */
+interface Known {
+	/** How many calls are under way, and how many have begun. */
 	open: number;
-	/** How many have begun. */
 	count: number;
 	/** When the last one ended, on the platform's clock. */
 	endedAt: number;
+	/** `UpdatedTime` of the newest version that the server has seen. */
+	newest: number;
 }
+
+/**
+ * Ends a request. It gets the version that the request has found or written, if any, and tells whether that may be an
+ * outdated copy.
+ */
+export type EndRequest = (version?: KeyInfo) => boolean;
 
 /**
  * Knows which keys of one data store Roblox may have cached on this server. `UpdateAsync` starts from that copy, and if its
  * transform cancels, nobody checks it.
  */
 export class CachedKeys {
-	private readonly keys = new Map<string, Calls>();
+	private readonly keys = new Map<string, Known>();
 	private tidiedAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
-	/**
-	 * Call this before each request for a key, and the function that it returns after the request, also a failed one. That
-	 * tells whether the request may have met a cached copy. Neither yields.
-	 */
-	public begin(key: string): () => boolean {
+	/** Call this before each request for a key, and its result after that request, also a failed one. Neither yields. */
+	public begin(key: string): EndRequest {
 		const began = this.clock();
 		this.tidy(began);
-		const calls = this.keys.get(key) ?? { open: 0, count: 0, endedAt: -math.huge };
-		this.keys.set(key, calls);
-		const followsAnother = calls.open > 0 || began - calls.endedAt <= CACHE_SECONDS;
-		calls.open += 1;
-		calls.count += 1;
-		const { count } = calls;
-		return () => {
-			calls.open -= 1;
-			calls.endedAt = this.clock();
-			// The game's own calls fill the cache too, and only the time of the answer gives them away.
-			return followsAnother || calls.count > count || calls.endedAt - began < LOCAL_SECONDS;
+		const known = this.keys.get(key) ?? { open: 0, count: 0, endedAt: -math.huge, newest: 0 };
+		this.keys.set(key, known);
+		const followsAnother = known.open > 0 || began - known.endedAt <= CACHE_SECONDS;
+		known.open += 1;
+		known.count += 1;
+		const { count } = known;
+		return (version) => {
+			const time = version?.UpdatedTime ?? known.newest;
+			known.open -= 1;
+			known.endedAt = this.clock();
+			known.newest = math.max(known.newest, time);
+			if (followsAnother || known.count > count) return true;
+			// Others' calls on this server fill the cache too. Only the answer can give that away.
+			return known.endedAt - began < LOCAL_SECONDS || time < known.newest;
 		};
 	}
 
-	/** Makes a request for a key, which may yield and throw. */
-	public during<R>(key: string, request: () => R): R {
-		const ended = this.begin(key);
-		const [fine, answer] = pcall(request);
-		ended();
-		return fine ? answer : error(answer, 0);
-	}
-
 	private tidy(now: number): void {
-		if (now - this.tidiedAt <= CACHE_SECONDS) return;
+		if (now - this.tidiedAt <= KEPT_SECONDS) return;
 		this.tidiedAt = now;
 		for (const [key, { open, endedAt }] of this.keys) {
-			if (open === 0 && now - endedAt > CACHE_SECONDS) this.keys.delete(key);
+			if (open === 0 && now - endedAt > KEPT_SECONDS) this.keys.delete(key);
 		}
 	}
 }

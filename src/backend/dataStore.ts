@@ -82,6 +82,8 @@ class DataStoreBackend implements Backend {
 	public readonly hasStoreTime = true;
 	private readonly platform: Platform;
 	private readonly cached: CachedKeys;
+	/** The newest update of each key that is under way. */
+	private readonly updates = new Map<string, StoreCall>();
 	private opened?: Store;
 
 	public constructor(
@@ -96,6 +98,14 @@ class DataStoreBackend implements Backend {
 	/** A write is checked by the store. An update that cancels is checked here, by a read, if it may have met the cache. */
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 		const call = this.call("the update", key);
+		this.updates.set(key, call);
+		const answer = this.checkedUpdate(call, transform);
+		if (this.updates.get(key) === call) this.updates.delete(key);
+		return answer;
+	}
+
+	private checkedUpdate<R>(call: StoreCall, transform: Transform<R>): Result<Answer<R>> {
+		const { key } = call;
 		const outdated = new Set<string>();
 		let newest: KeyValue | undefined;
 		for (let restarts = 0; restarts <= MOST_RESTARTS; restarts++) {
@@ -109,9 +119,11 @@ class DataStoreBackend implements Backend {
 			if (newest.info?.Version === version) return this.answer(call, sent);
 			const last = runOn(newest, transform);
 			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
+			// A server sends one write of a key at a time, and this one has been overtaken.
+			if (this.updates.get(key) !== call) break;
 			if (version !== undefined) outdated.add(version);
 		}
-		return err(storeError(call, "retryable", "the store gave only outdated copies"));
+		return err(storeError(call, "retryable", "it has met an outdated copy"));
 	}
 
 	public read(key: string, fresh: boolean): Result<ReadRecord | undefined> {
@@ -120,10 +132,13 @@ class DataStoreBackend implements Backend {
 	}
 
 	public remove(key: string): Result<undefined> {
-		return this.attempt(this.call("the removal", key), (store) => {
-			this.cached.during(key, () => store.RemoveAsync(key));
+		const ended = this.cached.begin(key);
+		const removed = this.attempt(this.call("the removal", key), (store) => {
+			store.RemoveAsync(key);
 			return undefined;
 		});
+		ended();
+		return removed;
 	}
 
 	public listKeys(prefix: string): Result<ReadonlyArray<string>> {
@@ -161,12 +176,13 @@ class DataStoreBackend implements Backend {
 	}
 
 	private get(call: StoreCall, fresh: boolean): Result<KeyValue> {
-		return this.attempt(call, (store) =>
-			this.cached.during(call.key, () => {
-				const [value, info] = store.GetAsync(call.key, fresh ? this.platform.uncachedRead : undefined);
-				return { value, info };
-			}),
-		);
+		const ended = this.cached.begin(call.key);
+		const read = this.attempt(call, (store) => {
+			const [value, info] = store.GetAsync(call.key, fresh ? this.platform.uncachedRead : undefined);
+			return { value, info };
+		});
+		ended(read.success ? read.value.info : undefined);
+		return read;
 	}
 
 	/** Calls `UpdateAsync` once. The transform never gets one of the `outdated` versions first. */
@@ -195,12 +211,13 @@ class DataStoreBackend implements Backend {
 		const ended = this.cached.begin(key);
 		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
 		// The answer is a copy, so a run of the transform that comes late cannot change it.
-		const mayBeCached = ended() && !isMock && runs === 1;
+		const written = answered && value !== undefined ? { value, info } : undefined;
+		const mayBeCached = ended(written?.info ?? last?.found.info) && !isMock && runs === 1;
 		return {
 			last,
 			mayHaveWritten,
 			isUnchecked: answered && mayBeCached && last !== undefined && last.change?.write === undefined,
-			written: answered && value !== undefined ? { value, info } : undefined,
+			written,
 			failure: answered ? undefined : tostring(value),
 		};
 	}

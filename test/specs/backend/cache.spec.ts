@@ -176,6 +176,24 @@ export = () => {
 			same(requests(world, since), "GetAsync", "the requests");
 		}));
 
+	it("rule 0.4: an update that was overtaken does not start again", () =>
+		withBank({}, (bank, world, server) => {
+			bank.read("k", true);
+			world.store("Bank").set("k", 20);
+			world.faults.add({ service: "DataStore", op: "GetAsync", effect: "delay", seconds: 6, count: 1 });
+			server.task.delay(5, () => bank.update("k", withdraw));
+			same(failureOf(bank.update("k", withdraw)).retryable, true, "retryable");
+			same(world.store("Bank").get("k"), 15, "what is left");
+		}));
+
+	it("rule 0.4: a version older than one that the server has seen is checked, however long ago that was", () =>
+		withBank({ updateBase: "older" }, (bank, world, server) => {
+			bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
+			server.task.wait(460);
+			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
+			same(world.store("Bank").get("k"), 3, "what is left");
+		}));
+
 	it("rule 0.4: an outdated copy that no read renews is passed by a write that loses its race", () =>
 		withBank({ updateCache: "off", updateBase: "older" }, (bank, world) => {
 			bank.read("k", true);
