@@ -148,13 +148,15 @@ export class Publisher<T extends object> implements RecordFollower {
 		const forget = (): void => {
 			if (users.get(userId)?.isIdle() === true && !this.hasSlot(userId)) users.delete(userId);
 		};
+		const retrySeconds = (): number => users.size() * RETRY_SECONDS_PER_USER;
 		const sync = new UserSync(
 			{
 				platform,
 				// Without the tail: its holder publishes only what it has saved, and would not correct it.
 				read: () => peek(parts, parts.keys.ofUser(userId), false),
-				onLate: () => this.distrust(userId).runIn(0),
-				retrySeconds: () => users.size() * RETRY_SECONDS_PER_USER,
+				// Writes are late when they queue for budget, and a round at once would keep that queue full.
+				onLate: () => this.distrust(userId).runIn(parts.context.isClosing ? 0 : retrySeconds()),
+				retrySeconds,
 				onIdle: () => {
 					platform.task.delay(ABSENT_PACE_SECONDS, forget);
 					this.idle.tell();
