@@ -30,7 +30,7 @@ export interface CallDescriptor {
 	readonly writes?: () => boolean;
 	/** For an update whose conflicts cost time. */
 	readonly race?: Race;
-	/** It has read the server's own copy, which saves the time of a read where writes have a time of their own. */
+	/** It has read the server's own copy, which saves the way there. */
 	readonly isRead?: boolean;
 	/** It reads a key that is missing. */
 	readonly isMiss?: boolean;
@@ -127,7 +127,7 @@ export class Requests {
 /** One call under way. */
 class Flight<T> {
 	private readonly entry: TraceCall;
-	private legs: Legs;
+	private readonly legs: Legs;
 	private fault: Fault | undefined;
 	private attempt = 0;
 	private settled = false;
@@ -143,10 +143,6 @@ class Flight<T> {
 		this.entry = setting.trace.begin(server.name, service, op, store, key);
 		const random = setting.randomOf(`${server.name} ${store} ${key}`);
 		this.legs = drawLegs(setting.latency, service, random, descriptor.race !== undefined ? 0.5 : undefined);
-		if (descriptor.isRead === true && this.legs.write > 0)
-			this.legs = { ...this.legs, arrive: 0, apply: 0, respond: 0 };
-		else if (descriptor.isMiss === true)
-			this.legs = { ...this.legs, arrive: this.legs.arrive + (setting.latency.missing ?? 0) };
 	}
 
 	public send(): void {
@@ -163,8 +159,12 @@ class Flight<T> {
 	private depart(): void {
 		// A queue is in the calling server's memory: it stands still with it and dies with it.
 		this.server.runner.act(() => {
-			this.moment("arrive", this.legs.arrive + this.delayAt("arrive", "arrive"), () =>
-				this.whenServerCan(() => this.arrive()),
+			const { isRead, isMiss } = this.descriptor;
+			const missing = isMiss === true ? (this.setting.latency.missing ?? 0) : 0;
+			this.moment(
+				"arrive",
+				(isRead === true ? 0 : this.legs.arrive + missing) + this.delayAt("arrive", "arrive"),
+				() => this.whenServerCan(() => this.arrive()),
 			);
 		});
 	}
