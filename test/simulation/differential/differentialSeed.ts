@@ -1,5 +1,6 @@
 import { Boot } from "../../../bench/peers/openPeer";
 import { Server } from "../../../kit/cloud/server";
+import { WorldOptions } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
 import { ProfileServiceModule } from "../../../src/dropIn/serviceTypes";
@@ -11,7 +12,7 @@ import { Alarm, Judge } from "./judge";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
-import { drawWorld } from "../platforms";
+import { drawRoblox, newWorld } from "../platforms";
 
 /**
  * An alarm stands if the original is free of it with other latencies too, and with a little less luck. The drop-in's saves may
@@ -44,8 +45,14 @@ export function dropInOf(program: Program): OpenApi {
 	};
 }
 
-function play(program: Program, openApi: OpenApi, seed: number, schedule?: ReadonlyArray<number>, luck?: Luck): Ledger {
-	const world = drawWorld({ seed, profile: program.profile, maxSeconds: 10_000 });
+function play(
+	program: Program,
+	openApi: OpenApi,
+	roblox: WorldOptions,
+	schedule?: ReadonlyArray<number>,
+	luck?: Luck,
+): Ledger {
+	const world = newWorld(roblox);
 	const ledger = new Ledger(world);
 	world.run(() => {
 		new Game(program, openApi, ledger, luck).play(schedule);
@@ -64,8 +71,15 @@ export interface Comparison {
 
 /** Plays a program on its original, and on `candidate`. */
 export function compare(program: Program, seed: number, boot: Boot, candidate = dropInOf(program)): Comparison {
-	const original = play(program, originalOf(program, boot), seed);
-	const dropIn = play(program, candidate, seed, original.times);
+	// The originals never get past a version that is older than their own write.
+	const roblox = drawRoblox({
+		seed,
+		profile: program.profile,
+		maxSeconds: 10_000,
+		switches: { updateBase: "newest" },
+	});
+	const original = play(program, originalOf(program, boot), roblox);
+	const dropIn = play(program, candidate, roblox, original.times);
 	let alarms = new Judge(program, dropIn, original).alarms();
 	const delays = program.steps.mapFiltered((step) =>
 		step.kind === "fault" && step.fault.effect === "delay" ? { lead: step.fault.seconds } : undefined,
@@ -79,7 +93,7 @@ export function compare(program: Program, seed: number, boot: Boot, candidate = 
 	for (const { luck, times } of replays) {
 		replay += 1;
 		if (alarms.isEmpty()) break;
-		const again = play(program, originalOf(program, boot), seed + replay, times, luck);
+		const again = play(program, originalOf(program, boot), { ...roblox, seed: seed + replay }, times, luck);
 		const standing = new Set(new Judge(program, dropIn, again).alarms().map(({ name }) => name));
 		alarms = alarms.filter(({ name }) => standing.has(name));
 	}

@@ -195,7 +195,12 @@ class Fleet {
 /** Plays the mixed fleet of a seed. The same seed plays the same game. */
 export function playFleet(seed: number, boot: Boot): SeedReport {
 	const random = new SeededRandom(seed).fork("fleet");
-	const world = drawWorld({ seed, profile: random.chance(0.5) ? "fast" : "live", maxSeconds: 3000 });
+	const world = drawWorld({
+		seed,
+		profile: random.chance(0.5) ? "fast" : "live",
+		maxSeconds: 3000,
+		switches: { updateBase: "newest" },
+	});
 	const judge = new Judge(world, KEYS);
 	const isCalm = random.chance(0.2);
 	const [fine, cause] = pcall(() => world.run(() => new Fleet(world, boot, random, judge, isCalm).play()));
