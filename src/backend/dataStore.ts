@@ -22,6 +22,8 @@ import { withoutTestPlayers } from "./userIds";
 const PAGE_SIZE = 100;
 /** How often one update starts again because it has met an outdated copy. More would take other servers' writes each time. */
 const MOST_RESTARTS = 3;
+/** After so many seconds it leaves that to its caller, whose next update of the key would soon overtake it. */
+const RESTART_SECONDS = 3;
 
 function recordInfo(info: KeyInfo | undefined): RecordInfo | undefined {
 	if (info === undefined) return undefined;
@@ -82,8 +84,6 @@ class DataStoreBackend implements Backend {
 	public readonly hasStoreTime = true;
 	private readonly platform: Platform;
 	private readonly cached: CachedKeys;
-	/** The newest update of each key that is under way. */
-	private readonly updates = new Map<string, StoreCall>();
 	private opened?: Store;
 
 	public constructor(
@@ -98,14 +98,7 @@ class DataStoreBackend implements Backend {
 	/** A write is checked by the store. An update that cancels is checked here, by a read, if it may have met the cache. */
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 		const call = this.call("the update", key);
-		this.updates.set(key, call);
-		const answer = this.checkedUpdate(call, transform);
-		if (this.updates.get(key) === call) this.updates.delete(key);
-		return answer;
-	}
-
-	private checkedUpdate<R>(call: StoreCall, transform: Transform<R>): Result<Answer<R>> {
-		const { key } = call;
+		const began = this.platform.clock();
 		const outdated = new Set<string>();
 		let newest: KeyValue | undefined;
 		for (let restarts = 0; restarts <= MOST_RESTARTS; restarts++) {
@@ -119,8 +112,7 @@ class DataStoreBackend implements Backend {
 			if (newest.info?.Version === version) return this.answer(call, sent);
 			const last = runOn(newest, transform);
 			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
-			// A server sends one write of a key at a time, and this one has been overtaken.
-			if (this.updates.get(key) !== call) break;
+			if (this.platform.clock() - began > RESTART_SECONDS) break;
 			if (version !== undefined) outdated.add(version);
 		}
 		return err(storeError(call, "retryable", "it has met an outdated copy"));

@@ -176,7 +176,7 @@ export = () => {
 			same(requests(world, since), "GetAsync", "the requests");
 		}));
 
-	it("rule 0.4: an update that was overtaken does not start again", () =>
+	it("rule 0.4: an update that is slow enough to be overtaken does not start again", () =>
 		withBank({}, (bank, world, server) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 20);
