@@ -79,7 +79,8 @@ export function measureHops(library: Library, players: number, apartSeconds: num
 			world.wait(apartSeconds);
 		}
 		world.waitUntil(() => waits.size() === players);
-		const updates = world.trace.count({ service: "DataStore", op: "UpdateAsync", since }) / players;
+		const filter = { service: "DataStore", op: "UpdateAsync", since } as const;
+		const updates = (world.trace.count(filter) - world.trace.count({ ...filter, outcome: "cached" })) / players;
 		return { waits: spreadOf(waits), kicked, updates, throttled: throttledSince(world, since) };
 	});
 }

@@ -165,7 +165,7 @@ function play(world: World, plan: EconomyPlan): EconomyFigures {
 /** Plays a plan with live latencies and strict conflicts. Throws if what was paid is not what was served. */
 export function measureEconomy(plan: EconomyPlan): EconomyFigures {
 	let figures: EconomyFigures | undefined;
-	simulate({ profile: "live", seed: plan.seed, maxSeconds: 1000 }, (world) => {
+	simulate({ profile: plan.speed ?? "live", seed: plan.seed, maxSeconds: 1000 }, (world) => {
 		figures = play(world, plan);
 	});
 	return figures!;

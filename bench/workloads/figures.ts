@@ -86,6 +86,8 @@ export interface EconomyFigures {
 
 /** Players on many servers who pay into one guild bank, or buy one limited item if there are `shards`. */
 export interface EconomyPlan {
+	/** Default `live`. */
+	readonly speed?: "near";
 	readonly by: "escrow" | "transaction";
 	readonly servers: number;
 	/** On each server. */

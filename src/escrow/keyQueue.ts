@@ -15,7 +15,7 @@ const REMOVAL_SECONDS = 60;
 /** How often removals alone are tried. Then they are left to the sweep. */
 const REMOVAL_TRIES = 5;
 /** A call cancels after so many runs, and is more stubborn for a request that has waited so long. */
-const RUNS = { most: 2, stubborn: 10, afterSeconds: 20 };
+const RUNS = { most: 3, stubborn: 10, afterSeconds: 20 };
 /** The longest pause after a turn that has left requests: it doubles from the first to the last. Heirs have the slow one. */
 const PAUSE = { first: 1, last: 4, slow: 60 };
 

@@ -400,7 +400,8 @@ export = () => {
 			const calls = world.trace
 				.select({ store: "Counters", since })
 				.filter(({ outcome }) => outcome !== "cached");
-			must(calls.size() < 280, `${calls.size()} calls`);
+			const updates = calls.filter(({ op }) => op === "UpdateAsync").size();
+			must(updates < 280 && calls.size() < 330, `${updates} updates of ${calls.size()} calls`);
 			const longest = math.max(...calls.map(({ at, answeredAt = at }) => answeredAt - at));
 			must(longest < 2, `a call of ${longest} s`);
 			same(`${shop.counter().coins} ${stateOf(world)!.Next !== undefined}`, "90 true", "the bank");
