@@ -4,6 +4,7 @@ import { Platform } from "../platform/platform";
 const QUIET_SECONDS = 1;
 /** The rest of the shutdown belongs to the saves. */
 const MOST_SECONDS = 3;
+const POLL_SECONDS = 0.05;
 
 /**
  * Yields while the players of a closing server leave, since the game's `PlayerRemoving` handlers may still edit these
@@ -14,7 +15,7 @@ export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<{ reado
 	let quietAt = platform.clock() + QUIET_SECONDS;
 	let open = profiles;
 	while (!open.isEmpty() && platform.clock() < math.min(quietAt, latest)) {
-		platform.task.wait();
+		platform.task.wait(POLL_SECONDS);
 		const still = open.filter(({ active }) => active);
 		if (still.size() < open.size()) quietAt = platform.clock() + QUIET_SECONDS;
 		open = still;

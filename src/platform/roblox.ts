@@ -34,7 +34,7 @@ export function robloxPlatform(): Platform {
 	if (server !== undefined) return server;
 	const uncachedRead = new Instance("DataStoreGetOptions");
 	uncachedRead.UseCache = false;
-	// A game may seed `math.random` alike on all servers, as for a daily shop.
+	// A game may call `math.randomseed` alike on all servers, as for a daily shop.
 	const generator = new Random();
 	const platform: Platform = {
 		jobId: jobIdOfCopy(),
