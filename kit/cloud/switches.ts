@@ -1,111 +1,114 @@
 /**
- * Behaviours of Roblox that are not known for sure, or that a game's settings change. Each has a default, and specs run
- * both ways. One world has one set.
+ * Behaviours of Roblox that are not known for sure, or that a game's settings change. One world has one set.
+ *
+ * Each names the source of its default: `[task]` was measured on servers and `[live]` in Studio, `[engine]` was recorded in
+ * Studio, and `[docs: …]` is a page of Roblox's. The random search draws each `[guess]` both ways. On a `[harmless guess]`
+ * only a wait or an error's text depends.
  */
 export interface Switches {
-	/** Waits end on frames of 1/60 s (true), or exactly when due. */
+	/** Waits end on frames of 1/60 s (true), or exactly when due. [docs: task] */
 	readonly frames: boolean;
-	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. */
+	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. [docs: deferred] */
 	readonly deferredSignals: boolean;
-	/** The order in which the handlers of one signal run. */
+	/** The order in which the handlers of one signal run. [engine] */
 	readonly handlerOrder: "newestFirst" | "oldestFirst";
-	/** How deep calls of `task.defer` and deferred events nest. The next one is dropped, with an error in the output. */
+	/** How deep calls of `task.defer` and deferred events nest. The next one is dropped, with an error in the output. [engine] */
 	readonly deferDepth: number;
-	/** Whether a bindable keeps what follows a gap in a list, up to the list's length. */
+	/** Whether a bindable keeps what follows a gap in a list, up to the list's length. [engine] */
 	readonly listGaps: "kept" | "cut";
-	/** Data store errors carry a code (`old`: "403: Cannot write …") or a name (`new`: "DataStoreService: …"). */
+	/** Data store errors carry a code (`old`: "403: Cannot write …") or a name (`new`: "DataStoreService: …"). [docs: error-codes-and-limits] */
 	readonly errorTexts: "old" | "new";
-	/** A server's own writes renew its read cache of that key. */
+	/** A server's own writes renew its read cache of that key. [docs: GlobalDataStore] */
 	readonly ownWritesUpdateCache: boolean;
 	/**
 	 * `UpdateAsync` starts from the read cache, and asks nobody if its transform cancels. With `lateReplaces`, the answer that
-	 * comes last is cached; with `inOrder`, the newest.
+	 * comes last is cached; with `inOrder`, the newest. [task; which answer stays is a guess]
 	 */
 	readonly updateCache: "off" | "inOrder" | "lateReplaces";
-	/** A key found missing is cached like a value. */
+	/** A key found missing is cached like a value. [task] */
 	readonly cacheMissing: boolean;
-	/** A cached read yields until the next resumption; false: it returns at once. */
+	/** A cached read yields until the next resumption; false: it returns at once. [guess] */
 	readonly cachedReadYields: boolean;
-	/** NaN and infinity can be stored; false: refused with error 104. */
+	/** NaN and infinity can be stored; false: refused with error 104. [live] */
 	readonly nanStorable: boolean;
 	/**
 	 * A transform of `UpdateAsync` that throws or yields fails the call; false: that is only told in the output, and the write
-	 * is cancelled.
+	 * is cancelled. [live]
 	 */
 	readonly transformErrorPropagates: boolean;
 	/**
 	 * What a transform of `UpdateAsync` gets first: what is stored, or what was stored before that. With `unchecked` it gets
-	 * what is stored, and its result is written even where another write has come in between.
+	 * what is stored, and its result is written even where another write has come in between. [guess]
 	 */
 	readonly updateBase: "newest" | "older" | "unchecked";
 	/**
 	 * A write conflict costs time: half of an `UpdateAsync` passes between its read and its write, and one that has lost the
 	 * race starts that half again. False: the loser runs its transform again and writes at once. With `measured` it
-	 * starts the whole call again, and pays another write.
+	 * starts the whole call again, and pays another write. [task]
 	 */
 	readonly strictConflicts: boolean | "measured";
-	/** A cancelled `UpdateAsync` returns the stored value; false: nil. */
+	/** A cancelled `UpdateAsync` returns the stored value; false: nil. [guess] */
 	readonly cancelReturnsStored: boolean;
-	/** A key over its throughput: the call fails with `KeyThrottled`, or waits. */
+	/** A key over its throughput: the call fails with `KeyThrottled`, or waits. [guess] */
 	readonly keyThroughput: "error" | "wait";
-	/** Limits of rate and throughput are in force. */
+	/** Limits of rate and throughput are in force. [docs: error-codes-and-limits] */
 	readonly limits: boolean;
 	/**
 	 * Requests of each type that a new server has beyond a minute's worth. Or what a `server` has in all (120 reads or writes,
-	 * 15 ordered writes, 6 lists), or what was `measured` in Studio (600, 300 and 35).
+	 * 15 ordered writes, 6 lists), or what was `measured` in Studio (600, 300 and 35). [task]
 	 */
 	readonly startupBurst: number | "server" | "measured";
-	/** What a server does not use of its budget piles up without end, or up to `threeMinutes`' worth; false: a minute's. */
+	/** What a server does not use of its budget piles up without end, or up to `threeMinutes`' worth; false: a minute's. [task] */
 	readonly budgetPilesUp: boolean | "threeMinutes";
-	/** Budgets come back once a second; false: steadily. */
+	/** Budgets come back once a second; false: steadily. [guess] */
 	readonly budgetTicks: boolean;
-	/** Seconds that must pass between two writes of one key by a server (6 in the past). */
+	/** Seconds that must pass between two writes of one key by a server (6 in the past). [docs: error-codes-and-limits] */
 	readonly writeCooldown: number;
-	/** A key written again after its removal keeps its first `CreatedTime`. */
+	/** A key written again after its removal keeps its first `CreatedTime`. [guess] */
 	readonly createdTimeSurvivesRemoval: boolean;
-	/** Tables with string keys beside array items, and arrays with gaps: converted as JSON does, or refused. */
+	/** Tables with string keys beside array items, and arrays with gaps: converted as JSON does, or refused. [live] */
 	readonly oddTables: "convert" | "refuse";
-	/** Budgets: 60 + 40 for each player and the experience's, or the former 60 + 10 without one. */
+	/** Budgets: 60 + 40 for each player and the experience's, or the former 60 + 10 without one. [docs: error-codes-and-limits] */
 	readonly budgetRules: "current" | "former";
-	/** Which error a server that is torn down gives to data store calls. */
+	/** Which error a server that is torn down gives to data store calls. [guess] */
 	readonly shutdownError: "dataModel" | "webService";
-	/** A removal keeps the version written in the same hour readable. */
+	/** A removal keeps the version written in the same hour readable. [guess] */
 	readonly removalKeepsHour: boolean;
-	/** Seconds between the end of a closing server's callbacks and its death, in which its threads run but calls fail. */
+	/** Seconds between the end of a closing server's callbacks and its death, in which its threads run but calls fail. [guess] */
 	readonly teardownSeconds: number;
-	/** Players online on other servers of the experience, for its limits. */
+	/** Players online on other servers of the experience, for its limits. [setting] */
 	readonly otherPlayers: number;
-	/** A server that subscribed to a topic hears its own messages. */
+	/** A server that subscribed to a topic hears its own messages. [guess] */
 	readonly selfDelivery: boolean;
-	/** Messages that are no plain strings may have 940 bytes of JSON, as measured; false: all may have 1,024. */
+	/** Messages that are no plain strings may have 940 bytes of JSON, as measured; false: all may have 1,024. [live] */
 	readonly messageEnvelopeCounts: boolean;
-	/** The limits of received messages count every delivery; false: every message once, however many hear it. */
+	/** The limits of received messages count every delivery; false: every message once, however many hear it. [guess] */
 	readonly receivedCountsDeliveries: boolean;
-	/** Whose clock `Sent` is from. */
+	/** Whose clock `Sent` is from. [guess] */
 	readonly messageSentClock: "cloud" | "publisher";
-	/** `Sent` has no fraction; false: milliseconds. */
+	/** `Sent` has no fraction; false: milliseconds. [live] */
 	readonly messageSentWhole: boolean;
-	/** MessagingService works in Studio, given access to API services. */
+	/** MessagingService works in Studio, given access to API services. [harmless guess] */
 	readonly studioMessaging: boolean;
-	/** Hash map reads show what was stored that many seconds ago. */
+	/** Hash map reads show what was stored that many seconds ago. [guess] */
 	readonly memoryStaleSeconds: number;
-	/** Fractions of an expiration are cut off. */
+	/** Fractions of an expiration are cut off. [guess] */
 	readonly memoryWholeSeconds: boolean;
-	/** A hash map's SetAsync tells whether it created its key; false: it always answers true. */
+	/** A hash map's SetAsync tells whether it created its key; false: it always answers true. [guess] */
 	readonly memorySetTellsCreation: boolean;
-	/** Runs of a hash map's transform before `UpdateConflict`. */
+	/** Runs of a hash map's transform before `UpdateConflict`. [guess] */
 	readonly memoryUpdateAttempts: number;
-	/** An error in a hash map's transform is the call's error; false: the update is cancelled. */
+	/** An error in a hash map's transform is the call's error; false: the update is cancelled. [live] */
 	readonly memoryTransformErrorRaises: boolean;
-	/** An update of a key written within 2 s to live for 1 s fails with `InternalError`. */
+	/** An update of a key written within 2 s to live for 1 s fails with `InternalError`. [guess] */
 	readonly memoryShortLivedUpdateFails: boolean;
-	/** A web request over the limit fails, or stalls for 30 s. */
+	/** A web request over the limit fails, or stalls for 30 s. [harmless guess] */
 	readonly httpOverLimit: "error" | "stall";
-	/** The header names of web answers come in lower case; false: as the web server wrote them. */
+	/** The header names of web answers come in lower case; false: as the web server wrote them. [harmless guess] */
 	readonly httpLowerCaseHeaders: boolean;
 }
 
-/** The defaults: what the documentation says or, where it is silent, what makes more work for a library. */
+/** The defaults: what was measured or is documented or, where neither is, what makes more work for a library. */
 export const defaultSwitches: Switches = {
 	frames: true,
 	deferredSignals: true,

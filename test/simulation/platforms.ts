@@ -9,10 +9,16 @@ export const DOUBTS: { readonly [K in keyof Switches]?: ReadonlyArray<Switches[K
 	updateBase: ["newest", "newest", "newest", "newest", "newest", "newest", "newest", "older"],
 	cacheMissing: [false, true],
 	ownWritesUpdateCache: [true, true, false],
+	cachedReadYields: [true, false],
+	keyThroughput: ["error", "wait"],
+	budgetTicks: [false, true],
+	removalKeepsHour: [true, false],
+	receivedCountsDeliveries: [true, false],
+	memoryStaleSeconds: [0, 0, 0, 0.1],
+	memoryUpdateAttempts: [3, 1],
 	cancelReturnsStored: [false, true],
 	strictConflicts: ["measured", "measured", true, false],
 	createdTimeSurvivesRemoval: [true, false],
-	errorTexts: ["new", "old"],
 	handlerOrder: ["newestFirst", "oldestFirst"],
 	messageSentClock: ["cloud", "publisher"],
 	memoryWholeSeconds: [false, true],
@@ -40,6 +46,9 @@ export function drawRoblox(options: GameOptions): WorldOptions {
 		profile: switches.updateBase === "older" ? "fast" : speedOf(options.profile, random),
 	};
 }
+
+/** What the original libraries need: they never get past a version that is older than their own write. */
+export const FOR_ORIGINALS: Partial<Switches> = { updateBase: "newest", ownWritesUpdateCache: true };
 
 /** A world whose trace says first which Roblox it is. */
 export function newWorld(options: WorldOptions): World {

@@ -12,7 +12,7 @@ import { Alarm, Judge } from "./judge";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
-import { drawRoblox, newWorld } from "../platforms";
+import { drawRoblox, FOR_ORIGINALS, newWorld } from "../platforms";
 
 /**
  * An alarm stands if the original is free of it with other latencies too, and with a little less luck. The drop-in's saves may
@@ -71,12 +71,11 @@ export interface Comparison {
 
 /** Plays a program on its original, and on `candidate`. */
 export function compare(program: Program, seed: number, boot: Boot, candidate = dropInOf(program)): Comparison {
-	// The originals never get past a version that is older than their own write.
 	const roblox = drawRoblox({
 		seed,
 		profile: program.profile,
 		maxSeconds: 10_000,
-		switches: { updateBase: "newest" },
+		switches: FOR_ORIGINALS,
 	});
 	const original = play(program, originalOf(program, boot), roblox);
 	const dropIn = play(program, candidate, roblox, original.times);

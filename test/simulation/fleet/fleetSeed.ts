@@ -8,7 +8,7 @@ import { SeedReport } from "../runSeed";
 import { Library, Session, STORE } from "./games";
 import { Judge } from "./judge";
 import { Kind, Member, startMember } from "./member";
-import { drawWorld } from "../platforms";
+import { drawWorld, FOR_ORIGINALS } from "../platforms";
 
 /** What a long search has to come by. */
 export const RARE_STATES = [
@@ -199,7 +199,7 @@ export function playFleet(seed: number, boot: Boot): SeedReport {
 		seed,
 		profile: random.chance(0.5) ? "fast" : "live",
 		maxSeconds: 3000,
-		switches: { updateBase: "newest" },
+		switches: FOR_ORIGINALS,
 	});
 	const judge = new Judge(world, KEYS);
 	const isCalm = random.chance(0.2);

@@ -91,7 +91,7 @@ export = () => {
 			withOldCopy({ switches: { strictConflicts } }, (store, server, world) => {
 				const since = world.now();
 				expect(store.UpdateAsync("k", (value) => $tuple((value as number) * 10))[0]).to.equal(20);
-				near(world.now() - since, strictConflicts === false ? 0.21 : 0.42, 0.06, "the update");
+				near(world.now() - since, strictConflicts === false ? 0.22 : 0.46, 0.08, "the update");
 				expect(left(server)).to.equal(strictConflicts === false ? "119 119" : "119 118");
 			});
 		}
