@@ -1,8 +1,13 @@
 import { RuleMutant } from "./mutant";
-import { onLostAnswers, seesRecord } from "./seam";
+import { onLostAnswers, onPlatforms, seesRecord } from "./seam";
 
-/** Rules 1.1 to 1.4: writes of one session. */
+/** Rules 0.4 and 1.1 to 1.4: writes of one session. */
 export const writes: ReadonlyArray<RuleMutant> = [
+	{
+		name: "an update that cancels is checked against the cache",
+		rules: ["0.4"],
+		breaks: onPlatforms((platform) => (platform.uncachedRead = { UseCache: true })),
+	},
 	{
 		name: "an older write of a session lands over a newer one",
 		rules: ["1.1"],

@@ -67,14 +67,14 @@ return function()
 		end,
 	}
 
-	local function expectCopies(send: (any) -> any)
+	local function expectCopies(send: (any) -> any, afterGap: string?)
 		local object = setmetatable({ name = "Rex" }, { __index = { legs = 4 } })
 		local arrived = send({ pet = object }).pet
 		expect(`{arrived.name} {arrived.legs} {getmetatable(arrived)}`).to.equal("Rex nil nil")
 		expect(send({ [7] = "Ann" })["7"]).to.equal("Ann")
 		expect(send({ [env.workspace] = 1 })["<Instance> (Workspace)"]).to.equal(1)
 		local mixed = send({ "axe", nil, "bow", size = 3 })
-		expect(`{mixed[1]} {mixed[3]} {mixed.size}`).to.equal("axe nil nil")
+		expect(`{mixed[1]} {mixed[3]} {mixed.size}`).to.equal(`axe {afterGap} nil`)
 		local bytes = buffer.fromstring("abc")
 		expect(send(bytes)).never.to.equal(bytes)
 		expect(buffer.tostring(send(bytes))).to.equal("abc")
@@ -103,11 +103,30 @@ return function()
 	for name, connect in BINDABLES do
 		it(`a bindable's {name} copies values, and keeps functions and instances`, function()
 			local send, part = connect(), env.Instance.new("Part")
-			expectCopies(send)
+			expectCopies(send, "bow")
 			expect(send(itself)).to.equal(itself)
 			expect(send(part)).to.equal(part)
 		end)
 	end
+
+	it("cuts a bindable's list at its gap, with the switch", function()
+		env = Cloud.new({ switches = { listGaps = "cut" } }):startServer().globals
+		expectCopies(BINDABLES.Fire())
+	end)
+
+	it("calls an instance's handlers newest first, or oldest first with the switch", function()
+		for order, wanted in { newestFirst = "21", oldestFirst = "12" } do
+			env = Cloud.new({ switches = { handlerOrder = order } }):startServer().globals
+			local event, ran = make("BindableEvent"), ""
+			for number = 1, 2 do
+				event.Event:Connect(function()
+					ran ..= number
+				end)
+			end
+			event:Fire()
+			expect(ran).to.equal(wanted)
+		end
+	end)
 
 	it("gives a spec nothing but the arguments of an event", function()
 		make("RemoteEvent"):FireClient(ann.player, "Rex")

@@ -54,7 +54,7 @@ class Teller extends Post {
 		this.start(() => this.deposit.run(profile, GUILD, 30));
 		server.leave(player);
 		this.waitUntilFree();
-		world.waitUntil(() => world.store(GUILDS).get(GUILD) !== undefined, 30);
+		world.waitUntil(() => world.store(GUILDS).get<StoredRecord>(GUILD)?.Meta.Escrow !== undefined, 30);
 		server.crash();
 	}
 

@@ -25,6 +25,17 @@ function startTwo() {
 
 export = () => {
 	describe("a cloud in a spec", () => {
+		it("resumes a run that only reads from the cache, although no timer is pending", () => {
+			const cloud = new Cloud();
+			const server = cloud.startServer({ scripts: false });
+			cloud.store("Coins").set("k", 1);
+			const read = () =>
+				server.run(() => server.game.GetService("DataStoreService").GetDataStore("Coins").GetAsync("k")[0]);
+			read();
+			cloud.wait(1);
+			expect(read()).to.equal(1);
+		});
+
 		it("lets players join, hop and leave, and shows what is stored", () => {
 			const { cloud, first, second } = startTwo();
 			const ann = first.server.join(1, "Ann");

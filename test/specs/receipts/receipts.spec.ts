@@ -212,7 +212,7 @@ export = () => {
 
 		it("is being saved: granted after that, so that neither write passes the other", () => {
 			openShop((shop, world, { profile }) => {
-				shop.fault({ op: "UpdateAsync", effect: "delay", seconds: 5, count: 1 });
+				shop.fault({ op: "UpdateAsync", effect: "delay", seconds: 4.5, count: 1 });
 				shop.set(profile, 30);
 				shop.server.spawn(() => profile.save());
 				const since = world.now();
