@@ -13,11 +13,34 @@ export interface Overlap {
 	readonly before: TraceCall;
 }
 
+/** The backend starts an update again only within so many seconds (rule 0.4). */
+const RESTART_SECONDS = 3;
+
+/** When each update began that goes on from a cancelled one, by way of a read and without a pause. Its hang counts from then. */
+function restartsIn(calls: ReadonlyArray<TraceCall>): ReadonlyMap<TraceCall, number> {
+	const beganAt = new Map<TraceCall, number>();
+	/** By server, store, key and moment: when the update began whose cancel or read was answered then. */
+	const steps = new Map<string, number>();
+	for (const call of calls) {
+		const { service, op, server, store, key, at, answeredAt, outcome } = call;
+		if (service !== "DataStore") continue;
+		const place = `${server} ${store} ${key}`;
+		const began = steps.get(`${place} ${op === "GetAsync" ? "cancel" : "read"} ${at}`);
+		if (op === "GetAsync" && began !== undefined) steps.set(`${place} read ${answeredAt}`, began);
+		if (op !== "UpdateAsync") continue;
+		if (began !== undefined && at - began <= RESTART_SECONDS) beganAt.set(call, began);
+		if (outcome === "cancelled" || outcome === "cached")
+			steps.set(`${place} cancel ${answeredAt}`, beganAt.get(call) ?? at);
+	}
+	return beganAt;
+}
+
 /** Every such write in a trace, in the order of the calls. What Baton keeps for itself, all with `CK`, does not count. */
 export function overlapsIn(calls: ReadonlyArray<TraceCall>): ReadonlyArray<Overlap> {
 	const overlaps = new Array<Overlap>();
 	/** By server, store and key: the writes that may still be under way. */
 	const open = new Map<string, ReadonlyArray<TraceCall>>();
+	const beganAt = restartsIn(calls);
 	for (const call of calls) {
 		const { service, op, server, store = "", key = "", at } = call;
 		if (service !== "DataStore" || op !== "UpdateAsync") continue;
@@ -26,7 +49,8 @@ export function overlapsIn(calls: ReadonlyArray<TraceCall>): ReadonlyArray<Overl
 		if (call.outcome === "failed" && call.answeredAt === undefined) continue;
 		const place = `${server} ${store} ${key}`;
 		const earlier = (open.get(place) ?? []).filter(
-			(before) => (before.answeredAt ?? math.huge) > at && at - before.at < HANGS_SECONDS,
+			(before) =>
+				(before.answeredAt ?? math.huge) > at && at - (beganAt.get(before) ?? before.at) < HANGS_SECONDS,
 		);
 		if (!earlier.isEmpty()) overlaps.push({ call, before: earlier[0] });
 		open.set(place, [...earlier, call]);
