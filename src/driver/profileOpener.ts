@@ -194,7 +194,10 @@ export class ProfileOpener<T extends object> {
 				continue;
 			}
 			const left = deadline - clock();
-			if (left <= 0 || session?.profile.active === true) return err(this.takenError(key)!);
+			// The profile of a player who has left is released in this frame, after the game's handlers.
+			const player = session?.profile.player;
+			const stays = session?.profile.active === true && (player === undefined || !this.parts.hasLeft(player));
+			if (left <= 0 || stays) return err(this.takenError(key)!);
 			slot.changes.wait(left);
 		}
 	}

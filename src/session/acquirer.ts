@@ -218,9 +218,9 @@ export class Acquirer<T extends object> {
 			},
 		});
 		const taken = clearing.run<R>((known) =>
-			pace.queueing((queueSeconds) => {
+			pace.queueing(() => {
 				const left = ownDeadline() - context.store.platform.clock();
-				const seconds = math.max(math.clamp(left, LAST_TRY_SECONDS, patience), queueSeconds);
+				const seconds = math.clamp(left, LAST_TRY_SECONDS, patience);
 				return attempt(known, { clearing, seconds, order });
 			}),
 		);
@@ -311,7 +311,8 @@ export class Acquirer<T extends object> {
 			got.entered = decision.entered;
 			return decision;
 		};
-		const answer = store.update(request.key, store.patient(seconds), asTransform(decide, request.userIds));
+		const isWanted = (): boolean => request.unwanted() === undefined;
+		const answer = pace.update(request.key, store.patient(seconds), asTransform(decide, request.userIds), isWanted);
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (report.write !== undefined || report.keep === "mine") {

@@ -1,12 +1,17 @@
+import { Answer, Transform } from "../backend/backend";
 import { Store } from "../backend/store";
 import { isKeyThrottled, LARGE_BYTES, READ_BYTES, WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { shapeOf } from "../record/shape";
+import { Result } from "../result";
+import { Waiter } from "../util/waiter";
 
 /** A record is measured after so many failed tries. An ordinary handoff is over by then. */
 const MEASURES_AFTER = 3;
 /** The share of a key's read throughput that one waiting load may use. */
 const READ_SHARE = 0.5;
+/** Seconds between two looks at an empty budget. */
+const POLL_SECONDS = 0.25;
 
 /** Lets one load wait out the throughput limit of its key, and its server's empty request budget. */
 export class LoadPace {
@@ -20,17 +25,42 @@ export class LoadPace {
 
 	public constructor(private readonly store: Store) {}
 
-	/**
-	 * Makes a try, or the pause after a failed one, and yields as that does. Its time does not count if the budget is empty. It
-	 * gets the seconds that it may then stay in Roblox's queue, where a second try would only line up behind it.
-	 */
-	public queueing<R>(step: (seconds: number) => R): R {
+	/** Makes a try, or the pause after a failed one, and yields as that does. Its time does not count if the budget is empty. */
+	public queueing<R>(step: () => R): R {
 		const { budget, platform } = this.store;
 		const wasEmpty = budget?.isEmpty() === true;
 		const began = platform.clock();
-		const result = step(wasEmpty ? WINDOW_SECONDS - this.queuedSeconds : 0);
+		const result = step();
 		if (wasEmpty) this.queuedSeconds = math.min(this.queuedSeconds + platform.clock() - began, WINDOW_SECONDS);
 		return result;
+	}
+
+	/**
+	 * As `Store.update`. While the budget is empty and the load is wanted, the `seconds` stand still: the update is in Roblox's
+	 * queue, where a second one would only line up behind it.
+	 */
+	public update<R>(
+		key: string,
+		seconds: number,
+		transform: Transform<R>,
+		isWanted: () => boolean,
+	): Result<Answer<R>> {
+		const { store } = this;
+		const { budget, platform } = store;
+		const spare = WINDOW_SECONDS - this.queuedSeconds;
+		if (budget?.isEmpty() !== true || spare <= 0) return store.update(key, seconds, transform);
+		const ended = new Waiter<undefined>(platform);
+		platform.task.spawn(() => {
+			const due = platform.clock() + seconds;
+			let queued = 0;
+			while (!ended.resolved && platform.clock() < due + (isWanted() ? queued : 0)) {
+				const since = platform.clock();
+				ended.wait(POLL_SECONDS);
+				if (budget.isEmpty()) queued += platform.clock() - since;
+			}
+			ended.resolve(undefined);
+		});
+		return store.update(key, math.max(seconds, spare), transform, ended);
 	}
 
 	public failed(why: BatonError): void {
