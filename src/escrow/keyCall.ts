@@ -18,7 +18,7 @@ export interface TrackedAsk extends Ask {
 
 /** What one call carries. */
 export interface Batch<A extends TrackedAsk> extends Pick<TurnRequest<A>, "asks" | "settled" | "archived"> {
-	/** After so many runs of its transform it cancels: each is a lost race, and slows the others. */
+	/** After so many runs that want to write it cancels: each is a lost race, and slows the others. */
 	readonly mostRuns: number;
 }
 
@@ -90,7 +90,7 @@ export class KeyCall<A extends TrackedAsk> {
 			// Its requests may be settled and forgotten by now, and would be granted again.
 			if (isOver) return {};
 			const run = this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now);
-			if (++runs > batch.mostRuns && run.write !== undefined) return { done: run.done, isCancelled: true };
+			if (run.write !== undefined && ++runs > batch.mostRuns) return { done: run.done, isCancelled: true };
 			for (const ask of run.done?.granted ?? [])
 				ask.grantedOn = math.max(ask.grantedOn ?? 0, run.done!.found.Seq);
 			return run;

@@ -5,6 +5,7 @@ import { FoundElsewhere } from "../legacy/importLegacy";
 import { isAmong } from "../record/inbox/messageIds";
 import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
 import { SendDecision, SendOutcome, SentMessage, sendTo } from "../record/inbox/sendTo";
+import { recordIn } from "../record/shape";
 import { StoredMessage, StoredRecord } from "../record/types";
 import { claimOf, ClearingContext } from "../recovery/context";
 import { findElsewhere } from "../recovery/elsewhere";
@@ -51,6 +52,13 @@ interface Sending {
 	/** Whether a try with it is at the store. */
 	isTried?: boolean;
 	readonly reply: Waiter<Result<Sent>>;
+}
+
+/** Whether one of the messages waits in the stored value, or was applied to it. Pure. */
+function holdsAny(value: unknown, messages: ReadonlyArray<SentMessage>): boolean {
+	const meta = recordIn(value)?.Meta;
+	const ids = [...(meta?.Inbox ?? []).map(({ Id }) => Id), ...(meta?.MessageIds ?? [])];
+	return messages.some(({ Id }) => isAmong(Id, ids));
 }
 
 /**
@@ -141,7 +149,8 @@ export class Outbox<T extends object> {
 			messages = messages.filter((_, place) => !sendings[place].reply.resolved);
 			sendings = sendings.filter(({ reply }) => !reply.resolved);
 			if (sendings.isEmpty()) return ok(STALE);
-			const tried = this.tryOnce(key, sendings, this.decision(key, messages, !isLast, elsewhere), () => isOver);
+			const decide = this.decision(key, messages, !isLast, elsewhere);
+			const tried = this.tryOnce(key, sendings, messages, decide, () => isOver);
 			if (!tried.success && tried.error.retryable !== false) mayLand = true;
 			if (!tried.success || tried.value.keep !== "elsewhere") return tried;
 			const found = findElsewhere(this.context, key, userId !== undefined ? [userId] : undefined);
@@ -183,21 +192,30 @@ export class Outbox<T extends object> {
 	private tryOnce(
 		key: string,
 		sendings: ReadonlyArray<Sending>,
+		messages: ReadonlyArray<SentMessage>,
 		decide: InboxWrite<SendDecision>["decide"],
 		isOver: () => boolean,
 	): Result<SendDecision | typeof STALE> {
 		let proposed: ReadonlyArray<Step> = [];
+		/** When the version was written that the last run has found. */
+		let foundAt = math.huge;
+		const takeBack = (): void => {
+			for (const step of proposed) step.doubts -= 1;
+			proposed = [];
+		};
 		for (const sending of sendings) sending.isTried = true;
 		const tried = writeInbox<SendDecision | typeof STALE>(this.context.store, {
 			key,
 			userId: sendings.mapFiltered(({ userId }) => userId)[0],
 			isStep: sendings.some(({ step }) => step !== undefined),
 			decide: (value, heldTime, keyInfo) => {
-				proposed = [];
 				// A late run must not put a message behind what its sender has sent since, or store one that is kept by now.
-				return isOver() || sendings.some(({ reply }) => reply.resolved)
-					? STALE
-					: decide(value, heldTime, keyInfo);
+				const isLate = isOver() || sendings.some(({ reply }) => reply.resolved);
+				// A newer version without the messages: the last run has lost its race, and its write can land no more.
+				if (!isLate && (keyInfo?.updatedTime ?? 0) > foundAt && !holdsAny(value, messages)) takeBack();
+				proposed = [];
+				foundAt = keyInfo?.updatedTime ?? math.huge;
+				return isLate ? STALE : decide(value, heldTime, keyInfo);
 			},
 			onProposed: () => {
 				proposed = sendings.mapFiltered(({ step }) => step);
@@ -206,7 +224,7 @@ export class Outbox<T extends object> {
 		});
 		for (const sending of sendings) sending.isTried = false;
 		const isRefused = !tried.success && (tried.error.retryable === false || isKeyThrottled(tried.error));
-		if (isRefused) for (const step of proposed) step.doubts -= 1;
+		if (isRefused) takeBack();
 		return tried;
 	}
 
