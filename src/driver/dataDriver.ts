@@ -92,7 +92,11 @@ export class DataDriver<T extends object> {
 		this.onSaved = parts.onSaved;
 		this.closeBy = (deadline) => parts.closeBy(deadline).success && !parts.context.trades.mayLand();
 		const { place } = parts.context.store;
-		if (!this.server.enter(place, this.closeBy)) {
+		const playing = (): Array<Profile<T>> =>
+			parts.slots
+				.sessions()
+				.mapFiltered(({ profile }) => (profile.active && profile.player !== undefined ? profile : undefined));
+		if (!this.server.enter(place, this.closeBy, playing)) {
 			error(
 				`Baton: this server has a DataDriver named "${place}" already; use that one, or another name or scope. ` +
 					`A store of Baton's ProfileStore or ProfileService counts too: replace it with the driver`,
@@ -111,9 +115,9 @@ export class DataDriver<T extends object> {
 	public attach(kernel: Kernel = this.server.sharedKernel()): void {
 		if (this.sessions !== undefined) error(`Baton: driver "${this.name}" is attached already`, 2);
 		// A game that is still starting cannot know that its server closes: then the driver is attached, and loads nothing.
-		if (this.parts.context.isClosing && !this.server.isClosing()) {
+		if (this.server.isClosing()) this.parts.context.isClosing = true;
+		else if (this.parts.context.isClosing)
 			error(`Baton: driver "${this.name}" is closed and cannot be attached`, 2);
-		}
 		this.kernel = kernel;
 		// Connections end with the script whose thread has made them.
 		inOwnThread(this.platform, () => {

@@ -18,7 +18,6 @@ import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
 import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
-import { awaitLeaving } from "./lastPlayers";
 import { DriverSettings } from "./options";
 import { MessageLink } from "./messageLink";
 import { OpenerParts, ProfileOpener } from "./profileOpener";
@@ -85,7 +84,7 @@ export class DriverParts<T extends object> {
 	public constructor(
 		public readonly settings: DriverSettings<T>,
 		platform: Platform,
-		private readonly server: ServerState,
+		server: ServerState,
 		jobId: string,
 		hears: PartsListener<T>,
 	) {
@@ -204,22 +203,13 @@ export class DriverParts<T extends object> {
 		this.acquirer.close();
 		this.follower?.close();
 		this.lockless.startClosing();
-		const staying = new Array<Session<T>>();
-		const release = (session: Session<T>): thread => platform.task.spawn(() => session.profile.release());
 		for (const slot of this.slots.all()) {
 			slot.unpark();
 			const { session } = slot;
 			if (session === undefined) continue;
-			const { active, player } = session.profile;
-			if (this.server.isClosing() && active && player !== undefined) staying.push(session);
-			else release(session);
+			platform.task.spawn(() => session.profile.release());
 			session.writes.queue.close();
 		}
-		awaitLeaving(
-			platform,
-			staying.map(({ profile }) => profile),
-		);
-		for (const session of staying) if (session.profile.active) release(session);
 		this.slots.waitUntilEmpty(deadline - CUT_SECONDS);
 		this.lockless.waitUntilEmpty(deadline - CUT_SECONDS);
 		for (const session of this.slots.sessions()) session.cut();

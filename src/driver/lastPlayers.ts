@@ -6,11 +6,16 @@ const QUIET_SECONDS = 1;
 const MOST_SECONDS = 3;
 const POLL_SECONDS = 0.05;
 
+/** The profile of a player. */
+export interface Playing {
+	readonly active: boolean;
+}
+
 /**
  * Yields while the players of a closing server leave, since the game's `PlayerRemoving` handlers may still edit these
  * profiles. Each leave releases its own at once.
  */
-export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<{ readonly active: boolean }>): void {
+export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<Playing>): void {
 	const latest = platform.clock() + MOST_SECONDS;
 	let quietAt = platform.clock() + QUIET_SECONDS;
 	let open = profiles;

@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
 import { Kernel, plainKernel } from "./kernel";
+import { awaitLeaving, Playing } from "./lastPlayers";
 
 /**
  * Closes a driver; yields until its profiles are released or `deadline` (on the platform's clock) has passed. Returns
@@ -15,6 +16,8 @@ interface Entry {
 	/** The store's name and scope; undefined if its records are this driver's alone. */
 	readonly place?: string;
 	readonly closeBy: CloseBy;
+	/** The profiles of its players. */
+	readonly playing: () => ReadonlyArray<Playing>;
 }
 
 /** Seconds that the shutdown may take: Roblox waits 30 s (DataModel:BindToClose), and the last answers need some. */
@@ -54,9 +57,9 @@ export class ServerState {
 	 * Enters the driver of a store; false when that store has one already. One that comes while the server closes is
 	 * closed.
 	 */
-	public enter(place: string | undefined, closeBy: CloseBy): boolean {
+	public enter(place: string | undefined, closeBy: CloseBy, playing: Entry["playing"] = () => []): boolean {
 		if (place !== undefined && this.drivers.some((other) => other.place === place)) return false;
-		this.drivers = [...this.drivers, { place, closeBy }];
+		this.drivers = [...this.drivers, { place, closeBy, playing }];
 		const { deadline } = this;
 		if (deadline !== undefined) this.platform.task.spawn(() => closeBy(deadline));
 		return true;
@@ -114,9 +117,14 @@ export class ServerState {
 	}
 
 	private closeAll(): void {
-		const deadline = this.platform.clock() + SHUTDOWN_SECONDS;
+		const began = this.platform.clock();
+		const deadline = began + SHUTDOWN_SECONDS;
 		this.deadline = deadline;
 		for (const handler of this.closingHandlers) handler();
+		// All stores stay open meanwhile, or a gift between a player and a shared key would lose one half.
+		const playing = new Array<Playing>();
+		for (const driver of this.drivers) for (const profile of driver.playing()) playing.push(profile);
+		awaitLeaving(this.platform, playing);
 		let closed = 0;
 		const { drivers } = this;
 		runAll(
@@ -124,7 +132,7 @@ export class ServerState {
 			drivers.map(({ closeBy }) => () => {
 				if (closeBy(deadline)) closed += 1;
 			}),
-			PATIENCE_SECONDS,
+			began + PATIENCE_SECONDS - this.platform.clock(),
 		);
 		// Presence protects what may still land, so its key goes last, and by itself where anything is unanswered.
 		for (const handoff of this.handoffs) handoff.close(!this.mayLand && closed === drivers.size());

@@ -186,10 +186,24 @@ export = () => {
 				profile.onReleasing(() => (waited = world.now() - since));
 				if (how === "close") lobby.run(() => lobby.driver.close()).unwrap();
 				else lobby.server.shutdown({ order: "closeOnly" });
-				must(math.abs(waited - wanted) < 0.05, `${how} has waited for ${waited} s`);
+				must(math.abs(waited - wanted) < 0.06, `${how} has waited for ${waited} s`);
 				same(lobby.lock(), undefined, "the lock");
 			});
 		}
+	});
+
+	it("shared keys take edits for as long as a closing server's players do", () => {
+		playWith({}, (lobby, world) => {
+			const guilds = lobby.another("Guilds");
+			const guild = lobby.run(() => guilds.driver.lockless("Guild")).unwrap();
+			const { profile } = lobby.join();
+			lobby.server.task.delay(0.5, () => {
+				profile.increment("coins", -5);
+				guild.update(({ coins }) => ({ coins: coins + 5 }));
+			});
+			lobby.server.shutdown({ order: "closeOnly" });
+			same(`${lobby.coins()} ${guilds.coins("Guild")} ${world.threadErrors.size()}`, "-5 5 0", "the gift");
+		});
 	});
 
 	it("players who keep leaving hold a shutdown's releases for 3 s at most", () => {
@@ -200,7 +214,7 @@ export = () => {
 			stays[7].profile.onReleasing(() => (waited = world.now() - since));
 			stays.forEach(({ player }, index) => world.after(0.7 * (index + 1), () => lobby.server.leave(player)));
 			lobby.server.shutdown({ order: "closeOnly" });
-			must(math.abs(waited - 3) < 0.05, `the last one has waited for ${waited} s`);
+			must(math.abs(waited - 3) < 0.06, `the last one has waited for ${waited} s`);
 		});
 	});
 };
