@@ -18,6 +18,8 @@ interface Known {
 	endedAt: number;
 	/** `UpdatedTime` of the newest version that the server has seen. */
 	newest: number;
+	/** The last version that a read has shown to be replaced. */
+	outdated?: string;
 }
 
 /**
@@ -40,7 +42,7 @@ export class CachedKeys {
 	public begin(key: string): EndRequest {
 		const began = this.clock();
 		this.tidy(began);
-		const known = this.keys.get(key) ?? { open: 0, count: 0, endedAt: -math.huge, newest: 0 };
+		const known: Known = this.keys.get(key) ?? { open: 0, count: 0, endedAt: -math.huge, newest: 0 };
 		this.keys.set(key, known);
 		const followsAnother = known.open > 0 || began - known.endedAt <= CACHE_SECONDS;
 		known.open += 1;
@@ -55,6 +57,15 @@ export class CachedKeys {
 			// Others' calls on this server fill the cache too. Only the answer can give that away.
 			return known.endedAt - began < LOCAL_SECONDS || time < known.newest;
 		};
+	}
+
+	/** A read has just found another version than this one. */
+	public noteOutdated(key: string, version: string | undefined): void {
+		this.keys.get(key)!.outdated = version;
+	}
+
+	public isOutdated(key: string, { Version }: KeyInfo): boolean {
+		return this.keys.get(key)?.outdated === Version;
 	}
 
 	private tidy(now: number): void {

@@ -99,10 +99,9 @@ class DataStoreBackend implements Backend {
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 		const call = this.call("the update", key);
 		const began = this.platform.clock();
-		const outdated = new Set<string>();
 		let newest: KeyValue | undefined;
 		for (let restarts = 0; restarts <= MOST_RESTARTS; restarts++) {
-			const sent = this.send(key, transform, outdated);
+			const sent = this.send(key, transform);
 			const version = sent.last?.found.info?.Version;
 			const isJustRead = newest !== undefined && newest.info?.Version === version;
 			if (!sent.isUnchecked || isJustRead) return this.answer(call, sent);
@@ -110,10 +109,10 @@ class DataStoreBackend implements Backend {
 			if (!read.success) return read;
 			newest = read.value;
 			if (newest.info?.Version === version) return this.answer(call, sent);
+			this.cached.noteOutdated(key, version);
 			const last = runOn(newest, transform);
 			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
 			if (this.platform.clock() - began > RESTART_SECONDS) break;
-			if (version !== undefined) outdated.add(version);
 		}
 		return err(storeError(call, "retryable", "it has met an outdated copy"));
 	}
@@ -177,8 +176,8 @@ class DataStoreBackend implements Backend {
 		return read;
 	}
 
-	/** Calls `UpdateAsync` once. The transform never gets one of the `outdated` versions first. */
-	private send<R>(key: string, transform: Transform<R>, outdated: ReadonlySet<string>): Sent<R> {
+	/** Calls `UpdateAsync` once. The transform does not get a version first that is known to be outdated. */
+	private send<R>(key: string, transform: Transform<R>): Sent<R> {
 		// A mock store is not Roblox's: it has no cache, and keeps all ids.
 		const isMock = this.traits?.isShared === false;
 		let last: Run<R> | undefined;
@@ -186,7 +185,7 @@ class DataStoreBackend implements Backend {
 		let mayHaveWritten = false as boolean;
 		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
 			runs += 1;
-			if (runs === 1 && storedInfo !== undefined && outdated.has(storedInfo.Version)) {
+			if (runs === 1 && storedInfo !== undefined && this.cached.isOutdated(key, storedInfo)) {
 				// Writing it back is bound to lose the race, and Roblox then hands over what is stored.
 				return $tuple(stored, storedInfo.GetUserIds(), storedInfo.GetMetadata());
 			}

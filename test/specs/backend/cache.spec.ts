@@ -194,6 +194,15 @@ export = () => {
 			same(world.store("Bank").get("k"), 3, "what is left");
 		}));
 
+	it("rule 0.4: the next update goes on where a slow one has stopped", () =>
+		withBank({ updateBase: "older" }, (bank, world) => {
+			bank.read("k", true);
+			world.store("Bank").set("k", 8);
+			world.faults.add({ service: "DataStore", effect: "delay", seconds: 4 });
+			failureOf(bank.update("k", withdraw));
+			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
+		}));
+
 	it("rule 0.4: an outdated copy that no read renews is passed by a write that loses its race", () =>
 		withBank({ updateCache: "off", updateBase: "older" }, (bank, world) => {
 			bank.read("k", true);
