@@ -154,7 +154,8 @@ export function playUnderStrain(world: World, strain: Strain, playSeconds: numbe
 export function playStrained(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("strained");
 	const strain = drawStrain(random);
-	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000 });
+	// Its bounds are for one slow call a write, and `older` takes three.
+	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000, switches: { updateBase: "newest" } });
 	const [fine, cause] = pcall(() => world.run(() => playUnderStrain(world, strain, random.between(0, 20))));
 	const drawn = [...(strain as object as Map<string, unknown>)].map(([name, value]) => `${name} ${value}`).sort();
 	return {
