@@ -1,4 +1,5 @@
 import { Transform } from "../backend/backend";
+import { LandedRun } from "../backend/landedRun";
 import { entryOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../record/entry";
 import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
@@ -108,8 +109,7 @@ function decide(
  */
 export function restore({ store, gate }: RepairContext, request: RestoreRequest): Result<Restored> {
 	const { key, snapshot, userIds, whenFree } = request;
-	/** What the last run that wanted to write has seen. Its answer may get lost. */
-	let written: Restored | undefined;
+	const written = new LandedRun<Restored>();
 	let isOver = false;
 	const result = whenFree((known) => {
 		const transform: Transform<Decision | undefined> = (value, info) => {
@@ -121,14 +121,14 @@ export function restore({ store, gate }: RepairContext, request: RestoreRequest)
 				(stored, heldTime) => decide(stored, heldTime, request, gate.rules, { ...known, keyInfo: info }),
 				userIds,
 			)(value, tags);
-			if (change.report.write !== undefined) written = change.report.restored;
+			if (change.report.write !== undefined) written.note(change.report.restored, info);
 			return change;
 		};
 		const answer = store.update(key, TRY_SECONDS, transform);
 		if (!answer.success) return answer;
 		const report = answer.value.report!;
 		if (report.keep !== undefined) return ok({ obstacle: report });
-		return ok({ through: report.restored.isRepeated ? (written ?? report.restored) : report.restored });
+		return ok({ through: report.restored.isRepeated ? (written.decided ?? report.restored) : report.restored });
 	});
 	isOver = true;
 	return result;

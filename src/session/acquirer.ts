@@ -1,4 +1,5 @@
 import { RecordInfo } from "../backend/backend";
+import { LandedRun } from "../backend/landedRun";
 import { requestBudgetOf } from "../backend/requestBudget";
 import { BatonError } from "../errors";
 import { HolderWatch } from "../handoff/holderWatch";
@@ -82,7 +83,7 @@ interface Wait<T extends object> {
 interface Got {
 	isTaken?: true;
 	/** What the last try that wrote has found. Its answer may be lost. */
-	entered?: Entered;
+	readonly entered: LandedRun<Entered>;
 }
 
 type Decision = AcquireDecision | { readonly write?: undefined; readonly keep: "superseded"; readonly asker: string };
@@ -115,7 +116,7 @@ export class Acquirer<T extends object> {
 	public acquire(request: LockRequest): Result<Acquisition> {
 		const { store } = this.context;
 		const pace = new LoadPace(store);
-		const got: Got = {};
+		const got: Got = { entered: new LandedRun() };
 		const taken = this.whenFree<StoredRecord>(
 			request,
 			(known, wait) => this.attempt(request, known, wait, pace, got),
@@ -308,7 +309,7 @@ export class Acquirer<T extends object> {
 			if (decision.write === undefined) return decision;
 			const asker = order?.laterAsker(decision.write);
 			if (asker !== undefined) return { keep: "superseded", asker };
-			got.entered = decision.entered;
+			got.entered.note(decision.entered, keyInfo);
 			return decision;
 		};
 		const isWanted = (): boolean => request.unwanted() === undefined;
@@ -316,7 +317,7 @@ export class Acquirer<T extends object> {
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (report.write !== undefined || report.keep === "mine") {
-			clearing.reportEntered(report.write !== undefined ? report.entered : got.entered!);
+			clearing.reportEntered(report.write !== undefined ? report.entered : got.entered.decided!);
 			return ok({ through: report.write ?? report.record });
 		}
 		// A give-back of this token has come first: nothing can be taken under it any more.

@@ -1,6 +1,6 @@
 import { escrow, transaction } from "../../../src";
 import { same } from "../assertions";
-import { playWith, recordOf, STORE } from "../game";
+import { Game, KEY, lockedRecord, playWith, recordOf, STORE } from "../game";
 
 export = () => {
 	it("an escrow takes an outdated copy that refuses for no lost race", () =>
@@ -53,5 +53,35 @@ export = () => {
 			world.waitUntil(() => sent.answer !== undefined);
 			same(sent.answer!.unwrap(), "committed", "the transaction");
 			same(lobby.warned("waits with its sender"), 1, "the warnings");
+		}));
+
+	it("a load whose answer is lost does not report a lock that only its outdated copy had", () =>
+		playWith({ profile: "near" }, (lobby, world) => {
+			world.store(STORE).set(KEY, lockedRecord(3));
+			world.wait(600);
+			lobby.join(8);
+			lobby.run(() => lobby.driver.peek(KEY)).unwrap();
+			world.store(STORE).set(KEY, recordOf(4));
+			lobby.fault({ key: KEY, effect: "loseAnswer", durableOnly: true, count: 1 });
+			same(lobby.join().profile.data.coins, 4, "the coins");
+			same(lobby.server.warnings.join(), "", "the warnings");
+		}));
+
+	it("a restore whose answer is lost returns what it has stored, not what it made of an outdated copy", () =>
+		playWith({ profile: "near", attach: false }, (lobby, world) => {
+			const other = new Game(world);
+			const [, gift] = [lobby, other].map((host) =>
+				host.run(() => host.driver.message<number>("gift", ({ coins }, more) => ({ coins: coins + more }))),
+			);
+			world.store(STORE).set(KEY, recordOf(0));
+			const before = world.cloudTime() + 1;
+			// Roblox keeps one version an hour.
+			world.wait(3600);
+			other.release(other.load()).unwrap();
+			lobby.run(() => lobby.driver.peek(KEY)).unwrap();
+			other.run(() => gift.send(KEY, 5)).unwrap();
+			lobby.fault({ key: KEY, effect: "loseAnswer", durableOnly: true, count: 1 });
+			const { coins } = lobby.run(() => lobby.driver.restoreAt(KEY, before)).unwrap();
+			same(`${coins} ${lobby.coins()}`, "5 5", "the coins, as returned and as stored");
 		}));
 };
