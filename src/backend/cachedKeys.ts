@@ -24,9 +24,9 @@ interface Known {
 
 /**
  * Ends a request. It gets the version that the request has found or written, if any, and tells whether that may be an
- * outdated copy.
+ * outdated copy. `busySeconds` of its time were spent in a transform.
  */
-export type EndRequest = (version?: KeyInfo) => boolean;
+export type EndRequest = (version?: KeyInfo, busySeconds?: number) => boolean;
 
 /**
  * Knows which keys of one data store Roblox may have cached on this server. `UpdateAsync` starts from that copy, and if its
@@ -48,14 +48,14 @@ export class CachedKeys {
 		known.open += 1;
 		known.count += 1;
 		const { count } = known;
-		return (version) => {
+		return (version, busySeconds = 0) => {
 			const time = version?.UpdatedTime ?? known.newest;
 			known.open -= 1;
 			known.endedAt = this.clock();
 			known.newest = math.max(known.newest, time);
 			if (followsAnother || known.count > count) return true;
 			// Others' calls on this server fill the cache too. Only the answer can give that away.
-			return known.endedAt - began < LOCAL_SECONDS || time < known.newest;
+			return known.endedAt - began - busySeconds < LOCAL_SECONDS || time < known.newest;
 		};
 	}
 

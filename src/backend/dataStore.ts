@@ -181,7 +181,7 @@ class DataStoreBackend implements Backend {
 		// A mock store is not Roblox's: it has no cache, and keeps all ids.
 		const isMock = this.traits?.isShared === false;
 		let last: Run<R> | undefined;
-		let runs = 0;
+		let [runs, busySeconds] = [0, 0];
 		let mayHaveWritten = false as boolean;
 		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
 			runs += 1;
@@ -190,7 +190,9 @@ class DataStoreBackend implements Backend {
 				return $tuple(stored, storedInfo.GetUserIds(), storedInfo.GetMetadata());
 			}
 			if (last?.change?.write !== undefined) mayHaveWritten = true;
+			const since = this.platform.clock();
 			last = runOn({ value: stored, info: storedInfo }, transform);
+			busySeconds += this.platform.clock() - since;
 			const { change } = last;
 			if (change?.write === undefined) return $tuple(undefined);
 			return $tuple(
@@ -203,7 +205,7 @@ class DataStoreBackend implements Backend {
 		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
 		// The answer is a copy, so a run of the transform that comes late cannot change it.
 		const written = answered && value !== undefined ? { value, info } : undefined;
-		const mayBeCached = ended(written?.info ?? last?.found.info) && !isMock && runs === 1;
+		const mayBeCached = ended(written?.info ?? last?.found.info, busySeconds) && !isMock && runs === 1;
 		return {
 			last,
 			mayHaveWritten,

@@ -168,6 +168,19 @@ export = () => {
 		});
 	}
 
+	it("rule 0.4: a transform that takes long does not hide that the game's own read was cached", () =>
+		withBank({}, (_bank, world, { platform }) => {
+			let busy = 0;
+			const slowed = { ...platform, shared: new Map(), clock: () => platform.clock() + busy };
+			platform.dataStores.GetDataStore("Bank").GetAsync("k");
+			world.store("Bank").set("k", 8);
+			const answer = dataStoreBackend({ platform: slowed, store: "Bank" }).update("k", (value, info) => {
+				busy += 0.05;
+				return withdraw(value, info);
+			});
+			same(answer.unwrap().report, 8, "what it has found");
+		}));
+
 	it("rule 0.4: a poll of a cached key costs one read", () =>
 		withBank({}, (bank, world) => {
 			bank.update("k", withdraw).unwrap();
