@@ -171,7 +171,7 @@ export = () => {
 	it("rule 0.4: a transform that takes long does not hide that the game's own read was cached", () =>
 		withBank({}, (_bank, world, { platform }) => {
 			let busy = 0;
-			const slowed = { ...platform, shared: new Map(), clock: () => platform.clock() + busy };
+			const slowed = { ...platform, shared: new Map<unknown, object>(), clock: () => platform.clock() + busy };
 			platform.dataStores.GetDataStore("Bank").GetAsync("k");
 			world.store("Bank").set("k", 8);
 			const answer = dataStoreBackend({ platform: slowed, store: "Bank" }).update("k", (value, info) => {
