@@ -137,7 +137,7 @@ function timeThrottledLoad(world: World, library: Library): number {
 /** Plays all steps with one library, at the speed `near`. Throws if a player is kicked, or a hop loses a change. */
 export function replay(library: Library, seed: number): Times {
 	const samples = new Map(STEPS.map((step) => [step, new Array<number>()]));
-	const note = (step: Step, seconds: number): void => void samples.get(step)!.push(seconds);
+	const note = (step: Step, seconds: number): number => samples.get(step)!.push(seconds);
 	simulate({ seed, profile: "near" }, (world) => {
 		const [host, other] = [library.open(world), library.open(world)];
 		world.wait(APART_SECONDS);

@@ -117,7 +117,7 @@ export class StoreHandle implements Store {
 		if (cached !== undefined && this.server.runner.alive) {
 			const [fine, writes] = pcall(() => run.startFrom(cached));
 			if (!fine) requests.refuse(this.server, call, tostring(writes));
-			if (!writes) {
+			if (writes === false) {
 				this.answerFromCache("UpdateAsync", key);
 				return cancelledOn(cached);
 			}
