@@ -1,4 +1,4 @@
-import { transaction } from "../../../src";
+import { trade, transaction } from "../../../src";
 import { Backend, Transform } from "../../../src/backend/backend";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Server } from "../../../kit/cloud/server";
@@ -205,6 +205,16 @@ export = () => {
 			server.task.wait(460);
 			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 			same(world.store("Bank").get("k"), 3, "what is left");
+		}));
+
+	it("rule 0.4: a trade that meets the version before its own prepare leaves no pointer without a journal", () =>
+		playWith({ switches: { updateBase: "older", updateCache: "off" } }, (host, world) => {
+			const [a, b] = [host.join(7).profile, host.join(8).profile];
+			world.wait(SETTLE_SECONDS);
+			host.run(() => trade(a, b, () => [{ coins: 1 }, { coins: 2 }])).unwrap();
+			host.server.shutdown();
+			const { cause, profile } = new Game(world).attach().arrive(7);
+			same(cause?.type ?? profile!.data.coins, 1, "the load");
 		}));
 
 	it("rule 0.4: the next update goes on where a slow one has stopped", () =>
