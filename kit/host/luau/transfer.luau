@@ -35,7 +35,8 @@ local function copy(value: any, filter: Filter, keepsGaps: boolean, open: { [any
 	open[value] = true
 	local result = {}
 	if rawget(value, 1) ~= nil then
-		-- A list's other keys are lost.
+		-- A list's other keys are lost. Made at its full length, it keeps that across a gap.
+		result = table.create(if keepsGaps then rawlen(value) else 0)
 		for index = 1, rawlen(value) do
 			local item = rawget(value, index)
 			if item == nil and not keepsGaps then
