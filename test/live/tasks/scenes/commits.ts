@@ -26,7 +26,7 @@ export const trade: Scene = {
 			timed(() => valueOf(baton.trade(seller, buyer, swap))),
 		);
 		link.tell("traded");
-		found.promise("After a trade, the other server reads", link.hear("stored"), "130, 70");
+		found.promise("After a trade, the other server reads these coins", link.hear("stored"), "130, 70");
 		for (const profile of [seller, buyer]) stage.leave(profile);
 	},
 	b: ({ link, players }) => {
@@ -63,7 +63,7 @@ export const transaction: Scene = {
 		const seconds = math.max(pay(stage, a), link.hear<number>("seconds"));
 		found.figure("Baton: the slower of two transactions on one key", seconds);
 		const stored = `${storedCoins(players, [a, b])}, ${storedCoins(guilds, ["transaction"])}`;
-		found.promise("After them, the payers and the key have", stored, "70, 70, 60");
+		found.promise("After them, the payers and the key have these coins", stored, "70, 70, 60");
 	},
 	b: (stage) => stage.link.tell("seconds", pay(stage, USERS.transaction.b)),
 };

@@ -41,7 +41,7 @@ export const start: Scene = {
 		);
 		found.fact("The two tasks are", link.hear("jobId") === game.JobId ? "one server" : "two servers");
 		const stored = [FIRST, SECOND].map((userId) => `${valueOf(players.peek(userId))?.coins}`);
-		found.promise("Both servers start, and store a player", stored.join(" and "), "2 and 3");
+		found.promise("Both servers start, and store a player with these coins", stored.join(" and "), "2 and 3");
 	},
 	b: (stage) => {
 		const profile = stage.join(SECOND);
@@ -77,7 +77,7 @@ export const roster: Scene = {
 		let keys = new Array<unknown>();
 		const readOverdue = () => (keys = ordered.GetSortedAsync(true, 100, undefined, os.time()).GetCurrentPage());
 		found.figure("An ordered store: a page", timed(readOverdue));
-		found.fact("A page of the roster up to now has", `${keys.size()} entries`);
+		found.fact("A page of the roster's overdue servers has", `${keys.size()} entries`);
 		ordered.RemoveAsync("probe");
 	},
 };
@@ -122,6 +122,6 @@ export const shutdown: Scene = {
 	a: (stage) => {
 		stage.shutDown();
 		const servers = listed(stage).gsub(" %(overdue%)", "")[0];
-		stage.found.promise("After a has closed and b has crashed, the roster lists", servers, "b");
+		stage.found.promise("After task a has closed and task b has crashed, the roster lists", servers, "b");
 	},
 };
