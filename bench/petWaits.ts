@@ -23,7 +23,7 @@ const SPREAD = ["median", "most"];
 export const petRows: ReadonlyArray<Row> = [
 	row("pets-hop", "A hop from a server that still has the player", SPREAD),
 	row("pets-all", `All ${FULL_SERVER} players of a server hop at once`, SPREAD),
-	row("pets-all-cost", "Data store updates for each of them, on both servers"),
+	row("pets-all-cost", "Data store updates and reads for each of them, on both servers"),
 	row("pets-trade", "A trade", SPREAD),
 ];
 
@@ -31,7 +31,7 @@ export const petRows: ReadonlyArray<Row> = [
 export interface Hops {
 	readonly waits: Spread;
 	readonly kicked: number;
-	/** Of both servers, for each player. */
+	/** Updates and reads of both servers, for each player. */
 	readonly updates: number;
 	/** How many requests failed, or had to queue for budget. */
 	readonly throttled: number;
@@ -79,8 +79,10 @@ export function measureHops(library: Library, players: number, apartSeconds: num
 			world.wait(apartSeconds);
 		}
 		world.waitUntil(() => waits.size() === players);
-		const filter = { service: "DataStore", op: "UpdateAsync", since } as const;
-		const updates = (world.trace.count(filter) - world.trace.count({ ...filter, outcome: "cached" })) / players;
+		const sent = world.trace
+			.select({ service: "DataStore", since })
+			.filter(({ op, outcome }) => (op === "UpdateAsync" || op === "GetAsync") && outcome !== "cached");
+		const updates = sent.size() / players;
 		return { waits: spreadOf(waits), kicked, updates, throttled: throttledSince(world, since) };
 	});
 }
