@@ -74,6 +74,8 @@ export class LifeWatch {
 	private emptyLooks = new Array<number>();
 	/** Whether the last read found no beat, trusted or not. */
 	private isEmpty = false;
+	/** Whether the last look without a beat was left out. */
+	private isSkipped = false;
 	private waiting: ReadonlyArray<() => void> = [];
 	/** Whether somebody waits for it. */
 	public isLooking = false;
@@ -223,8 +225,12 @@ export class LifeWatch {
 			};
 			return;
 		}
-		// A read that fails, or an old copy of the map, proves nothing: everything begins anew.
-		if (beat === "failed" || !presence.findsItself()) return this.doubt();
+		const own = beat === "failed" ? "doubtful" : presence.readItself();
+		// Reads may lag a moment behind this server's own beat, again and again. One such look is left out.
+		this.isSkipped = own === "behind" && !this.isSkipped;
+		if (this.isSkipped) return;
+		// A read that fails, or a copy of the map that stays old, proves nothing: everything begins anew.
+		if (own !== "current") return this.doubt();
 		const { death } = this;
 		if (findings.gone === undefined) this.emptyLooks = [];
 		if (this.emptyLooks.push(seenAt) > MOST_LOOKS) this.emptyLooks.shift();

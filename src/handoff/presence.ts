@@ -184,14 +184,20 @@ export class Presence {
 	 * of it: then it says nothing about other servers. Yields.
 	 */
 	public findsItself(): boolean {
+		return this.readItself() === "current";
+	}
+
+	/** The same, but tells a copy that is `behind`, and has an earlier beat of this server, from any other doubt. Yields. */
+	public readItself(): "current" | "behind" | "doubtful" {
 		const { epoch, answeredNumber } = this;
-		if (!this.isBeating()) return false;
+		if (!this.isBeating()) return "doubtful";
 		const own = this.numberOf(this.jobId);
 		// A beat under way may have put it there just now; its answer tells.
 		if (own !== answeredNumber) this.settle();
 		// Beats are answered and their key is gone: lost, whatever the next beat is told.
 		if (own === "none" && this.isBeating() && this.epoch === epoch) this.markLost();
-		return typeIs(own, "number") && own >= answeredNumber && this.epoch === epoch;
+		if (!typeIs(own, "number") || this.epoch !== epoch) return "doubtful";
+		return own >= answeredNumber ? "current" : "behind";
 	}
 
 	/** Whether a copy of an older release beats under this server's name as well. It may be missed. Yields. */
