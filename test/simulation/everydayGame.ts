@@ -8,6 +8,7 @@ import { Message } from "../../src/message/message";
 import { ownedTasks } from "../../src/platform/ownedTasks";
 import { Profile } from "../../src/session/profile";
 import { trade } from "../../src/transaction/trade";
+import { endFaults } from "./platforms";
 
 interface Coins {
 	readonly coins: number;
@@ -80,7 +81,7 @@ export class EverydayGame {
 			if (trouble !== "faults" && random.chance(0.06)) this.replaceServer();
 			else this.act(this.any(this.places), this.any(USERS));
 		}
-		world.faults.clear();
+		endFaults(world);
 		world.wait(QUIET_SECONDS);
 		if (trouble !== "crashes") this.judgeBoards("once things are quiet");
 		for (const place of this.places) this.judgeProfiles(place);

@@ -9,6 +9,7 @@ import { Game, guildOf, keyOf, Lobby, tokenOf } from "./lobby";
 import { hasWarned } from "./notices";
 import { Page } from "./page";
 import { Workload } from "./workload";
+import { endFaults } from "./platforms";
 
 /** How long a join may take to be answered once nothing goes wrong any more: the write that hangs, and a load's wait. */
 const ANSWER_SECONDS = 70;
@@ -34,7 +35,7 @@ const TX_SECONDS = 100;
 export function heal(world: World, rules: Game, workload: Workload, { users, guilds }: GameSize): void {
 	const { book, lobbies } = rules;
 	world.trace.note("world", "heals");
-	world.faults.clear();
+	endFaults(world);
 	const alive = lobbies.filter((lobby) => lobby.server.alive);
 	for (const { server } of alive) {
 		server.heal();

@@ -6,7 +6,7 @@ import { SideReport } from "../sideGame";
 import { drawSwitches } from "../weather";
 import { hasOpenRequest, problemsIn, soldSerials, statusOf } from "./audit";
 import { APIS, BANK, Bazaar, BazaarOptions, Guest, Order, SWORD_PRICE, Wallet } from "./bazaar";
-import { drawWorld } from "../platforms";
+import { drawWorld, endFaults } from "../platforms";
 
 const KEYS = [BANK, "Stall_1", "Stall_2"];
 const LOT_PRICE = 5;
@@ -204,7 +204,7 @@ class Fair {
 		const { world, options, users } = this;
 		this.isOver = true;
 		world.wait(this.random.between(0, 30));
-		world.faults.clear();
+		endFaults(world);
 		for (const [user, { guest }] of table.clone(this.seats)) this.leave(user, guest);
 		// Until the last freeze is over, and the last late write has landed.
 		world.wait(this.isCalm ? 30 : 260);

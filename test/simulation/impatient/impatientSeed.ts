@@ -9,7 +9,7 @@ import { audit } from "./audit";
 import { Crowd } from "./crowd";
 import { Ledger } from "./ledger";
 import { ABSENT, GUILD, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
-import { drawWorld } from "../platforms";
+import { drawWorld, endFaults } from "../platforms";
 
 const USERS = [...PLAYERS, ABSENT];
 /** By the seed and not by a draw, which would change the games that `found.spec.ts` keeps. */
@@ -64,7 +64,7 @@ function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> 
 			({ server, running }) => !server.alive || (running === 0 && !server.runner.paused && !server.closing),
 		);
 	world.trace.note("world", "heals");
-	world.faults.clear();
+	endFaults(world);
 	awaitThat("every call answers", ANSWER_SECONDS, isIdle);
 	for (const shop of crowd.shops) shop.click(() => shop.guild.save());
 	awaitThat("the guild is flushed", ANSWER_SECONDS, isIdle);

@@ -68,6 +68,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		"the write that takes a frozen server's lock lands late, after that server has marked the lock",
 	],
 	["main", [39010200], "after the loss of the map, a frozen server's expired lock gets 5 s (rule 3.2)"],
+	["main", [54000791], "a flush that only ever gets the version before the newest waits for as long as that lasts"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
