@@ -71,11 +71,13 @@ export interface Comparison {
 
 /** Plays a program on its original, and on `candidate`. */
 export function compare(program: Program, seed: number, boot: Boot, candidate = dropInOf(program)): Comparison {
+	// The judge knows a key whose quota is spent by its error.
+	const switches = { ...FOR_ORIGINALS, keyThroughput: "error" } as const;
 	const roblox = drawRoblox({
 		seed,
 		profile: program.profile,
 		maxSeconds: 10_000,
-		switches: FOR_ORIGINALS,
+		switches,
 	});
 	const original = play(program, originalOf(program, boot), roblox);
 	const dropIn = play(program, candidate, roblox, original.times);
