@@ -28,7 +28,7 @@ const { values, positionals } = readArguments(USAGE, args, {
 	thorough: { type: "boolean" },
 	search: { type: "boolean" },
 });
-const isRule = (word: string): boolean => /^(T\da?|[SEX]\d\d?|[1-9]\d?)(\.\d+)?$/.test(word);
+const isRule = (word: string): boolean => /^(T\da?|[SEX]\d\d?|\d\d?)(\.\d+)?$/.test(word);
 const seeds = values.search === true ? SEEDS : undefined;
 const workers = availableParallelism();
 
