@@ -130,13 +130,17 @@ export = () => {
 				const { profile } = here.join();
 				const answers = ["a", "b"].map((text) => here.start(() => here.letter.send(OTHER, text)));
 				const own = here.start(() => here.letter.send(USER, "c"));
+				here.server.platform.bindToClose(() => here.server.task.wait(5));
 				here.server.spawn(() => here.server.shutdown({ order: "closeOnly" }));
+				// Drivers stay open while the server waits for its players to leave.
+				answers.push(here.start(() => here.letter.send(OTHER, "e")));
+				there.world.waitUntil(() => !profile.active, 2);
 				const late = here.start(() => here.letter.send(OTHER, "d"));
 				there.world.waitUntil(() => !here.server.alive, 40);
 				expect(answers.every(({ answer }) => answer?.success === true)).to.equal(true);
 				expect(own.answer?.success).to.equal(true);
 				expect(late.answer?.success).to.equal(false);
-				expect(there.letters("Player_8")).to.equal("a b");
+				expect(there.letters("Player_8")).to.equal("a b e");
 				expect(profile.active).to.equal(false);
 				expect(there.join().profile.data.letters?.join()).to.equal("c");
 			});
