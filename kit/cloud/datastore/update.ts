@@ -154,6 +154,8 @@ export class UpdateRun {
 		}
 		const { value, userIds, metadata } = outcome.value;
 		if (value === undefined) return { base };
-		return { base, packed: this.handle.pack(value, userIds, metadata), userIds, metadata };
+		// From the cache, this runs in the caller's thread.
+		const packed = server.runner.uncounted(() => this.handle.pack(value, userIds, metadata));
+		return { base, packed, userIds, metadata };
 	}
 }
