@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 
 /** The arguments, the environment or a file cannot be used. The message says why, for a person. */
 export class UsageError extends Error {}
@@ -11,14 +11,29 @@ function encodingOf([first, second]: Buffer): string {
 	return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
 }
 
+/** Counts while it reads, since a pipe has no size. */
+function readBytes(path: string): Buffer {
+	const file = openSync(path, "r");
+	try {
+		const bytes = Buffer.allocUnsafe(MAX_FILE_MB * 1_000_000 + 1);
+		for (let size = 0; size < bytes.length;) {
+			const more = readSync(file, bytes, size, bytes.length - size, null);
+			if (more === 0) return bytes.subarray(0, size);
+			size += more;
+		}
+		throw new Error(`it has over ${MAX_FILE_MB} MB`);
+	} finally {
+		closeSync(file);
+	}
+}
+
 /**
  * The text of a file that a person has saved, with `\n` as its line end. Bytes of a legacy code page become U+FFFD: they do no
  * harm in a comment, and the caller refuses them in a value. Throws a `UsageError`.
  */
 export function readText(path: string): string {
 	try {
-		if (statSync(path).size > MAX_FILE_MB * 1_000_000) throw new Error(`it has over ${MAX_FILE_MB} MB`);
-		const bytes = readFileSync(path);
+		const bytes = readBytes(path);
 		const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
 		if (text.includes("\0"))
 			throw new Error("it is no text in one encoding. Save it as UTF-8, a workbook as CSV UTF-8");

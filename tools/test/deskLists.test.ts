@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { pathToFileURL } from "node:url";
+import { readRequest, type Request } from "../../server/src/cli/access.ts";
 import { changeWords } from "../../server/src/cli/changes.ts";
 import { readPlayers } from "../../server/src/cli/players.ts";
 import { readTime } from "../../server/src/cli/values.ts";
 import { requestChangeWords, shortLookWords } from "../../server/src/cli/words.ts";
 import { serverEnv } from "../../server/src/serverEnv.ts";
 import { newFile } from "../host/recordServer.ts";
-import { runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 
 /** `/` ends a line. */
@@ -23,6 +24,10 @@ function whoIn(lines: string, column?: string): string {
 	return readPlayers(listOf(lines), column)
 		.players.map(({ who }) => who)
 		.join();
+}
+
+function valuesOf(lines: string, columns = ["coins"], texts?: Array<string>): Array<unknown> {
+	return readPlayers(listOf(lines), undefined, columns, texts).players.flatMap(({ values }) => values);
 }
 
 function warningsOf(context: TestContext): () => string {
@@ -129,29 +134,100 @@ test("a list gives each player another value, and a doubtful one is refused", ()
 	assert.throws(() => readPlayers(listOf("7"), undefined, ["amount"]), /no column has the heading "amount"/);
 });
 
-test("a list over the limit is refused within a heap of 256 MB", async () => {
+test("a second heading is skipped if it is the same, and refused if not", () => {
+	assert.deepEqual(valuesOf("user id,coins,gems / 7,500,1 / User ID,Coins,Gems, / 8,900,3"), [500, 900]);
+	assert.deepEqual(valuesOf("key,item / A,key / KEY,item / B,item", ["item"]), ["key", "item"]);
+	for (const lines of [
+		"user id,coins,gems / 7,500,1 / user id,gems,coins / 8,3,900",
+		"user id,coins,note / 7,500,late / user id,coins / 8,1,500",
+		"user id,coins / 7,500 / coins,user id / 900,8",
+		"key,coins / A,sword / coins,key / bow,B",
+		"key,coins / A,sword / key,note,coins / B,late,bow",
+		"user id,coins / 7,sword / note,user id,coins / late,8,bow",
+		"user id;coins / 7;sword / user id,coins,note / 8,bow,late",
+	])
+		assert.throws(() => valuesOf(lines), /row 3.*other headings than row 1/, lines);
+	assert.throws(() => whoIn("user id / 7 / name,user id / Ann,8"), /row 3.*other headings than row 1/);
+});
+
+test("a cell that may have moved is refused, also if the surplus is empty", () => {
+	for (const lines of [
+		"user id,coins,note / 7,1,500, / 8,250,late",
+		"user id,coins,note, / 7,1,500,, / 8,250,late,",
+		"user id,note,coins / 7,ticket 1,500,",
+		"user id;note;coins;by / 7;late;3;500;",
+	])
+		assert.throws(() => valuesOf(lines), /row 2: .* more cells/, lines);
+	for (const lines of ["user id,note / 48,103,", "name,user id,note / Ann,2,7,"])
+		assert.throws(() => whoIn(lines), /row 2: .* more cells/, lines);
+	for (const lines of ["user id,coins,note / 7,1,500 / 8,250", "user id,coins,note,by / 7,1,500"])
+		assert.throws(() => valuesOf(lines), /row 2: "1,500" may be one number or two cells/, lines);
+	assert.deepEqual(valuesOf("user id,coins,gems / 7,1,500 / 8,250,"), [1, 250]);
+	assert.deepEqual(valuesOf("user id,coins,note / 7,500,late / 8,250"), [500, 250]);
+	assert.equal(whoIn("user id,note / 7,late,, / 8,,"), "7,8");
+});
+
+test("a column of amounts with units is sent only as the texts that were asked for", () => {
+	for (const cell of ["500 coins", "500coins", "1.5k gold", "-500 Münzen", "x5", "5x", "USD 5", "Coins: 5", "80 R$"])
+		assert.throws(() => valuesOf(`user id,coins / 7,${cell} / 8,1500 coins`), /row 2: .*--as-text "coins"/, cell);
+	for (const cell of ["Sword 2", "pet_12", "3fa2", "sword"])
+		assert.deepEqual(valuesOf(`user id,coins / 7,${cell} / 8,2 swords`), [cell, "2 swords"]);
+	assert.deepEqual(valuesOf("user id,Coins,count / 7,500 coins,1 / 8,007,2", ["coins", "count"], ["Coins"]), [
+		...["500 coins", 1],
+		...["007", 2],
+	]);
+	const read = (...flags: Array<string>) =>
+		readRequest(["send", "grant", "--from", "a", ...flags], () => ({ BATON_SERVER: "a", BATON_TOKEN: "b" }));
+	assert.deepEqual((read("--value-column", "coins", "--as-text", "Coins") as Request).textColumns, ["Coins"]);
+	assert.throws(() => read("--value-column", "coins", "--as-text", "gems"), /not "gems"/);
+});
+
+test("a number is sent as long as it is exact", () => {
+	assert.deepEqual(valuesOf("user id,coins / 7,2000000000000000 / 8,-9007199254740991"), [2e15, 1 - 2 ** 53]);
+	assert.throws(() => valuesOf("user id,coins / 7,9007199254740993"), /row 2: .*above 9007199254740991/);
+});
+
+/** The arguments of a Node with a heap of 256 MB that prints why it refuses each of the files that follow. */
+function refusing(): Array<string> {
 	const source = pathToFileURL(fromRoot("server", "src", "cli", "players.ts")).href;
-	const files = [
-		"1234567890\n".repeat(900_000),
-		"7\n".repeat(4_900_000),
-		"7,".repeat(4_900_000),
-		`id\n${"x\n".repeat(900_000)}`,
-		`user id,note\n7,"dupe\n${"1000000,a\n".repeat(950_000)}"`,
-	];
 	const script = `${newFile()}.mjs`;
 	writeFileSync(
 		script,
 		`import { readPlayers } from "${source}";
-		for (const file of process.argv.slice(2)) try { readPlayers(file); } catch ({ message }) { console.log(message); }`,
+		for (const file of process.argv.slice(2))
+			try { readPlayers(file); } catch ({ message }) { console.log(message.slice(file.length)); }`,
 	);
-	const { code, output } = await runNode([
-		"--max-old-space-size=256",
-		"--import",
-		"tsx",
-		script,
-		...files.map(listOf),
-	]);
-	assert.deepEqual([code, output.match(/has over|opens a quote/g)?.length], [0, files.length], output);
+	return ["--max-old-space-size=256", "--import", "tsx", script];
+}
+
+test("a list over a limit is refused for that within a heap of 256 MB", () => {
+	const cases = [
+		["1234567890\n".repeat(900_000), "it has over 100,000 rows"],
+		["7\n".repeat(4_900_000), "it has over a million lines"],
+		["7\n".repeat(5_000_001), "it has over 10 MB"],
+		["7,".repeat(4_900_000), "line 1 has over 50,000 characters"],
+		[`id\n${"x\n".repeat(900_000)}`, "it has over 100,000 rows"],
+		[`user id,note\n7,"dupe\n${"1000000,a\n".repeat(950_000)}"`, "row 2 opens a quote"],
+	] as const;
+	const files = cases.map(([text]) => listOf(text));
+	const { status, stdout, stderr } = spawnSync(process.execPath, [...refusing(), ...files], { encoding: "utf8" });
+	const reasons = stdout.trimEnd().split("\n");
+	assert.deepEqual([status, reasons.length], [0, cases.length], stdout + stderr);
+	for (const [at, [, reason]] of cases.entries()) assert.ok(reasons[at]!.includes(`: ${reason}`), reasons[at]);
+});
+
+test("a pipe is read only up to the limit", { skip: process.platform === "win32" }, () => {
+	const through = (source: string): string => {
+		const args = ["-c", `${source} | "$@" /dev/stdin`, "sh", process.execPath, ...refusing()];
+		const { status, stdout, stderr } = spawnSync("sh", args, { encoding: "utf8" });
+		assert.equal(status, 0, stderr);
+		return stdout + (stderr.includes("all was read") ? "all was read" : "");
+	};
+	assert.equal(
+		through("(yes 1234567890 | head -c 300000000 && echo all was read >&2)"),
+		" cannot be read: it has over 10 MB\n",
+	);
+	assert.match(through("(yes 1234567890 | head -n 20000; echo Ann)"), /^: row 20001: "Ann" is no user id/);
 });
 
 test("a preview shows the changed paths, and the first of each field", () => {

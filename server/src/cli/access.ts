@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { checkRecipient } from "../desk/arguments.js";
 import type { DeskOptions } from "../desk/types.js";
 import { UsageError } from "../input.js";
+import { nameOf } from "./layout.js";
 
 export const USAGE = `baton look <user id or key>                    shows what is stored; --fresh: its server saves first; --at <time>: as it was
 baton versions <user id or key>                lists the stored versions (--limit 20)
@@ -16,6 +17,7 @@ baton sweep                                    removes what crashed trades have 
   --column <heading>    its column with the user ids (user id)
   --value-column <heading>   its column with each player's value of the message
   --field-column <heading>   a column with one field of that value, named like the heading; may be repeated
+  --as-text <heading>   sends the cells of such a column as texts, also 500 coins or 007; may be repeated
   --out <file>          write the result of each row there, as CSV
   --id <text>           makes a send or restore count once
   --to <handler|driver> handler: for a game with ProfileStore's or ProfileService's API (driver); or BATON_SEND_TO
@@ -48,6 +50,7 @@ export interface Request {
 	readonly column?: string;
 	readonly valueColumn?: string;
 	readonly fieldColumns?: ReadonlyArray<string>;
+	readonly textColumns?: ReadonlyArray<string>;
 	readonly undoDays?: number;
 	readonly out?: string;
 	readonly create?: boolean;
@@ -63,6 +66,7 @@ const ONLY_FOR: Readonly<Record<string, ReadonlyArray<string>>> = {
 	to: ["send", "reopen"],
 	"value-column": ["send"],
 	"field-column": ["send"],
+	"as-text": ["send"],
 	"undo-days": ["sweep"],
 	purge: ["erase"],
 	"abandon-transaction": ["restore"],
@@ -132,6 +136,7 @@ export function readRequest(
 				column: { type: "string" },
 				"value-column": { type: "string" },
 				"field-column": { type: "string", multiple: true },
+				"as-text": { type: "string", multiple: true },
 				"undo-days": { type: "string" },
 				to: { type: "string" },
 				out: { type: "string" },
@@ -168,11 +173,16 @@ export function readRequest(
 		"per-minute": perMinute,
 		"value-column": valueColumn,
 		"field-column": fieldColumns,
+		"as-text": textColumns,
 		"undo-days": undoDays,
 	} = values;
 	if (from === undefined && (column ?? out) !== undefined) throw new UsageError("--column and --out go with --from");
 	if (from === undefined && (valueColumn ?? fieldColumns) !== undefined)
 		throw new UsageError("--value-column and --field-column go with --from");
+	const sentColumns = [valueColumn ?? [], fieldColumns ?? []].flat().map(nameOf);
+	const unsent = textColumns?.find((name) => !sentColumns.includes(nameOf(name)));
+	if (unsent !== undefined)
+		throw new UsageError(`--as-text takes a heading that --value-column or --field-column names, not "${unsent}"`);
 	const sendTo = checkRecipient("--to or BATON_SEND_TO", values.to ?? (env.BATON_SEND_TO || undefined));
 	if (at !== undefined && values.fresh) throw new UsageError("--at and --fresh do not go together");
 	const requestsPerMinute = perMinute === undefined ? undefined : whole("--per-minute", perMinute);
@@ -195,6 +205,7 @@ export function readRequest(
 		column,
 		valueColumn,
 		fieldColumns,
+		textColumns,
 		undoDays: undoDays === undefined ? undefined : undoDays === "0" ? 0 : whole("--undo-days", undoDays),
 		out,
 		create,

@@ -180,7 +180,7 @@ export async function planBulk(action: Action, request: Request, from: string): 
 	if (out !== undefined && [from, access.auditLog || AUDIT_FILE].some((path) => resolve(path) === resolve(out))) {
 		throw new UsageError(`--out would overwrite ${out}`);
 	}
-	const { players, column } = readPlayers(from, request.column, action.columns);
+	const { players, column } = readPlayers(from, request.column, action.columns, request.textColumns);
 	const id = request.id ?? idOf(name, action, players);
 	const logged = await new AuditLog(access).done(name, id);
 	const firstRows = new Map<Player["who"], number>();

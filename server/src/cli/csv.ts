@@ -10,6 +10,8 @@ export type Delimiter = string | Array<string>;
 export interface Line {
 	readonly row: number;
 	readonly cells: ReadonlyArray<string>;
+	/** How many cells it has, with the empty ones at its end. */
+	readonly width: number;
 	/** As the file has it. */
 	readonly text: string;
 }
@@ -58,7 +60,7 @@ export function eachLine(text: string, delimiter: Delimiter, take: (line: Line) 
 	const onRecord = ({ record, raw }: { record: Array<string>; raw: string }): null => {
 		row += 1;
 		const cells = cellsOf(record);
-		if (cells.length > 0) take({ row, cells, text: raw.trimEnd() });
+		if (cells.length > 0) take({ row, cells, width: record.length, text: raw.trimEnd() });
 		return null;
 	};
 	try {

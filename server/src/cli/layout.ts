@@ -18,7 +18,7 @@ const DATE =
 	/\b\d{1,4}([-./])\d\d?\1\d{2,4}\b|\b(\d\d?\.? )?(jan|feb|mar|apr|may|jun|jul|aug|sept?|oct|nov|dec)(r?uary|ch|il|e|y|ust|[eo]m?ber)?\b/gi;
 /** Headings that may stand above players, and those that stand above other numbers. */
 const OF_PEOPLE = /user|player|roblox|account|member|name|nick|profile|^who$|^key$|^u?id$/;
-const OF_AMOUNTS =
+export const OF_AMOUNTS =
 	/\b(amount|coins|gems|gold|cash|money|robux|balance|price|gain|loss|value|score|count|time(stamp)?|date(time)?)s?\b/;
 /** A cell that names a user, whatever its heading says: a long number, also as a spreadsheet has it, a key or a link. */
 const NAMES_USER = /^'?\d(\D?\d){4,14}$|^\d\.\d+e\+?\d+$|^Player_\d+$|\/users\/\d/i;
@@ -35,6 +35,15 @@ export function nameOf(heading: string): string {
 		.normalize()
 		.toLowerCase()
 		.replace(/[\s_.:#-]/g, "");
+}
+
+/** Whether the column with this heading has keys of records, and not only user ids. */
+export function isOfKeys(heading = ""): boolean {
+	return nameOf(heading) === "key";
+}
+
+export function otherHeading(row: number): string {
+	return `has other headings than row ${row}. Put each table into a file of its own`;
 }
 
 function sampleOf(text: string, delimiter: Delimiter, rows = TITLE_ROWS): ReadonlyArray<Line> {
@@ -66,6 +75,12 @@ function rivalOf(text: string, { delimiter, heading, index }: Required<Layout>, 
 			NAMES_USER.test(cell.replace(DATE, "date").replace(/^\d+[.:]\d+$/, ""));
 		return cellsAt(at).some(isUser) || (countsRows && has(/\d{5}|^\d+$/));
 	});
+}
+
+/** Whether players stand below a row that could be a heading, and above row `end`. */
+function headsPlayers(text: string, { delimiter, heading, index }: Required<Layout>, end: number): boolean {
+	const isPlayer = (cell = ""): boolean => (isOfKeys(heading.cells[index]) ? cell !== "" : NUMERIC.test(cell));
+	return sampleOf(text, delimiter).some(({ row, cells }) => row > heading.row && row < end && isPlayer(cells[index]));
 }
 
 /** One column needs no heading. Rows of text above its first number are a title. */
@@ -109,7 +124,7 @@ export function layoutOf(text: string, column: string | undefined): Layout {
 		column === undefined
 			? HEADINGS.findIndex((known) => known.test(nameOf(cell)))
 			: [nameOf(column)].indexOf(nameOf(cell));
-	const [best, second] = DELIMITERS.flatMap((delimiter) =>
+	const [best, ...others] = DELIMITERS.flatMap((delimiter) =>
 		sampleOf(text, delimiter).flatMap((heading) => {
 			// A row with a number in it is one of data, whatever its other cells say.
 			const isData = heading.cells.some((cell) => USER_ID.test(cell) || BEGINS_WITH_ID.test(cell));
@@ -124,6 +139,9 @@ export function layoutOf(text: string, column: string | undefined): Layout {
 		return loneColumn(text);
 	}
 	const { heading, index, rank } = best;
+	const above = others.find((other) => other.rank === rank && headsPlayers(text, other, heading.row));
+	if (above !== undefined) throw new Error(`row ${heading.row} ${otherHeading(above.heading.row)}`);
+	const [second] = others;
 	const twin = second?.heading === heading && second.rank === rank ? heading.cells[second.index] : undefined;
 	const rival = twin ?? rivalOf(text, best, rank === 0);
 	if (rival === undefined) return best;

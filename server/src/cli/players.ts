@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { readText, UsageError } from "../input.js";
 import { checkSize, eachLine, type Line, openQuote, swallowsRows } from "./csv.js";
-import { BEGINS_WITH_ID, layoutOf, nameOf, NUMERIC, USER_ID } from "./layout.js";
+import { BEGINS_WITH_ID, isOfKeys, layoutOf, nameOf, NUMERIC, USER_ID } from "./layout.js";
+import { Table } from "./table.js";
 import { shortened } from "./terminal.js";
 import { ValueColumn } from "./valueColumn.js";
 
@@ -9,6 +10,8 @@ const MAX_ROWS = 100_000;
 /** How many bad rows an error names, and the characters of each. */
 const NAMED_ROWS = 10;
 const NAMED_LENGTH = 300;
+
+type Headings = ReadonlyArray<string>;
 
 /** One row of a file. `row` counts as a spreadsheet does. */
 export interface Player {
@@ -38,13 +41,21 @@ function whoIn({ cells }: Line, index: number, takesKeys: boolean): Player["who"
 	throw new Error(`"${cell}" is no ${takesKeys ? "key in UTF-8" : "user id"}`);
 }
 
-function playersIn(text: string, wanted: string | undefined, further: ReadonlyArray<string> | undefined): PlayerList {
+function playersIn(
+	text: string,
+	wanted: string | undefined,
+	further: Headings | undefined,
+	texts: Headings,
+): PlayerList {
 	checkSize(text);
-	const { delimiter, heading, index } = layoutOf(text, wanted);
+	const layout = layoutOf(text, wanted);
+	const { delimiter, heading, index } = layout;
 	const column = heading?.cells[index];
-	const width = heading?.cells.length ?? index + 1;
-	const takesKeys = nameOf(column ?? "") === "key";
-	const valueColumns = further?.map((name) => new ValueColumn(name, heading?.cells ?? []));
+	const takesKeys = isOfKeys(column);
+	const valueColumns = further?.map(
+		(name) => new ValueColumn(name, heading?.cells ?? [], texts.map(nameOf).includes(nameOf(name))),
+	);
+	const table = new Table(layout, valueColumns?.map((each) => each.index) ?? []);
 	const firsts = new Map<Player["who"], Player>();
 
 	/** Throws what is wrong with the row. */
@@ -55,8 +66,8 @@ function playersIn(text: string, wanted: string | undefined, further: ReadonlyAr
 			if (USER_ID.test(cell) || BEGINS_WITH_ID.test(cell)) throw new Error(`${cell} stands above the heading`);
 			return undefined;
 		}
-		if (cells.length > width) throw new Error(`"${cells.join()}" has more cells than there are headings`);
-		if (cell === column) return undefined;
+		if (table.isHeading(line)) return undefined;
+		table.check(line);
 		const who = whoIn(line, index, takesKeys);
 		if (valueColumns === undefined) return { row, who };
 		const player = { row, who, values: valueColumns.map((each) => each.read(line)) };
@@ -88,17 +99,18 @@ function playersIn(text: string, wanted: string | undefined, further: ReadonlyAr
 	if (refused > NAMED_ROWS) problems.push(`and ${refused - NAMED_ROWS} more rows`);
 	if (problems.length > 0) throw new Error(problems.join("; "));
 	if (players.length === 0) throw new Error("it names no player");
+	for (const whole of [table, ...(valueColumns ?? [])]) whole.finish();
 	return { players, column };
 }
 
 /**
- * The players of a CSV file. `column` is the heading of theirs, and `further` are those of columns with values. Throws a
- * `UsageError` that names the rows which are in doubt.
+ * The players of a CSV file. `column` is the heading of theirs, and `further` are those of columns with values. The cells
+ * of those among `texts` are taken as they stand. Throws a `UsageError` that names the rows which are in doubt.
  */
-export function readPlayers(path: string, column?: string, further?: ReadonlyArray<string>): PlayerList {
+export function readPlayers(path: string, column?: string, further?: Headings, texts: Headings = []): PlayerList {
 	const text = readText(path);
 	try {
-		return playersIn(text, column, further);
+		return playersIn(text, column, further, texts);
 	} catch (error) {
 		throw new UsageError(`${path}: ${(error as Error).message}. Nothing was written`);
 	}

@@ -1,28 +1,48 @@
 import { encodeArguments } from "../desk/arguments.js";
 import type { Line } from "./csv.js";
-import { nameOf } from "./layout.js";
+import { nameOf, OF_AMOUNTS } from "./layout.js";
 import { readJson } from "./values.js";
 
 /** The largest message, in bytes. */
 const MAX_BYTES = 4096;
 
-const PLAIN_NUMBER = /^-?(0|[1-9]\d{0,14})(\.\d+)?$/;
+const PLAIN_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 /** A thousand and five hundred in one country, and one and a half in another. */
 const TWO_READINGS = /^-?[1-9]\d{0,2}\.\d{3}$/;
 /** A number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
 const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
 const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i;
+/** One number, with the text before and after it. */
+const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(\P{Nd}*)$/u;
+/** What may stand before an amount. Other words make a name, such as "Sword 2". */
+const BEFORE_AMOUNT = /^(x|r|usd?|eur|gbp|rbx|about|approx|ca)?$/;
+
+/** Such as "500 coins", "x5" or "Robux: 80". */
+function isAmountWithUnit(cell: string): boolean {
+	const [, before] = AROUND_NUMBER.exec(cell) ?? [];
+	const word = before?.replace(/\P{L}/gu, "").toLowerCase();
+	return word !== undefined && (BEFORE_AMOUNT.test(word) || OF_AMOUNTS.test(word));
+}
+
+function textOf(cell: string): string {
+	if (cell === "") throw new Error("is empty");
+	if (cell.includes("\ufffd")) throw new Error("is not in UTF-8");
+	if (Buffer.byteLength(cell) > MAX_BYTES) throw new Error(`has over ${MAX_BYTES} bytes`);
+	return cell;
+}
 
 function valueOf(cell: string): unknown {
-	if (cell === "") throw new Error("is empty");
-	if (PLAIN_NUMBER.test(cell) && !TWO_READINGS.test(cell)) return Number(cell);
+	if (PLAIN_NUMBER.test(cell) && !TWO_READINGS.test(cell)) {
+		if (Math.abs(Number(cell)) <= Number.MAX_SAFE_INTEGER) return Number(cell);
+		throw new Error(
+			`has ${cell}, but a number above ${Number.MAX_SAFE_INTEGER} (16 digits) may be rounded. To send its digits as a text, use --as-text`,
+		);
+	}
 	if (FORMATTED_NUMBER.test(cell))
 		throw new Error(
 			`has "${cell}", which can be misread. Write a number without separators or signs of currency, as 1500 or 1.5`,
 		);
 	if (SPREADSHEET_ERROR.test(cell)) throw new Error(`has "${cell}", a formula or a missing value`);
-	if (cell.includes("\ufffd")) throw new Error("is not in UTF-8");
-	if (Buffer.byteLength(cell) > MAX_BYTES) throw new Error(`has over ${MAX_BYTES} bytes`);
 	// Spreadsheets write these in capitals.
 	if (/^(true|false)$/i.test(cell)) return cell.toLowerCase() === "true";
 	if (!/^[[{]/.test(cell)) return cell;
@@ -34,13 +54,15 @@ function valueOf(cell: string): unknown {
 
 /** A column that gives each player another value. All are of one type, so that "500 coins" or "n/a" is not sent as a text. */
 export class ValueColumn {
-	private readonly index: number;
+	public readonly index: number;
+	private hasOnlyUnits = true;
 	private first?: { readonly row: number; readonly value: unknown };
 
-	/** Throws unless exactly one of the `headings` is `name`. */
+	/** Throws unless exactly one of the `headings` is `name`. With `isText`, each cell is a text as it stands. */
 	public constructor(
 		private readonly name: string,
 		headings: ReadonlyArray<string>,
+		private readonly isText: boolean,
 	) {
 		const names = headings.map(nameOf);
 		this.index = names.indexOf(nameOf(name));
@@ -51,7 +73,10 @@ export class ValueColumn {
 	/** The value of a row. Throws if that is in doubt. */
 	public read({ row, cells }: Line): unknown {
 		try {
-			const value = valueOf(cells[this.index] ?? "");
+			const cell = textOf(cells[this.index] ?? "");
+			if (this.isText) return cell;
+			const value = valueOf(cell);
+			this.hasOnlyUnits &&= typeof value === "string" && isAmountWithUnit(value);
 			const first = (this.first ??= { row, value });
 			if (typeof value === typeof first.value) return value;
 			throw new Error(
@@ -60,5 +85,14 @@ export class ValueColumn {
 		} catch (error) {
 			throw new Error(`column "${this.name}" ${(error as Error).message}`);
 		}
+	}
+
+	/** Call it after the last row. Throws if the column as a whole is in doubt. */
+	public finish(): void {
+		if (this.first === undefined || !this.hasOnlyUnits) return;
+		const { row, value } = this.first;
+		throw new Error(
+			`row ${row}: column "${this.name}" has "${String(value)}", and only such amounts with units. Leave only the numbers, or add --as-text "${this.name}" to send texts`,
+		);
 	}
 }
