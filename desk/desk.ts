@@ -11,9 +11,9 @@ import {
 	Result,
 } from "../src/internal";
 import { DeskOptions, DeskStore } from "./deskStore";
-import { Erased, Eraser } from "./erase";
+import { Erased, ErasePreview, Eraser } from "./erase";
 import { toIso } from "./isoTime";
-import { haveSaved, Look, lookOf, lookUp } from "./look";
+import { haveSaved, Look, lookOf, lookUp, MessageName } from "./look";
 import { warnOfNewKey } from "./newKey";
 import { reopen, Reopened } from "./reopen";
 import { preview, putBack, recordAt, Restoration } from "./restore";
@@ -73,14 +73,14 @@ export class Desk {
 	}
 
 	/**
-	 * Tells what is stored. With `savesFirst`, the server that has the record saves it before that. Errors: `invalid_key`,
-	 * `roblox`.
+	 * Tells what is stored. With `savesFirst`, the server that has the record saves it before that. With `message`, also
+	 * whether the record has got that. Errors: `invalid_key`, `roblox`.
 	 */
-	public look(who: number | string, savesFirst = false): Result<Look> {
+	public look(who: number | string, savesFirst = false, message?: MessageName): Result<Look> {
 		const named = this.at.keys.of(who);
 		if (!named.success) return named;
 		const fresh = savesFirst ? haveSaved(this.at, named.value) : undefined;
-		const found = lookUp(this.at, named.value);
+		const found = lookUp(this.at, named.value, message);
 		return found.success ? ok({ ...found.value, fresh }) : found;
 	}
 
@@ -154,6 +154,11 @@ export class Desk {
 		return this.eraser.erase(userId, purges);
 	}
 
+	/** What {@link erase} would do, but for copies and a purge. */
+	public previewErase(userId: number): Result<ErasePreview> {
+		return this.eraser.preview(userId);
+	}
+
 	/** Removes what crashed trades and transactions have left and nothing needs. Errors: `unsupported`, `roblox`. */
 	public sweep(options: SweepOptions): Result<Swept> {
 		return sweep(this.at, options);
@@ -195,8 +200,8 @@ export class Desk {
 					? this.targetAt(key, unixSeconds, options)
 					: undoTarget(this.at, key, options.id);
 			if (target.success) return call(this.at, key, target.value);
-			// The restore itself may have taken the place of the version that it has put back.
-			const isGone = target.error.type === "not_found" && unixSeconds !== undefined && options.id !== undefined;
+			// The restore itself may have taken the place of the version that it has put back, or its trade may be swept.
+			const isGone = target.error.type !== "roblox" && unixSeconds !== undefined && options.id !== undefined;
 			const done = isGone ? doneBefore(this.at, key, options.id) : undefined;
 			return done !== undefined ? call(this.at, key, done) : target;
 		});

@@ -21,6 +21,7 @@ import {
 	RecordRules,
 	Result,
 	sharedBackend,
+	STOCK_STORE,
 	Store,
 	StoreClock,
 	StoredRecord,
@@ -74,6 +75,8 @@ export class DeskStore {
 	/** The same keys, with their values as they are stored. */
 	public readonly raw: PatientStore;
 	public readonly markerStore: PatientStore;
+	/** The shards of the stocks that these players buy from. */
+	public readonly stocks: PatientStore;
 	public readonly keys: Keys;
 	/** Tells game servers to look at a record. */
 	public readonly handoff: Handoff;
@@ -92,6 +95,13 @@ export class DeskStore {
 		this.store = new PatientStore(store, platform, this.translated(false), clock, scope);
 		this.markerStore = new PatientStore(MARKER_STORE, platform, backend({ platform, store: MARKER_STORE }), clock);
 		this.markers = new MarkerStore(this.markerStore);
+		this.stocks = new PatientStore(
+			STOCK_STORE,
+			platform,
+			backend({ platform, store: STOCK_STORE, scope }),
+			clock,
+			scope,
+		);
 		const keyOf = ({ UserId }: { readonly UserId: number }): string => key!.gsub("{UserId}", `${UserId}`)[0];
 		this.keys = new Keys(platform, { name: store, key: key !== undefined ? keyOf : undefined });
 		this.publisher = new Publisher(platform, publish);

@@ -8,22 +8,33 @@ import {
 	KeyPage,
 	listJournals,
 	ok,
+	recordIn,
 	Result,
 	SharedCall,
+	slotsOf,
 	Store,
 	StoreClock,
+	StoredRecord,
 	TAILS_NAME,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
+import { effectsOfErasing, EscrowEffects, withSerials } from "./escrowEffects";
+import { Look, lookOf } from "./look";
 import { PatientStore } from "./patientStore";
 
 /** What an erasure has done. The fields are described in `server/src/desk/types.ts`. */
-export interface Erased {
+export interface Erased extends EscrowEffects {
 	readonly records: ReadonlyArray<string>;
 	readonly copies: number;
 	readonly skipped: ReadonlyArray<string>;
 	readonly tailLeftOn?: string;
 	readonly purged?: unknown;
+}
+
+/** What an erasure would do. */
+export interface ErasePreview extends EscrowEffects {
+	readonly now: Look;
+	readonly records: ReadonlyArray<string>;
 }
 
 /** Erases users by the game's code. Erasures that run at once share their lists of journals. */
@@ -38,6 +49,22 @@ export class Eraser {
 		this.journals = new SharedCall(platform, () => listJournals(desk.store));
 	}
 
+	/** Writes nothing. Yields. Errors: those of {@link erase}. */
+	public preview(userId: number): Result<ErasePreview> {
+		const { desk } = this;
+		const { store, keys } = desk;
+		const key = keys.of(userId);
+		if (!key.success) return key;
+		const main = store.readRetried(key.value);
+		if (!main.success) return main;
+		const slots = slotsOf({ store, keys, retry: DEFAULT_RETRY, onRemoved: () => {} }, userId);
+		if (!slots.success) return slots;
+		const found = [...slots.value].sort(([a], [b]) => a < b);
+		if (main.value !== undefined) found.unshift([key.value, main.value]);
+		const effects = withSerials(desk, effectsOfErasing(found.mapFiltered(([, { value }]) => recordIn(value))));
+		return ok({ ...effects, now: lookOf(desk, key.value, main.value), records: found.map(([each]) => each) });
+	}
+
 	/** Yields. Errors: `invalid_key`, `unsupported`, `roblox`. */
 	public erase(userId: number, purges: boolean): Result<Erased> {
 		const { desk, spills } = this;
@@ -49,6 +76,7 @@ export class Eraser {
 		const time = desk.learnTime();
 		if (!time.success) return time;
 		let tailLeftOn: string | undefined;
+		const removed = new Array<StoredRecord>();
 		const context: EraseContext = {
 			store,
 			keys,
@@ -70,7 +98,9 @@ export class Eraser {
 				return ok(undefined);
 			},
 			onRemoved: (key, record) => {
-				if (record !== undefined) messenger.tellHolder(key, record);
+				if (record === undefined) return;
+				removed.push(record);
+				messenger.tellHolder(key, record);
 			},
 		};
 		const erased = erase(context, userId);
@@ -78,7 +108,14 @@ export class Eraser {
 		const purged = purges ? desk.store.retried(() => this.purge(userId)) : ok(undefined);
 		if (!purged.success) return purged;
 		const { records, copies, skipped } = erased.value;
-		return ok({ records, copies, skipped, tailLeftOn, purged: purged.value });
+		return ok({
+			...withSerials(desk, effectsOfErasing(removed)),
+			records,
+			copies,
+			skipped,
+			tailLeftOn,
+			purged: purged.value,
+		});
 	}
 
 	private purge(userId: number): Result<unknown> {

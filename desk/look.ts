@@ -26,7 +26,7 @@ import {
 	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore, LOCK_AGE } from "./deskStore";
-import { waitingUpdates } from "./globalUpdates";
+import { sentIds, waitingUpdates } from "./globalUpdates";
 import { answersIn, OpenRequest, openRequestsIn } from "./requests";
 import { isUnmoved } from "./unmoved";
 
@@ -88,6 +88,7 @@ export interface Look {
 	readonly metaTags?: object;
 	readonly requests?: ReadonlyArray<OpenRequest>;
 	readonly answers?: number;
+	readonly usedAt?: number;
 }
 
 export function holderOf(lock: StoredLock, wroteAt: number): Holder {
@@ -107,6 +108,22 @@ export function holderOf(lock: StoredLock, wroteAt: number): Holder {
 /** When a message was sent, and the id that its sender gave. Ids that Baton has made say nothing to anybody. Pure. */
 export function partsOfId(stored: string): Pick<WaitingMessage, "sentAt" | "id"> {
 	return { sentAt: tonumber(stored.match("^%d+")[0]) ?? 0, id: stored.match("^%d+=(.+)$")[0] as string | undefined };
+}
+
+/** A message's id, and whether the message is for a handler. */
+export interface MessageName {
+	readonly id: string;
+	readonly toHandler?: boolean;
+}
+
+/** When a stored value has got a message, if it remembers that. One that waits for a driver can still go to a handler. Pure. */
+export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number | undefined {
+	const shape = shapeOf(value);
+	if (shape.kind === "other") return undefined;
+	const meta = shape.kind === "nothing" ? shape.placeholder : shape.record.Meta;
+	const waiting = toHandler === true ? [] : (meta?.Inbox ?? []).map(({ Id }) => Id);
+	const ids = [...(meta?.MessageIds ?? []), ...waiting, ...sentIds((value ?? {}) as RawRecord)];
+	return ids.map(partsOfId).find((each) => each.id === id)?.sentAt;
 }
 
 /** A message in the form of the library. */
@@ -183,9 +200,10 @@ export function haveSaved({ store, handoff, platform, publisher }: DeskStore, ke
 }
 
 /** Tells what is stored under a key. Writes nothing. Yields. Errors: `roblox`. */
-export function lookUp(desk: DeskStore, key: string): Result<Look> {
+export function lookUp(desk: DeskStore, key: string, message?: MessageName): Result<Look> {
 	const found = desk.store.readRetried(key);
-	return found.success ? ok(lookOf(desk, key, found.value)) : found;
+	if (!found.success) return found;
+	return ok({ ...lookOf(desk, key, found.value), usedAt: message && usedAtIn(found.value?.value, message) });
 }
 
 /** Tells what was read under a key. Yields if that carries a trade or transaction. */

@@ -7,13 +7,15 @@ export interface OpenRequest {
 	readonly key: string;
 	readonly madeAt: number;
 	readonly order: unknown;
+	readonly shards?: number;
+	readonly serial?: number;
 }
 
 /** The open escrow requests in stored data, the oldest first; undefined if there are none. Pure. */
 export function openRequestsIn(stored: unknown): ReadonlyArray<OpenRequest> | undefined {
 	const requests = new Array<OpenRequest>();
-	for (const [id, { Name, Key, Order }] of pairs(requestsIn(stored) ?? {})) {
-		requests.push({ id, name: Name, key: Key, madeAt: timeOfRequest(id), order: Order });
+	for (const [id, { Name, Key, Order, Shards }] of pairs(requestsIn(stored) ?? {})) {
+		requests.push({ id, name: Name, key: Key, madeAt: timeOfRequest(id), order: Order, shards: Shards });
 	}
 	return requests.isEmpty() ? undefined : requests.sort((a, b) => a.id < b.id);
 }

@@ -19,6 +19,7 @@ import {
 	withTagsOf,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
+import { effectsOf, EscrowEffects, shardOf, withSerials } from "./escrowEffects";
 import { handledIds } from "./globalUpdates";
 import { toIso } from "./isoTime";
 import { Look, lookOf, metaTagsOf, partsOfId } from "./look";
@@ -38,7 +39,7 @@ export function recordAt(desk: DeskStore, key: string, unixSeconds: number, aban
 }
 
 /** What a restore does. The fields are described in `server/src/desk/types.ts`. */
-export interface Restoration {
+export interface Restoration extends EscrowEffects {
 	readonly key: string;
 	readonly data: unknown;
 	readonly versionAt: number;
@@ -97,7 +98,10 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 	const now = lookOf(desk, key, found.value);
 	const metaTags = metaTagsOf(withTagsOf(snapshot.record, current ?? snapshot.record));
 	const requests = openRequestsIn(snapshot.record.Data);
-	return ok({ ...restorationOf(key, snapshot, current, repeated), now, metaTags, requests });
+	const shard = shardOf(desk, key);
+	if (!shard.success) return shard;
+	const effects = repeated ? {} : withSerials(desk, effectsOf(current, snapshot.record, shard.value));
+	return ok({ ...restorationOf(key, snapshot, current, repeated), ...effects, now, metaTags, requests });
 }
 
 /**
@@ -108,6 +112,8 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restoration> {
 	const time = desk.learnTime();
 	if (!time.success) return time;
+	const shard = shardOf(desk, key);
+	if (!shard.success) return shard;
 	let taken: StoredLock | undefined;
 	let hasWritten = false as boolean;
 	const store = desk.guarded((written, value, change) => {
@@ -121,7 +127,8 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 		const problem = misfit(desk, key, snapshot, value);
 		if (problem !== undefined) return problem;
 		const { versionAt, takenBack } = restorationOf(key, snapshot, restored.replaced, false);
-		const result = { versionAt, takenBack, droppedTailOf: taken?.JobId };
+		const effects = effectsOf(restored.replaced, snapshot.record, shard.value);
+		const result = { ...effects, versionAt, takenBack, droppedTailOf: taken?.JobId };
 		const kept =
 			value !== undefined
 				? keepCopy(desk, key, id, restored.replaced ?? value, change.userIds, result)
@@ -138,7 +145,14 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 		const first = isRepeated ? firstResult(desk, key, id) : ok(undefined);
 		if (!first.success) return first;
 		const restoration = restorationOf(key, snapshot, replaced, isRepeated);
-		return ok({ ...restoration, id, droppedTailOf: taken?.JobId, first: first.value });
+		const effects = isRepeated ? {} : withSerials(desk, effectsOf(replaced, snapshot.record, shard.value));
+		return ok({
+			...restoration,
+			...effects,
+			id,
+			droppedTailOf: taken?.JobId,
+			first: first.value && withSerials(desk, first.value),
+		});
 	}
 	const landed = hasWritten ? ` The restore may be stored all the same: repeat it with the id "${id}".` : "";
 	const dropped = taken !== undefined ? ` What server ${taken.JobId} had not saved may be lost.` : "";

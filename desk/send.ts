@@ -1,7 +1,6 @@
 import { BatonError, err, isShared, ok, OpenMessage, Result, shapeOf } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { sentIds } from "./globalUpdates";
-import { holderOf, partsOfId } from "./look";
+import { holderOf, usedAtIn } from "./look";
 import { refusalOfNewKey } from "./newKey";
 
 export interface SendRequest {
@@ -27,9 +26,7 @@ export interface Sent {
 function found(key: string, value: unknown, id: string | undefined, now: number): Sent {
 	const shape = shapeOf(value);
 	const record = shape.kind === "record" ? shape.record : undefined;
-	const meta = shape.kind === "nothing" ? shape.placeholder : record?.Meta;
-	const ids = [...(meta?.MessageIds ?? []), ...(meta?.Inbox ?? []).map(({ Id }) => Id), ...sentIds(record ?? {})];
-	const usedAt = id !== undefined ? ids.map(partsOfId).find((each) => each.id === id)?.sentAt : undefined;
+	const usedAt = id !== undefined ? usedAtIn(value, { id }) : undefined;
 	const holder = record?.Lock !== undefined ? holderOf(record.Lock, record.Lock.Time) : undefined;
 	const isOnline = holder !== undefined && !holder.isForTransaction && holder.deadAt > now;
 	return {

@@ -1,5 +1,6 @@
 import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot, TRY_SECONDS } from "../src/internal";
 import { DeskStore } from "./deskStore";
+import { EscrowEffects } from "./escrowEffects";
 
 /** An undo is a restore, too. Its id is this, and the id of the restore that it takes back. */
 const UNDO = "undo:";
@@ -16,7 +17,7 @@ interface UndoCopy {
 }
 
 /** What a restore has done, for whoever repeats it. */
-export interface FirstResult {
+export interface FirstResult extends EscrowEffects {
 	readonly versionAt: number;
 	readonly takenBack: ReadonlyArray<string>;
 	readonly droppedTailOf?: string;
@@ -89,14 +90,17 @@ export function undoTarget(desk: DeskStore, key: string, wanted?: string): Resul
 	const current = store.readRetried(key);
 	if (!current.success) return current;
 	const ids = recordIn(current.value?.value)?.Meta.RestoreIds ?? [];
-	if (wanted !== undefined && !ids.includes(wanted)) return missing(`does not remember a restore "${wanted}"`);
-	if (ids.isEmpty()) return missing("has not been restored");
+	if (wanted === undefined && ids.isEmpty()) return missing("has not been restored");
 	const id = wanted ?? ids[0].gsub(`^${UNDO}`, "")[0];
+	const isUndone = ids.includes(UNDO + id);
+	if (!isUndone && !ids.includes(id)) return missing(`does not remember a restore "${id}"`);
 	const found = store.readRetried(copyKey(key, id));
 	if (!found.success) return found;
 	const value = found.value?.value;
 	const copy: Partial<UndoCopy> = typeIs(value, "table") ? value : {};
 	const record = copy.Key === key && copy.Id === id ? recordIn(copy.Record) : undefined;
+	if (record === undefined && isUndone)
+		return ok({ snapshot: { record: recordIn(current.value!.value)!, info: current.value!.info }, id: UNDO + id });
 	if (record === undefined)
 		return missing(
 			`has no copy from before restore "${id}": that replaced no record, was made in the game, or a sweep has removed the copy`,

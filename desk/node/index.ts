@@ -60,7 +60,8 @@ function begin({ url, cloud, store, scope, key, perMinute }: Opening): OpenDesk 
 
 function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments): Result<unknown> {
 	const { who, savesFirst, at, limit, message, value, id, isDry, perMinute } = args;
-	if (name === "look") return at !== undefined ? desk.lookAt(who, at) : desk.look(who, savesFirst);
+	const asked = id !== undefined ? { id, toHandler: args.to === "handler" } : undefined;
+	if (name === "look") return at !== undefined ? desk.lookAt(who, at) : desk.look(who, savesFirst, asked);
 	if (name === "versions") return desk.versions(who, limit);
 	if (name === "dataAt") return desk.dataAt(who, at!);
 	if (name === "send" && args.to === "handler") return desk.sendToHandler(who, message, value, id, args.create);
@@ -69,6 +70,7 @@ function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments)
 	if (name === "undo") return desk.undo(who, id);
 	if (name === "reopen") return desk.reopen(who, args.to === "handler");
 	if (name === "preview") return desk.preview(who, at, args);
+	if (name === "previewErase") return desk.previewErase(who as number);
 	if (name === "erase") return desk.erase(who as number, args.purge);
 	if (name !== "sweep") error(`there is no call ${name}`, 0);
 	pace.perMinute = perMinute ?? math.huge;

@@ -57,7 +57,10 @@ export function erase(context: EraseContext, who: number | string): Result<Erase
 	const erasure = new Erasure(context, typeIs(who, "number") ? who : keys.userOf(key));
 	const steps = [
 		() => erasure.removeMain(key),
-		() => (typeIs(who, "number") ? erasure.removeSlots(key, who) : ok(undefined)),
+		() =>
+			typeIs(who, "number")
+				? erasure.eachSlot(key, who, (slot, found) => erasure.remove(slot, found))
+				: ok(undefined),
 		() => erasure.searchJournals(),
 	];
 	for (const step of steps) {
@@ -66,6 +69,15 @@ export function erase(context: EraseContext, who: number | string): Result<Erase
 	}
 	const { records, copies, skipped, sawAllJournals } = erasure;
 	return ok({ records, copies, skipped, sawAllJournals });
+}
+
+/** What {@link erase} would remove of a user beside the record: the save slots, by key. Yields. Errors: as there. */
+export function slotsOf(context: EraseContext, userId: number): Result<ReadonlyMap<string, ReadRecord>> {
+	const named = context.keys.of(userId);
+	if (!named.success) return named;
+	const slots = new Map<string, ReadRecord>();
+	const done = new Erasure(context, userId).eachSlot(named.value, userId, (key, found) => ok(slots.set(key, found)));
+	return done.success ? ok(slots) : done;
 }
 
 /**
@@ -124,7 +136,11 @@ class Erasure implements Erased {
 	}
 
 	/** A slot's key begins as the user's key does, up to the end of the id. */
-	public removeSlots(mainKey: string, userId: number): Result<undefined> {
+	public eachSlot(
+		mainKey: string,
+		userId: number,
+		take: (key: string, found: ReadRecord) => Result<unknown>,
+	): Result<undefined> {
 		const [upToId] = mainKey.match(`^.*${math.abs(userId)}`);
 		const prefix = (upToId as string | undefined) ?? mainKey;
 		const listed = this.retried(() => listKeys(this.context.store, prefix));
@@ -141,8 +157,8 @@ class Erasure implements Erased {
 				this.skipped.push(key);
 				continue;
 			}
-			const removed = this.remove(key, found.value);
-			if (!removed.success) return removed;
+			const taken = take(key, found.value);
+			if (!taken.success) return taken;
 		}
 		return ok(undefined);
 	}
@@ -159,7 +175,7 @@ class Erasure implements Erased {
 		return ok(undefined);
 	}
 
-	private remove(key: string, found: ReadRecord | undefined): Result<undefined> {
+	public remove(key: string, found: ReadRecord | undefined): Result<undefined> {
 		const { store, beforeRemoval, onRemoved } = this.context;
 		const record = recordIn(found?.value);
 		const prepared = record !== undefined ? beforeRemoval?.(key, record) : undefined;

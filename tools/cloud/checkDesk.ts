@@ -8,8 +8,8 @@ import { startRecordServer, TOKEN } from "../host/recordServer.ts";
 import { type Finished, runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 import { buildServer } from "../release/serverPackage.ts";
-import { checkRequests } from "./checkRequests.ts";
-import { checkReruns, checkSwitched } from "./checkReruns.ts";
+import { checkEffects, checkRequests } from "./checkRequests.ts";
+import { checkBackup, checkReruns, checkSwitched } from "./checkReruns.ts";
 import { checkIncident, checkOddities } from "./checkSupport.ts";
 import { DeskScene } from "./deskScene.ts";
 import { EntriesDouble } from "./entriesDouble.ts";
@@ -87,6 +87,8 @@ export async function checkDesk(): Promise<void> {
 		await DeskScene.during(folder, checkReruns);
 		await DeskScene.during(folder, checkSwitched);
 		await DeskScene.during(folder, checkRequests);
+		await DeskScene.during(folder, checkEffects);
+		await DeskScene.during(folder, checkBackup);
 	} finally {
 		double.close();
 	}

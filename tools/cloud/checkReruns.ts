@@ -84,3 +84,56 @@ export async function checkSwitched(scene: DeskScene): Promise<void> {
 	assert.equal(code, 0, output);
 	assert.match(output, /Warning: "Guild_2" had no record/);
 }
+
+/** Runs each list again after a backup from before it was put back. The audit log knows every row as done. */
+export async function checkBackup(scene: DeskScene): Promise<void> {
+	// More than a send's preview samples.
+	const ids = await scene.exploit(52);
+	const tables = ["baton_records", "baton_versions"];
+	const backUp = () =>
+		scene.sql(
+			tables
+				.map((each) => `DROP TABLE IF EXISTS old_${each}; CREATE TABLE old_${each} AS SELECT * FROM ${each}`)
+				.join(";"),
+		);
+	const putBack = () =>
+		scene.sql(tables.map((each) => `DELETE FROM ${each}; INSERT INTO ${each} SELECT * FROM old_${each}`).join(";"));
+	const run = async (...args: Array<string>): Promise<string> => {
+		const { code, output } = await scene.baton(
+			...args,
+			"--from",
+			"list.csv",
+			"--out",
+			"out.csv",
+			"--id",
+			"x",
+			"--yes",
+		);
+		assert.equal(code, 0, output);
+		return output;
+	};
+	const list = (coins: number): void =>
+		scene.save("list.csv", `user id,coins\n${ids.map((id) => `${id},${coins}`).join("\n")}`);
+	const holds = async (pattern: RegExp): Promise<void> => {
+		for (const id of ids) assert.match(await scene.read(`Player_${id}`), pattern);
+	};
+	for (const [args, done] of [
+		[["restore", scene.before.toISOString()], /"coins":10,/],
+		[["undo"], /"coins":999999,/],
+		[["send", "grant", "--value-column", "coins"], /"Inbox":\[\{[^{]*"Value":2000000000000001\b[^{]*\}\]/],
+	] as const) {
+		await backUp();
+		list(500);
+		await run(...args);
+		await putBack();
+		list(2_000_000_000_000_001);
+		const again = await run(...args);
+		assert.match(again, /^52 to do; 52 done before by the audit log, but not by the record.*\n52 done\./m);
+		assert.doesNotMatch(again, /Warning/);
+		assert.match(await run(...args), /^52 done before\.\n52 repeated\./m);
+		await holds(done);
+	}
+	await scene.baton("sweep", "--undo-days", "0", "--yes");
+	for (const log of ["baton-audit.jsonl", "other.jsonl"])
+		assert.match(await run("undo", "--audit-log", log), /^52 repeated\./m);
+}

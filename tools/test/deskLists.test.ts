@@ -8,7 +8,7 @@ import { readRequest, type Request } from "../../server/src/cli/access.ts";
 import { changeWords } from "../../server/src/cli/changes.ts";
 import { readPlayers } from "../../server/src/cli/players.ts";
 import { readTime } from "../../server/src/cli/values.ts";
-import { requestChangeWords, shortLookWords } from "../../server/src/cli/words.ts";
+import { effectWords, shortLookWords } from "../../server/src/cli/words.ts";
 import { serverEnv } from "../../server/src/serverEnv.ts";
 import { newFile } from "../host/recordServer.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -279,12 +279,16 @@ test("the server reads .env, but leaves no database or token of its own for it",
 	assert.match(warnings[0]!, /BATON_DATABASE in .env is ignored, since baton.db exists/);
 });
 
-test("a preview names the open requests that a restore drops or brings back", () => {
+test("all requests and serials that a write touches are named", () => {
 	const request = (id: string) => ({ id, name: id, key: "Stall_7", madeAt: new Date(), order: { price: 30 } });
-	const lines = requestChangeWords(["kept", "newer"].map(request), ["kept", "older"].map(request));
+	const lines = effectWords({ droppedRequests: [request("newer")], reopenedRequests: [request("older")] });
 	assert.match(
 		lines.join("\n"),
 		/^.*dropped.*\n {2}newer on Stall_7 \{"price":30\}.*\n.*open again.*\n {2}older on .*$/,
 	);
-	assert.deepEqual(requestChangeWords([request("kept")], [request("kept")]), []);
+	assert.equal(effectWords({ droppedRequests: Array.from({ length: 30 }, (_, at) => request(`${at}`)) }).length, 31);
+	assert.deepEqual(effectWords({ repeatedSerials: { stock: "Crown", count: 2 } }), [
+		"The stock Crown will sell 2 serials a second time.",
+	]);
+	assert.deepEqual(effectWords({}), []);
 });

@@ -6,6 +6,7 @@ import {
 	type Desk,
 	DeskError,
 	type Erased,
+	type EscrowEffects,
 	type Look,
 	type Reopened,
 	type Restored,
@@ -22,7 +23,6 @@ import {
 	counted,
 	erasedWords,
 	lookWords,
-	requestChangeWords,
 	restoredWords,
 	sentWords,
 	shortLookWords,
@@ -43,8 +43,12 @@ export interface Preview {
 	/** Facts by which a file's rows are counted, such as "in the game". */
 	readonly notes: Lines;
 	readonly versionAt?: Date;
-	/** Of an erasure: whether there is a record. */
-	readonly isStored?: boolean;
+	/** Shown in full below the lines, also for each row of a file. */
+	readonly effects?: EscrowEffects;
+	/** Whether the record remembers the id, so that nothing changes. */
+	readonly isRepeated?: boolean;
+	/** Of an erasure: whether it finds no record. */
+	readonly isGone?: boolean;
 }
 
 export interface Done extends Report {
@@ -57,8 +61,8 @@ export interface Action {
 	title(whom: string): string;
 	/** The headings of a file's columns that give each player other values. */
 	readonly columns?: Lines;
-	/** Whether every run looks at the store, whatever the log says: a backup may have brought back what was removed. */
-	readonly asksStore?: boolean;
+	/** The note for a row that the audit log knows as done, and the store does not. */
+	readonly againNote?: string;
 	preview(target: Target, id: string | undefined): Promise<Preview>;
 	/** `versionAt` is that of the preview. */
 	run(target: Target, id: string | undefined, versionAt?: Date): Promise<Done>;
@@ -69,6 +73,9 @@ export interface Action {
 }
 
 const IN_GAME = "in the game, and will be kicked";
+const DONE_BEFORE = { lines: ["That was done before, so nothing changes."], notes: [], isRepeated: true } as const;
+const FORGOTTEN =
+	"done before by the audit log, but not by the record (a backup, an erasure or a very old id), so done again";
 
 /** The words for a message's value, and the value for a player. */
 function valuesOf({ valueColumn, fieldColumns = [] }: Request, words: Lines): [string, (target: Target) => unknown] {
@@ -122,9 +129,11 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	return {
 		title: (whom) => `Sends ${message!}${valueWords} to ${whom}`,
 		columns,
-		preview: async (target) => {
-			const look = await desk.look(target.who);
+		againNote: FORGOTTEN,
+		preview: async (target, messageId) => {
+			const look = await desk.look(target.who, { messageId });
 			const { key, kind, sharing } = look;
+			if (look.usedAt !== undefined) return { key, ...DONE_BEFORE };
 			checkSendable(look, toHandler);
 			const lines = own(valueOf(target));
 			const bare = request.from !== undefined && valueOf(target) === undefined ? ["without a value"] : [];
@@ -157,8 +166,8 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	};
 }
 
-function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, requests }: RestorePreview): Preview {
-	if (repeated) return { key, lines: ["That was done before, so nothing changes."], notes: ["done before"] };
+function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, ...effects }: RestorePreview): Preview {
+	if (repeated) return { key, ...DONE_BEFORE };
 	const isHeld = now.holder !== undefined;
 	const lines = [
 		`The version is of ${versionAt.toISOString()}, ${ago(versionAt)}.`,
@@ -166,7 +175,6 @@ function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, r
 		...(isDeepStrictEqual(now.metaTags, metaTags)
 			? []
 			: changeWords(now.metaTags ?? {}, metaTags ?? {}, "MetaTags")),
-		...requestChangeWords(now.requests, requests),
 		...takenBackWords(takenBack),
 		...(isHeld
 			? [
@@ -178,7 +186,7 @@ function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, r
 		...(isHeld ? [IN_GAME] : []),
 		...(takenBack.length > 0 ? ["lose purchases, trades or messages"] : []),
 	];
-	return { key, lines, notes, versionAt };
+	return { key, lines, notes, versionAt, effects };
 }
 
 function doneOf(restored: Restored): Done {
@@ -202,6 +210,7 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 	}
 	return {
 		title: (whom) => `Puts ${whom} back to the last version up to ${time.toISOString()}`,
+		againNote: FORGOTTEN,
 		recall: recallRestore,
 		changeSince: ({ args }) => {
 			const before = new Date(Math.round(args.at! * 1000));
@@ -220,6 +229,7 @@ export function undoing(desk: Desk, { from, id }: Request): Action {
 		throw new UsageError("undo --from needs the --id that the restore has printed");
 	return {
 		title: (whom) => `Undoes ${id === undefined ? "the last" : "a"} restore of ${whom}`,
+		againNote: FORGOTTEN,
 		recall: recallRestore,
 		preview: async ({ who }) => previewOf(await desk.previewUndo(who, id)),
 		run: async ({ who }) => doneOf(await desk.undo(who, id)),
@@ -245,7 +255,6 @@ function reopenedReport(value: Reopened): Report {
 export function reopening(desk: Desk, { access }: Request): Action {
 	return {
 		title: (whom) => `Lets ProfileStore and ProfileService into ${whom}`,
-		asksStore: true,
 		preview: async ({ who }) => {
 			const look = await desk.look(who);
 			const { key, kind, waiting, unfinished, holder } = look;
@@ -278,15 +287,20 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 	return {
 		title: (whom) =>
 			`Removes ${whom}, with save slots and copies${purge ? ", and for good from all stores and versions" : ""}`,
-		asksStore: true,
+		againNote: "erased before, and stored again by a backup or by new play",
 		preview: async ({ who }) => {
 			if (typeof who !== "number") throw new UsageError(`baton erase takes a user id, not "${who}"`);
-			const look = await desk.look(who);
+			const { now: look, records, ...effects } = await desk.previewErase(who);
+			const others = records.filter((key) => key !== look.key);
+			const lines = [
+				...shortLookWords({ ...look, requests: undefined }),
+				...(others.length > 0 ? [`These keys go, too: ${others.join(", ")}.`] : []),
+			];
 			const notes = [
 				...(look.kind === "nothing" ? ["without a record"] : []),
 				...(look.holder === undefined ? [] : [IN_GAME]),
 			];
-			return { key: look.key, lines: shortLookWords(look), notes, isStored: look.kind !== "nothing" };
+			return { key: look.key, lines, notes, effects, isGone: records.length === 0 };
 		},
 		run: async ({ who }, id) => {
 			const erased = await desk.erase(who as number, { purge, id });
@@ -294,6 +308,6 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 			const isNothing = records.length + copies + (purged?.records ?? 0) + (purged?.versions ?? 0) === 0;
 			return { status: isNothing ? "nothing" : "done", ...erasedReport(erased) };
 		},
-		recall: ({ result }) => erasedReport(result as Erased),
+		recall: ({ result }) => erasedReport(dated(result)),
 	};
 }

@@ -6,13 +6,13 @@ import pLimit from "p-limit";
 import { AUDIT_FILE, AuditLog, type Logged, placeOf } from "../desk/audit.js";
 import { printable } from "../desk/escape.js";
 import { CALLS_AT_ONCE } from "../desk/protocol.js";
-import { DeskError } from "../desk/types.js";
+import { DeskError, type EscrowEffects } from "../desk/types.js";
 import { UsageError } from "../input.js";
 import type { Request } from "./access.js";
 import type { Action, Done, Preview } from "./actions.js";
 import { type Player, readPlayers } from "./players.js";
 import { type Lines, type Plan, type Report, shortened, showProgress } from "./terminal.js";
-import { counted } from "./words.js";
+import { counted, effectNotes, effectWords } from "./words.js";
 
 /** Rows that the preview of a send reads. A send takes one read, so reading all would double its time on Open Cloud. */
 const SAMPLED_SENDS = 50;
@@ -28,12 +28,13 @@ const AGAIN =
 interface RowResult {
 	readonly status: Done["status"] | "duplicate" | "failed";
 	readonly detail: string;
-	readonly value?: object;
+	readonly value?: EscrowEffects & { readonly error?: object; readonly first?: object };
 }
 
 interface Row extends Player {
 	preview?: Preview;
-	/** What the audit log knows of an earlier run. */
+	/** What the audit log knows of an earlier run. It supplies words, and decides nothing: a backup may have undone that run. */
+	logged?: Logged;
 	earlier?: RowResult;
 	result?: RowResult;
 }
@@ -77,12 +78,12 @@ function tallyWords(counts: Record<string, number>): string {
 function previewWords(rows: ReadonlyArray<Row>): Lines {
 	const kinds: Partial<Record<RowResult["status"], string>> = {
 		failed: "cannot be done",
-		repeated: "done before",
 		duplicate: "named twice",
 	};
-	const notes = rows.flatMap(({ result, preview }) =>
-		result === undefined ? ["to do", ...(preview?.notes ?? [])] : [kinds[result.status]!],
-	);
+	const notes = rows.flatMap(({ result, preview }) => {
+		if (preview?.isRepeated === true) return ["done before"];
+		return result === undefined ? ["to do", ...(preview?.notes ?? [])] : [kinds[result.status]!];
+	});
 	const shown = (chosen: ReadonlyArray<Row>): Lines => [
 		...chosen
 			.slice(0, SHOWN_ROWS)
@@ -91,14 +92,19 @@ function previewWords(rows: ReadonlyArray<Row>): Lines {
 	];
 	// The oldest versions first: those are the surprises.
 	const planned = rows
-		.filter(({ preview }) => preview?.lines[0])
+		.filter(({ preview }) => preview?.lines[0] && preview.isRepeated !== true)
 		.sort((a, b) => Number(a.preview!.versionAt ?? 0) - Number(b.preview!.versionAt ?? 0));
+	const touched = rows.flatMap(({ row, who, preview }) => {
+		const lines = effectWords(preview?.effects ?? {});
+		return lines.map((line) => `  row ${row}, ${who}: ${line.trim()}`);
+	});
 	const unread = rows.filter(({ result, preview }) => (result ?? preview) === undefined).length;
 	return [
 		...shown(planned),
+		...touched,
 		...shown(rows.filter(({ result }) => result?.status === "failed")),
 		tallyWords(tally(notes)),
-		...(unread > 0 ? [`The records of the last ${counted(unread, "row")} are checked as they are sent to.`] : []),
+		...(unread > 0 ? [`The records of ${counted(unread, "more row")} are checked as they are sent to.`] : []),
 	];
 }
 
@@ -135,6 +141,8 @@ function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request)
 		);
 	}
 	lines.push(tallyWords(counts));
+	const touched = rows.flatMap(({ result }) => effectNotes(result!.value ?? {}));
+	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
 	if ("failed" in counts) lines.push("The same command tries the failed rows again, and does no row twice.");
 	if ("repeated" in counts && (words[0] === "send" || words[0] === "restore")) lines.push(AGAIN);
 	if (words[0] === "restore")
@@ -163,7 +171,7 @@ function repeatedResult(action: Action, logged: Logged | undefined): RowResult |
 	if (first === undefined) return undefined;
 	return {
 		status: "repeated",
-		detail: [`Done at ${logged!.time}.`, ...first.lines].join(" "),
+		detail: [`Done at ${logged!.time}.`, ...first.lines.map((line) => line.trim())].join(" "),
 		value: rowValue(first),
 	};
 }
@@ -171,6 +179,37 @@ function repeatedResult(action: Action, logged: Logged | undefined): RowResult |
 /** Without the player's data. Where the record has told of a first run, with the result of that. */
 function rowValue({ value }: Report): object {
 	return { ...value, ...(value as { first?: object }).first, data: undefined };
+}
+
+/** Asks the record of a row what the action would do. */
+async function previewRow(action: Action, row: Row, id: string): Promise<void> {
+	const { logged, earlier } = row;
+	const preview = await action.preview(row, id);
+	const { isRepeated = false, isGone = false, effects = {} } = preview;
+	const text = shortened(preview.lines.map((line) => line.trim()).join(" "), SHOWN_LENGTH);
+	const again = earlier === undefined || isRepeated || isGone ? undefined : action.againNote;
+	const notes = [...preview.notes, ...effectNotes(effects), ...(again === undefined ? [] : [again])];
+	row.preview = { ...preview, lines: [text], notes };
+	if (!isRepeated || earlier === undefined) return;
+	// A call that was itself repeated does not tell what the record has got.
+	const change =
+		"repeated" in logged!.result && logged!.result.repeated === true
+			? undefined
+			: action.changeSince?.(logged!, row);
+	if (change !== undefined) process.emitWarning(`row ${row.row} ${change}`, "BatonWarning");
+	// The log lacks the orders of escrow requests, which the store may still have.
+	if (effectNotes(earlier.value!).length === 0) row.result = earlier;
+}
+
+async function runRow(action: Action, row: Row, id: string): Promise<void> {
+	const done = await action.run(row, id, row.preview?.versionAt);
+	const result: RowResult = {
+		status: done.status,
+		detail: done.lines.map((line) => line.trim()).join(" "),
+		value: rowValue(done),
+	};
+	const isTold = done.status === "done" || result.value!.first !== undefined;
+	row.result = isTold ? result : (row.earlier ?? result);
 }
 
 /** Plans an action for all players of the file `from`. Writes nothing. */
@@ -189,32 +228,17 @@ export async function planBulk(action: Action, request: Request, from: string): 
 		if (first !== undefined) return { ...player, result: { status: "duplicate", detail: `See row ${first}.` } };
 		firstRows.set(player.who, player.row);
 		const done = logged.get(player.who);
-		const earlier = repeatedResult(action, done);
-		const change = earlier && action.changeSince?.(done!, player);
-		if (change !== undefined) process.emitWarning(`row ${player.row} ${change}`, "BatonWarning");
-		return action.asksStore === true ? { ...player, earlier } : { ...player, result: earlier };
+		return { ...player, logged: done, earlier: repeatedResult(action, done) };
 	});
-	await eachOpen(name === "send" ? rows.slice(0, SAMPLED_SENDS) : rows, async (row) => {
-		const preview = await action.preview(row, id);
-		const text = shortened(preview.lines.map((line) => line.trim()).join(" "), SHOWN_LENGTH);
-		const isBack = row.earlier !== undefined && preview.isStored === true;
-		const notes = [
-			...preview.notes,
-			...(isBack ? ["erased before, and stored again by a backup or by new play"] : []),
-		];
-		row.preview = { ...preview, lines: [text], notes };
-	});
+	const previewed = rows.filter(({ earlier }, at) => name !== "send" || at < SAMPLED_SENDS || earlier !== undefined);
+	await eachOpen(previewed, (row) => previewRow(action, row, id));
 	const whom = `${counted(firstRows.size, "player")} of ${from}${column === undefined ? "" : `, column "${column}"`} (${placeOf(access)})`;
 	return {
 		lines: [`${action.title(whom)}, once as "${id}".`, ...previewWords(rows)],
 		run: async () => {
 			// Fails now, and not after the writes, if a spreadsheet has the file open.
 			if (out !== undefined) appendFileSync(out, "");
-			await eachOpen(rows, async (row) => {
-				const done = await action.run(row, id, row.preview?.versionAt);
-				const result = { status: done.status, detail: done.lines.join(" "), value: rowValue(done) };
-				row.result = done.status === "nothing" ? (row.earlier ?? result) : result;
-			});
+			await eachOpen(rows, (row) => runRow(action, row, id));
 			return reportOf(rows, id, request);
 		},
 	};

@@ -8,7 +8,7 @@ import { type Action, erasing, reopening, restoring, sending, undoing } from "./
 import { planBulk } from "./bulk.js";
 import { type Lines, type Plan, type Report, showProgress } from "./terminal.js";
 import { readTime } from "./values.js";
-import { lookWords, sweptWords, versionWords } from "./words.js";
+import { effectWords, lookWords, sweptWords, versionWords } from "./words.js";
 
 /** The arguments of a command, which has `least` to `most`. `--from` stands for the first. */
 function wordsOf({ words: [name, ...given], from }: Request, least: number, most = least): Lines {
@@ -26,12 +26,12 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 	const who = idOrKey(first!);
 	// Under an id in any case: whoever does not know whether it was done can do it again.
 	const id = request.id ?? (name === "send" || name === "restore" ? randomUUID() : undefined);
-	const { key, lines, versionAt } = await action.preview({ who }, id);
+	const { key, lines, versionAt, effects = {} } = await action.preview({ who }, id);
 	// For a single erasure or reopening, the id only names the entry of the audit log.
 	const isOnce = request.id !== undefined && name !== "erase" && name !== "reopen";
 	const once = isOnce ? `, which counts once as "${request.id}"` : "";
 	return {
-		lines: [`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`, ...lines],
+		lines: [`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`, ...lines, ...effectWords(effects)],
 		run: () =>
 			action.run({ who }, id, versionAt).catch((error: unknown) => {
 				if (!(error instanceof DeskError) || error.type !== "unknown_outcome" || id === undefined) throw error;

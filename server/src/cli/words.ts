@@ -1,12 +1,14 @@
 import type {
 	Erased,
+	EscrowEffects,
 	Holder,
 	Look,
-	OpenRequest,
 	Recipient,
 	Restored,
 	Sent,
+	Serials,
 	Swept,
+	TouchedRequest,
 	Unfinished,
 	Version,
 	WaitingMessage,
@@ -82,8 +84,10 @@ function handlerWords({ forHandler = [] }: Look): Lines {
 	];
 }
 
-function requestWords({ name, key, order, madeAt }: OpenRequest, now: number): string {
-	return `  ${name}${key === name ? "" : ` on ${key}`} ${JSON.stringify(order)}, made ${ago(madeAt, now)}`;
+function requestWords({ name, key, order, serial, madeAt }: TouchedRequest, now: number): string {
+	// The audit log keeps no orders.
+	const what = `${name}${key === name ? "" : ` on ${key}`}${order === undefined ? "" : ` ${JSON.stringify(order)}`}`;
+	return `  ${what}, made ${ago(madeAt, now)}${serial === undefined ? "" : `, which was granted serial ${serial}`}`;
 }
 
 function escrowWords({ requests = [], answers }: Look, now: number): Lines {
@@ -182,17 +186,43 @@ export function takenBackWords(ids: ReadonlyArray<string>): Lines {
 	];
 }
 
-/** What a restore does to a player's open requests. */
-export function requestChangeWords(now: ReadonlyArray<OpenRequest> = [], then: ReadonlyArray<OpenRequest> = []): Lines {
-	const only = (these: typeof now, others: typeof now, title: string): Lines => {
-		const lacking = these.filter(({ id }) => !others.some((other) => other.id === id));
-		const lines = lacking.map((request) => requestWords(request, Date.now()));
-		return lines.length > 0 ? capped([title, ...lines], PREVIEW_LINES) : [];
-	};
+function serialWords({ stock, count, first, last, step }: Serials): string {
+	const range = count === 1 ? `${first!}` : `${first!} to ${last!}${step === 1 ? "" : `, in steps of ${step!}`}`;
+	return `The stock ${stock} will sell ${counted(count, "serial")} a second time${first === undefined ? "" : `: ${range}`}.`;
+}
+
+/** What a restore or an erasure does to escrows. Nothing is left out, since no other command shows it. */
+export function effectWords(effects: EscrowEffects): Lines {
+	const { droppedRequests = [], reopenedRequests = [], undoneGrants = [], repeatedSerials } = effects;
+	const listed = (title: string, requests: ReadonlyArray<TouchedRequest>): Lines =>
+		requests.length === 0 ? [] : [title, ...requests.map((request) => requestWords(request, Date.now()))];
 	return [
-		...only(now, then, "These open requests are dropped, though their keys may have served them:"),
-		...only(then, now, "These requests are open again. Each is refunded unless its key still knows a grant:"),
+		...listed(
+			"These open requests are dropped, though their keys may have served them and keep the payment:",
+			droppedRequests,
+		),
+		...listed(
+			"These requests are open again. Each is refunded unless its key still knows a grant:",
+			reopenedRequests,
+		),
+		...(undoneGrants.length > 0
+			? [
+					`The key loses what it got and gave for ${counted(undoneGrants.length, "granted request")}: ${undoneGrants.join(", ")}.`,
+				]
+			: []),
+		...(repeatedSerials === undefined ? [] : [serialWords(repeatedSerials)]),
 	];
+}
+
+/** The same in a few words each, by which the rows of a file are counted. */
+export function effectNotes(effects: EscrowEffects): Lines {
+	const notes: Record<keyof EscrowEffects, string> = {
+		droppedRequests: "with dropped escrow requests",
+		reopenedRequests: "with reopened escrow requests",
+		undoneGrants: "with undone grants of escrows",
+		repeatedSerials: "with repeated serials",
+	};
+	return Object.entries(notes).flatMap(([name, note]) => (name in effects ? [note] : []));
 }
 
 export function restoredWords({ id, repeated, first, ...now }: Restored): Lines {
@@ -203,17 +233,19 @@ export function restoredWords({ id, repeated, first, ...now }: Restored): Lines 
 		...before,
 		`Restored the version of ${versionAt.toISOString()}, as "${id}".`,
 		...takenBackWords(takenBack),
+		...effectWords(first ?? now),
 	];
 	if (droppedTailOf !== undefined)
 		lines.push(`Server ${droppedTailOf} did not answer. What it had not saved is lost, also to an undo.`);
 	return lines;
 }
 
-export function erasedWords({ records, copies, skipped, tailLeftOn, purged }: Erased): Lines {
+export function erasedWords({ records, copies, skipped, tailLeftOn, purged, ...effects }: Erased): Lines {
 	const lines = [
 		records.length === 0
 			? `No record was stored. ${CHECK_PLACE}`
 			: `Erased ${counted(records.length, "record")}: ${records.join(", ")}.`,
+		...effectWords(effects),
 	];
 	if (copies > 0) lines.push(`Erased ${counted(copies, "copy", "copies")} that crashed trades had left.`);
 	if (purged?.versions !== undefined)

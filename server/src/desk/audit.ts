@@ -50,6 +50,14 @@ function hasChanged({
 	return repeated !== true && records?.length !== 0 && (state ?? "reopened") === "reopened";
 }
 
+/** A result without the player's data, which the orders of escrow requests are, too. */
+function withoutData(result: object): object {
+	const text = JSON.stringify({ ...result, data: undefined }, (name, value: unknown) =>
+		name === "order" ? undefined : value,
+	);
+	return JSON.parse(text) as object;
+}
+
 /** The write-ahead log of a desk's writes, as JSON lines. It holds no player's data. */
 export class AuditLog {
 	private readonly path: string | undefined;
@@ -66,7 +74,7 @@ export class AuditLog {
 		this.append({ state: "begun", ...about });
 		try {
 			const result = await write();
-			this.append({ state: "done", ...about, result: { ...result, data: undefined } });
+			this.append({ state: "done", ...about, result: withoutData(result) });
 			return result;
 		} catch (error) {
 			const { type, message } = error as DeskError;
@@ -75,7 +83,7 @@ export class AuditLog {
 		}
 	}
 
-	/** For whom an action with this id is done, with the entry of the call that did it. */
+	/** For whom an action with this id was done, with the entry of the call that did it. A backup may have undone it since. */
 	public async done(action: string, id: string): Promise<ReadonlyMap<number | string | undefined, Logged>> {
 		const found = new Map<number | string | undefined, Logged>();
 		if (this.path === undefined || !existsSync(this.path)) return found;

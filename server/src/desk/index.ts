@@ -19,6 +19,7 @@ import {
 	type DeskOptions,
 	type Erased,
 	type EraseOptions,
+	type ErasePreview,
 	type Look,
 	type LookOptions,
 	type Outcome,
@@ -47,14 +48,14 @@ const SHARED_WARNING =
 
 type Raw = Record<string, unknown>;
 
-function withDatedRequests(raw: Raw): Raw {
-	return raw.requests === undefined ? raw : { ...raw, requests: (raw.requests as Array<Raw>).map(dated) };
+function checkUserId(userId: number): void {
+	if (typeof idOrKey(userId) !== "number") throw new DeskError("invalid_key", `${userId} is no user id`);
 }
 
 function lookOf(raw: Raw): Look {
 	const { holder, userIds = [], migrations = [], waiting = [] } = raw;
 	return dated({
-		...withDatedRequests(raw),
+		...raw,
 		userIds,
 		migrations,
 		holder: holder && dated(holder),
@@ -111,8 +112,15 @@ export class Desk {
 	 * Tells what is stored. Writes nothing. While the user plays, the stored data may be 7 minutes old: with `savesFirst`, the
 	 * user's server saves them first.
 	 */
-	public async look(who: number | string, { savesFirst, at }: LookOptions = {}): Promise<Look> {
-		return lookOf(await this.ask("look", { who, savesFirst, at: at === undefined ? undefined : seconds(at) }));
+	public async look(who: number | string, { savesFirst, at, messageId }: LookOptions = {}): Promise<Look> {
+		const args = {
+			who,
+			savesFirst,
+			at: at === undefined ? undefined : seconds(at),
+			id: messageId,
+			to: this.sendTo,
+		};
+		return lookOf(await this.ask("look", args));
 	}
 
 	/** Lists the stored versions, the newest first: the last write of every hour, for 30 days. Writes nothing. */
@@ -162,7 +170,7 @@ export class Desk {
 		time: Date,
 		{ id, abandonTransaction }: RestoreOptions = {},
 	): Promise<RestorePreview> {
-		return this.preview({ who, at: seconds(time), id, abandonTransaction });
+		return this.preview("preview", { who, at: seconds(time), id, abandonTransaction });
 	}
 
 	/** Puts back what a desk's restore has replaced: the last one, or that with this `id`. A second call changes nothing. */
@@ -172,7 +180,7 @@ export class Desk {
 
 	/** What {@link undo} would do. Writes nothing. */
 	public previewUndo(who: number | string, id?: string): Promise<RestorePreview> {
-		return this.preview({ who, id });
+		return this.preview("preview", { who, id });
 	}
 
 	/**
@@ -186,8 +194,14 @@ export class Desk {
 
 	/** Removes a user's record and save slots, and the copies that Baton keeps of them. A user who is in the game is kicked. */
 	public async erase(userId: number, { purge, id }: EraseOptions = {}): Promise<Outcome<Erased>> {
-		if (typeof idOrKey(userId) !== "number") throw new DeskError("invalid_key", `${userId} is no user id`);
-		return this.ask<Outcome<Erased>>("erase", { who: userId, purge, id });
+		checkUserId(userId);
+		return dated(await this.ask("erase", { who: userId, purge, id }));
+	}
+
+	/** What {@link erase} would do, but for the copies in journals and a purge. Writes nothing. */
+	public async previewErase(userId: number): Promise<ErasePreview> {
+		checkUserId(userId);
+		return this.preview("previewErase", { who: userId });
 	}
 
 	/** Removes what crashed trades and transactions have left and nothing needs. */
@@ -209,9 +223,9 @@ export class Desk {
 		return this.closed;
 	}
 
-	private async preview(args: Raw): Promise<RestorePreview> {
-		const raw = await this.ask("preview", args);
-		return dated({ ...withDatedRequests(raw), now: lookOf(raw.now as Raw) });
+	private async preview<T>(name: string, args: Raw): Promise<T> {
+		const raw = await this.ask(name, args);
+		return dated({ ...raw, now: lookOf(raw.now as Raw) });
 	}
 
 	private async ask<T extends object = Raw>(

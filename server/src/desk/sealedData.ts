@@ -11,8 +11,12 @@ const FIELDS_SEAL = `"${randomUUID()}":"`;
 /** The name and the `Kind` of the field that holds open escrow requests, as `src/record/openRequests.ts` has it. */
 const ENVELOPE = '"CKEscrow"';
 
-/** Paths of the game's data in a record, a journal, the copy for an undo, and a spill. The record server adds `value`. */
-const DATA_PATH = /^("value"\n)?(("Pending"\n|"Record"\n|"Entries"\n.*\n)?"Data"|"T"\n.*\n.*\n"P")$/s;
+/**
+ * Paths of the game's data in a record, a journal, the copy for an undo with the orders in its result, and a spill. The record
+ * server adds `value`.
+ */
+const DATA_PATH =
+	/^("value"\n)?(("Pending"\n|"Record"\n|"Entries"\n.*\n)?"Data"|"T"\n.*\n.*\n"P"|"Result"\n.*\n"order")$/s;
 const DEEPEST_PATH = 5;
 
 function sealed(opening: string, raw: string): string {
@@ -22,6 +26,9 @@ function sealed(opening: string, raw: string): string {
 function sealValue(raw: string): string {
 	return `${sealed(SEAL, raw)}}`;
 }
+
+/** The data of a stock's shard, as `src/escrow/shards.ts` has them. Luau has to count its serials, and cannot spoil these. */
+const SHARD = /^\{(\s*"(Sold|Shards)":\s*\d{1,9}\s*,?){1,2}\}$/;
 
 function isEnvelope({ name, value }: Member): boolean {
 	return name === ENVELOPE && membersOf(value).some((field) => field.name === '"Kind"' && field.value === ENVELOPE);
@@ -39,6 +46,7 @@ function sealEnvelope(envelope: string): string {
 
 /** Luau has to see a player's open requests. Otherwise each write would take away the fence that protects them (X19). */
 function sealData(raw: string): string {
+	if (SHARD.test(raw)) return raw;
 	const members = raw.includes(ENVELOPE) ? membersOf(raw) : [];
 	const envelope = members.find(isEnvelope);
 	if (envelope === undefined) return sealValue(raw);

@@ -49,6 +49,8 @@ export interface LookOptions {
 	readonly savesFirst?: boolean;
 	/** Shows the last version up to this moment. `writtenAt` is its own time, which may be long before. */
 	readonly at?: Date;
+	/** The id of a message, for `usedAt`. It does not go with `at`. */
+	readonly messageId?: string;
 }
 
 /** What is stored for a user, or under a key. */
@@ -82,6 +84,8 @@ export interface Look {
 	readonly requests?: ReadonlyArray<OpenRequest>;
 	/** Of a key that escrows have written: how many answers it holds for players who may not have them yet. */
 	readonly answers?: number;
+	/** When the record has got the message of the option `messageId`, if it remembers that. A send would then be `repeated`. */
+	readonly usedAt?: Date;
 }
 
 /** A payment that is taken, and neither answered nor refunded. The server that has the player, or gets it next, settles it. */
@@ -94,6 +98,35 @@ export interface OpenRequest {
 	readonly madeAt: Date;
 	/** What the game's `take` has returned. */
 	readonly order: unknown;
+	/** Of a stock: how many shards it has. */
+	readonly shards?: number;
+}
+
+/** An open request that a restore or an erasure drops or brings back. */
+export interface TouchedRequest extends OpenRequest {
+	/** What a stock has granted it, if the shard still holds that answer. */
+	readonly serial?: number;
+}
+
+/** Serials of one shard: from `first` to `last`, `step` apart. These three are missing if the stock's first shard is. */
+export interface Serials {
+	readonly stock: string;
+	readonly count: number;
+	readonly first?: number;
+	readonly last?: number;
+	readonly step?: number;
+}
+
+/** What a restore or an erasure does to escrows and stocks, whose other side it leaves as it is. No list is empty. */
+export interface EscrowEffects {
+	/** A player's open requests that go. Their keys keep what they have been paid, and nobody gets the goods. */
+	readonly droppedRequests?: ReadonlyArray<TouchedRequest>;
+	/** Those that are open again. Each is refunded unless its key still knows a grant. */
+	readonly reopenedRequests?: ReadonlyArray<TouchedRequest>;
+	/** Of a shared key: the ids of granted requests that its data lose, as far as it still holds their answers. */
+	readonly undoneGrants?: ReadonlyArray<string>;
+	/** Of a stock's shard: what it has sold, and sells again. */
+	readonly repeatedSerials?: Serials;
 }
 
 export interface HandlerMessage {
@@ -174,7 +207,7 @@ export interface RestoreOptions {
 }
 
 /** What a restore, or its undoing, does to a record. */
-export interface Restoration {
+export interface Restoration extends EscrowEffects {
 	readonly key: string;
 	readonly data: unknown;
 	/** The version's own time. It may be long before the moment that was asked for. */
@@ -199,7 +232,7 @@ export interface Restored extends Restoration {
 	/** The server whose lock was taken without its answer. What it had not saved is lost, also to `undo`. */
 	readonly droppedTailOf?: string;
 	/** If `repeated`: what the first call did, as long as its copy for an undo is kept. */
-	readonly first?: Pick<Restored, "versionAt" | "takenBack" | "droppedTailOf">;
+	readonly first?: Pick<Restored, "versionAt" | "takenBack" | "droppedTailOf" | keyof EscrowEffects>;
 }
 
 export interface EraseOptions {
@@ -209,7 +242,14 @@ export interface EraseOptions {
 	readonly id?: string;
 }
 
-export interface Erased {
+export interface ErasePreview extends EscrowEffects {
+	/** The user's record. */
+	readonly now: Look;
+	/** The keys that would be removed, with save slots and copies for undo. */
+	readonly records: ReadonlyArray<string>;
+}
+
+export interface Erased extends EscrowEffects {
 	/** The keys that were removed. None if the user id or the store is wrong. */
 	readonly records: ReadonlyArray<string>;
 	/** How many copies were taken out of the journals of crashed trades. */

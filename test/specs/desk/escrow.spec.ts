@@ -169,6 +169,8 @@ export = () => {
 
 				const restored = office.ask((desk) => desk.restore(USER, moment)).unwrap();
 				same(textOf(restored.data), '{"coins":70}', "the restored data");
+				for (const { reopenedRequests, droppedRequests } of [preview, restored])
+					same(`${reopenedRequests?.[0].key}, ${droppedRequests}`, "Guild_1, nil", "reopened and dropped");
 				must(isProtected(world), "the restored version lacks its request");
 				office.ask((desk) => desk.undo(USER)).unwrap();
 				must(!isProtected(world), "the undo has kept the request");
@@ -183,7 +185,8 @@ export = () => {
 				teller.waitUntilFree();
 				const moment = endHour(world);
 				teller.payAndGo();
-				office.ask((desk) => desk.restore(USER, moment)).unwrap();
+				const { droppedRequests } = office.ask((desk) => desk.restore(USER, moment)).unwrap();
+				same(textOf(droppedRequests?.map(({ order }) => order as object)), '[{"coins":30}]', "what is dropped");
 				must(!isProtected(world), "the request has outlived its payment");
 				same(
 					textOf(office.ask((desk) => desk.undo(USER)).unwrap().data),
@@ -197,6 +200,15 @@ export = () => {
 			}, LATE);
 		});
 
+		it("names the request that an erasure drops, before and after", () => {
+			withOpenRequest((office) => {
+				const preview = office.ask((desk) => desk.previewErase(USER)).unwrap();
+				const erased = office.ask((desk) => desk.erase(USER)).unwrap();
+				for (const { records, droppedRequests } of [preview, erased])
+					same(`${records.join()}, ${droppedRequests?.[0].key}`, `${KEY}, ${GUILD}`, "records and requests");
+			});
+		});
+
 		it("counts a shared key's answers, which a restore and its undo leave as they are [long]", () => {
 			withOffice((_, __, world) => {
 				const guilds = world.store(GUILDS);
@@ -208,7 +220,8 @@ export = () => {
 				const office = new Office(world, { store: GUILDS });
 				same(office.ask((desk) => desk.look(GUILD)).unwrap().answers, 1, "answers");
 
-				office.ask((desk) => desk.restore(GUILD, moment)).unwrap();
+				const { undoneGrants } = office.ask((desk) => desk.restore(GUILD, moment)).unwrap();
+				same(undoneGrants?.size(), 1, "undone grants");
 				same(textOf(stored().Data), '{"bank":1}', "the restored data");
 				same(textOf(stored().Meta.Escrow), state, "the answers after the restore");
 				office.ask((desk) => desk.undo(GUILD)).unwrap();
