@@ -122,7 +122,7 @@ export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number
 	if (shape.kind === "other") return undefined;
 	const meta = shape.kind === "nothing" ? shape.placeholder : shape.record.Meta;
 	const waiting = toHandler === true ? [] : (meta?.Inbox ?? []).map(({ Id }) => Id);
-	const ids = [...(meta?.MessageIds ?? []), ...waiting, ...sentIds((value ?? {}) as RawRecord)];
+	const ids = [...(meta?.MessageIds ?? []), ...waiting, ...sentIds(value ?? {})];
 	return ids.map(partsOfId).find((each) => each.id === id)?.sentAt;
 }
 
