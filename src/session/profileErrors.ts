@@ -87,8 +87,8 @@ export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonErr
 	const unsaved = kind === "touch" ? "its lock cannot be renewed" : "its last changes are not stored yet";
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
 	return signed(
-		`${named(name)} cannot be saved, so ${unsaved}; nothing is lost while this server lives, and ${outlook}. ` +
-			`Cause: ${cause.message}`,
+		`${named(name)} cannot be saved, so ${unsaved}; nothing is lost while this server lives and keeps the lock, ` +
+			`and ${outlook}. Cause: ${cause.message}`,
 	);
 }
 
@@ -113,6 +113,20 @@ export function releasedWithout(name: ProfileName, state: SessionState): string 
 	if (state.kind !== "leaving") return undefined;
 	if (state.refusals > 0) return refusedData(name);
 	return state.why?.type === "undecided" ? releasedUndecided(name) : undefined;
+}
+
+/**
+ * What is warned where a session that was `before` has ended as `state`; undefined if it has lost no play against anybody's
+ * will. An erasure and a restore are meant to drop it, and a mark has handed it on.
+ */
+export function endedUnsaved(name: ProfileName, before: SessionState, state: SessionState): string | undefined {
+	if (state.kind !== "lost" || state.why.changes === "stored") return undefined;
+	if (state.reason === "gone" || state.reason === "restored") return undefined;
+	if (before.kind === "leaving" && before.isMarked === true) return undefined;
+	return signed(
+		`the session of ${named(name)} is over, and its last changes are not known to be saved. ` +
+			`Check the data of this player. Cause: ${state.why.message}`,
+	);
 }
 
 /** What is warned where a closing server waits no longer for a trade or transaction. */

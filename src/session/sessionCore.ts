@@ -12,7 +12,15 @@ import { Ledger } from "./ledger";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { OpenProfile, ProfileHost } from "./openProfile";
-import { droppedEdits, goesOnUnsaved, lostLock, ProfileName, releasedProfile, restartingServer } from "./profileErrors";
+import {
+	droppedEdits,
+	endedUnsaved,
+	goesOnUnsaved,
+	lostLock,
+	ProfileName,
+	releasedProfile,
+	restartingServer,
+} from "./profileErrors";
 import { Loaded, Session, SessionOwner } from "./session";
 import { InboxHost, SessionInbox } from "./sessionInbox";
 import { LockHost, SessionLock } from "./sessionLock";
@@ -225,7 +233,11 @@ export class SessionCore<T extends object>
 
 	public end(event: SessionEvent): void {
 		const lost = event.kind === "lost" ? event.why : undefined;
+		const before = this.state;
 		this.turnTo(event);
+		// The player may be gone, and the last warning may have said that nothing is lost.
+		const loss = this.writes.hasChanges() ? endedUnsaved(this.name, before, this.state) : undefined;
+		if (loss !== undefined) this.context.store.platform.warn(loss);
 		this.writes.tail.leave(event.kind === "lost" && event.reason === "gone");
 		this.writes.unsaved.supersede();
 		const tell = this.writes.queue.dismiss("all");

@@ -10,7 +10,7 @@ import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { failureOf } from "../assertions";
+import { expectText, failureOf, holds, same } from "../assertions";
 import { Coins, Game, KEY, play } from "../game";
 
 /** Two players of one server, the first with 5 unsaved coins, and another server; both have proved that they beat. */
@@ -53,6 +53,29 @@ function heardAfter(coins: number, begin: (profile: Profile<Coins>, other: Profi
 
 // Nothing is called lost that is stored, or may be: rule 1.2 (an unanswered write is unknown) and rule 5.7 (answers are true).
 export = () => {
+	for (const [coins, leaves] of [
+		[50, true],
+		[50, false],
+		[0, true],
+	] as const) {
+		it(`a cut-off server warns last of ${coins} lost coins, if there are any, whose player ${leaves ? "has left" : "stays"}`, () => {
+			play((lobby, world) => {
+				const { player, profile } = lobby.join();
+				const elsewhere = new Game(world).attach();
+				world.wait(20);
+				for (const service of ["DataStore", "MemoryStore", "Messaging"] as const)
+					world.faults.add({ service, server: lobby.server, effect: "failBefore", until: world.now() + 40 });
+				if (coins > 0) lobby.set(profile, coins);
+				if (leaves) lobby.server.leave(player);
+				expect(elsewhere.joinUntilIn().profile.data.coins).to.equal(0);
+				world.wait(80);
+				same(lobby.warned("last changes are not known to be saved"), coins > 0 ? 1 : 0, "warnings");
+				const last = lobby.server.warnings.filter((text) => holds(text, KEY)).pop();
+				if (coins > 0) expectText(last, "is over", "Check the data");
+			});
+		});
+	}
+
 	it("the single write of a transaction that landed unanswered: the changes are called stored", () => {
 		const heard = heardAfter(50, (profile) =>
 			transaction([profile], (ctx) => ctx.set(profile, { ...ctx.get(profile), coins: 50 })),
