@@ -6,6 +6,7 @@ import {
 	unescapeOdd,
 	updatesOf,
 	withFields,
+	withPostedSince,
 	withRequests,
 	withTemplate,
 } from "../frontEnd/entry";
@@ -30,6 +31,7 @@ export interface Assignable {
 export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
 	private readonly seen: Seen;
+	private readonly seenUpdates: GlobalUpdates;
 	/** Of a view: the requests that its data have paid for. They are stored together again. */
 	private readonly requests?: OpenRequests;
 
@@ -40,6 +42,7 @@ export abstract class ProfileHost {
 		public readonly session: Session | undefined,
 	) {
 		this.seen = { loads: record.MetaData?.SessionLoadCount, readAt };
+		this.seenUpdates = updatesOf(record);
 		this.requests = session === undefined ? requestsIn(record.Data) : undefined;
 	}
 
@@ -65,7 +68,7 @@ export abstract class ProfileHost {
 		if (this.session !== undefined) error(`Baton: ${method} is only for profiles without a session`, 3);
 	}
 
-	/** Stores a view. `updates` replace the record's messages. Yields. */
+	/** Stores a view. `updates` replace the record's messages, except those that were sent since its read. Yields. */
 	public overwrite(updates?: GlobalUpdates): void {
 		const { key, context } = this;
 		const { library, id } = context.driver;
@@ -75,12 +78,11 @@ export abstract class ProfileHost {
 		const Data = withRequests(storedCopy(data, report), this.requests);
 		const fields = unescapeOdd(changedFields(this.fields(), {}, library.platform, report) ?? {}) as Carried;
 		const now = library.platform.time();
-		context.records.overwrite(key, this.seen, (record) =>
-			withFields(
-				{ ...withTemplate(record, Data, now), Data, GlobalUpdates: updates ?? updatesOf(record) },
-				fields,
-			),
-		);
+		context.records.overwrite(key, this.seen, (record) => {
+			const stored = updatesOf(record);
+			const GlobalUpdates = updates !== undefined ? withPostedSince(updates, this.seenUpdates, stored) : stored;
+			return withFields({ ...withTemplate(record, Data, now), Data, GlobalUpdates }, fields);
+		});
 	}
 }
 

@@ -3,6 +3,7 @@ export { cachedKeysOf } from "../backend/cachedKeys";
 export { UpdateAnswer } from "../backend/dataStore";
 export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../backend/limits";
 export { robloxErrorKind } from "../backend/robloxErrors";
+export { jsonBytes, LARGE_BYTES, WINDOW_SECONDS } from "../backend/throughput";
 export { MAX_DEPTH } from "../data/check/sizeInfo";
 export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
 export { draftOf, Sources, tryFold } from "../data/fold";
@@ -27,6 +28,7 @@ export {
 	updatesOf,
 	withFields,
 	withoutSession,
+	withPostedSince,
 	withTemplate,
 	withWholeLists,
 } from "../sharing/rawRecord";

@@ -19,6 +19,19 @@ export function updatesOf(record: RawRecord): GlobalUpdates {
 	return record.GlobalUpdates ?? [0, []];
 }
 
+/** `updates`, with what senders have added to the `stored` ones or changed in them since they were as `seen`. */
+export function withPostedSince(updates: GlobalUpdates, seen: GlobalUpdates, stored: GlobalUpdates): GlobalUpdates {
+	const versions = new Map(seen[1].map(([id, version]) => [id, version]));
+	const posted = stored[1].filter(([id, version]) => {
+		const known = versions.get(id);
+		return (id as number) > seen[0] || (typeIs(version, "number") && typeIs(known, "number") && version > known);
+	});
+	if (posted.isEmpty()) return updates;
+	const others = updates[1].filter(([id]) => !posted.some((each) => each[0] === id));
+	const list = [...others, ...posted].sort((a, b) => (a[0] as number) < (b[0] as number));
+	return [math.max(updates[0], stored[0]), list];
+}
+
 /** Whether a value is neither a profile, nor messages for one, nor Baton's. */
 export function isForeign(value: unknown): boolean {
 	if (!typeIs(value, "table")) return value !== undefined;
