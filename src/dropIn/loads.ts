@@ -4,10 +4,13 @@ import {
 	FrontSession,
 	hasCommit,
 	holderOf,
+	jsonBytes,
+	LARGE_BYTES,
 	RawRecord,
 	sameData,
 	SessionTag,
 	Waiter,
+	WINDOW_SECONDS,
 	withFields,
 	withoutSession,
 } from "../frontEnd/entry";
@@ -23,6 +26,8 @@ const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_tran
 const RELEASE_SECONDS = 5;
 /** `START_SESSION_TIMEOUT` is for failing requests. While the store answers, a load has so many seconds more for a lock. */
 const LOCK_SECONDS = 60;
+/** The same for a large record. Its key may take one write a minute, and the release and the load need one each. */
+const QUOTA_SECONDS = 2 * WINDOW_SECONDS;
 
 export type Takeover = "ForceLoad" | "Steal";
 
@@ -39,6 +44,8 @@ export interface LoadRequest<P extends SessionHost = SessionHost> {
 interface Caller extends LoadRequest {
 	onLocked: LoadRequest["onLocked"];
 	readonly deadline: number;
+	/** Whether the record is large, measured once the time is up. */
+	isLarge?: boolean;
 	readonly thread: thread;
 	readonly answer: Waiter<() => SessionHost | undefined>;
 }
@@ -99,13 +106,21 @@ export class Loads {
 		const { library } = this.driver;
 		const caller = this.callers.get(key);
 		if (caller === undefined || caller.answer.resolved) return false;
-		const answeredAt = this.driver.watches.byKey.get(key)?.answeredAt ?? -math.huge;
-		const deadline = math.clamp(answeredAt + LOCK_SECONDS / 4, caller.deadline, caller.deadline + LOCK_SECONDS);
-		const isOver = library.isClosing || library.platform.clock() > deadline;
+		const isOver = library.isClosing || this.isOverdue(key, caller);
 		const isGone = coroutine.status(caller.thread) === "dead";
 		if (isOver || isGone || this.ask(caller, caller.cancel ?? nothing) === true) caller.answer.resolve(nothing);
 		// The answered caller may have called again.
 		return this.callers.get(key)?.answer.resolved === false;
+	}
+
+	private isOverdue(key: string, caller: Caller): boolean {
+		const { clock, http } = this.driver.library.platform;
+		const { answeredAt = -math.huge, stored } = this.driver.watches.byKey.get(key) ?? {};
+		const late = clock() - caller.deadline;
+		if (late <= 0) return false;
+		caller.isLarge ??= stored !== undefined ? jsonBytes(http, stored.record) >= LARGE_BYTES : undefined;
+		if (caller.isLarge === true) return late > QUOTA_SECONDS;
+		return late > LOCK_SECONDS || clock() - answeredAt > LOCK_SECONDS / 4;
 	}
 
 	/** Calls a function of the game. What it throws is thrown at the caller. */

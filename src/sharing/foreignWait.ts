@@ -88,11 +88,13 @@ export class ForeignWait {
 		const { Token: token } = record.Lock!;
 		if (this.asked === undefined) {
 			let isLate = false as boolean;
-			const naming = (now: SharedRecord): SharedRecord | undefined => {
+			const naming = (now: SharedRecord): SharedRecord | "done" | undefined => {
 				const asker = now.MetaData.ForceLoadSession?.[1];
 				// An earlier try may have landed without an answer, and a newer load have come since.
 				if (this.replaces?.token !== token) this.replaces = { token, asker };
 				isLate = asker !== undefined && asker !== this.replaces.asker && asker !== tag[1];
+				// Writing it again would take the quota that a large record's release waits for.
+				if (asker === tag[1]) return "done";
 				return isLate ? undefined : { ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } };
 			};
 			if (this.change(token, naming)) {
@@ -131,15 +133,19 @@ export class ForeignWait {
 		return MetaData.ForceLoadSession?.[1] === this.context.tag[1];
 	}
 
-	/** Harmless when it lands late or twice: it needs the very session that was met. Yields. Returns whether it wrote. */
-	private change(token: string, body: (record: SharedRecord) => SharedRecord | undefined): boolean {
+	/**
+	 * Harmless when it lands late or twice: it needs the very session that was met. Yields. Returns whether it wrote, or
+	 * `body` has found the change `done`.
+	 */
+	private change(token: string, body: (record: SharedRecord) => SharedRecord | "done" | undefined): boolean {
 		const transform = asTransform((value) => {
 			const shape = shapeOf(value);
 			const isSameSession = shape.kind === "record" && shape.record.Lock?.Token === token;
-			return { write: isSameSession ? body(value as SharedRecord) : undefined };
+			const changed = isSameSession ? body(value as SharedRecord) : undefined;
+			return { write: changed !== "done" ? changed : undefined, isMade: changed !== undefined };
 		});
 		const { store } = this.context;
 		const answer = store.update(this.key, store.patient(STEP_SECONDS), transform);
-		return answer.success && answer.value.wrote;
+		return answer.success && answer.value.report.isMade;
 	}
 }
