@@ -5,8 +5,11 @@ const HOLD_SECONDS = 5;
 
 /** What {@link Saves} do with their session. */
 export interface Saver {
-	/** Stores the game's tables. `isHeard`: the game may rely on this very save. Yields. Returns whether they are stored. */
-	readonly write: (isHeard: boolean) => boolean;
+	/**
+	 * Stores the game's tables. `heardAt`: the game may rely on this very save, and has asked for it then, on the platform's
+	 * clock. Yields. Returns whether they are stored.
+	 */
+	readonly write: (heardAt: number | undefined) => boolean;
 	/** Tells the game that one save is stored. Does not yield. */
 	readonly tell: () => void;
 	readonly isActive: () => boolean;
@@ -19,7 +22,7 @@ export interface Saver {
 export class Saves {
 	private asked = 0;
 	private told = 0;
-	private isHeard = false;
+	private heardAt?: number;
 	private isRunning = false;
 
 	public constructor(
@@ -30,7 +33,7 @@ export class Saves {
 	/** Does not yield. */
 	public ask(isHeard: boolean): void {
 		this.asked += 1;
-		this.isHeard ||= isHeard;
+		if (isHeard) this.heardAt = this.platform.clock();
 		if (this.isRunning) return;
 		this.isRunning = true;
 		this.platform.task.spawn(() => {
@@ -51,10 +54,10 @@ export class Saves {
 			// Games change `Data` right after `Save`, and the originals store that.
 			platform.task.wait();
 			if (!saver.isActive()) return;
-			const { isHeard } = this;
-			this.isHeard = false;
+			const { heardAt } = this;
+			this.heardAt = undefined;
 			written = this.asked;
-			if (!saver.write(isHeard)) this.told = math.max(this.told, written);
+			if (!saver.write(heardAt)) this.told = math.max(this.told, written);
 			heldSince ??= platform.clock();
 			const isOverdue = platform.clock() - heldSince >= HOLD_SECONDS;
 			// A listener may save again, and wait for that.

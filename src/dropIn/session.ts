@@ -27,6 +27,8 @@ const ESCROW_WARNING =
 	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +
 	"change, it undoes payments and goods: keep those fields in Data alone";
 
+/** Seconds after its call in which a game's changes are in a save for certain: the quickest read of a record in Studio. */
+const LATE_SECONDS = 0.075;
 /** Seconds that a save waits for listeners that yield. The originals commonly read `Data` after as long. */
 const LISTENER_SECONDS = 0.2;
 /** The same for a trade, which must not begin on half of what they write. */
@@ -94,7 +96,7 @@ export class Session implements Scanned {
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
 		this.saves = new Saves(platform, {
-			write: (isHeard) => this.write(isHeard),
+			write: (heardAt) => this.write(heardAt),
 			tell: () => this.host.afterSave(),
 			isActive: () => this.isActive(),
 		});
@@ -150,12 +152,17 @@ export class Session implements Scanned {
 		this.host.beforeSave(reason);
 		this.phase = "ended";
 		this.host.onEnded();
+		const { clock, task: taskLibrary } = this.context.library.platform;
+		const endedAt = clock();
 		// Games change `Data` right after `EndSession`, and the originals store that.
-		this.context.library.platform.task.delay(0, () => {
+		taskLibrary.delay(0, () => {
 			this.awaitScan();
 			if (this.phase !== "ended") return;
-			this.phase = "releasing";
 			this.snapshots.seal();
+			this.awaitLateChanges(endedAt);
+			if (this.phase === "ended" && this.late.exist()) this.awaitScan();
+			if (this.phase !== "ended") return;
+			this.phase = "releasing";
 			this.core.release(this.late);
 		});
 	}
@@ -284,6 +291,13 @@ export class Session implements Scanned {
 		while (this.host.isFilling() && clock() < deadline) taskLibrary.wait();
 	}
 
+	/** Yields until the game has had its time since a call, on the platform's clock. */
+	private awaitLateChanges(calledAt: number): void {
+		const { clock, task: taskLibrary } = this.context.library.platform;
+		const left = calledAt + LATE_SECONDS - clock();
+		if (left > 0) taskLibrary.wait(left);
+	}
+
 	/** Yields until the core has the game's tables as they are now, or later. */
 	private awaitScan(): void {
 		const { task: taskLibrary } = this.context.library.platform;
@@ -298,11 +312,12 @@ export class Session implements Scanned {
 		this.scanner.awaitPass(pass);
 	}
 
-	private write(isHeard: boolean): boolean {
+	private write(heardAt: number | undefined): boolean {
+		if (heardAt !== undefined) this.awaitLateChanges(heardAt);
 		this.awaitScan();
 		// Otherwise the last save stands for this one.
 		if (!this.isActive()) return true;
-		this.core.save(isHeard ? this.late : undefined);
+		this.core.save(heardAt !== undefined ? this.late : undefined);
 		if (this.phase === "closed") return true;
 		const isStored = this.isStored();
 		this.host.refresh(this.stored(), false);

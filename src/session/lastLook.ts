@@ -4,8 +4,6 @@ import { LiveData } from "./liveData";
 
 /** Seconds in which a store commonly reads a record. A release that is not even sent by then takes its look. */
 const READ_SECONDS = 0.3;
-/** A store that hands over the record within so many seconds has not read it. */
-const AT_ONCE_SECONDS = 0.01;
 /** A save that has taken so many seconds to reach the record is not called off: the next one would take as long. */
 const SLOW_SECONDS = 1;
 /** Seconds for which a mark leaves a release the time to take its look. */
@@ -25,8 +23,6 @@ interface DueLook {
 	readonly since: number;
 	/** Whether a write is on its way that will take it. */
 	isSent: boolean;
-	/** Whether a write was called off because it came too soon for it. */
-	wasEarly?: true;
 }
 
 type LookState = { readonly kind: "off" } | DueLook | { readonly kind: "taking" };
@@ -35,7 +31,8 @@ const OFF: LookState = { kind: "off" };
 
 /**
  * ProfileStore reads a game's tables when the store has read the record, so its games may change them until then. Tails
- * go first here, so the data are taken earlier. If they are behind at that moment, the write is called off and made anew.
+ * go first here, so the data are taken earlier. If they are behind at that moment, another write follows. A quick save in
+ * play is called off for it. No write is once the player has left, since others may read the record from then on.
  */
 export class LastLook {
 	private state: LookState = OFF;
@@ -72,17 +69,28 @@ export class LastLook {
 		return this.state.kind === "taking";
 	}
 
-	/** The body of a write that leaves the record with `data`. Running it late or again can only call that write off. */
-	public guard(body: Body, data: object): Body {
+	/**
+	 * For a write that is sent now and leaves the record with `data`. Its transform calls the result, which takes the look and
+	 * tells whether those data are behind. Neither yields.
+	 */
+	public watch(data: object): (() => boolean) | undefined {
 		const planned = this.state;
 		if (planned.kind === "due") planned.isSent = true;
-		else if (!this.isLast) return body;
+		else if (!this.isLast) return undefined;
+		return () => {
+			this.look(planned, data);
+			return this.isTaking() || data !== this.live.latest;
+		};
+	}
+
+	/** The body of such a write that is no release. Running it late or again can only call that write off. */
+	public guard(body: Body, data: object): Body {
+		const isBehind = this.watch(data);
+		if (isBehind === undefined) return body;
 		const sentAt = this.platform.clock();
 		return (record) => {
-			if (this.isEarly(planned, sentAt)) return "behind";
-			this.look(planned, data);
-			if (!this.isTaking() && data === this.live.latest) return body(record);
-			if (this.isLast || this.platform.clock() - sentAt < SLOW_SECONDS) return "behind";
+			if (!isBehind()) return body(record);
+			if (!this.isLast && this.platform.clock() - sentAt < SLOW_SECONDS) return "behind";
 			this.owesWrite = true;
 			return body(record);
 		};
@@ -100,14 +108,6 @@ export class LastLook {
 		const { state, platform } = this;
 		if (state.kind !== "due") return;
 		platform.task.delay(state.since + MARK_SECONDS - platform.clock(), () => this.look(state, this.live.latest));
-	}
-
-	/** The game has had no time for its late changes. It gets that of the call that is called off. Answers so once. */
-	private isEarly(planned: LookState, sentAt: number): boolean {
-		if (this.state !== planned || planned.kind !== "due" || planned.wasEarly === true) return false;
-		if (this.platform.clock() - sentAt >= AT_ONCE_SECONDS) return false;
-		planned.wasEarly = true;
-		return true;
 	}
 
 	private look(planned: LookState, data: object): void {

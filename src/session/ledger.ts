@@ -171,6 +171,7 @@ export class Ledger {
 			this.bases = [data];
 		}
 		this.adopted = [];
+		this.releasesSent = 0;
 		this.lastWritten = this.platform.clock();
 		this.maySayPresent = presence === true;
 	}

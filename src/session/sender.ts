@@ -15,6 +15,8 @@ export interface SessionWrite {
 	/** What the record holds once the write has landed; undefined: it leaves the data. */
 	readonly part?: DataPart;
 	readonly releases?: boolean;
+	/** Asked in each run of a release's transform. If it says so, the release lands as a save. Does not yield. */
+	readonly keepsLock?: () => boolean;
 	/** Whether it only stores the data, so that it can be sent again under its number. */
 	readonly isSave?: boolean;
 }
@@ -61,14 +63,14 @@ export class Sender {
 		seconds: number,
 	): Result<WriteDecision> {
 		const { ledger, context, unanswered } = this;
-		const { body, part, releases } = write;
-		const presence = releases === true ? undefined : context.presence();
+		const { body, part, releases, keepsLock } = write;
+		const presence = releases === true && keepsLock === undefined ? undefined : context.presence();
 		const request = { presence, releases, decided: this.decisions.noted };
 		const sent =
 			write === unanswered?.write ? ledger.again(unanswered.sent) : ledger.next(request, part?.data, current);
 		this.unanswered = undefined;
 		const transform = asTransform(
-			(value) => writeUnderLock(value, sent, body),
+			(value) => writeUnderLock(value, keepsLock?.() === true ? { ...sent, releases: false } : sent, body),
 			userIds,
 			(record) => context.bytesOf?.(record, part?.data ?? current) ?? 0,
 		);

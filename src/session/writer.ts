@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { StoredMessage, StoredRecord } from "../record/types";
-import { DataPart, Kept, Lost, saving } from "../record/write";
+import { DataPart, Kept, Lost, saving, WriteDecision } from "../record/write";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { WRITE_SECONDS } from "../util/retry";
@@ -56,6 +56,11 @@ export interface WriterHost<T extends object> {
 	end(event: SessionEvent): void;
 	lose(lost: Lost): BatonError;
 	goOnUnsaved(): void;
+}
+
+/** Whether the lock is still on the record after a write that has landed. Pure. */
+function leavesLock(landed: WriteDecision): boolean {
+	return landed.write !== undefined ? landed.write.Lock !== undefined : "seq" in landed;
 }
 
 /** Takes a session's stable data to storage: by its tail, and by saves, renewals and the release, as its state allows. */
@@ -210,11 +215,13 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		// All saves that have waited for the same generation start now, and may have used up the requests.
 		if (hadRoom && budget.isShort()) return { kind: "interrupted" };
 		const plain = part !== undefined ? saving(part) : this.unsaved.withoutData(this.host.state, this.live.stable);
-		const looks = hasData || (kind === "touch" && this.host.state.kind === "open");
-		const body = looks ? this.lastLook.guard(plain, part?.data ?? this.live.stable) : plain;
+		const data = part?.data ?? this.live.stable;
+		const looks = kind === "save" || (kind === "touch" && this.host.state.kind === "open");
+		const body = looks ? this.lastLook.guard(plain, data) : plain;
+		const keepsLock = kind === "release" ? this.lastLook.watch(data) : undefined;
 		const started = context.store.platform.clock();
 		const answer = this.sender.send(
-			repeated ?? { body, part, releases, isSave: kind === "save" },
+			repeated ?? { body, part, releases, keepsLock, isSave: kind === "save" },
 			{ current: this.live.stable, userIds: this.host.profile.userIds },
 			WRITE_SECONDS,
 		);
@@ -225,7 +232,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		if (repeated !== undefined && this.isDirty()) return { kind: "interrupted" };
 		// The debt may be that of an overtaken write, which this one has paid.
 		const isOwed = this.lastLook.takeDebt() && (this.lastLook.isTaking() || this.isDirty());
-		if (isOwed && !releases) return { kind: "interrupted" };
+		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
 		if (hasData) this.host.profile.onSaved.fire();
 		if (!releases) {

@@ -1,3 +1,4 @@
+import { FaultEffect } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
@@ -55,6 +56,7 @@ export = () => {
 		it("is stored if the store is slow", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
+				world.wait(PAST_CACHE);
 				world.faults.add({ service: "DataStore", key: "a", effect: "delay", stage: "arrive", seconds: 2 });
 				lobby.server.run(() => profile.EndSession());
 				world.wait(1.5);
@@ -63,6 +65,66 @@ export = () => {
 				same(saved(lobby).coins, 5, "coins");
 				same(lobby.stored().Lock, undefined, "the lock");
 			}));
+
+		for (const profile of ["near", "live"] as const) {
+			it(`is in the first and only call of a save and of a release, also from the cache, at ${profile}`, () => {
+				simulate({ profile }, (world) => {
+					const lobby = new Lobby(world);
+					const open = lobby.start();
+					const since = world.now();
+					lobby.server.task.delay(0.06, () => (open.Data.coins = 1));
+					same(lobby.save(open).coins, 1, "saved coins");
+					lobby.server.task.delay(0.06, () => (open.Data.coins = 2));
+					leave(lobby, open);
+					same(saved(lobby).coins, 2, "released coins");
+					same(world.trace.count({ store: "Players", key: "a", since }), 2, "calls");
+				});
+			});
+		}
+
+		/** The store is slow, and the game changes `Data` while the release is on its way. Yields until that write is applied. */
+		function changeDuringRelease(lobby: Lobby, effect?: FaultEffect): void {
+			const { world } = lobby.server;
+			const profile = lobby.start();
+			world.wait(PAST_CACHE);
+			const fault = { service: "DataStore", key: "a", server: lobby.server, effect: "delay", count: 1 } as const;
+			world.faults.add({ ...fault, stage: "arrive", seconds: 1 });
+			if (effect !== undefined) world.faults.add({ ...fault, effect });
+			profile.Data.coins = 50;
+			lobby.server.run(() => profile.EndSession());
+			world.wait(0.5);
+			profile.Data.odd = "late";
+			const calls = () => world.trace.select({ op: "UpdateAsync", key: "a", since: world.now() - 3 });
+			world.waitUntil(() => calls()[0]?.appliedAt !== undefined, 5);
+		}
+
+		it("does not keep the earlier play from an offline edit that reads after the release's first write", () =>
+			play((admin, world) => {
+				// It keeps no tails, which the edit's view would have.
+				const lobby = new Lobby(world, { isStudio: true });
+				changeDuringRelease(lobby);
+				world.faults.add({ service: "DataStore", key: "a", server: lobby.server, effect: "delay", seconds: 3 });
+				admin.server.run(() => admin.store.GetAsync("a")!.SetAsync());
+				world.wait(30);
+				same(saved(lobby).coins, 50, "coins");
+			}));
+
+		it("is found in the tail if the server crashes between that write and the next", () =>
+			play((lobby, world) => {
+				changeDuringRelease(lobby);
+				same(`${saved(lobby).coins} ${lobby.stored().Lock?.Presence}`, "50 true", "coins and presence");
+				world.faults.add({ service: "DataStore", key: "a", server: lobby.server, effect: "failBefore" });
+				const { Data: data } = lobby.crash().start();
+				same(`${data.coins} ${data.odd}`, "50 late", "the data");
+			}));
+
+		for (const effect of ["loseCommit", "loseAnswer", "duplicate"] as const)
+			it(`is stored, and the lock given up, if that write meets ${effect}`, () =>
+				play((lobby, world) => {
+					changeDuringRelease(lobby, effect);
+					world.wait(10);
+					same(`${saved(lobby).odd} ${lobby.stored().Lock}`, "late nil", "the change and the lock");
+				}));
 
 		it("is all that is stored: the game may clear its tables afterwards", () =>
 			play((lobby, world) => {
@@ -431,6 +493,31 @@ export = () => {
 				same(`${back.Data.coins} ${back.Data.odd} ${admin.start("b").Data.coins}`, "40 flag 60", "data");
 			}));
 
+		for (const isCleared of [false, true]) {
+			it(`keeps what was posted since its view was read, ${isCleared ? "with" : "without"} ClearGlobalUpdates`, () =>
+				play(({ server }) => {
+					const store = server.run(() => createService(server.platform).GetProfileStore("Old", template()));
+					const listed = () =>
+						server.run(() => store.ViewProfileAsync("a")!.GlobalUpdates.GetActiveUpdates());
+					server.run(() => {
+						store.GlobalUpdateProfileAsync("a", (all) => {
+							all.AddActiveUpdate({ Type: "1" });
+							all.AddActiveUpdate({ Type: "2" });
+						});
+						const view = store.ViewProfileAsync("a")!;
+						store.GlobalUpdateProfileAsync("a", (all) => {
+							all.ChangeActiveUpdate(2, { Type: "20" });
+							all.AddActiveUpdate({ Type: "3" });
+						});
+						if (isCleared) view.ClearGlobalUpdates();
+						view.OverwriteAsync();
+						store.GlobalUpdateProfileAsync("a", (all) => all.AddActiveUpdate({ Type: "4" }));
+					});
+					const updates = listed().map(([id, data]) => `${id}:${data.Type}`);
+					same(updates.join(" "), `${isCleared ? "" : "1:1 "}2:20 3:3 4:4`, "the updates");
+				}));
+		}
+
 		it("sends a message once whose answer is lost", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", key: "a", effect: "loseAnswer", count: 1 });
@@ -459,6 +546,31 @@ export = () => {
 			same(back.Data.coins, 0, "coins");
 			same(back.SessionLoadCount, 3, "SessionLoadCount");
 		}));
+
+	for (const keyThroughput of ["error", "wait"] as const) {
+		for (const way of ["hops", "hops without MemoryStore", "rejoins"]) {
+			it(`lets a player of 3.9 MB in who ${way} right after an early save, with throttling by ${keyThroughput} [long]`, () => {
+				simulate({ profile: "live", switches: { keyThroughput } }, (world) => {
+					const lobby = new Lobby(world);
+					const profile = lobby.start();
+					profile.Data.odd = "x".rep(3_900_000);
+					const writes = () => world.trace.durableWrites({ store: "Players", key: "a" });
+					world.waitUntil(() => writes() === 2, 10);
+					profile.Data.coins = 5;
+					if (way === "hops without MemoryStore")
+						world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+					if (way === "rejoins") lobby.server.run(() => profile.EndSession());
+					const since = world.now();
+					const back = (way === "rejoins" ? lobby : new Lobby(world)).start() as
+						StoreProfile<Data> | undefined;
+					same(back?.Data.coins, 5, "coins");
+					// A write that Roblox queues cannot be taken back, so the one that asks for the record may come first.
+					const most = keyThroughput === "wait" && way === "hops without MemoryStore" ? 210 : 150;
+					must(world.now() - since < most, `${world.now() - since} s`);
+				});
+			});
+		}
+	}
 
 	describe("state outside Data", () => {
 		function buyHouse(lobby: Lobby, key: string): StoreProfile<Data> {
