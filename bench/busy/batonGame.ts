@@ -1,10 +1,10 @@
 import { DataDriver, leaderstats, Profile, replicate } from "../../src";
 import { waitForRemote } from "../../src/platform/instances";
-import { BusyData, BusyGame } from "./play";
+import { BusyData, BusyGame, tellNobody } from "./play";
 
 const gameWith =
 	(earn: (profile: Profile<BusyData>, coins: number) => void, hasPaths: boolean): BusyGame =>
-	(_, onReady) => {
+	(onReady) => {
 		const playerData = new DataDriver<BusyData>({ name: "PlayerData", defaults: { coins: 0 } });
 		replicate(playerData, ({ coins, pets, plot }) => ({ coins, pets, plot }));
 		leaderstats(playerData, { Coins: (data) => data.coins });
@@ -13,7 +13,10 @@ const gameWith =
 			// The kit's way to play a client, which asks for its snapshot.
 			remote.FireServer(player);
 			const path = hasPaths ? [profile.data.pets !== undefined ? "pets" : "plot"] : undefined;
-			onReady(player, { earn: (coins) => earn(profile, coins), change: (change) => profile.edit(change, path) });
+			onReady(player, {
+				earn: (coins) => earn(profile, coins),
+				change: (change) => profile.edit((data) => change(data, tellNobody), path),
+			});
 		});
 		playerData.attach();
 	};

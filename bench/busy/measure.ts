@@ -16,12 +16,17 @@ const WARM_SECONDS = 30;
 /** Each window has two heartbeats. */
 const WINDOW_SECONDS = 6;
 const FRAMES = 60;
+/** The machine's speed drifts, so the games take turns, and each run is compared with its neighbour. */
+const ROUNDS = 5;
+const WINDOWS = 3;
 
 const row = (id: string, title: string): Row => ({ id, part: "busy", title, points: ["22 KB", "135 KB"] });
 
 export const busyRows: ReadonlyArray<Row> = [
 	row("busy-cpu", "CPU, % of a core"),
-	row("busy-times", "CPU, in times of ProfileStore's"),
+	row("busy-equal", "CPU, in times of ProfileStore's"),
+	row("busy-range", "The least and the most of those ratios"),
+	row("busy-times", "CPU, in times of a ProfileStore game that shows nothing"),
 	row("busy-garbage", "Garbage, KB a second"),
 	row("busy-frame", "Longest frame, ms"),
 	row("busy-edit", "CPU with `edit` for each coin, in times of ProfileStore's"),
@@ -56,15 +61,33 @@ function watch({ world, runner }: Server): Figures {
 	return { cpu: cpu / WINDOW_SECONDS, garbageKb: garbageKb / WINDOW_SECONDS, longestSeconds };
 }
 
+/** Throws unless the game has done the work that is compared: coins in the player list, and ten events a second for a client. */
+function checkShown({ world, platform }: Server, storage: Instance, { name }: Library): void {
+	const remote = storage.FindFirstChildOfClass("RemoteEvent") as unknown as { Sent: Array<defined> };
+	const before = remote.Sent.size();
+	const stats = (platform.players as Players)
+		.GetPlayers()
+		.map((player) => player.FindFirstChild("leaderstats")!.FindFirstChild("Coins") as NumberValue);
+	const coins = stats.map((stat) => stat.Value);
+	world.wait(1);
+	assert(remote.Sent.size() - before >= 9 * PLAYERS, `the clients of ${name} hear too little`);
+	assert(
+		stats.every((stat, at) => stat.Value >= coins[at] + 90),
+		`the player list of ${name} lags`,
+	);
+}
+
 function measure({ boot, cpuClock, library, played, windows }: Setting, workload: BusyWorkload): Figures {
 	const record = firstRecord(library.open, workloads[workload]);
 	const seen = new Array<Figures>();
 	simulate({ cpuClock, profile: "live", switches: { frames: true }, connect: runningClock }, (world) => {
 		const server = world.startServer();
 		let playing = 0;
+		let storage: Instance | undefined;
 		server.run(() => {
+			storage = (boot(server, "bench", "busy", "byHand") as typeof import("./byHand")).storage;
 			const { games } = boot(server, "bench", "busy", played[0]) as { games: Record<string, BusyGame> };
-			games[played[1]](server.platform.players as Players, (player, purse) => {
+			games[played[1]]((player, purse) => {
 				playing += 1;
 				const random = world.random.fork(`player ${player.UserId}`);
 				server.task.spawn(() => keepBusy(purse, workload, random, server.task.wait));
@@ -78,10 +101,10 @@ function measure({ boot, cpuClock, library, played, windows }: Setting, workload
 		world.wait(windows > 1 ? WARM_SECONDS : JOIN_SECONDS);
 		assert(playing === PLAYERS, `only ${playing} players of ${library.name} are in`);
 		while (seen.size() < windows) seen.push(watch(server));
+		if (played[1] !== "bare") checkShown(server, storage!, library);
 	});
 	const all = (name: keyof Figures): Array<number> => seen.map((figures) => figures[name]);
-	// A busy machine only adds time.
-	const cpu = math.min(...all("cpu"));
+	const cpu = all("cpu").reduce((sum, each) => sum + each) / windows;
 	return { cpu, garbageKb: median(all("garbageKb")), longestSeconds: median(all("longestSeconds")) };
 }
 
@@ -92,25 +115,44 @@ export function measureBusy(
 	cpuClock: CpuClock,
 	emit: (cell: Cell) => void,
 ): void {
-	const of = (library: Library, played: Setting["played"], windows: number): Array<Figures> =>
-		WORKLOADS.map((workload) => measure({ boot, cpuClock, library, played, windows }, workload));
 	const [own, profileStore, lapis] = libraries;
-	const unit = of(profileStore, ["peerGames", "ProfileStore"], 9);
-	const times = (figures: Array<Figures>): string =>
-		figures.map(({ cpu }, at) => "%.1f".format(cpu / unit[at].cpu)).join(" / ");
-	const all: Array<[Library, Array<Figures>]> = [
-		[own, of(own, ["batonGame", "increment"], 9)],
-		[profileStore, unit],
-		[lapis, of(lapis, ["peerGames", "Lapis"], 1)],
-	];
-	for (const [{ name: library }, figures] of all) {
-		const each = (form: string, pick: (figures: Figures) => number): string =>
-			figures.map((one) => form.format(pick(one))).join(" / ");
-		emit({ row: "busy-cpu", library, text: each("%.1f", ({ cpu }) => cpu * 100) });
-		emit({ row: "busy-times", library, text: times(figures) });
-		emit({ row: "busy-garbage", library, text: each("%.0f", ({ garbageKb }) => garbageKb) });
-		emit({ row: "busy-frame", library, text: each("%.1f", ({ longestSeconds }) => longestSeconds * 1000) });
-		const text = library === own.name ? times(of(own, ["batonGame", "edit"], 1)) : "no edit";
-		emit({ row: "busy-edit", library, text });
+	const texts = new Map<string, Map<string, Array<string>>>();
+	const note = (row: string, { name }: Library, text: string): void => {
+		const cells = texts.get(name) ?? new Map<string, Array<string>>();
+		texts.set(name, cells.set(row, [...(cells.get(row) ?? []), text]));
+	};
+	for (const workload of WORKLOADS) {
+		const run = (library: Library, played: Setting["played"], windows = WINDOWS): Figures =>
+			measure({ boot, cpuClock, library, played, windows }, workload);
+		const [ours, theirs, bare] = [new Array<Figures>(), new Array<Figures>(), new Array<Figures>()];
+		while (ours.size() < ROUNDS) {
+			theirs.push(run(profileStore, ["peerGames", "ProfileStore"]));
+			ours.push(run(own, ["batonGame", "increment"]));
+			bare.push(run(profileStore, ["peerGames", "bare"]));
+		}
+		// A game that has run once is compared with each round.
+		const ratios = (runs: Array<Figures>, units: Array<Figures>): Array<number> =>
+			units.map((unit, round) => runs[round % runs.size()].cpu / unit.cpu);
+		const times = (runs: Array<Figures>, units: Array<Figures>): string =>
+			"%.1f".format(median(ratios(runs, units)));
+		const all: Array<[Library, Array<Figures>]> = [
+			[own, ours],
+			[profileStore, theirs],
+			[lapis, [run(lapis, ["peerGames", "Lapis"], 1)]],
+		];
+		for (const [library, runs] of all) {
+			const middle = (name: keyof Figures): number => median(runs.map((figures) => figures[name]));
+			const equal = ratios(runs, theirs);
+			note("busy-cpu", library, "%.1f".format(middle("cpu") * 100));
+			note("busy-equal", library, times(runs, theirs));
+			note("busy-range", library, "%.1f to %.1f".format(math.min(...equal), math.max(...equal)));
+			note("busy-times", library, times(runs, bare));
+			note("busy-garbage", library, "%.0f".format(middle("garbageKb")));
+			note("busy-frame", library, "%.1f".format(middle("longestSeconds") * 1000));
+		}
+		note("busy-edit", own, times([run(own, ["batonGame", "edit"], 1)], theirs));
 	}
+	for (const { name: library } of [own, profileStore, lapis])
+		for (const { id } of busyRows)
+			emit({ row: id, library, text: texts.get(library)!.get(id)?.join(" / ") ?? "no edit" });
 }

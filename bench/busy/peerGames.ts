@@ -1,24 +1,44 @@
 import { createCollection } from "@rbxts/lapis";
 import ProfileStore from "@rbxts/profile-store";
-import { BusyData, BusyGame } from "./play";
+import { displaysByHand } from "./byHand";
+import { BusyData, BusyGame, tellNobody } from "./play";
 
-/** Neither game shows a player anything: these libraries have nothing for that. */
+const players = game.GetService("Players");
+
 export const games: Record<string, BusyGame> = {
-	ProfileStore: (players, onReady) => {
+	// It shows a player nothing.
+	bare: (onReady) => {
 		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
 		players.PlayerAdded.Connect((player) => {
 			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
-			onReady(player, { earn: (coins) => (Data.coins += coins), change: (change) => change(Data) });
+			onReady(player, { earn: (coins) => (Data.coins += coins), change: (change) => change(Data, tellNobody) });
 		});
 	},
-	Lapis: (players, onReady) => {
+	ProfileStore: (onReady) => {
+		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
+		const displayFor = displaysByHand();
+		players.PlayerAdded.Connect((player) => {
+			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
+			const display = displayFor(player, Data);
+			onReady(player, {
+				earn: (coins) => display.coins((Data.coins += coins)),
+				change: (change) => change(Data, display.tell),
+			});
+		});
+	},
+	Lapis: (onReady) => {
 		const collection = createCollection<BusyData & Record<string, unknown>>("PlayerData", {
 			defaultData: { coins: 0 },
 		});
+		const displayFor = displaysByHand();
 		players.PlayerAdded.Connect((player) => {
 			const document = collection.load(`Player_${player.UserId}`, [player.UserId]).expect();
+			const display = displayFor(player, document.read());
 			onReady(player, {
-				earn: (coins) => document.write({ ...document.read(), coins: document.read().coins + coins }),
+				earn: (coins) => {
+					document.write({ ...document.read(), coins: document.read().coins + coins });
+					display.coins(document.read().coins);
+				},
 				change: (change) => {
 					const { pets, plot } = document.read();
 					const data = {
@@ -26,7 +46,7 @@ export const games: Record<string, BusyGame> = {
 						pets: pets && table.clone(pets),
 						plot: plot && table.clone(plot),
 					};
-					change(data);
+					change(data, display.tell);
 					document.write(data);
 				},
 			});

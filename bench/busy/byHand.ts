@@ -1,0 +1,37 @@
+import { BusyData, Tell } from "./play";
+
+/** Of the server that has loaded this module. */
+export const storage = game.GetService("ReplicatedStorage");
+
+/** What one player is shown. Nothing yields. */
+export interface Display {
+	readonly coins: (coins: number) => void;
+	readonly tell: Tell;
+}
+
+/**
+ * The player list and the client's view, as games write them whose library has nothing for that: a value in `leaderstats`,
+ * one snapshot, and an event with the path and the value of each change.
+ */
+export function displaysByHand(): (player: Player, data: BusyData) => Display {
+	const remote = new Instance("RemoteEvent");
+	remote.Name = "PlayerView";
+	remote.Parent = storage;
+	return (player, { coins, pets, plot }) => {
+		const folder = new Instance("Folder");
+		folder.Name = "leaderstats";
+		const stat = new Instance("NumberValue");
+		stat.Name = "Coins";
+		stat.Value = coins;
+		stat.Parent = folder;
+		folder.Parent = player;
+		remote.FireClient(player, "set", [], { coins, pets, plot });
+		return {
+			coins: (now) => {
+				stat.Value = now;
+				remote.FireClient(player, "set", ["coins"], now);
+			},
+			tell: (action, field, key, value) => remote.FireClient(player, action, [field, key], value),
+		};
+	};
+}
