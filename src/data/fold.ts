@@ -95,13 +95,14 @@ function foldTable(
 	for (const [key, child] of value) {
 		keptKeys += 1;
 		const was = old.get(key);
-		if (child === was) continue;
+		// Nearly all entries. Unlike ===, this does not look into the tables.
+		if (rawequal(child, was)) continue;
 		if (was === undefined) keptKeys -= 1;
 		let made = child;
 		const source = sources.get(child as object);
 		if (source !== undefined && isShallowCopy(child as Table, source as Table)) {
 			made = source;
-		} else if (removed !== 0 && typeIs(key, "number") && child === old.get(key + removed)) {
+		} else if (removed !== 0 && typeIs(key, "number") && rawequal(child, old.get(key + removed))) {
 			// Only shifted.
 		} else if (typeIs(child, "table")) {
 			const hasMoved =

@@ -5,10 +5,15 @@ import { Match } from "./match";
 import { List, Piece } from "./patchFormat";
 import { PIECE_BYTES, weightOf } from "./weight";
 
+/** From so many elements on, their places go into {@link manyIndexes}. */
+const MANY = 100;
+/** Empty between two calls. To grow a table anew for each change of a long list was most of its garbage. */
+const manyIndexes = new Map<defined, number>();
+
 /** How many elements are identical from `at` in `now` and `from` in `base` on, up to `stop` in `now`. */
 function commonElements(now: List, at: number, stop: number, base: List, from: number): number {
 	const shift = from - at;
-	for (const index of $range(at, stop - 1)) if (now[index] !== base[index + shift]) return index - at;
+	for (const index of $range(at, stop - 1)) if (!rawequal(now[index], base[index + shift])) return index - at;
 	return stop - at;
 }
 
@@ -22,7 +27,7 @@ function commonEnds(now: List, bases: ReadonlyArray<List>): LuaTuple<[number, nu
 		const baseSize = base.size();
 		const most = math.min(rest, baseSize - start);
 		rest = 0;
-		while (rest < most && now[size - 1 - rest] === base[baseSize - 1 - rest]) rest += 1;
+		while (rest < most && rawequal(now[size - 1 - rest], base[baseSize - 1 - rest])) rest += 1;
 	}
 	return $tuple(start, rest);
 }
@@ -67,13 +72,13 @@ function isWorthKeeping(now: List, at: number, count: number): boolean {
 export function identicalRuns(now: List, base: List): Array<Match> {
 	const [start, rest] = commonEnds(now, [base]);
 	const stop = now.size() - rest;
-	const indexes = new Map<defined, number>();
+	const indexes = base.size() - rest - start >= MANY ? manyIndexes : new Map<defined, number>();
 	let hasRepeats = false;
 	for (const index of $range(start, base.size() - rest - 1)) {
 		const item = base[index];
 		if (indexes.has(item)) hasRepeats = true;
 		// A record may hold NaN, which cannot be a key.
-		else if (item === item) indexes.set(item, index);
+		else if (rawequal(item, item)) indexes.set(item, index);
 	}
 	const hints = hasRepeats ? likelyMatches(now, base) : [];
 	const runs: Array<Match> = start > 0 ? [{ at: 0, from: 0, count: start }] : [];
@@ -95,6 +100,7 @@ export function identicalRuns(now: List, base: List): Array<Match> {
 		if (isKept) runs.push({ at, from, count });
 		at += isKept ? count : 1;
 	}
+	indexes.clear();
 	if (rest > 0) runs.push({ at: stop, from: base.size() - rest, count: rest });
 	return runs;
 }

@@ -118,6 +118,13 @@ export class DataGate<T extends object> {
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
 	}
 
+	/** As `Admission.withSum`, for a payload that is the game's data and has no check to pass. Does not yield. */
+	public withSum(payload: DeepReadonly<T>, field: string, amount: number): DeepReadonly<T> | undefined {
+		const { codec, check } = this.options;
+		if (codec !== undefined || check !== undefined || this.payloads.dataOf(payload) !== payload) return undefined;
+		return this.admission.withSum(payload, field, amount) as DeepReadonly<T> | undefined;
+	}
+
 	/** Checks and deep-freezes data. Never returns `like`, their model: it may be stored data that nobody has checked. */
 	private letIn(key: string, data: unknown, like: unknown): Result<DeepReadonly<T>> {
 		const reason = this.problemWith(data, "data", like);

@@ -29,14 +29,19 @@ export function leaderstats<T extends object>(
 	const tellReplaced = warningOnce(platform, (key) => `leaderstats has replaced an instance of yours for "${key}"`);
 	followProfiles(driver, complain, (player, profile) => {
 		const own = new Map<string, ShownStat>();
+		// They run at every change, so they are made once, and return nothing that would need a table.
+		let picked: number | string;
+		const picks = names.map((name) => () => {
+			picked = stats[name](profile.data);
+		});
 		const show = (name: string, index: number): void => {
-			const ran = noYield(() => stats[name](profile.data), platform.task.cancel);
+			const ran = noYield(picks[index], platform.task.cancel);
 			if (!ran.ok) return complain(profile.key, `the function of "${name}" failed: ${ran.message}`);
-			const kind = typeOf(ran.value);
+			const kind = typeOf(picked);
 			if (kind !== "number" && kind !== "string")
 				return complain(profile.key, `the function of "${name}" must return a number or a string, not ${kind}`);
-			if (own.get(name)?.change(ran.value) === true) return;
-			const stat = showStat(player, name, ran.value, names.size() - index);
+			if (own.get(name)?.change(picked) === true) return;
+			const stat = showStat(player, name, picked, names.size() - index);
 			own.set(name, stat);
 			if (stat.replaced !== undefined)
 				tellReplaced(

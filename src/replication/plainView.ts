@@ -1,7 +1,7 @@
 type Fields = ReadonlyMap<defined, unknown>;
 
 /**
- * Whether `picked` needs no check, as after most changes: each field is what was `sent`, a finite number, or the field of
+ * Whether `picked` needs no check: each field is what was `sent`, a finite number, or the field of
  * that name in `checked` data. Pure.
  */
 export function isPlainView(picked: object, sent: object, checked: object | undefined): boolean {
@@ -13,4 +13,23 @@ export function isPlainView(picked: object, sent: object, checked: object | unde
 		if (!typeIs(value, "number") || value - value !== 0) return false;
 	}
 	return true;
+}
+
+/**
+ * The patch from `sent` to `picked`, if finite numbers are all that differs, as after most changes. Undefined if nothing
+ * does, and false otherwise. Pure.
+ */
+export function patchOfNumbers(picked: object, sent: object): Map<string, number> | undefined | false {
+	if (getmetatable(picked) !== undefined) return false;
+	let patch: Map<string, number> | undefined;
+	for (const [name, value] of picked as Fields) {
+		const was = (sent as Fields).get(name);
+		if (rawequal(value, was)) continue;
+		if (was === undefined || !typeIs(name, "string") || !typeIs(value, "number") || value - value !== 0)
+			return false;
+		patch ??= new Map();
+		patch.set(name, value);
+	}
+	for (const [name] of sent as Fields) if ((picked as Fields).get(name) === undefined) return false;
+	return patch;
 }

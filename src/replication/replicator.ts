@@ -10,7 +10,7 @@ import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { noYield } from "../util/noYield";
 import { Complain, followProfiles, warningOfFailures, warningOnce } from "./follow";
-import { isPlainView } from "./plainView";
+import { isPlainView, patchOfNumbers } from "./plainView";
 import { Mending, withTrueNumbers } from "./sendable";
 
 /** A client's requests count at most once in so many seconds. Those that come sooner are answered together, then. */
@@ -42,6 +42,8 @@ export class Replicator<T extends object> {
 	private readonly tellLeftOut: Complain;
 	/** Whether a view was ever mended: only then can a patch hold stand-ins. */
 	private hasMended = false;
+	/** Whether a failure is that of the game's function. */
+	private isPicking = false;
 
 	public constructor(
 		private readonly driver: DataDriver<T>,
@@ -96,29 +98,52 @@ export class Replicator<T extends object> {
 	private sendAll(): void {
 		const { scheduled } = this;
 		this.scheduled = [];
-		for (const stream of scheduled) {
-			stream.isScheduled = false;
-			const [fine, problem] = pcall(() => this.send(stream));
-			if (!fine) this.complain(stream.profile!.key, tostring(problem));
+		let done = 0;
+		const sendRest = (): void => {
+			while (done < scheduled.size()) this.send(scheduled[done++]);
+		};
+		// One guard for all: a guard for each would take longer than most sends.
+		while (done < scheduled.size()) {
+			const ran = noYield(sendRest, this.driver.platform.task.cancel);
+			if (ran.ok) break;
+			this.complain(
+				scheduled[done - 1].profile!.key,
+				this.isPicking ? `pick failed: ${ran.message}` : ran.message,
+			);
+			this.isPicking = false;
 		}
 	}
 
 	private send(stream: Stream<T>): void {
 		const { player, profile, sent } = stream;
+		stream.isScheduled = false;
 		if (profile?.player !== player || !isHere(player)) return;
 		const { key, data } = profile;
-		const ran = noYield(() => this.pick(data), this.driver.platform.task.cancel);
-		if (!ran.ok) return this.complain(key, `pick failed: ${ran.message}`);
-		if (!typeIs(ran.value, "table"))
-			return this.complain(key, `pick must return a table, not ${typeOf(ran.value)}`);
+		this.isPicking = true;
+		const picked: unknown = this.pick(data);
+		this.isPicking = false;
+		if (!typeIs(picked, "table")) return this.complain(key, `pick must return a table, not ${typeOf(picked)}`);
+		const numbers = sent !== undefined && patchOfNumbers(picked, sent);
+		if (numbers === undefined) return;
+		if (numbers !== false) {
+			// No copy for each coin: once it is not frozen, the top table is this stream's alone.
+			const own = (table.isfrozen(sent!) ? table.clone(sent!) : sent) as Map<string, number>;
+			for (const [name, value] of numbers) own.set(name, value);
+			stream.sent = own;
+			return this.fire(stream, numbers);
+		}
+		if (sent !== undefined && !table.isfrozen(sent)) table.freeze(sent);
 		const checked = OpenProfile.commitsOf(profile)!.context.gate.isPlain() ? data : undefined;
-		const isPlain = sent !== undefined && isPlainView(ran.value, sent, checked);
-		const view = isPlain ? table.freeze(table.clone(ran.value)) : this.viewOf(key, ran.value, stream);
+		const isPlain = sent !== undefined && isPlainView(picked, sent, checked);
+		const view = isPlain ? table.freeze(table.clone(picked)) : this.viewOf(key, picked, stream);
 		if (typeIs(view, "string")) return this.complain(key, view);
 		const patch = sent === undefined ? [view] : patchOf(view, [sent]);
 		stream.sent = view;
-		if (patch !== undefined)
-			this.remote.FireClient(player, ++stream.sequence, this.hasMended ? withTrueNumbers(patch) : patch);
+		if (patch !== undefined) this.fire(stream, patch);
+	}
+
+	private fire(stream: Stream<T>, patch: unknown): void {
+		this.remote.FireClient(stream.player, ++stream.sequence, this.hasMended ? withTrueNumbers(patch) : patch);
 	}
 
 	/** What the client may see, frozen; or why there is nothing. */

@@ -96,6 +96,17 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
+		// Games call it many times a second for each player, so the usual case takes a short way.
+		const isUsual =
+			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
+		if (isUsual && this.session.state.kind === "open" && this.session.editError() === undefined) {
+			const { live, context } = this.session;
+			const made = context.gate.withSum(live.latest, field, amount);
+			if (made !== undefined) {
+				live.change(made);
+				return ok(made);
+			}
+		}
 		return this.applyToField(new FieldChange(this, "profile.increment", field, amount));
 	}
 

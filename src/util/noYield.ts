@@ -18,6 +18,8 @@ export interface NotReturned {
 
 /** What a thread of {@link noYield} yields when its callback has returned. */
 const DONE = {};
+/** The answer for all callbacks that return nothing. */
+const NOTHING: Returned<unknown> = table.freeze({ ok: true, value: undefined });
 /** Threads whose callbacks have returned, for the next ones: a new thread for every update would be most of its memory. */
 const idle = new Array<thread>();
 /** The callback that a thread is about to run. */
@@ -52,7 +54,7 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void)
 	if (!fine) return { ok: false, yielded: false, message: tostring(sign), thrown: sign, traceback: traceOf(thread) };
 	if (sign === DONE) {
 		idle.push(thread);
-		return { ok: true, value: value as T };
+		return value === undefined ? (NOTHING as Returned<T>) : { ok: true, value: value as T };
 	}
 	const traceback = traceOf(thread);
 	// What the callback waits for may still resume it; a thread that cannot be closed is left alone.

@@ -19,7 +19,8 @@ export function stringBytes(text: string): number | undefined {
 	return bytes + 5 * controls + escapes;
 }
 
-function numberBytes(value: number): number {
+/** The JSON size of a finite number, at most. */
+export function numberBytes(value: number): number {
 	const size = math.abs(value);
 	if (size < 1e15 && value % 1 === 0) return size < 1e4 ? 5 : size < 1e9 ? 10 : 16;
 	// -1.7976931348623157e+308

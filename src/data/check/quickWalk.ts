@@ -106,28 +106,28 @@ export class QuickWalk {
 		const isNew = type(old) !== "table";
 		const before = isNew ? NOTHING : (old as Fields);
 		let more = isNew ? BRACKETS - leastLeafBytes(old) : 0;
-		let places = 0;
-		let last = 0;
+		const size = sizeOfList(value);
+		if (value.size() !== size) return undefined;
 		// What a removal or insertion has only shifted is counted already, and no new element takes its place.
-		let [newEnd, oldEnd] = [sizeOfList(value), sizeOfList(before)];
-		while (newEnd > 0 && oldEnd > 0 && newEnd !== oldEnd && value.get(newEnd) === before.get(oldEnd)) {
+		let [newEnd, oldEnd] = [size, sizeOfList(before)];
+		while (newEnd > 0 && oldEnd > 0 && newEnd !== oldEnd && rawequal(value.get(newEnd), before.get(oldEnd))) {
+			if (value.get(newEnd) === undefined) return undefined;
 			newEnd -= 1;
 			oldEnd -= 1;
 		}
-		for (const [key, child] of pairs(value)) {
-			if (type(key) !== "number" || (key as number) % 1 !== 0 || (key as number) < 1) return undefined;
-			places += 1;
-			if ((key as number) > last) last = key as number;
-			if ((key as number) > newEnd) continue;
-			const was = (key as number) <= oldEnd ? before.get(key) : undefined;
+		for (const key of $range(1, newEnd)) {
+			const child = value.get(key);
+			// Without a gap, the count of its entries leaves room for no other key.
+			if (child === undefined) return undefined;
+			const was = key <= oldEnd ? before.get(key) : undefined;
 			if (rawequal(was, child)) continue;
 			const isTable = type(child) === "table";
-			const size = isTable ? this.growth(child as Fields, was, depth + 1) : leafBytes(child);
-			if (size === undefined || type(child) === "buffer") return undefined;
-			more += size - (isTable ? 0 : leastLeafBytes(was)) + (was === undefined ? COMMA : 0);
+			const bytes = isTable ? this.growth(child as Fields, was, depth + 1) : leafBytes(child);
+			if (bytes === undefined || type(child) === "buffer") return undefined;
+			more += bytes - (isTable ? 0 : leastLeafBytes(was)) + (was === undefined ? COMMA : 0);
 			if (more > this.maxBytes) return undefined;
 		}
-		return places === last ? more : undefined;
+		return more;
 	}
 
 	/** The same for a table of which this is known. */

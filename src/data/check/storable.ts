@@ -1,7 +1,7 @@
 //!native
 //!optimize 2
 import { DATA_BYTES, FORMER_DATA_BYTES } from "../../backend/limits";
-import { leafBytes } from "./jsonBytes";
+import { leafBytes, numberBytes } from "./jsonBytes";
 import {
 	BRACKETS,
 	bytesOf,
@@ -119,6 +119,24 @@ export class Admission {
 		const admitted = this.walk(value, root, undefined, before);
 		// What is remembered of a table is an upper bound, so a closer look may find that all fits.
 		return admitted.ok || admitted.isRough !== true ? admitted : this.walk(value, root, noPause, before);
+	}
+
+	/**
+	 * Admitted data with `amount` added to the number in `field`: what {@link admit} would make of them, without a walk.
+	 * Undefined if nothing changes, or anything is unusual. Does not yield.
+	 */
+	public withSum(data: object, field: string, amount: number): object | undefined {
+		const known = this.admitted.get(data);
+		const old = (data as Map<string, unknown>).get(field);
+		if (known === undefined || this.hasBuffers || !typeIs(old, "number")) return undefined;
+		const sum = old + amount;
+		if (sum === old || sum - sum !== 0) return undefined;
+		const bytes = bytesOf(known) + numberBytes(sum) - numberBytes(old);
+		if (bytes > this.maxBytes) return undefined;
+		const made = table.clone(data as Map<string, unknown>);
+		made.set(field, sum);
+		this.admitted.set(made, sizeInfo(bytes, heightOf(known), false));
+		return table.freeze(made);
 	}
 
 	/** The true size of a storable value, where that can be had; else `bound`. */

@@ -194,6 +194,47 @@ export = () => {
 		}, pick);
 	});
 
+	it("a pick that throws or yields for some players holds back nobody else of that frame", () => {
+		const pick = ({ coins, pets, secret }: Data): Shown => {
+			if (secret === 1) error("no view", 0);
+			if (secret === 2) coroutine.yield();
+			return { coins, pets };
+		};
+		withNetwork((lobby, network) => {
+			lobby.attach();
+			const all = listOf(4, (index) => enter(lobby, network, index + 1));
+			const play = (secrets: Array<number>): string => {
+				lobby.run(() =>
+					all.forEach(({ profile }, index) => {
+						profile.set("secret", secrets[index]);
+						profile.increment("coins", 1);
+					}),
+				);
+				lobby.world.wait(0.1);
+				return all.map(({ replica }) => replica.get()!.coins).join(" ");
+			};
+			same(play([1, 0, 2, 0]), "0 1 0 1", "the coins beside failures");
+			holds(lobby.server.warnings.join("\n"), "pick failed: no view");
+			holds(lobby.server.warnings.join("\n"), "pick failed: it yielded");
+			same(play([0, 0, 0, 0]), "2 2 2 2", "the coins afterwards");
+		}, pick);
+	});
+
+	it("a pick may return the same table of its own each time", () => {
+		const own = { coins: 0, pets: defaults.pets };
+		const pick = ({ coins, pets }: Data): Shown => {
+			[own.coins, own.pets] = [coins, pets];
+			return own;
+		};
+		withNetwork((lobby, network) => {
+			const { profile, replica } = enter(lobby.attach(), network);
+			for (const step of $range(1, 9)) {
+				edit(lobby, profile, (data) => (step % 3 === 0 ? data.pets.pop() : (data.coins = step % 2)));
+				must(sameData(replica.get(), shownOf(profile.data)), `the client differs after step ${step}`);
+			}
+		}, pick);
+	});
+
 	it("NaN and infinity arrive, and count as no change while they stay", () => {
 		const pick = ({ coins, secret }: Data) => ({ coins, ratio: secret / secret, ends: [1 / secret, -1 / secret] });
 		playWith<Data>({ driver: { defaults } }, (lobby, world) => {

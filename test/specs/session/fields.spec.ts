@@ -82,6 +82,18 @@ export = () => {
 		});
 	});
 
+	it("an increment's data are frozen, and a sum that is not finite is refused", () => {
+		playWith<Data>({ driver: { defaults } }, (lobby) => {
+			const { profile } = lobby.join();
+			lobby.run(() => {
+				must(table.isfrozen(profile.increment("coins", 1e308).unwrap()), "the data are writable");
+				for (const amount of [1e308, 0 / 0])
+					same(failureOf(profile.increment("coins", amount)).path, "data.coins", "the path");
+			});
+			same(profile.data.coins, 1e308, "the coins");
+		});
+	});
+
 	it("a wrong argument throws at the caller, as does a call inside an edit", () => {
 		withBoth((profile) => {
 			thrownBy(() => profile.increment("coins", "5"), "fields.spec", "needs a number");
