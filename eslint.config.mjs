@@ -134,6 +134,7 @@ export default tseslint.config(
 			"test/specs/kit/**/*.ts",
 			"desk/node/*.ts",
 			"bench/peers/*Game.ts",
+			"bench/busy/{batonGame,peerGames,byHand}.ts",
 		],
 		rules: { "no-restricted-imports": "off", "no-restricted-globals": "off" },
 	},

@@ -1,3 +1,4 @@
+import { ReplicatedStorage } from "@rbxts/services";
 import { DataDriver, leaderstats, Profile, replicate } from "../../src";
 import { waitForRemote } from "../../src/platform/instances";
 import { BusyData, BusyGame, tellNobody } from "./play";
@@ -20,6 +21,8 @@ const gameWith =
 		});
 		playerData.attach();
 	};
+
+export const storage = ReplicatedStorage;
 
 export const games: Record<string, BusyGame> = {
 	increment: gameWith((profile, coins) => profile.increment("coins", coins), true),

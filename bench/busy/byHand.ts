@@ -1,7 +1,5 @@
+import { ReplicatedStorage } from "@rbxts/services";
 import { BusyData, Tell } from "./play";
-
-/** Of the server that has loaded this module. */
-export const storage = game.GetService("ReplicatedStorage");
 
 /** What one player is shown. Nothing yields. */
 export interface Display {
@@ -16,7 +14,7 @@ export interface Display {
 export function displaysByHand(): (player: Player, data: BusyData) => Display {
 	const remote = new Instance("RemoteEvent");
 	remote.Name = "PlayerView";
-	remote.Parent = storage;
+	remote.Parent = ReplicatedStorage;
 	return (player, { coins, pets, plot }) => {
 		const folder = new Instance("Folder");
 		folder.Name = "leaderstats";

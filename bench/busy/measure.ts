@@ -39,6 +39,13 @@ interface Figures {
 	readonly longestSeconds: number;
 }
 
+/** A module of games, as one server has loaded it. */
+interface Games {
+	readonly games: Record<string, BusyGame>;
+	/** Where their remotes are. */
+	readonly storage: Instance;
+}
+
 /** What to measure, and with what. */
 interface Setting {
 	readonly boot: Boot;
@@ -85,9 +92,9 @@ function measure({ boot, cpuClock, library, played, windows }: Setting, workload
 		let playing = 0;
 		let storage: Instance | undefined;
 		server.run(() => {
-			storage = (boot(server, "bench", "busy", "byHand") as typeof import("./byHand")).storage;
-			const { games } = boot(server, "bench", "busy", played[0]) as { games: Record<string, BusyGame> };
-			games[played[1]]((player, purse) => {
+			const loaded = boot(server, "bench", "busy", played[0]) as Games;
+			storage = loaded.storage;
+			loaded.games[played[1]]((player, purse) => {
 				playing += 1;
 				const random = world.random.fork(`player ${player.UserId}`);
 				server.task.spawn(() => keepBusy(purse, workload, random, server.task.wait));

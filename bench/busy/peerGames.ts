@@ -1,15 +1,16 @@
 import { createCollection } from "@rbxts/lapis";
 import ProfileStore from "@rbxts/profile-store";
+import { Players, ReplicatedStorage } from "@rbxts/services";
 import { displaysByHand } from "./byHand";
 import { BusyData, BusyGame, tellNobody } from "./play";
 
-const players = game.GetService("Players");
+export const storage = ReplicatedStorage;
 
 export const games: Record<string, BusyGame> = {
 	// It shows a player nothing.
 	bare: (onReady) => {
 		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
-		players.PlayerAdded.Connect((player) => {
+		Players.PlayerAdded.Connect((player) => {
 			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
 			onReady(player, { earn: (coins) => (Data.coins += coins), change: (change) => change(Data, tellNobody) });
 		});
@@ -17,7 +18,7 @@ export const games: Record<string, BusyGame> = {
 	ProfileStore: (onReady) => {
 		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
 		const displayFor = displaysByHand();
-		players.PlayerAdded.Connect((player) => {
+		Players.PlayerAdded.Connect((player) => {
 			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
 			const display = displayFor(player, Data);
 			onReady(player, {
@@ -31,7 +32,7 @@ export const games: Record<string, BusyGame> = {
 			defaultData: { coins: 0 },
 		});
 		const displayFor = displaysByHand();
-		players.PlayerAdded.Connect((player) => {
+		Players.PlayerAdded.Connect((player) => {
 			const document = collection.load(`Player_${player.UserId}`, [player.UserId]).expect();
 			const display = displayFor(player, document.read());
 			onReady(player, {

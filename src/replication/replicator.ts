@@ -127,7 +127,7 @@ export class Replicator<T extends object> {
 		if (numbers === undefined) return;
 		if (numbers !== false) {
 			// No copy for each coin: once it is not frozen, the top table is this stream's alone.
-			const own = (table.isfrozen(sent!) ? table.clone(sent!) : sent) as Map<string, number>;
+			const own = (table.isfrozen(sent) ? table.clone(sent) : sent) as Map<string, number>;
 			for (const [name, value] of numbers) own.set(name, value);
 			stream.sent = own;
 			return this.fire(stream, numbers);
