@@ -1,4 +1,5 @@
 import { assignedGlobals, mostLocals } from "./scriptGlobals.js";
+import { withWholeStrings } from "./zeroBytes.js";
 
 /** Luau's limit for one function. */
 const MOST_LOCALS = 200;
@@ -6,12 +7,13 @@ const MOST_LOCALS = 200;
 const AS_FACTORY = "*";
 
 /** A script whose arguments become locals of these names; its lines keep their numbers. */
-export function chunkSource(source: string, chunkName: string, names: string): string {
-	if (source.startsWith("\uFEFF")) {
+export function chunkSource(written: string, chunkName: string, names: string): string {
+	if (written.startsWith("\uFEFF")) {
 		throw new Error(
 			`${chunkName.slice(1)}:1: the file begins with a byte order mark (BOM). Save it as UTF-8 without BOM.`,
 		);
 	}
+	const source = withWholeStrings(written);
 	if (names === "") return source;
 	if (names === AS_FACTORY) return `return function(...) ${source}\nend`;
 	const own = assignedGlobals(source);
