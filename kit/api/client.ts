@@ -24,11 +24,11 @@ export class Client {
 	}
 
 	/** @internal */
-	public arrive(server: GameServer): void {
+	public arrive(server: GameServer, joinData?: object): void {
 		this.server = server;
 		this.taken = new Map();
 		this.replicas.clear();
-		this.player = this.enter(server);
+		this.player = this.enter(server, joinData);
 	}
 
 	/**
@@ -197,9 +197,9 @@ export class Client {
 		return this.server.run(() => processReceipt(dataModel, purchase));
 	}
 
-	private enter(server: GameServer): Player {
+	private enter(server: GameServer, joinData?: object): Player {
 		if (!server.isRunning()) error(`the server ${server.server.name} is gone`, 3);
 		if (!server.clients.includes(this)) server.clients.push(this);
-		return server.server.join(this.userId, this.name);
+		return server.booted.join(this.userId, this.name, joinData);
 	}
 }

@@ -64,6 +64,7 @@ export class Cloud {
 	 *
 	 * ```ts
 	 * const server = cloud.startServer();
+	 * const older = cloud.startServer({ project: "../live/default.project.json" });
 	 * ```
 	 */
 	public startServer(options: GameServerOptions = {}): GameServer {
@@ -219,8 +220,8 @@ export class Cloud {
 	}
 
 	/** @internal */
-	public boot(options: GameServerOptions = {}): GameServer {
-		const server = new GameServer(this, options);
+	public boot(options: GameServerOptions, privateServerId?: string): GameServer {
+		const server = new GameServer(this, options, privateServerId);
 		this.servers.push(server);
 		return server;
 	}

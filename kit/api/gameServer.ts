@@ -5,12 +5,21 @@ import { Client } from "./client";
 import type { Cloud } from "./cloud";
 import { ServerGlobals } from "./globals";
 import { BootedGame, Supplied } from "./host";
-import { Teleports } from "./teleports";
+import { travelFrom } from "./teleports";
 
 /** Options of a new server. */
 export interface GameServerOptions {
 	/** How it is called in errors. Default: `S1`, `S2`, … */
 	readonly name?: string;
+	/**
+	 * Another Rojo project for it, such as another version or place of the game: a file or its folder, from the folder of the
+	 * specs' project. Default: the specs' own.
+	 */
+	readonly project?: string;
+	/** A `.rbxl` or `.rbxlx` to lay the project over, from the same folder. `--place` holds only for the specs' own project. */
+	readonly place?: string;
+	/** Its `game.PlaceId`, by which teleports find it. Default: 1. */
+	readonly placeId?: number;
 	/** Whether the game's server scripts run on it. Default: true. */
 	readonly scripts?: boolean;
 	/** Whether it is a play test in Studio. Default: false. */
@@ -37,14 +46,31 @@ export class GameServer {
 	public readonly clients = new Array<Client>();
 	/** @internal */
 	public readonly booted: BootedGame;
+	/** @internal */
+	public readonly options: GameServerOptions;
+	/** @internal */
+	public readonly privateServerId?: string;
 
 	/** @internal */
 	public constructor(
 		public readonly cloud: Cloud,
-		{ name, isStudio, scripts = true, services = {}, classes, globals }: GameServerOptions,
+		options: GameServerOptions,
+		privateServerId?: string,
 	) {
+		const { name, project, place, placeId, isStudio, scripts = true, services = {}, classes, globals } = options;
+		for (const path of [project ?? "", place ?? ""]) {
+			if (!typeIs(path, "string")) error('project and place are paths, such as "lobby.project.json"', 0);
+		}
+		if (placeId !== undefined && !typeIs(placeId, "number")) error("placeId is a number", 0);
+		const opened = (project ?? place) === undefined ? undefined : cloud.host.open(project, place);
+		this.options = options;
+		this.privateServerId = privateServerId;
 		this.server = cloud.world.startServer({ name, isStudio });
 		this.booted = cloud.host.boot(this.server, {
+			place: opened,
+			placeId,
+			privateServerId,
+			travel: travelFrom(this),
 			services,
 			classes,
 			globals,
@@ -53,7 +79,6 @@ export class GameServer {
 		});
 		this.game = this.booted.game;
 		this.globals = this.booted.globals!;
-		if (services.TeleportService?.TeleportAsync === undefined) new Teleports(this);
 		if (scripts) this.booted.start();
 	}
 

@@ -17,8 +17,33 @@ export interface FollowingClock {
 /** Members that a spec supplies, by the name of their service or class. */
 export type Supplied = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
+/** One call of `TeleportService`. */
+export interface Trip {
+	readonly placeId: number;
+	readonly players: ReadonlyArray<Player>;
+	/** What `GetJoinData` answers at its end. */
+	readonly joinData: object;
+	/** The server to which it leads, if the game has named one. */
+	readonly jobId?: string;
+	/** The same for a reserved server. */
+	readonly privateServerId?: string;
+}
+
+/** Carries out the teleports of one server. */
+export interface Travel {
+	readonly isDown: () => boolean;
+	/** The server to which a trip would lead; undefined if it names one that has ended. */
+	readonly jobIdFor: (trip: Trip) => string | undefined;
+	readonly send: (trip: Trip) => void;
+}
+
 /** What runs on a server. */
 export interface BootOptions {
+	/** From {@link KitHost.open}. Default: the place of the specs. */
+	readonly place?: number;
+	readonly placeId?: number;
+	readonly privateServerId?: string;
+	readonly travel: Travel;
 	/** Members for the services of `game`. */
 	readonly services: Supplied;
 	readonly classes?: Supplied;
@@ -35,6 +60,8 @@ export interface BootedGame {
 	readonly globals?: ServerGlobals;
 	/** Starts the game's server scripts. */
 	readonly start: () => void;
+	/** Lets a player in, who may come by a teleport. */
+	readonly join: (userId: number, name: string, joinData?: object) => Player;
 	readonly require: (module: string | ModuleScript) => unknown;
 	/** Fires a remote event of the game as the player's client would. */
 	readonly fire: (remote: string, player: Player, args: ReadonlyArray<unknown>) => void;
@@ -52,7 +79,9 @@ export interface KitHost {
 	readonly follow: (clock: FollowingClock) => void;
 	/** Yields for so many virtual seconds. */
 	readonly wait: (seconds: number) => void;
-	/** Puts the place of the specs on an emulated server. */
+	/** Builds another Rojo project, or lays one over a saved place. Throws if that fails. */
+	readonly open: (project?: string, savedPlace?: string) => number;
+	/** Puts a place on an emulated server. */
 	readonly boot: (server: Server, options: BootOptions) => BootedGame;
 }
 

@@ -1,47 +1,62 @@
-import type { Client } from "./client";
 import type { GameServer } from "./gameServer";
+import type { Travel, Trip } from "./host";
 
 /** Until a player who is teleported leaves the server. */
 const DEPARTURE_SECONDS = 1;
-/** Until then, `TeleportAsync` yields. */
-const CALL_SECONDS = 0.5;
 const TRAVEL_SECONDS = 3;
 
-/** `TeleportService` of one server: brings players to another server of the cloud, whatever place is asked for. */
-export class Teleports {
-	private readonly leaving = new Set<Player>();
-
-	public constructor(private readonly server: GameServer) {
-		const service = server.game.GetService("TeleportService") as unknown as {
-			TeleportAsync: (_: unknown, placeId: number, players: Array<Player>) => void;
-			readonly TeleportInitFailed: { Connect(hear: (player: Player) => void): void };
-		};
-		service.TeleportAsync = (_, _placeId, players) => this.teleport(players);
-		service.TeleportInitFailed.Connect((player) => this.leaving.delete(player));
-	}
-
-	private teleport(players: ReadonlyArray<Player>): void {
-		const { cloud, server } = this.server;
-		server.platform.task.wait(CALL_SECONDS);
-		if (cloud.now() < cloud.teleportsFailUntil) error("HTTP 500 (Internal Server Error)", 0);
-		for (const player of players) this.leaving.add(player);
-		cloud.world.after(DEPARTURE_SECONDS, () => {
-			for (const player of players) if (this.leaving.delete(player)) this.send(player);
-		});
-	}
-
-	private send(player: Player): void {
-		const client = this.server.clients.find((each) => each.player === player);
+/** Brings the players whom a server teleports to other servers of its cloud. */
+export function travelFrom(source: GameServer): Travel {
+	const { cloud } = source;
+	const leaving = new Set<Player>();
+	let isListening = false;
+	const depart = (player: Player, trip: Trip): void => {
+		const client = source.clients.find((each) => each.player === player);
 		if (client === undefined || !client.isPlaying()) return;
-		const { cloud } = this.server;
-		this.server.server.leave(player);
-		cloud.world.after(TRAVEL_SECONDS, () => arrive(client));
-	}
+		source.server.leave(player);
+		cloud.world.after(TRAVEL_SECONDS, () => {
+			// The spec may have let the player join somewhere meanwhile.
+			if (client.player === player) client.arrive(namedBy(source, trip) ?? anyFor(source, trip), trip.joinData);
+		});
+	};
+	return {
+		isDown: () => cloud.now() < cloud.teleportsFailUntil,
+		jobIdFor: (trip) => (trip.jobId === undefined ? anyFor(source, trip) : namedBy(source, trip))?.server.jobId,
+		send: (trip) => {
+			if (!isListening) {
+				isListening = true;
+				// A spec fires this event to call a teleport off. In a thread of its own, so that it outlives the script.
+				const failed = source.game.GetService("TeleportService").TeleportInitFailed;
+				source.server.spawn(() => failed.Connect((player) => leaving.delete(player)));
+			}
+			for (const player of trip.players) leaving.add(player);
+			cloud.world.after(DEPARTURE_SECONDS, () => {
+				for (const player of trip.players) if (leaving.delete(player)) depart(player, trip);
+			});
+		},
+	};
 }
 
-/** Lets a client in on another server than the last one; on a new one, if there is no other. */
-function arrive(client: Client): void {
-	const { cloud } = client.server;
-	const other = cloud.servers.find((each) => each !== client.server && each.isRunning());
-	client.arrive(other ?? cloud.boot());
+function takesPlayers({ server }: GameServer): boolean {
+	return server.alive && !server.closing;
+}
+
+function namedBy({ cloud }: GameServer, { jobId }: Trip): GameServer | undefined {
+	return cloud.servers.find((each) => each.server.jobId === jobId && takesPlayers(each));
+}
+
+/** Another server of the trip's place, or its reserved one; a new one, if none runs. Any will do for an unknown place. */
+function anyFor(source: GameServer, { placeId, privateServerId }: Trip): GameServer {
+	const { cloud } = source;
+	const ofPlace = cloud.servers.filter((each) => each.game.PlaceId === placeId);
+	const found = (ofPlace.isEmpty() ? cloud.servers : ofPlace).find(
+		(each) =>
+			takesPlayers(each) &&
+			each.privateServerId === privateServerId &&
+			(each !== source || privateServerId !== undefined),
+	);
+	if (found !== undefined) return found;
+	// After an update, new servers have the new version.
+	const { project, place, services, classes, globals } = (ofPlace.pop() ?? source).options;
+	return cloud.boot({ project, place, placeId, services, classes, globals }, privateServerId);
 }

@@ -34,6 +34,11 @@ export interface Chaos {
 	 * the game once more, and all have left. It returns what is wrong, or nothing; an error that it throws is wrong, too. It may yield.
 	 */
 	readonly rules: Readonly<Record<string, (calm: Calm) => string | boolean | undefined>>;
+	/**
+	 * A player's data as the game has them now, or nothing until they are loaded. With it, the tally counts waits, lost play
+	 * and torn gifts. It is called ten times a second, and must neither yield nor change anything.
+	 */
+	readonly dataOf?: (player: Player) => object | undefined;
 	/** The ids of developer products that players buy. */
 	readonly products?: ReadonlyArray<number>;
 	/** How many players take part at most. Default 5. */
@@ -59,11 +64,22 @@ export interface ChaosPlayer {
 	readonly player: Player;
 	/**
 	 * Fires a `RemoteEvent` as the player's LocalScript would. Name the event, or its place in `game` if several have that
-	 * name: `player.fire("ReplicatedStorage/Remotes/Give", 2, 10)`.
+	 * name: `player.fire("ReplicatedStorage/Remotes/Give", 2, 10)`. A player who has left sends nothing.
 	 */
 	fire(remote: string, ...args: Array<defined>): void;
 	/** Calls a `RemoteFunction` in the same way. Yields until the server answers, and returns the answer. */
 	invoke(remote: string, ...args: Array<defined>): unknown;
+	/**
+	 * The arguments of the next event that the server sends to this player with a `RemoteEvent`, counted from the action's
+	 * start. Yields for 0.1 s at least. Returns nothing after `seconds` (default: 5), or once the player has left.
+	 */
+	receive(remote: string, seconds?: number): Array<unknown> | undefined;
+	/** All that the server has sent to this player with a `RemoteEvent` since the join. */
+	received(remote: string): Array<Array<unknown>>;
+	/** What this player's client has of Baton's `replicate`. Yields and gives up as {@link receive} does. */
+	replica<T extends object = Readonly<Record<string, unknown>>>(name: string, seconds?: number): T | undefined;
+	/** Another player on this server, for whom the action can act too; nothing while the player is alone. */
+	partner(): ChaosPlayer | undefined;
 	/** The user id of another player, who is on this server, on another one, or offline. */
 	friend(): number;
 	/** The user id of another player on this server; that of a {@link friend} while the player is alone. */

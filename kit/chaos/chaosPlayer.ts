@@ -1,63 +1,116 @@
-import { SeededRandom } from "../cloud/random";
+import { ClientReplica } from "../api/clientReplica";
 import { ChaosPlayer } from "./chaos";
+import type { Performance } from "./performance";
+import { Seat, User } from "./users";
 
-/** What a player of a simulated game can do; `Player` is the one that the game's scripts see. */
-export interface PlayerWays {
-	readonly player: Player;
-	/** The ids of the players on the same server, this one's too. */
-	readonly here: () => ReadonlyArray<number>;
-	/** The ids of all who take part. */
-	readonly all: ReadonlyArray<number>;
-	/** Hears whom the player has to do with: that one takes part from now on. */
-	readonly meet: (userId: number) => void;
-	readonly fire: (remote: string, args: Array<defined>) => void;
-	readonly invoke: (remote: string, args: Array<defined>) => unknown;
-}
+/** A client sees nothing at once, so that other things can happen between the steps of an action. */
+const REACTION_SECONDS = 0.1;
+const PATIENCE_SECONDS = 5;
 
 /** A player for one action. What it draws is the same each time that the same seed is played. */
 export class ActingPlayer implements ChaosPlayer {
 	public readonly userId: number;
 	public readonly name: string;
 	public readonly player: Player;
+	/** How many events {@link receive} is past, by remote event. */
+	private readonly taken = new Map<string, number>();
 
 	public constructor(
-		private readonly ways: PlayerWays,
-		private readonly random: SeededRandom,
+		private readonly action: Performance,
+		private readonly user: User,
+		private readonly seat: Seat,
 	) {
-		this.player = ways.player;
-		this.userId = ways.player.UserId;
-		this.name = ways.player.Name;
+		this.player = seat.player;
+		this.userId = user.id;
+		this.name = user.name;
 	}
 
 	public fire(remote: string, ...args: Array<defined>): void {
-		this.ways.fire(remote, args);
+		if (!this.isHere()) return;
+		this.action.noteCall(this.user, remote, args);
+		this.action.scene.remotes.add(remote);
+		this.seat.on.booted.fire(remote, this.player, args);
 	}
 
 	public invoke(remote: string, ...args: Array<defined>): unknown {
-		return this.ways.invoke(remote, args);
+		if (!this.isHere()) return undefined;
+		this.action.noteCall(this.user, remote, args);
+		const answer = this.seat.on.booted.invoke(remote, this.player, args);
+		this.action.noteAnswer(this.user, remote, answer);
+		return answer;
+	}
+
+	public receive(remote: string, seconds = PATIENCE_SECONDS): Array<unknown> | undefined {
+		this.action.scene.remotes.add(remote);
+		return this.waitFor(seconds, () => {
+			const events = this.received(remote);
+			const taken = this.taken.get(remote) ?? 0;
+			// The event has more than its arguments.
+			const isNew = (event: unknown): boolean => (event as { at: number }).at >= this.action.beganAt;
+			const index = events.findIndex((event, place) => place >= taken && isNew(event));
+			if (index < 0) return undefined;
+			this.taken.set(remote, index + 1);
+			return events[index];
+		});
+	}
+
+	public received(remote: string): Array<Array<unknown>> {
+		return this.seat.on.booted.received(remote, this.player);
+	}
+
+	public replica<T extends object>(name: string, seconds = PATIENCE_SECONDS): T | undefined {
+		const { on, replicas } = this.seat;
+		const storage = on.booted.game.GetService("ReplicatedStorage");
+		return this.waitFor(seconds, () => {
+			if (!replicas.has(name) && storage.FindFirstChild(`Baton_${name}`) !== undefined)
+				replicas.set(name, new ClientReplica(on.server, on.booted, this.player, name));
+			return replicas.get(name)?.get() as T | undefined;
+		});
+	}
+
+	public partner(): ChaosPlayer | undefined {
+		const { users } = this.action.scene;
+		const others = users.all.filter((user) => user !== this.user && users.whereIs(user)?.on === this.seat.on);
+		return others.isEmpty() ? undefined : this.action.playerOf(this.pick(others));
 	}
 
 	public friend(): number {
-		return this.anyOf(this.ways.all);
+		return this.anyOf(this.action.scene.users.all.map(({ id }) => id));
 	}
 
 	public neighbour(): number {
-		const here = this.ways.here();
+		const here = this.seat.on.server.players().map(({ UserId }) => UserId);
 		return here.size() > 1 ? this.anyOf(here) : this.friend();
 	}
 
 	public number(low: number, high: number): number {
-		return this.random.integer(low, high);
+		return this.action.random.integer(low, high);
 	}
 
 	public pick<T extends defined>(list: ReadonlyArray<T>): T {
-		return list[this.random.integer(0, list.size() - 1)];
+		return list[this.number(0, list.size() - 1)];
+	}
+
+	private isHere(): boolean {
+		return this.action.scene.users.whereIs(this.user) === this.seat;
+	}
+
+	private waitFor<T>(seconds: number, find: () => T | undefined): T | undefined {
+		let waited = 0;
+		do {
+			waited += this.seat.on.server.task.wait(REACTION_SECONDS);
+			if (!this.isHere()) return undefined;
+			const found = find();
+			if (found !== undefined) return found;
+		} while (waited < seconds);
+		return undefined;
 	}
 
 	private anyOf(userIds: ReadonlyArray<number>): number {
 		const others = userIds.filter((userId) => userId !== this.userId);
 		const met = others.isEmpty() ? this.userId : this.pick(others);
-		this.ways.meet(met);
+		// A gift may wait for one who never comes.
+		this.action.scene.users.all[met - 1].takesPart = true;
 		return met;
 	}
 }

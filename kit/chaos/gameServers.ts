@@ -1,12 +1,15 @@
 import { SeededRandom } from "../cloud/random";
 import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
-import { BootedGame } from "../api/host";
+import { BootedGame, BootOptions, Travel } from "../api/host";
 import { Chaos } from "./chaos";
 import { Story } from "./story";
 
-/** Starts the game's scripts on a server. `onTeleport` hears of each player whom they send to another one. */
-export type Boot = (server: Server, onTeleport: (player: Player) => void) => BootedGame;
+/** Starts the game's scripts on a server. */
+export type Boot = (server: Server, options: Pick<BootOptions, "travel" | "privateServerId">) => BootedGame;
+
+/** Where one server at a time takes players: a number, or the `PrivateServerId` of a reserved server. */
+export type Place = number | string;
 
 export interface GameServer {
 	readonly server: Server;
@@ -18,9 +21,9 @@ export interface GameServer {
 /** The servers of the game: a few places, each with a server that takes players. A server that has died is replaced. */
 export class GameServers {
 	public readonly all = new Array<GameServer>();
-	/** Hears of players whom the game sends to another server. */
-	public onTeleport?: (player: Player) => void;
-	private readonly places = new Map<number, GameServer>();
+	/** Carries out teleports, once there are players. */
+	public travel?: Omit<Travel, "isDown">;
+	private readonly places = new Map<Place, GameServer>();
 
 	public constructor(
 		private readonly world: World,
@@ -29,19 +32,31 @@ export class GameServers {
 	) {}
 
 	/** The server that takes players at a place; a new one where there is none. */
-	public at(place: number): GameServer {
+	public at(place: Place): GameServer {
 		const current = this.places.get(place);
 		if (current !== undefined && current.server.alive && !current.server.closing) return current;
-		const fresh = this.start();
+		const fresh = this.start(typeIs(place, "string") ? place : undefined);
 		this.places.set(place, fresh);
 		return fresh;
 	}
 
-	/** One more server. */
-	public start(): GameServer {
+	/** The place of a server that still takes players. */
+	public placeOf(jobId: string): Place | undefined {
+		for (const [place, { server }] of this.places) {
+			if (server.jobId === jobId && server.alive && !server.closing) return place;
+		}
+		return undefined;
+	}
+
+	private start(privateServerId?: string): GameServer {
 		const server = this.world.startServer({ name: nameOf(this.all.size()) });
 		server.whenDead(() => this.story.tellWay(`server ${server.name} ${server.closing ? "has closed" : "crashes"}`));
-		const booted = this.boot(server, (player) => this.onTeleport?.(player));
+		const travel: Travel = {
+			isDown: () => false,
+			jobIdFor: (trip) => this.travel?.jobIdFor(trip),
+			send: (trip) => this.travel?.send(trip),
+		};
+		const booted = this.boot(server, { travel, privateServerId });
 		let chaos: Chaos | undefined;
 		const started = { server, booted, chaos: () => (chaos ??= booted.require("chaos") as Chaos) };
 		this.all.push(started);

@@ -52,7 +52,7 @@ export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
  * Everybody joins the last server, and stays until all purchases are granted and all escrow requests are settled. What
  * hinders them, if anything does.
  */
-function visit({ world, users, servers }: Scene, played: ReadonlyArray<User>): ReadonlyArray<Violation> {
+function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<User>): ReadonlyArray<Violation> {
 	const deadline = world.now() + JOIN_SECONDS;
 	for (;;) {
 		for (const user of played) if (users.whereIs(user) === undefined) users.join(user, LAST_PLACE);
@@ -62,16 +62,22 @@ function visit({ world, users, servers }: Scene, played: ReadonlyArray<User>): R
 			const seat = users.whereIs(user);
 			return seat === undefined || world.now() - seat.since < STAY_SECONDS;
 		});
+		// What a crash has cost shows only in the next load, which some libraries make wait for over a minute.
+		const unloaded = played.filter((user) => !away.includes(user) && watch?.hasData(user.at!) === false);
 		const open = users.orders.filter(({ isGranted }) => !isGranted);
 		// Younger ones do not count, or a game that keeps making requests would never be done.
 		const unsettled = openRequests(world, SAVE_SECONDS);
-		if (away.isEmpty() && open.isEmpty() && unsettled.isEmpty()) return [];
+		if (away.isEmpty() && unloaded.isEmpty() && open.isEmpty() && unsettled.isEmpty()) return [];
 		if (world.now() < deadline) continue;
 		const { kicks, name: last } = servers.at(LAST_PLACE).server;
 		return [
 			...away.map(({ name, id }) => ({
 				text: "everybody can play again once nothing goes wrong any more",
 				detail: `${name} is turned away: ${kicks.filter(({ userId }) => userId === id).pop()?.message}`,
+			})),
+			...unloaded.map(({ name }) => ({
+				text: "everybody can play again once nothing goes wrong any more",
+				detail: `dataOf gives no data for ${name}${watch?.problem !== undefined ? `: ${watch.problem}` : ""}`,
 			})),
 			...open.map(({ id, user }) => ({
 				text: "every purchase is granted in the end",

@@ -3,11 +3,11 @@ import { World } from "../cloud/world";
 import { Blows } from "./blows";
 import { Chance, pickOne } from "./chances";
 import { Chaos } from "./chaos";
-import { ActingPlayer } from "./chaosPlayer";
+import { DataWatch } from "./dataWatch";
 import { GameServers } from "./gameServers";
 import { Injections } from "./injections";
 import { PartySize } from "./partySize";
-import { show } from "./stored";
+import { Performance } from "./performance";
 import { Story } from "./story";
 import { Seat, User, Users } from "./users";
 
@@ -20,12 +20,16 @@ export interface Scene {
 	readonly injections: Injections;
 	readonly story: Story;
 	readonly blows: Blows;
+	/** The remote events that players have fired or waited for. */
+	readonly remotes: Set<string>;
+	/** How often each action has run. */
+	readonly performed: Map<string, number>;
+	/** Only in a game that has `dataOf`. */
+	readonly watch?: DataWatch;
 }
 
 /** What the players do, and what befalls the servers meanwhile. */
 export class Party {
-	/** The remote events that players have fired. */
-	public readonly remotes = new Set<string>();
 	/** How often this game has each action: some not at all, some above all others. */
 	private readonly likings = new Array<readonly [name: string, weight: number]>();
 	/** How many of the things that players do something befalls right after. */
@@ -123,33 +127,8 @@ export class Party {
 		pickOne(random, chances);
 	}
 
-	private perform(name: string, user: User, { on, player }: Seat, random: SeededRandom): void {
-		const { story, users } = this.scene;
-		const { server, booted } = on;
-		const send = (remote: string, args: Array<defined>): void => {
-			story.tell(`${user.name} does "${name}": ${remote}(${args.map((arg) => show(arg)).join(", ")})`);
-		};
-		const ways = {
-			player,
-			all: users.all.map((each) => each.id),
-			meet: (userId: number) => {
-				users.all[userId - 1].takesPart = true;
-			},
-			here: () => server.players().map(({ UserId }) => UserId),
-			fire: (remote: string, args: Array<defined>) => {
-				send(remote, args);
-				this.remotes.add(remote);
-				booted.fire(remote, player, args);
-			},
-			invoke: (remote: string, args: Array<defined>) => {
-				send(remote, args);
-				return booted.invoke(remote, player, args);
-			},
-		};
-		server.spawn(() => {
-			const action = on.chaos().actions[name];
-			action(new ActingPlayer(ways, random));
-		});
+	private perform(name: string, user: User, { on }: Seat, random: SeededRandom): void {
+		new Performance(this.scene, name, user, on, random).start();
 	}
 
 	/** What the player has begun may be cut short. */

@@ -3,7 +3,10 @@ import { World } from "../cloud/world";
 import { Blows } from "./blows";
 import { Chaos } from "./chaos";
 import { DataUse, dataUseOf } from "./dataUse";
+import { DataWatch } from "./dataWatch";
+import { Deeds } from "./deeds";
 import { exceptionsOf } from "./exceptions";
+import { closingAt, Figures, figuresOf } from "./figures";
 import { Boot, GameServers } from "./gameServers";
 import { healAndJudge, Violation } from "./healing";
 import { Injections } from "./injections";
@@ -12,7 +15,9 @@ import { drawSize } from "./partySize";
 import { Played } from "./shrink";
 import { show } from "./stored";
 import { Line, Story } from "./story";
+import { travelOf } from "./travel";
 import { Users } from "./users";
+import { Warning, warningsOf } from "./warnings";
 import { MISHAP, raiseWind } from "./wind";
 
 /** What a game came to. */
@@ -22,6 +27,9 @@ export interface ChaosReport extends Played {
 	readonly dataUse: DataUse;
 	/** What has happened that Baton's guarantees name as an exception. */
 	readonly exceptions: () => ReadonlyArray<string>;
+	/** Undefined if the game did not start. */
+	readonly figures: () => Figures | undefined;
+	readonly warnings: () => ReadonlyArray<Warning>;
 	/** What happened, line by line. */
 	readonly story: () => ReadonlyArray<string>;
 	/** Everything that crossed the cloud, as text. */
@@ -33,6 +41,8 @@ export interface ChaosReport extends Played {
 const USERS = 5;
 /** Players come when the game's scripts have started. */
 const START_SECONDS = 2;
+/** An event's time comes from its server's clock. With this much more, it stands after the call that has caused it. */
+const ROUNDING_SECONDS = 1e-6;
 const SCRIPT_ERROR = "no script of the game throws while nothing goes wrong";
 
 /**
@@ -46,11 +56,16 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 	// They are judged here.
 	world.expectThreadErrors.push("");
 	const story = new Story(world);
+	const deeds = new Deeds();
+	world.dataStores.onStored = ({ name, scope }, key, version) => {
+		story.tellStored(name, key, version);
+		deeds.hear(name, scope, key, version.packed.value);
+	};
 	const injections = new Injections(world, spared);
-	const tell = (text: string): void => story.tell(text);
+	const tell = (text: string): unknown => story.tell(text);
 	let violations: ReadonlyArray<Violation> = [];
 	let dataUse = "none" as DataUse;
-	let answers = (): ReadonlyArray<Line> => [];
+	let played: Scene | undefined;
 	world.run(() => {
 		const servers = new GameServers(world, boot, story);
 		const first = servers.at(1);
@@ -66,20 +81,21 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 		const chaos: Chaos = loaded;
 		const size = drawSize(random.fork("size"), chaos.players ?? USERS);
 		const users = new Users(world, servers, story, size.users);
+		servers.travel = travelOf(servers, users);
 		raiseWind(world, random.fork("wind"), size, injections, tell);
 		const blows = new Blows(world, injections, story);
-		const scene: Scene = { world, chaos, servers, users, injections, story, blows };
-		const party = new Party(scene, random.fork("party"), size);
-		party.play();
-		answers = () => answersOf(users, party.remotes);
+		const watch = chaos.dataOf === undefined ? undefined : new DataWatch(world, users);
+		const [remotes, performed] = [new Set<string>(), new Map<string, number>()];
+		const scene: Scene = { world, chaos, servers, users, injections, story, blows, remotes, performed, watch };
+		played = scene;
+		new Party(scene, random.fork("party"), size).play();
 		violations = [...scriptErrors(world, chaos, injections), ...healAndJudge(scene)];
 		dataUse = chaos.loadsPlayers === false ? "loads" : dataUseOf(world.trace, users.all);
 	});
 	for (const { server, at, message } of world.threadErrors)
 		story.tell(`a script of server ${server} throws: ${message}`, at);
-	for (const { kicks, name } of world.servers) {
-		const closing = world.trace.events.find(({ server, text }) => server === name && text.sub(1, 8) === "shutdown");
-		for (const kick of kicks) story.tellKick(kick, closing?.at);
+	for (const server of world.servers) {
+		for (const kick of server.kicks) story.tellKick(kick, closingAt(world, server));
 	}
 	return {
 		seed,
@@ -90,7 +106,9 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 		injections: injections.all,
 		dataUse,
 		exceptions: () => exceptionsOf(world),
-		story: () => story.lines(answers()),
+		figures: () => played && figuresOf(played, deeds),
+		warnings: () => warningsOf(world),
+		story: () => story.lines(played && answersOf(played)),
 		trace: () => world.trace.toText(),
 		seconds: world.now(),
 	};
@@ -117,8 +135,8 @@ function scriptErrors(
 	return broken;
 }
 
-/** What the servers have answered to players by the remote events that these have fired. */
-function answersOf(users: Users, remotes: ReadonlySet<string>): ReadonlyArray<Line> {
+/** What the servers have answered to players by the remote events that these have fired or waited for. */
+function answersOf({ users, remotes }: Scene): ReadonlyArray<Line> {
 	const lines = new Array<Line>();
 	for (const remote of [...remotes].sort()) {
 		const [isThere, heard] = pcall(() => users.heard(remote));
@@ -126,7 +144,7 @@ function answersOf(users: Users, remotes: ReadonlySet<string>): ReadonlyArray<Li
 		if (!isThere) continue;
 		for (const { user, at, args } of heard) {
 			const told = (args as ReadonlyArray<defined>).map((arg) => show(arg)).join(", ");
-			lines.push({ at, text: `    ${user.name} hears: ${remote}(${told})` });
+			lines.push({ at: at + ROUNDING_SECONDS, text: `    ${user.name} hears: ${remote}(${told})` });
 		}
 	}
 	return lines;

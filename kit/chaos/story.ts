@@ -13,7 +13,7 @@ interface StoredLine {
 /** Something that happened. */
 export interface Line {
 	readonly at: number;
-	readonly text: string;
+	text: string;
 }
 
 /** What happened in a game, in the words of its reader. */
@@ -25,10 +25,10 @@ export class Story {
 	private readonly leftAt = new Map<Player, number>();
 	private readonly stored = new Array<StoredLine>();
 
-	public constructor(private readonly world: World) {
-		world.dataStores.onStored = ({ name }, key, version) => {
-			if (!isKept(name, key)) this.stored.push({ at: world.now(), place: `${name}/${key}`, version });
-		};
+	public constructor(private readonly world: World) {}
+
+	public tellStored(store: string, key: string, version: StoredVersion): void {
+		if (!isKept(store, key)) this.stored.push({ at: this.world.now(), place: `${store}/${key}`, version });
 	}
 
 	/** Somebody or something comes or goes. */
@@ -47,8 +47,10 @@ export class Story {
 	}
 
 	/** Something happens, now if nothing else is said. */
-	public tell(text: string, at = this.world.now()): void {
-		this.told.push({ at, text });
+	public tell(text: string, at = this.world.now()): Line {
+		const line = { at, text };
+		this.told.push(line);
+		return line;
 	}
 
 	/** One line for each thing that happened, by time. `others`: what was not told as it happened. */

@@ -1,6 +1,7 @@
+import { ClientReplica } from "../api/clientReplica";
 import { processReceipt } from "../api/processReceipt";
 import { World } from "../cloud/world";
-import { GameServer, GameServers } from "./gameServers";
+import { GameServer, GameServers, Place } from "./gameServers";
 import { Story } from "./story";
 
 const NAMES = ["Ann", "Bob", "Cid", "Dan", "Eve", "Fay", "Gus", "Hal", "Ida", "Jim"];
@@ -12,6 +13,10 @@ export interface Seat {
 	readonly on: GameServer;
 	readonly player: Player;
 	readonly since: number;
+	/** When the user went away. The server may keep the Player a little longer. */
+	leftAt?: number;
+	/** By the names that `replicate` has. */
+	readonly replicas: Map<string, ClientReplica>;
 }
 
 /** Somebody who plays the game, now and then. */
@@ -46,7 +51,7 @@ export class Users {
 	public readonly all = new Array<User>();
 	public readonly orders = new Array<Order>();
 	/** Each time that somebody was on a server. */
-	private readonly visits = new Array<{ readonly user: User; readonly seat: Seat }>();
+	public readonly visits = new Array<{ readonly user: User; readonly seat: Seat }>();
 
 	public constructor(
 		private readonly world: World,
@@ -57,10 +62,6 @@ export class Users {
 		for (let id = 1; id <= count; id++) {
 			this.all.push({ id, name: NAMES[id - 1] ?? `Player${id}`, trips: 0, takesPart: false });
 		}
-		servers.onTeleport = ({ UserId }) => {
-			const user = this.all.find(({ id }) => id === UserId);
-			if (user !== undefined) this.join(user, UserId);
-		};
 	}
 
 	/** Where the user is, if anywhere: not if the server has died or the game has kicked the user. */
@@ -73,9 +74,8 @@ export class Users {
 	 * The user joins the server at a place, and is gone from another one `lag` seconds after that. Roblox asks there for
 	 * what is not granted yet.
 	 */
-	public join(user: User, place: number, lag = 0): void {
-		const before = this.whereIs(user);
-		user.at = undefined;
+	public join(user: User, place: Place, lag = 0, joinData?: object): void {
+		const before = this.getUp(user);
 		if (before !== undefined) this.world.after(lag, () => this.remove(before));
 		const on = this.servers.at(place);
 		// One server never has a user twice: it drops the old Player first.
@@ -87,7 +87,8 @@ export class Users {
 			if (!on.server.alive || on.server.closing || user.trips !== trip) return;
 			user.takesPart = true;
 			this.story.tellWay(`${user.name} joins server ${on.server.name}`);
-			const seat = { on, player: on.server.join(user.id, user.name), since: this.world.now() };
+			const player = on.booted.join(user.id, user.name, joinData);
+			const seat: Seat = { on, player, since: this.world.now(), replicas: new Map() };
 			user.at = seat;
 			this.visits.push({ user, seat });
 			for (const order of this.orders) if (order.user === user) this.ask(order);
@@ -95,10 +96,17 @@ export class Users {
 	}
 
 	public leave(user: User): void {
-		const at = this.whereIs(user);
-		user.at = undefined;
+		const at = this.getUp(user);
 		user.trips += 1;
 		if (at !== undefined) this.remove(at);
+	}
+
+	/** Returns where the user was. */
+	private getUp(user: User): Seat | undefined {
+		const at = this.whereIs(user);
+		user.at = undefined;
+		if (at !== undefined) at.leftAt = this.world.now();
+		return at;
 	}
 
 	private remove({ on, player }: Seat): void {

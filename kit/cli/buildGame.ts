@@ -24,6 +24,13 @@ const REFUSES_TAGS = /\bTags\b.*SharedString|SharedString.*\bTags\b/s;
 
 let folder: string | undefined;
 
+/** Removes the places that were built so far. */
+export function forgetGames(): void {
+	if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+	folder = undefined;
+}
+process.once("exit", forgetGames);
+
 /** Rojo before 7.7 drops these tags without a word. */
 function hasSharedTagsInXml({ mounts }: Project): boolean {
 	const models = mounts.flatMap(({ path }) => filesAt(path)).filter((path) => path.endsWith(".rbxmx"));
@@ -62,21 +69,18 @@ async function build(file: string, project: Project, into: string): Promise<Buil
  * the project is laid over that `.rbxl` or `.rbxlx`.
  */
 export async function buildGame(file: string, savedPlace?: string): Promise<BuiltGame> {
-	if (folder === undefined) {
-		const made = mkdtempSync(join(tmpdir(), "baton-kit-"));
-		process.once("exit", () => rmSync(made, { recursive: true, force: true }));
-		folder = made;
-	}
+	folder ??= mkdtempSync(join(tmpdir(), "baton-kit-"));
 	const project = readProject(file);
-	const game = await build(file, project, folder).catch((error: unknown) => {
+	const into = mkdtempSync(join(folder, "game-"));
+	const game = await build(file, project, into).catch((error: unknown) => {
 		const problems = encodingProblems(project);
 		if (!(error instanceof StepFailure) || problems.length === 0) throw error;
 		throw new StepFailure(error.message, `${error.details.trim() || error.message}\n\n${problems.join("\n")}`);
 	});
 	if (savedPlace === undefined) return game;
 	if (!project.isPlace) throw new StepFailure(`--place needs the project of a place, and ${file} builds a model.`);
-	const saved = await readSavedPlace(savedPlace, folder, cacheFileOf(process.cwd()));
-	const place = join(folder, `game${SERIALIZED}`);
+	const saved = await readSavedPlace(savedPlace, into, cacheFileOf(process.cwd()));
+	const place = join(into, `game${SERIALIZED}`);
 	writeFileSync(place, serialize(overlay(saved, instancesOf(game.place), keptPaths(project))));
 	return { ...game, place };
 }

@@ -3,10 +3,11 @@ import { parseArgs } from "node:util";
 import { instancesOf, KIT_PLACE } from "../host/built.js";
 import { StepFailure } from "../host/failure.js";
 import { buildGame, type BuiltGame } from "./buildGame.js";
-import { noDataText, outcomeText, storyText, tallyText } from "./chaosText.js";
+import { tableText } from "./chaosTable.js";
+import { noDataText, outcomeText, storyText, tallyText, warningsText } from "./chaosText.js";
 import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
-import { searchChaos } from "./searchChaos.js";
+import { type ChaosOutcome, searchChaos } from "./searchChaos.js";
 
 export const CHAOS_USAGE = `npx baton-kit chaos                     plays your game's module "chaos" through random faults for a minute
 npx baton-kit chaos --seconds 600       for so long; --games 100: so many games; --first 5000: from that seed on
@@ -15,7 +16,8 @@ npx baton-kit chaos --keep-going        plays on after a broken rule, and counts
 npx baton-kit chaos --whole             tells all that happened, and does not look for the shortest story
 npx baton-kit chaos --place game.rbxl   lays the project over a place that Studio has saved
 npx baton-kit chaos --strict            fails, too, if a script still waits for a child
-npx baton-kit chaos other.project.json  with another Rojo project than default.project.json`;
+npx baton-kit chaos other.project.json  with another Rojo project than default.project.json
+npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both tallies side by side`;
 
 const MISSING = `Your game has no module named "chaos", which names what players do and what must be true. Make a file such as src/server/chaos.luau:
 
@@ -65,6 +67,41 @@ function commandOf(project: string | undefined, place: string | undefined): stri
 	return ["npx baton-kit chaos", ...words.map((word) => (/\s/.test(word) ? `"${word}"` : word))].join(" ");
 }
 
+/** A game, and how to name it. */
+interface Subject {
+	readonly title: string;
+	readonly command: string;
+	readonly game: BuiltGame;
+	readonly notices: Notices;
+}
+
+async function subjectOf(project: string | undefined, place: string | undefined): Promise<Subject> {
+	const game = await buildGame(findProject(process.cwd(), project, "chaos"), place);
+	checkModule(game);
+	const title = project ?? "default.project.json";
+	return { title, command: commandOf(project, place), game, notices: new Notices(game.files) };
+}
+
+/** Prints paragraphs that are not empty. */
+function print({ game }: Subject, ...paragraphs: ReadonlyArray<string>): void {
+	for (const text of paragraphs) if (text !== "") console.log(`${game.files.translate(text)}\n`);
+}
+
+/** Prints all that a search has found, and its table if it has one of its own. Answers whether it has passed. */
+function report(subject: Subject, { failure, tally }: ChaosOutcome, table: string, isStrict: boolean): boolean {
+	const { game, command, notices } = subject;
+	print(subject, notices.report());
+	if (failure !== undefined) {
+		console.log(game.files.translate(storyText(failure, command)));
+		return false;
+	}
+	const hasNoData = tally.hasNoData(!notices.isEmpty());
+	print(subject, warningsText(tally), tallyText(tally, command), hasNoData ? "" : table);
+	if (hasNoData) console.log(noDataText(tally));
+	else console.log(outcomeText(tally) + (notices.isEmpty() ? "" : `, with ${notices.waiting()}`));
+	return !hasNoData && tally.brokenGames === 0 && (!isStrict || notices.isEmpty());
+}
+
 /** `baton-kit chaos`: answers the exit code. */
 export async function chaos(args: Array<string>): Promise<number> {
 	const { positionals, values } = parseArgs({
@@ -79,6 +116,7 @@ export async function chaos(args: Array<string>): Promise<number> {
 			trace: { type: "boolean" },
 			strict: { type: "boolean" },
 			"keep-going": { type: "boolean" },
+			compare: { type: "string" },
 			whole: { type: "boolean" },
 			help: { type: "boolean" },
 		},
@@ -91,35 +129,42 @@ export async function chaos(args: Array<string>): Promise<number> {
 	const first = only ?? numberOf("first", values.first) ?? 1;
 	const games = only === undefined ? numberOf("games", values.games) : 1;
 	const seconds = numberOf("seconds", values.seconds) ?? 60;
-	const game = await buildGame(findProject(process.cwd(), positionals[0], "chaos"), values.place);
-	checkModule(game);
-	const until = performance.now() + seconds * 1000;
-	const notices = new Notices(game.files);
-	let seed = first;
-	const outcome = await searchChaos({
-		places: [KIT_PLACE, game.place],
-		workers: Math.min(availableParallelism(), Math.ceil((games ?? Infinity) / GAMES_PER_WORKER)),
-		next: () => ((games === undefined ? performance.now() < until : seed < first + games) ? seed++ : undefined),
-		retries: values.whole === true ? 0 : RETRIES,
-		keepGoing: values["keep-going"],
-		trace: values.trace,
-		onProgress: progress,
-		onNotice: (notice) => notices.add(notice),
-		onLog: (text) => {
-			console.log(game.files.translate(text));
-		},
-	});
-	progress("");
-	const { failure, tally } = outcome;
-	if (!notices.isEmpty()) console.log(`${notices.report()}\n`);
-	const command = commandOf(positionals[0], values.place);
-	if (failure !== undefined) {
-		console.log(game.files.translate(storyText(failure, command)));
-		return 1;
+	const search = async ({ game, notices }: Subject, count?: number, limit = seconds): Promise<ChaosOutcome> => {
+		const until = performance.now() + limit * 1000;
+		let seed = first;
+		const outcome = await searchChaos({
+			places: [KIT_PLACE, game.place],
+			workers: Math.min(availableParallelism(), Math.ceil((count ?? Infinity) / GAMES_PER_WORKER)),
+			next: () => ((count === undefined ? performance.now() < until : seed < first + count) ? seed++ : undefined),
+			retries: values.whole === true ? 0 : RETRIES,
+			keepGoing: values["keep-going"] === true || values.compare !== undefined,
+			trace: values.trace,
+			onProgress: progress,
+			onNotice: (notice) => notices.add(notice),
+			onLog: (text) => {
+				console.log(game.files.translate(text));
+			},
+		});
+		progress("");
+		return outcome;
+	};
+	const isStrict = values.strict === true;
+	const own = await subjectOf(positionals[0], values.place);
+	if (values.compare === undefined) {
+		const outcome = await search(own, games);
+		return report(own, outcome, tableText([{ ...own, ...outcome }]), isStrict) ? 0 : 1;
 	}
-	const hasNoData = tally.hasNoData(!notices.isEmpty());
-	if (tally.brokenGames > 0) console.log(`${tallyText(tally, command)}\n`);
-	if (hasNoData) console.log(noDataText(tally));
-	else console.log(outcomeText(tally) + (notices.isEmpty() ? "" : `, with ${notices.waiting()}`));
-	return hasNoData || tally.brokenGames > 0 || (values.strict === true && !notices.isEmpty()) ? 1 : 0;
+	const other = await subjectOf(values.compare, values.place);
+	const columns = new Array<Subject & ChaosOutcome>();
+	let isPassed = true;
+	for (const subject of [own, other]) {
+		const outcome = await search(subject, columns[0]?.tally.games ?? games, seconds / 2);
+		console.log(`${columns.length > 0 ? "\n" : ""}${subject.title}:\n`);
+		isPassed = report(subject, outcome, "", isStrict) && isPassed;
+		// A game that does not start has nothing to compare.
+		if (outcome.failure !== undefined) return 1;
+		columns.push({ ...subject, ...outcome });
+	}
+	console.log(`\n${tableText(columns)}`);
+	return isPassed ? 0 : 1;
 }

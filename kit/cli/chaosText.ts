@@ -5,7 +5,8 @@ import type { ChaosFailure } from "./searchChaos.js";
 const GUARANTEES = 'See "Guarantees" in its manual';
 
 /** The shortest story that breaks a rule, for the reader of a terminal. `command` plays the same game. */
-export function storyText({ seed, broken, story, exceptions, happened, left }: ChaosFailure, command: string): string {
+export function storyText(failure: ChaosFailure, command: string): string {
+	const { seed, broken, story, exceptions, warnings, happened, left } = failure;
 	const lines = broken.flatMap(({ text, detail }) => [
 		`Broken: ${text}`,
 		...[...new Set(linesOf(detail))].map((line) => `    ${line}`),
@@ -14,6 +15,7 @@ export function storyText({ seed, broken, story, exceptions, happened, left }: C
 		lines.push("", `What happened (${left} of the ${happened} things that happen with seed ${seed} are enough):`);
 		lines.push(...story.map((line) => `  ${line}`));
 	}
+	if (warnings.length > 0) lines.push("", "Warnings in this game:", ...warnings.map(({ text }) => `    ${text}`));
 	if (exceptions.length > 0) {
 		lines.push("", `This game has an exception to Baton's promise for crashes. ${GUARANTEES}:`);
 		lines.push(...exceptions.map((text) => `    ${text}`));
@@ -36,6 +38,16 @@ export function tallyText(tally: ChaosTally, command: string): string {
 		`    Play one: ${command} --seed ${seed}`,
 	]);
 	return lines.join("\n");
+}
+
+/** Each kind of warning that Baton has given, once. */
+export function warningsText(tally: ChaosTally): string {
+	return tally
+		.warnings()
+		.map(
+			({ text, games, seed }) => `Warned in ${games} of ${tally.games} games, as with seed ${seed}:\n    ${text}`,
+		)
+		.join("\n");
 }
 
 /** Why a search in which no player was loaded fails. */

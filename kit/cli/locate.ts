@@ -24,7 +24,7 @@ export class Files {
 	public constructor(
 		project: string,
 		sourcemap: SourceNode,
-		private readonly typeScript: ReadonlyArray<TypeScriptGame>,
+		private typeScript: ReadonlyArray<TypeScriptGame>,
 	) {
 		const visit = ({ name, className, filePaths = [], children = [] }: SourceNode, above: string): void => {
 			const path = className === "DataModel" ? "" : above === "" ? name : `${above}.${name}`;
@@ -33,6 +33,12 @@ export class Files {
 			for (const child of children) visit(child, path);
 		};
 		visit(sourcemap, "");
+	}
+
+	/** Also finds the files of another project, whose scripts' names begin with `prefix`. */
+	public include(prefix: string, other: Files): void {
+		for (const [script, file] of other.files) this.files.set(prefix + script, file);
+		this.typeScript = [...this.typeScript, ...other.typeScript];
 	}
 
 	/** The file of a script, as its author knows it; undefined for one that is not the game's. */

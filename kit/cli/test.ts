@@ -5,10 +5,11 @@ import { parseArgs, stripVTControlCharacters } from "node:util";
 import { instancesOf, KIT_PLACE } from "../host/built.js";
 import { textOf as textOfError } from "../host/failure.js";
 import { NO_MODULE, runSpecs, type SpecFailure } from "../host/runSpecs.js";
-import { buildGame, type BuiltGame } from "./buildGame.js";
+import { buildGame, type BuiltGame, forgetGames } from "./buildGame.js";
 import { findProject } from "./findProject.js";
 import { linesOf, shown } from "./locate.js";
 import { Notices } from "./notices.js";
+import { OtherProjects } from "./otherProjects.js";
 import { Changes, nextChange, watchedPaths } from "./watch.js";
 
 export const TEST_USAGE = `npx baton-kit test                      runs the specs of the game in this folder
@@ -67,6 +68,7 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 	const began = performance.now();
 	const game = await buildGame(project, savedPlace);
 	const notices = new Notices(game.files);
+	const others = new OtherProjects(project, game);
 	const isConcerned = changes?.of(instancesOf(game.place));
 	const isChosen = (path: string): boolean => {
 		const file = (game.files.fileOf(path.replaceAll("/", ".")) ?? path).toLowerCase();
@@ -76,6 +78,7 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 		place: game.place,
 		kit: KIT_PLACE,
 		accepts: isChosen,
+		openProject: (wish) => others.open(wish),
 		workers: Math.min(2, availableParallelism()),
 		onNotice: (notice) => notices.add(notice),
 		onLog: (text) => {
@@ -83,7 +86,7 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 			console.log(process.stdout.isTTY ? translated : stripVTControlCharacters(translated));
 		},
 	});
-	changes?.note(run);
+	changes?.note(run, others.files);
 	if (run.failures[0]?.message === NO_MODULE) {
 		if (changes !== undefined) console.log("No spec needs what has changed.");
 		else console.log(words.length > 0 ? `No spec file has ${words.join(" and ")} in its path.` : NO_SPECS);
@@ -101,12 +104,18 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 /** Runs the specs again after each change, until the process is ended. */
 async function watch(choice: Choice): Promise<never> {
 	const changes = new Changes();
+	const pathsOf = async (files: ReadonlyArray<string>): Promise<Array<string>> =>
+		(await Promise.all(files.map(watchedPaths))).flat();
 	for (;;) {
-		const changed = nextChange(await watchedPaths(choice.project), choice.savedPlace);
+		const known = [choice.project, ...changes.otherProjects];
+		const changed = [nextChange(await pathsOf(known), choice.savedPlace)];
 		// A source that does not compile is told, and the next change may mend it.
 		await testOnce({ ...choice, changes }).catch((error: unknown) => console.log(textOfError(error)));
+		forgetGames();
+		const fresh = [...changes.otherProjects].filter((file) => !known.includes(file));
+		changed.push(nextChange(await pathsOf(fresh)));
 		console.log("\nWaiting for changes. Ctrl+C ends this.");
-		await changed;
+		await Promise.race(changed);
 	}
 }
 

@@ -9,6 +9,9 @@ import { isWithin, typeScriptOf } from "./typescript.js";
 const IGNORED =
 	/(^|[\\/])(node_modules|\.git|out|build|sourcemap\.json|[^\\/]*\.(rbxlx?|tsbuildinfo|lock|log))([\\/]|$)/;
 
+/** What the compiler writes beside `out`. Two projects of one tsconfig are compiled in every run, which must start no other. */
+const GENERATED = /(^|[\\/])(flamework\.build$|include($|[\\/](RuntimeLib|Promise|flamework)\b))/;
+
 /** Editors write a file in several steps. */
 const QUIET_MS = 150;
 
@@ -45,7 +48,7 @@ export function nextChange(paths: ReadonlyArray<string>, savedPlace?: string): P
 		};
 		const watchers = paths.map((path) =>
 			watchFiles(path, { recursive: true }, (_, name) => {
-				if (name !== null && !IGNORED.test(name)) changed();
+				if (name !== null && !IGNORED.test(name) && !GENERATED.test(name)) changed();
 			}),
 		);
 		if (savedPlace !== undefined && existsSync(savedPlace)) watchers.push(watchFiles(savedPlace, changed));
@@ -71,12 +74,15 @@ function isKit(name: string): boolean {
 
 /** Tells which spec modules a change concerns. */
 export class Changes {
+	/** The files of the other projects from which specs have started servers. */
+	public readonly otherProjects = new Set<string>();
 	private before = new Map<string, string>();
 	private readonly needs = new Map<string, ReadonlyArray<string>>();
 	private readonly failed = new Set<string>();
 
 	/** Notes how a run has ended. */
-	public note(run: SpecRun): void {
+	public note(run: SpecRun, otherProjects: Iterable<string> = []): void {
+		for (const file of otherProjects) this.otherProjects.add(file);
 		for (const [path, needs] of run.needs) {
 			this.needs.set(path, needs);
 			this.failed.delete(path);
@@ -92,7 +98,8 @@ export class Changes {
 			if (sources.get(name) !== this.before.get(name)) changed.add(name);
 		}
 		this.before = sources;
-		const isGame = [...changed].some((name) => !basename(name).endsWith(".spec"));
+		// What has changed in another project is not known before it is built.
+		const isGame = this.otherProjects.size > 0 || [...changed].some((name) => !basename(name).endsWith(".spec"));
 		return (path) => {
 			const needs = this.needs.get(path);
 			if (needs === undefined || this.failed.has(path)) return true;

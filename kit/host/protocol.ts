@@ -23,6 +23,20 @@ export interface Question {
 	readonly text: string;
 }
 
+/** The text of the question `project`, as JSON: what a spec wants to start a server from. */
+export interface ProjectWish {
+	readonly project?: string;
+	readonly place?: string;
+}
+
+/** Its answer, as JSON; a string says why there is none. */
+export interface OpenedProject {
+	/** The path of the built place. */
+	readonly place: string;
+	/** What stands before the names of its scripts in errors. */
+	readonly prefix: string;
+}
+
 export interface ToWorker {
 	readonly answer: string;
 }

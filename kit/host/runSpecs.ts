@@ -1,4 +1,5 @@
-import type { Notice, SpecEvent, SpecResult, WorkerInput } from "./protocol.js";
+import { StepFailure, textOf } from "./failure.js";
+import type { Notice, OpenedProject, ProjectWish, SpecEvent, SpecResult, WorkerInput } from "./protocol.js";
 import { startWorker, type WorkerHandle, type WorkerListener } from "./startWorker.js";
 
 export interface SpecFailure {
@@ -38,6 +39,8 @@ export interface SpecOptions {
 	readonly kit?: string;
 	/** The Luau file with more globals for the place. */
 	readonly globals?: string;
+	/** Builds a project from which a spec starts a server. */
+	readonly openProject?: (wish: ProjectWish) => Promise<OpenedProject>;
 	/** Starts the workers. */
 	readonly start?: (input: WorkerInput, listener: WorkerListener<SpecEvent>) => WorkerHandle;
 	readonly onLog?: (text: string, isWarning: boolean) => void;
@@ -54,6 +57,15 @@ const MODULES_PER_WORKER = 4;
 
 /** Real seconds until a worker must have started its first module. */
 const START_SECONDS = 120;
+
+async function answerOf({ openProject }: SpecOptions, wish: ProjectWish): Promise<OpenedProject | string> {
+	try {
+		if (openProject === undefined) throw new StepFailure("Only `npx baton-kit test` builds other projects.");
+		return await openProject(wish);
+	} catch (error) {
+		return `No server can start from "${wish.project ?? wish.place}". ${textOf(error)}`;
+	}
+}
 
 /** Runs the TestEZ specs of a place in real Luau. Never throws for a spec's sake: all that goes wrong is a failure. */
 export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
@@ -160,6 +172,13 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 						if (!isOver) hear(event);
 					},
 					onNext: () => queue?.shift() ?? "",
+					onQuestion: async ({ text }) => {
+						// A compiler's time is not the spec's.
+						clearTimeout(timer);
+						const answer = await answerOf(options, JSON.parse(text) as ProjectWish);
+						if (!isOver) arm(limitSeconds);
+						return JSON.stringify(answer);
+					},
 					onCrash: (message) => {
 						lose(message);
 					},

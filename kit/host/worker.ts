@@ -2,7 +2,7 @@ import { parentPort, receiveMessageOnPort, workerData } from "node:worker_thread
 import { instancesOf, openEngineApi, runtimeSource } from "./built.js";
 import { withSources } from "./place.js";
 import { placeFunctions } from "./placeFunctions.js";
-import type { FromWorker, Question, ToWorker, WorkerStart } from "./protocol.js";
+import type { FromWorker, OpenedProject, Question, ToWorker, WorkerStart } from "./protocol.js";
 import { startVm, type Vm } from "./vm.js";
 
 const port = parentPort!;
@@ -26,6 +26,15 @@ async function run(): Promise<void> {
 	const places = input.places.map(instancesOf);
 	for (const sources of input.variants ?? []) places.push(withSources(places[0]!, sources));
 
+	const numbers = new Map<string, number>();
+	/** The number of the place and its prefix, with a space between; without a number, why it cannot be built. */
+	const openProject = (wish: string): string => {
+		const opened = JSON.parse(ask({ about: "project", text: wish })) as OpenedProject | string;
+		if (typeof opened === "string") return ` ${opened}`;
+		if (!numbers.has(opened.place)) numbers.set(opened.place, places.push(instancesOf(opened.place)));
+		return `${numbers.get(opened.place)} ${opened.prefix}`;
+	};
+
 	const engineApi = await openEngineApi();
 	const vm: Vm = await startVm({
 		...placeFunctions({ place: (number) => places[number - 1] ?? [], runtime, vm: () => vm }),
@@ -34,6 +43,7 @@ async function run(): Promise<void> {
 		},
 		hostNext: () => ask({ about: "next", text: "" }),
 		hostAsk: (about: string, text: string) => ask({ about, text }),
+		hostOpenProject: openProject,
 		hostCpuMicros: () => {
 			const { user, system } = process.cpuUsage();
 			return user + system;

@@ -2,10 +2,11 @@
 
 local Players = game:GetService("Players")
 
-local Shop = { TEMPLATE = { Cash = 100, Gems = 0, Receipts = {} } }
+local Shop = { TEMPLATE = { Cash = 100, Gems = 0, Receipts = {} }, profiles = {} :: { [Player]: any } }
 
 -- `grant` gives a gem once for each purchase, and yields until it can tell whether that is saved.
 function Shop.open(profiles: { [Player]: any }, grant: (profile: any, purchaseId: string) -> boolean)
+	Shop.profiles = profiles
 	local give = Instance.new("RemoteEvent")
 	give.Name = "Give"
 	give.Parent = game:GetService("ReplicatedStorage")

@@ -4,6 +4,7 @@ local promised = require(script.Parent.promised)
 
 return {
 	actions = promised.actions,
+	dataOf = promised.dataOf,
 	rules = {
 		["no cash is made or lost"] = function(calm: any): string?
 			return calm:same("cash", promised.sumOf(calm, "Cash"), 100 * #calm.userIds)

@@ -13,6 +13,7 @@ import { compilePackage } from "../lib/compile.ts";
 import { checkConsumer } from "../lib/consumer.ts";
 import { checkExample } from "../lib/example.ts";
 import { checkLivePlace } from "../lib/livePlace.ts";
+import { checkOtherProjects } from "../lib/otherProjects.ts";
 import { whilePacked } from "../lib/packedGame.ts";
 import { isInHistory, RELEASES } from "../lib/releases.ts";
 import { step } from "../lib/report.ts";
@@ -57,6 +58,7 @@ async function placeLane(): Promise<void> {
 	await tally.check("Luau games", () => checkLuau(testPlace));
 	await tally.check("chaos in the tutorial games", (onResult) => checkTutorials({ games: 8, onResult }));
 	await tally.check("the kit's chaos command", checkChaosCommand);
+	await tally.check("the kit's servers from other projects", checkOtherProjects);
 	await tally.guard("packed games", () =>
 		whilePacked(async (packed) => {
 			await tally.check("consumer", (progress) => checkConsumer(packed, testPlace, progress));

@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync } from "node:fs";
+import { copyFileSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
 import { writeGame } from "../lib/kitGames.ts";
@@ -33,10 +33,15 @@ function newGame(folder: string, model: string): string {
 	return folder;
 }
 
-async function expectKit(page: string, args: ReadonlyArray<string>, code: number, text: string): Promise<void> {
+async function expectKit(
+	page: string,
+	args: ReadonlyArray<string>,
+	code: number,
+	text: string | RegExp,
+): Promise<void> {
 	const run = await runKitSources(...args);
-	if (run.code === code && run.output.includes(text)) return;
-	const wanted = `the Luau of ${page} should exit with ${code}, and say "${text}"`;
+	if (run.code === code && (typeof text === "string" ? run.output.includes(text) : text.test(run.output))) return;
+	const wanted = `the Luau of ${page} should exit with ${code}, and say "${String(text)}"`;
 	throw new StepFailure(wanted, `${wanted}. It said:\n${run.output}`);
 }
 
@@ -63,8 +68,28 @@ async function followChaos(game: string): Promise<void> {
 	await expectKit(page, search, 0, "every rule was kept");
 }
 
+/** The page's action plays the window of `test/tutorials`, which copies each pet without this line. */
+const TAKES_PET = "table.remove(from.pets, index)";
+
+async function followTradeWindow(game: string): Promise<void> {
+	const page = "docs/chaos.md";
+	const script = "src/Window.server.luau";
+	cpSync(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"), { recursive: true });
+	writeGame(game, { "src/chaos.luau": luauOf(page)[3]! });
+	const search = ["chaos", projectOf(game), "--games", "5"];
+	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Gifts and trades in the data +[1-9]/);
+	writeGame(game, { [script]: readFileSync(join(game, script), "utf8").replace(TAKES_PET, "") });
+	await expectKit(
+		page,
+		search,
+		1,
+		/Broken: no pet is made or lost[^]*sends Offer[^]*hears: Offer[^]*sends Accept[^]*sends Confirm/,
+	);
+}
+
 /** Follows the kit's two tutorials in Luau, from their failure to their green end. Needs the test place. */
 export async function checkLuauTutorials(model: string, folder: string): Promise<void> {
 	await followTesting(newGame(join(folder, "testing"), model));
 	await followChaos(newGame(join(folder, "chaos"), model));
+	await followTradeWindow(newGame(join(folder, "window"), model));
 }

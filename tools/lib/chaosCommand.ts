@@ -15,9 +15,11 @@ assert(Instance.new("Part"):GetMass() == 3)`;
 interface Case {
 	readonly main: string;
 	readonly chaos: string;
+	/** The module "chaos" of a second project, with which the first is compared. */
+	readonly other?: string;
 	readonly flags?: ReadonlyArray<string>;
 	readonly code: number;
-	readonly says: ReadonlyArray<string>;
+	readonly says: ReadonlyArray<string | RegExp>;
 }
 
 const CASES: Readonly<Record<string, Case>> = {
@@ -56,6 +58,55 @@ const CASES: Readonly<Record<string, Case>> = {
 		code: 1,
 		says: ["Broken in 4 of 4 games: never", " of 4 games: not with a crowd", "--seed 1", "4 games broke a rule"],
 	},
+	"two players who read what the server has sent": {
+		main: `${LOAD}
+		local ping = Instance.new("RemoteEvent", game.ReplicatedStorage)
+		ping.Name = "Ping"
+		game.Players.PlayerAdded:Connect(function(player) ping:FireClient(player, "welcome") end)
+		ping.OnServerEvent:Connect(function(player, friend, text)
+			assert(player.Parent, "a player who has left has fired")
+			ping:FireClient(friend, text)
+		end)`,
+		chaos: `local wrong, heard = Instance.new("RemoteEvent", game.ReplicatedStorage), Instance.new("RemoteEvent", game.ReplicatedStorage)
+		wrong.Name, heard.Name = "Wrong", "Heard"
+		return { actions = { ping = function(ann)
+			local bob = ann:partner()
+			if not bob then return end
+			local isRight = bob.player.Parent == game.Players and bob.userId ~= ann.userId and bob:received("Ping")[1][1] == "welcome"
+			ann:fire("Ping", bob.player, "hello")
+			local first, second = bob:receive("Ping"), bob:receive("Ping", 1)
+			if first then heard:FireAllClients() end
+			if not isRight or first and (first[1] ~= "hello" or first == second) then wrong:FireAllClients() end
+			task.wait(3)
+			ann:fire("Ping", ann.player, "hello")
+		end }, rules = { right = function(calm) return #calm:heard("Wrong") == 0 and #calm:heard("Heard") > 0 end } }`,
+		code: 0,
+		says: ['Action "ping"', "add dataOf", "every rule was kept"],
+	},
+	"a teleport to a reserved server": {
+		main: `${LOAD}
+		game.Players.PlayerAdded:Connect(function(player)
+			local id = player:GetJoinData().TeleportData
+			if id then warn(if id == game.PrivateServerId then "Baton: arrived" else "Baton: astray") end
+		end)`,
+		chaos: `return { rules = {}, actions = { go = function(ann)
+			local code, id = game.TeleportService:ReserveServer(2)
+			game.TeleportService:TeleportToPrivateServer(2, code, { ann.player }, "", id)
+		end } }`,
+		code: 0,
+		says: ["Warned in 4 of 4 games, as with seed 1:\n    Baton: arrived\n\n", "every rule was kept"],
+	},
+	"a comparison": {
+		main: LOAD,
+		chaos: IDLE,
+		other: "return { actions = {}, rules = { never = function() return false end }, dataOf = function() return {} end }",
+		code: 1,
+		says: [
+			"other.project.json --seed 1",
+			/other\.project\.json\nGames +4 +4\n +that broke a rule +0 +4\n +never +0 +4\n/,
+			/\nJoins +\? +\d+\n/,
+		],
+	},
 	"a script with nearly all the locals that Luau allows": {
 		main: `${Array.from({ length: 195 }, (_, index) => `local value${index} = tick()`).join("\n")}\n${LOAD}`,
 		chaos: IDLE,
@@ -68,14 +119,20 @@ const CASES: Readonly<Record<string, Case>> = {
 export async function checkChaosCommand(): Promise<void> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-chaos-"));
 	try {
-		for (const [title, { main, chaos, flags = [], code, says }] of Object.entries(CASES)) {
+		for (const [title, { main, chaos, other, flags = [], code, says }] of Object.entries(CASES)) {
 			writeGame(folder, {
 				"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
 				"src/main.server.luau": main,
 				"src/chaos.luau": chaos,
+				"other.project.json": { $className: "DataModel", ServerScriptService: { $path: "other" } },
+				"other/main.server.luau": main,
+				"other/chaos.luau": other ?? "",
 			});
-			const run = await runKitSources("chaos", folder, "--games", "4", ...flags);
-			const isSaid = says.every((text) => run.output.includes(text)) && !run.output.includes("Aborted(");
+			const compare = other === undefined ? [] : ["--compare", join(folder, "other.project.json")];
+			const run = await runKitSources("chaos", folder, "--games", "4", ...flags, ...compare);
+			const has = (text: string | RegExp): boolean =>
+				typeof text === "string" ? run.output.includes(text) : text.test(run.output);
+			const isSaid = says.every(has) && !has("Aborted(");
 			if (run.code === code && isSaid) continue;
 			const wanted = `chaos should exit with ${code} for ${title}`;
 			throw new StepFailure(wanted, `${wanted}, and say:\n${says.join("\n")}\n\nIt said:\n${run.output}`);

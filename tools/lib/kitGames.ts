@@ -107,7 +107,7 @@ function copyGame(name: string, above: string): string {
 }
 
 export async function checkEngine(above: string): Promise<void> {
-	await expectRun(copyGame("engine", above), ["--strict"], 0, "37 passed, 0 failed (");
+	await expectRun(copyGame("engine", above), ["--strict"], 0, "49 passed, 0 failed (");
 }
 
 export async function checkFrameworks(above: string): Promise<void> {

@@ -24,12 +24,16 @@ const TUTORIALS: ReadonlyArray<Tutorial> = [
 
 /** Runs the kit's sources, which take their emulated cloud from the test place. */
 export function runKitSources(...args: ReadonlyArray<string>): Promise<Finished> {
-	return runNode(["--import", "tsx", fromRoot("kit", "cli", "main.ts"), ...args]);
+	return runKitSourcesIn(process.cwd(), args);
+}
+
+function runKitSourcesIn(cwd: string, args: ReadonlyArray<string>): Promise<Finished> {
+	return runNode(["--import", import.meta.resolve("tsx"), fromRoot("kit", "cli", "main.ts"), ...args], { cwd });
 }
 
 /** Writes a tutorial's Rojo project, with one of the modules in `test/tutorials` as its "chaos". */
 function projectOf({ title, game, original }: Tutorial, chaos: string, folder: string, model: string): string {
-	const project = writeGame(join(folder, `${title}-${chaos}`), {
+	const project = writeGame(join(folder, title), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
 	});
 	const files = { Game: game, "Shop.luau": "Shop.luau", "promised.luau": "promised.luau", "chaos.luau": chaos };
@@ -47,7 +51,7 @@ function projectOf({ title, game, original }: Tutorial, chaos: string, folder: s
 
 export interface TutorialOptions {
 	readonly games: number;
-	/** Also counts, for each library, the games in which gifts make or lose cash. */
+	/** Also prints the tally of each original beside that of Baton, with a rule that gifts make and lose no cash. */
 	readonly compares?: boolean;
 	readonly onResult: (text: string) => void;
 }
@@ -57,20 +61,24 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 	const folder = mkdtempSync(join(tmpdir(), "baton-tutorials-"));
 	try {
 		const model = await makeModel(folder);
-		const play = (tutorial: Tutorial, chaos: string): Promise<Finished> =>
-			runKitSources("chaos", projectOf(tutorial, chaos, folder, model), "--games", String(games), "--keep-going");
+		const flags = ["--games", String(games), "--keep-going"];
 		for (const tutorial of TUTORIALS) {
-			const { code, output } = await play(tutorial, "promised.luau");
+			const { code, output } = await runKitSources(
+				"chaos",
+				projectOf(tutorial, "promised.luau", folder, model),
+				...flags,
+			);
 			if (code !== 0) {
 				const failure = `the tutorial game on ${tutorial.title} breaks a rule`;
 				throw new StepFailure(failure, `${failure}:\n${output}`);
 			}
-			onResult(`${tutorial.title}: ${output.trim()}`);
+			onResult(`${tutorial.title}: ${output.trim().split("\n").at(-1)}`);
 		}
-		for (const tutorial of compares ? TUTORIALS : []) {
-			const { output } = await play(tutorial, "gifts.luau");
-			const lines = output.split("\n").filter((line) => line.trim() !== "" && !line.includes("Play one"));
-			onResult(`\nGifts on ${tutorial.title}:\n${lines.join("\n")}`);
+		if (!compares) return;
+		for (const tutorial of TUTORIALS) projectOf(tutorial, "gifts.luau", folder, model);
+		for (const { title } of TUTORIALS.filter(({ original }) => original !== undefined)) {
+			const { output } = await runKitSourcesIn(folder, ["chaos", title, "--compare", `Baton.${title}`, ...flags]);
+			onResult(`\n${output.trim()}`);
 		}
 	} finally {
 		rmSync(folder, { recursive: true, force: true });

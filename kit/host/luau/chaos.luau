@@ -3,7 +3,6 @@
 
 local api = import("api")
 local encode = import("json")
-local newSignal = import("signal").new
 local notices = import("notices")
 local servers = import("servers")
 
@@ -34,24 +33,14 @@ end
 
 local host = import("kitHost")({ task = {} }, 2)
 
--- TeleportService: whoever is sent away goes to another server, wherever the game meant.
-local function teleports(server, onTeleport)
-	local service = { TeleportInitFailed = newSignal(server.platform.task.spawn) }
-	function service:TeleportAsync(_, players)
-		server.platform.task.wait(0.5)
-		for _, player in ipairs(players) do
-			onTeleport(player)
-		end
-	end
-	function service:Teleport(_, player)
-		service:TeleportAsync(nil, { player })
-	end
-	return service
-end
-
-local function bootUnstarted(server: any, onTeleport: (any) -> (), say: (string) -> ()): any
-	local services = { TeleportService = teleports(server, onTeleport) }
-	return host.boot(server, { services = services, print = say, isExpected = isExpected })
+local function bootUnstarted(server: any, options: any, say: (string) -> ()): any
+	return host.boot(server, {
+		services = {},
+		travel = options.travel,
+		privateServerId = options.privateServerId,
+		print = say,
+		isExpected = isExpected,
+	})
 end
 
 -- Whether the module "chaos" has answers for the engine. Only then is it loaded before the game's scripts, which changes
@@ -62,7 +51,7 @@ local function hasAnswers(): boolean
 	world.expectThreadErrors = { "" }
 	world:run(function()
 		local server = world:startServer()
-		local booted = bootUnstarted(server, function() end, function() end)
+		local booted = bootUnstarted(server, {}, function() end)
 		server:spawn(function()
 			local chaos = booted.require("chaos")
 			found = (chaos.services or chaos.classes or chaos.globals) ~= nil
@@ -78,8 +67,8 @@ notices.isEnabled = true
 notices.onlyStuck = true
 
 -- The game's scripts on a server: see `Boot` in kit/chaos/gameServers.ts.
-local function boot(server, onTeleport)
-	local booted = bootUnstarted(server, onTeleport, function(text: string)
+local function boot(server, options)
+	local booted = bootUnstarted(server, options, function(text: string)
 		if TRACES then
 			log(`{server.name}: {text}`)
 		end
@@ -120,6 +109,8 @@ while true do
 		happened = #first.injections,
 		dataUse = first.dataUse,
 		brokenRules = brokenRules,
+		figures = first.figures(),
+		warnings = first.warnings(),
 		hasException = first.failure ~= nil and #first.exceptions() > 0,
 	}
 	-- A game that does not even start fails in the same way with every seed.
@@ -135,6 +126,7 @@ while true do
 			broken = report.violations,
 			story = report.story(),
 			exceptions = report.exceptions(),
+			warnings = report.warnings(),
 			happened = #first.injections,
 			left = #report.injections,
 		}

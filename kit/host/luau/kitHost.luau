@@ -50,13 +50,13 @@ local function supplyServices(game: any, services: Supplied)
 end
 
 return function(scheduler, place: number?)
-	local host = { follow = scheduler.follow, wait = scheduler.task.wait }
+	local host = { follow = scheduler.follow, wait = scheduler.task.wait, open = servers.open }
 
 	function host.boot(server, options)
 		-- What the scripts wait for in vain: often why something is missing.
 		local waits = ""
 		local traces = {}
-		local model = servers.model(place or 1, server, options.print, nil, function(text)
+		local model = servers.model(options.place or place or 1, server, options.print, nil, function(text)
 			traces[text] = traces[text] or debug.traceback()
 			server.platform.warn(text)
 			options.print(text)
@@ -65,6 +65,8 @@ return function(scheduler, place: number?)
 			end
 		end, options.globals, options.classes or {})
 		local game = model.game
+		model.world.travel = options.travel
+		model.world.root.members.PlaceId, model.world.root.members.PrivateServerId = options.placeId, options.privateServerId
 		notices.watch(model.world, server.warnings, traces, options.isExpected)
 		completePlace(model)
 		-- A server does not test itself, also if the game has a script that runs its specs on Play.
@@ -113,6 +115,11 @@ return function(scheduler, place: number?)
 			supplyServices(game, services or {})
 			model.world.supplied = classes or model.world.supplied
 			model.addGlobals(globals or {})
+		end
+
+		function booted.join(userId: number, name: string, joinData: any): any
+			model.world.arrivals[userId] = joinData
+			return server:join(userId, name)
 		end
 
 		function booted.require(module)

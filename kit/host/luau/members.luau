@@ -22,6 +22,7 @@ local FILES = {
 	remotes = { "BindableEvent", "BindableFunction", "RemoteEvent", "RemoteFunction", "UnreliableRemoteEvent" },
 	players = { "Humanoid", "Player", "Players", "Team", "Teams" },
 	spatial = { "Attachment", "BasePart", "Model", "PVInstance" },
+	teleports = { "TeleportOptions", "TeleportService" },
 	pathfinding = { "Path", "PathfindingService" },
 	animation = { "AnimationTrack", "Animator", "Sound", "Tween", "TweenService" },
 	services = { "BadgeService", "CollectionService", "Debris", "Lighting", "MarketplaceService", "PhysicsService" },

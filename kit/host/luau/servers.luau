@@ -17,10 +17,23 @@ function servers.treeOf(place: number)
 end
 
 local compiled = {}
+-- What stands before the names of a place's scripts in errors.
+local prefixes: { [number]: string } = {}
+
+-- The number of another Rojo project's place. Throws if it cannot be built.
+function servers.open(project: string?, savedPlace: string?): number
+	local number, text = string.match(hostOpenProject(import("json")({ project = project, place = savedPlace })), "^(%d*) (.*)$")
+	local place = tonumber(number) or error(text, 0)
+	prefixes[place] = text
+	return place
+end
 
 -- Compiles each source once: a chunk that is called again makes fresh functions and state.
 function servers.compileFrom(place: number)
 	return function(index, chunkName, names)
+		if prefixes[place] then
+			chunkName = `={prefixes[place]}{string.sub(chunkName, 2)}`
+		end
 		if names == "" then
 			return hostCompile(place, index, chunkName, names)
 		end

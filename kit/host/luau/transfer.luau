@@ -82,6 +82,14 @@ function transfer.overNetwork(world: any, ...: any): ...any
 	end, false, ...)
 end
 
+-- A value as it arrives with a teleport, in a game that has none of this server's instances.
+function transfer.toOtherServer(value: any): any
+	return copy(value, function(each: any): any
+		local isLost = type(each) == "function" or type(each) == "thread" or define.typeof(each) == "Instance"
+		return if isLost then nil else each
+	end, false, {})
+end
+
 local function itself(value: any): any
 	return value
 end

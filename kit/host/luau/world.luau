@@ -64,6 +64,8 @@ return function(options: any): any
 		tagged = {},
 		-- The `WaitForChild` calls that have not returned.
 		waits = {},
+		-- The join data of players who are about to come, by user id.
+		arrivals = {},
 		-- The scripts that run when the server starts.
 		scripts = {},
 	}

@@ -16,11 +16,13 @@ end
 
 -- Arguments for the emulated methods and constructors that need some.
 local function argumentsOf(env)
+	local player = env.game.Players:GetPlayers()[1]
 	local part, v, cf, color = env.Instance.new("Part"), Vector3.xAxis, CFrame.identity, Color3.new()
 	return {
 		{}, { "Part" }, { 1, 1, 1 }, { v, Vector3.yAxis, Vector3.zAxis }, { v, 1 }, { cf, 1 }, { cf }, { color }, { 0, color }, { {} },
 		{ part, "Part" }, { part }, { "fff", "en-us" }, { Enum.Axis.X }, { function() end }, { part, TweenInfo.new(), {} },
-		{ 1, Enum.ThumbnailType.HeadShot, Enum.ThumbnailSize.Size48x48 }, env.game.Players:GetPlayers(),
+		{ 1, Enum.ThumbnailType.HeadShot, Enum.ThumbnailSize.Size48x48 }, { player },
+		{ 1, player }, { 1, "Part", player }, { 1, { player } }, { 1, "Part", { player } },
 	}
 end
 

@@ -39,6 +39,7 @@ function gameOf(chaos: Chaos, onMove: (server: Server) => void, onStart?: (serve
 		return {
 			game: services as unknown as DataModel,
 			start: () => {},
+			join: (userId, name) => server.join(userId, name),
 			require: () => chaos,
 			fire: () => server.spawn(() => onMove(server)),
 			invoke: () => undefined,
@@ -152,8 +153,8 @@ export = () => {
 
 		it("tells of an event that the game does not have", () => {
 			const missing = 'the game has no RemoteEvent "Move"';
-			const boot: Boot = (server, onTeleport) => ({
-				...gameOf(moving, () => {})(server, onTeleport),
+			const boot: Boot = (server, options) => ({
+				...gameOf(moving, () => {})(server, options),
 				fire: () => error(missing, 0),
 				received: () => error(missing, 0),
 			});
@@ -161,8 +162,8 @@ export = () => {
 			expectText(failure, missing);
 			expectText(story().join("\n"), missing);
 			const rules = { "everybody is told": (calm: Calm) => !calm.heard("Move").isEmpty() };
-			const unheard: Boot = (server, onTeleport) => ({
-				...gameOf({ actions: {}, rules }, () => {})(server, onTeleport),
+			const unheard: Boot = (server, options) => ({
+				...gameOf({ actions: {}, rules }, () => {})(server, options),
 				received: () => error(missing, 0),
 			});
 			expectText(firstBroken(unheard).failure, "everybody is told", missing);
@@ -171,8 +172,8 @@ export = () => {
 		it("hears what was sent, although a server crashed before it had the event", () => {
 			const rules = { "everybody is told": (calm: Calm) => !calm.heard("Move").isEmpty() };
 			let servers = 0;
-			const boot: Boot = (server, onTeleport) => {
-				const booted = gameOf({ ...moving, rules }, () => {})(server, onTeleport);
+			const boot: Boot = (server, options) => {
+				const booted = gameOf({ ...moving, rules }, () => {})(server, options);
 				const isFirst = ++servers === 1;
 				return isFirst ? { ...booted, received: () => error("no event yet", 0) } : booted;
 			};

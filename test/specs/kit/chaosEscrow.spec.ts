@@ -65,6 +65,7 @@ function bankGame(delay: number): Boot {
 		return {
 			game: { GetService: () => ({}) } as unknown as DataModel,
 			start: () => {},
+			join: (userId, name) => server.join(userId, name),
 			require: () => withdrawing,
 			fire: (_, player) => server.spawn(() => withdraw(player)),
 			invoke: () => undefined,

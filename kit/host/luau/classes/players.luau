@@ -1,9 +1,10 @@
--- Players, their teams and humanoids. Each is a new player, who came by no teleport and is in no group.
+-- Players, their teams and humanoids. Each is a new player, who is in no group.
 
 local api = import("api")
 local define = import("values/define")
 local instances = import("instances")
 local signals = import("signal")
+local transfer = import("transfer")
 local tree = import("tree")
 local Enum = import("values/enums")
 
@@ -32,6 +33,7 @@ local function attach(service: State)
 		local members = state.members
 		members.UserId, members.userId, members.DisplayName = player.UserId, player.UserId, player.DisplayName
 		state.emulated = player
+		state.joinData, world.arrivals[player.UserId] = world.arrivals[player.UserId], nil
 		service.names[player.UserId], service.userIds[player.Name] = player.Name, player.UserId
 		tree.setParent(state, service)
 		return state.proxy
@@ -103,8 +105,8 @@ function Player.Kick(state: State, message: string?)
 	end
 end
 
-function Player.GetJoinData(): { [string]: any }
-	return {}
+function Player.GetJoinData(state: State): { [string]: any }
+	return transfer.toOtherServer(state.joinData or {})
 end
 
 function Player.DistanceFromCharacter(state: State, point: vector): number

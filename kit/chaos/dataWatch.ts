@@ -1,0 +1,153 @@
+import { World } from "../cloud/world";
+import { Chaos } from "./chaos";
+import { GameServer } from "./gameServers";
+import { Gains, gainsOf, halfOf } from "./gifts";
+import { Change, History } from "./history";
+import { Seat, User, Users } from "./users";
+
+/** What players have felt in one game. Times are virtual seconds. */
+export interface Felt {
+	/** For each join, how long it was without data. */
+	readonly waits: ReadonlyArray<number>;
+	/** Joins that ended before their data came. */
+	readonly unserved: number;
+	/** For each player whom a crash has hit, the play from the oldest lost change on. */
+	readonly losses: ReadonlyArray<number>;
+	/** How often something went from one player's data to another's. */
+	readonly gifts: number;
+	/** Those of which one half was kept and the other lost. */
+	readonly torn: number;
+}
+
+/** One stay of a user on a server. */
+interface Stay {
+	readonly user: User;
+	readonly seat: Seat;
+	loadedAt?: number;
+	history?: History;
+	/** When its data were last seen. */
+	seenAt?: number;
+	endedAt?: number;
+}
+
+interface Half {
+	readonly history: History;
+	readonly changes: ReadonlyArray<Change>;
+}
+
+const LOOK_SECONDS = 0.1;
+
+/** Watches the players' data through the game's `dataOf`, from outside the servers, so it works with any library. */
+export class DataWatch {
+	/** What went wrong in `dataOf` last. */
+	public problem?: string;
+	private hasYielded = false;
+	private readonly stays = new Array<Stay>();
+	private readonly lastHistories = new Map<User, History>();
+	private readonly gifts = new Array<readonly [Half, Half]>();
+	/** Each server's own module; false while it loads. */
+	private readonly modules = new Map<GameServer, Chaos | false>();
+
+	public constructor(
+		private readonly world: World,
+		private readonly users: Users,
+	) {
+		const tick = (): void => {
+			this.look();
+			world.after(LOOK_SECONDS, tick);
+		};
+		tick();
+	}
+
+	/** Looks now, and once the handlers of this moment have run: what a player does is no part of a load or of another gift. */
+	public lookAround(): void {
+		this.look();
+		this.world.after(0, () => this.look());
+	}
+
+	public hasData(seat: Seat): boolean {
+		return this.stays.some((stay) => stay.seat === seat && stay.history !== undefined);
+	}
+
+	public felt(): Felt {
+		const now = this.world.now();
+		const isTorn = (halves: ReadonlyArray<Half>): boolean => {
+			const fates = halves.mapFiltered(({ history, changes }) => history.fateOf(changes));
+			return fates.includes("lost") && fates.includes("kept");
+		};
+		return {
+			waits: this.stays.map(({ seat, loadedAt, endedAt }) => (loadedAt ?? endedAt ?? now) - seat.since),
+			unserved: this.stays.filter(({ loadedAt }) => loadedAt === undefined).size(),
+			losses: this.stays.mapFiltered(lossOf),
+			gifts: this.gifts.size(),
+			torn: this.gifts.filter(isTorn).size(),
+		};
+	}
+
+	private look(): void {
+		const { stays, users } = this;
+		while (stays.size() < users.visits.size()) stays.push({ ...users.visits[stays.size()] });
+		const changed = new Array<{ readonly stay: Stay; readonly gains: Gains }>();
+		for (const stay of stays) {
+			if (stay.endedAt !== undefined) continue;
+			const { on, player } = stay.seat;
+			const at = on.server.endedAt ?? this.world.now();
+			if (!on.server.alive || player.Parent === undefined) stay.endedAt = at;
+			// A crashed server still shows its last moment.
+			const changes = player.Parent === undefined ? [] : this.changesOf(stay, at);
+			if (!changes.isEmpty()) changed.push({ stay, gains: gainsOf(changes) });
+		}
+		changed.forEach((one, index) => {
+			for (const other of changed.filter(
+				({ stay }, place) => place > index && stay.seat.on === one.stay.seat.on,
+			)) {
+				const half = { history: one.stay.history!, changes: halfOf(one.gains, other.gains) };
+				if (!half.changes.isEmpty())
+					this.gifts.push([half, { history: other.stay.history!, changes: halfOf(other.gains, one.gains) }]);
+			}
+		});
+	}
+
+	private changesOf(stay: Stay, at: number): ReadonlyArray<Change> {
+		const dataOf = this.moduleOf(stay.seat.on)?.dataOf;
+		if (dataOf === undefined || this.hasYielded) return [];
+		let changes: ReadonlyArray<Change> = [];
+		const thread = coroutine.create(() => {
+			const data: unknown = dataOf(stay.seat.player);
+			if (data === undefined || data === false || this.hasYielded) return;
+			if (!typeIs(data, "table")) error(`it returns a ${typeOf(data)}, and no table`, 0);
+			if (stay.history === undefined) this.begin(stay, data, at);
+			else changes = stay.history.note(data, at);
+			stay.seenAt = at;
+		});
+		// An error counts as no data yet: a game may well index a profile that is not there.
+		const [isFine, cause] = coroutine.resume(thread);
+		if (!isFine) this.problem = tostring(cause);
+		else if (coroutine.status(thread) !== "dead") [this.hasYielded, this.problem] = [true, "it yields"];
+		return changes;
+	}
+
+	private begin(stay: Stay, loaded: object, at: number): void {
+		stay.history = new History(loaded);
+		stay.loadedAt = at;
+		this.lastHistories.get(stay.user)?.compareWith(stay.history);
+		this.lastHistories.set(stay.user, stay.history);
+	}
+
+	private moduleOf(on: GameServer): Chaos | undefined {
+		if (!this.modules.has(on) && on.server.alive) {
+			this.modules.set(on, false);
+			on.server.spawn(() => this.modules.set(on, on.chaos()));
+		}
+		return this.modules.get(on) || undefined;
+	}
+}
+
+/** Undefined unless a crash has hit the player: during the stay, or after it and before its last save. */
+function lossOf({ seat, history, seenAt = 0 }: Stay): number | undefined {
+	const { endedAt, closing } = seat.on.server;
+	if (history === undefined || endedAt === undefined || closing) return undefined;
+	const since = history.lostSince();
+	if (since !== undefined) return seenAt - since;
+	return seenAt === endedAt ? 0 : undefined;
+}

@@ -1,0 +1,43 @@
+import { isOfCommit } from "./kept";
+import { isRecord } from "./stored";
+
+interface Stored {
+	/** Of a trade's journal. */
+	readonly State?: unknown;
+	readonly Token?: string;
+	readonly Meta?: { readonly MessageIds?: ReadonlyArray<string> };
+	/** Of ProfileStore and ProfileService: it begins with the number of the last message. */
+	readonly GlobalUpdates?: ReadonlyArray<unknown>;
+}
+
+/** Counts the commits and messages that data stores have really got, whatever their senders have heard. */
+export class Deeds {
+	private readonly commits = new Set<string>();
+	private readonly applied = new Set<string>();
+	private readonly posted = new Map<string, number>();
+
+	public hear(store: string, scope: string, key: string, value: unknown): void {
+		const place = `${store}/${scope}/${key}`;
+		if (isOfCommit(store, key)) {
+			const journal = (typeIs(value, "table") ? value : {}) as Stored;
+			if (value === "committed" || journal.State === "Committed") this.commits.add(`${place} ${journal.Token}`);
+		} else if (isRecord(value)) {
+			const { Meta, GlobalUpdates } = value as Stored;
+			const ids = typeIs(Meta, "table") ? Meta.MessageIds : undefined;
+			for (const id of typeIs(ids, "table") ? ids : []) this.applied.add(`${place} ${id}`);
+			const last = typeIs(GlobalUpdates, "table") ? GlobalUpdates[0] : undefined;
+			if (typeIs(last, "number")) this.posted.set(place, math.max(last, this.posted.get(place) ?? 0));
+		}
+	}
+
+	/** Baton's trades, and its transactions over several records. */
+	public trades(): number {
+		return this.commits.size();
+	}
+
+	public messages(): number {
+		let count = this.applied.size();
+		for (const [, posted] of this.posted) count += posted;
+		return count;
+	}
+}

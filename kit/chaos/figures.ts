@@ -1,0 +1,39 @@
+import { Server } from "../cloud/server";
+import { World } from "../cloud/world";
+import { Felt } from "./dataWatch";
+import { Deeds } from "./deeds";
+import { Scene } from "./party";
+
+/** What really happened in one game. */
+export interface Figures {
+	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number }>;
+	readonly trades: number;
+	readonly purchases: number;
+	readonly messages: number;
+	/** Of players who meant to stay, by servers that were not closing. */
+	readonly kicks: number;
+	/** Only of a game that has `dataOf`. */
+	readonly felt?: Felt;
+}
+
+/** When a server began to close, if it has. */
+export function closingAt({ trace }: World, { name }: Server): number | undefined {
+	return trace.events.find(({ server, text }) => server === name && text.sub(1, 8) === "shutdown")?.at;
+}
+
+export function figuresOf({ world, chaos, users, performed, watch }: Scene, deeds: Deeds): Figures {
+	const actions = new Array<Figures["actions"][number]>();
+	for (const [name] of pairs(chaos.actions)) actions.push({ name, count: performed.get(name) ?? 0 });
+	const kicked = users.visits.filter(({ seat: { on, player, leftAt = math.huge } }) => {
+		const kick = on.server.kicks.find((each) => each.player === player);
+		return kick !== undefined && kick.at < math.min(leftAt, closingAt(world, on.server) ?? math.huge);
+	});
+	return {
+		actions,
+		trades: deeds.trades(),
+		purchases: users.orders.filter(({ isGranted }) => isGranted).size(),
+		messages: deeds.messages(),
+		kicks: kicked.size(),
+		felt: watch?.felt(),
+	};
+}

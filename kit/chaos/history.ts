@@ -1,0 +1,97 @@
+type Table = Map<defined, unknown>;
+
+/** One value in a player's data, and all that it has been. */
+interface Leaf {
+	readonly path: ReadonlyArray<defined>;
+	/** From the load on. `undefined` is wrapped, since a list cannot hold it. */
+	readonly states: Array<{ readonly value: unknown; readonly since: number }>;
+}
+
+/** A leaf has taken on the state of that index. */
+export interface Change {
+	readonly leaf: Leaf;
+	readonly index: number;
+}
+
+/** No store takes deeper data, so these contain themselves. */
+const MOST_DEPTH = 200;
+const EMPTY: Table = new Map();
+
+/** What stands for a value in comparisons; a table is only its leaves. */
+function leafValue(value: unknown): unknown {
+	if (typeIs(value, "table")) return undefined;
+	if (typeIs(value, "buffer")) return buffer.tostring(value);
+	return value !== value ? "nan" : value;
+}
+
+/** A copy of data, which calls `changed` for each leaf in which it follows the original. */
+function follow(
+	copy: Table,
+	data: Table,
+	path: Array<defined>,
+	changed: (path: ReadonlyArray<defined>, before: unknown, after: unknown) => void,
+): void {
+	if (path.size() > MOST_DEPTH) error("it returns a table that contains itself", 0);
+	const followKey = (key: defined, old: unknown, value: unknown): void => {
+		path.push(key);
+		const [before, after] = [leafValue(old), leafValue(value)];
+		if (before !== after) changed(path, before, after);
+		const inner = typeIs(old, "table") ? (old as Table) : new Map<defined, unknown>();
+		follow(inner, typeIs(value, "table") ? (value as Table) : EMPTY, path, changed);
+		copy.set(key, typeIs(value, "table") ? inner : after);
+		path.pop();
+	};
+	for (const [key, old] of copy) if (data.get(key) === undefined) followKey(key, old, undefined);
+	for (const [key, value] of data) if (copy.get(key) !== value) followKey(key, copy.get(key), value);
+}
+
+/** The data of one session as they have changed. With those of the next load, it tells what was lost. */
+export class History {
+	private readonly copy: Table = new Map();
+	private readonly leaves = new Map<string, Leaf>();
+	/** For each leaf whose loaded value it has once had, the first and the last such state. */
+	private readonly found = new Map<Leaf, { readonly first: number; readonly last: number }>();
+
+	public constructor(loaded: object) {
+		follow(this.copy, loaded as Table, [], () => {});
+	}
+
+	/** Returns what has changed since the last call. */
+	public note(data: object, at: number): ReadonlyArray<Change> {
+		const changes = new Array<Change>();
+		follow(this.copy, data as Table, [], (path, before, after) => {
+			const name = path.map((key) => tostring(key)).join("\n");
+			const leaf = this.leaves.get(name) ?? { path: [...path], states: [{ value: before, since: 0 }] };
+			this.leaves.set(name, leaf);
+			changes.push({ leaf, index: leaf.states.push({ value: after, since: at }) - 1 });
+		});
+		return changes;
+	}
+
+	/** Takes the player's next session, as it was loaded. A value that the session never had says nothing: a join has changed it. */
+	public compareWith({ copy: loaded }: History): void {
+		for (const [, leaf] of this.leaves) {
+			let value: unknown = loaded;
+			for (const key of leaf.path) value = typeIs(value, "table") ? rawget(value, key) : undefined;
+			leaf.states.forEach((state, index) => {
+				if (state.value === leafValue(value))
+					this.found.set(leaf, { first: this.found.get(leaf)?.first ?? index, last: index });
+			});
+		}
+	}
+
+	/** When the oldest change was made that the next load lacks; undefined if it lacks none. */
+	public lostSince(): number | undefined {
+		let oldest: number | undefined;
+		for (const [{ states }, { last }] of this.found) {
+			if (last + 1 < states.size()) oldest = math.min(oldest ?? math.huge, states[last + 1].since);
+		}
+		return oldest;
+	}
+
+	/** What became of changes that were made at once. Undefined where the next load does not tell. */
+	public fateOf(changes: ReadonlyArray<Change>): "lost" | "kept" | undefined {
+		if (changes.some(({ leaf, index }) => (this.found.get(leaf)?.last ?? index) < index)) return "lost";
+		return changes.some(({ leaf, index }) => (this.found.get(leaf)?.first ?? -1) >= index) ? "kept" : undefined;
+	}
+}

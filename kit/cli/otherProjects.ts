@@ -1,0 +1,39 @@
+import { dirname, relative, resolve } from "node:path";
+import type { OpenedProject, ProjectWish } from "../host/protocol.js";
+import { buildGame, type BuiltGame } from "./buildGame.js";
+import { findProject } from "./findProject.js";
+
+/** The projects from which specs start servers beside their own. Each is built once in a run. */
+export class OtherProjects {
+	/** Their project files. */
+	public readonly files = new Set<string>();
+	private readonly opened = new Map<string, Promise<OpenedProject>>();
+	private last: Promise<unknown> = Promise.resolve();
+
+	public constructor(
+		/** The specs' own project file, from whose folder their paths lead. */
+		private readonly own: string,
+		private readonly game: BuiltGame,
+	) {}
+
+	public open({ project, place }: ProjectWish): Promise<OpenedProject> {
+		const folder = dirname(this.own);
+		const file = project === undefined ? this.own : findProject(folder, project);
+		const savedPlace = place === undefined ? undefined : resolve(folder, place);
+		const key = JSON.stringify([file, savedPlace]);
+		// One after the other: two projects may compile into one folder.
+		const opened = this.opened.get(key) ?? this.last.then(() => this.build(file, savedPlace));
+		this.opened.set(key, opened);
+		this.last = Promise.allSettled([this.last, opened]);
+		return opened;
+	}
+
+	private async build(file: string, savedPlace?: string): Promise<OpenedProject> {
+		this.files.add(file);
+		const { place, files } = await buildGame(file, savedPlace);
+		// Two versions of a game have scripts of one name, and an error has to lead to the right file.
+		const prefix = `[${relative(dirname(this.own), file).replaceAll(":", "")}]`;
+		this.game.files.include(prefix, files);
+		return { place, prefix };
+	}
+}
