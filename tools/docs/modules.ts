@@ -19,5 +19,5 @@ declare module "@flamework/core" {
 export const DATA = `
 import { DataDriver } from "@rbxts/baton";
 
-export declare const playerData: DataDriver<{ readonly coins: number }>;
+export declare const playerData: DataDriver<{ readonly coins: number; readonly pets: ReadonlyArray<string> }>;
 `;
