@@ -1,8 +1,17 @@
-import { editing, trade } from "../../../src";
+import { editing, trade, transaction } from "../../../src";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { failureOf } from "../assertions";
 import { STORE } from "../game";
 import { RECENT_RELEASES } from "../releases/builds";
-import { ANN, answerOf, BOB, CAT, DAN, keyOf, petOf, playPets } from "./petShop";
+import { ANN, answerOf, BOB, CAT, DAN, GUILD, keyOf, petOf, PetShop, playPets } from "./petShop";
+
+/** Another server has had the record, which has cleared it, and has released it. */
+function takeLock(shop: PetShop, key: string): void {
+	const record = shop.record(key)!;
+	shop.world
+		.store(STORE)
+		.set(key, { ...record, Lock: undefined, Pending: undefined, Meta: { ...record.Meta, Turn: 9 } });
+}
 
 export = () => {
 	it("rule E7: others wait 5 s for a slow commit, then Baton warns and stores them", () => {
@@ -178,11 +187,8 @@ export = () => {
 	for (const kind of ["trade", "transaction"] as const) {
 		it(`rule E10: if a ${kind} loses a lock, only an edited participant's session ends, with a warning`, () => {
 			for (const isEdited of [true, false]) {
-				playPets((shop, other, world) => {
-					const record = shop.record(keyOf(ANN))!;
-					world
-						.store(STORE)
-						.set(keyOf(ANN), { ...record, Lock: undefined, Meta: { ...record.Meta, Turn: 9 } });
+				playPets((shop, other) => {
+					takeLock(shop, keyOf(ANN));
 					shop.pay(BOB, 5);
 					const commit = shop.begin(kind);
 					if (isEdited) shop.pay(BOB);
@@ -196,6 +202,74 @@ export = () => {
 			}
 		});
 	}
+
+	it("a commit names a lost lock as its cause, also if a save has found that out first", () => {
+		playPets((shop) => {
+			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
+			takeLock(shop, keyOf(ANN));
+			shop.fault({ key: keyOf(ANN), effect: "delay", seconds: 2, count: 1 });
+			shop.pay(ANN);
+			shop.start(() => ann.save());
+			shop.world.wait(1);
+			const commit = shop.run(() =>
+				transaction([ann, bob], (ctx) => {
+					for (const each of [ann, bob]) ctx.edit(each, (data) => (data.coins += 1));
+				}),
+			);
+			expect(`${answerOf(commit)} ${failureOf(commit).cause?.type}`).to.equal("aborted lock_lost");
+		});
+	});
+
+	it("a shared commit names its lost lease as the cause, and not a step that gave up after it", () => {
+		playPets((shop) => {
+			const [bob, guild] = [shop.of(BOB), shop.guild()];
+			shop.outage({ key: keyOf(BOB) });
+			const commit = shop.run(() =>
+				transaction([bob, guild], (ctx) => {
+					takeLock(shop, GUILD);
+					ctx.edit(bob, (data) => (data.coins -= 1));
+					ctx.edit(guild, (data) => (data.coins += 1));
+				}),
+			);
+			expect(`${answerOf(commit)} ${failureOf(commit).cause?.type}`).to.equal("aborted tx_lock_lost");
+		});
+	});
+
+	it("a marker is removed although the last read of a participant queues for 11 s", () => {
+		playPets((shop, _, world) => {
+			const key = keyOf(ANN);
+			const outage = shop.outage({ key, op: "UpdateAsync", nth: 2 });
+			expect(shop.answer(shop.begin("transaction"))).to.equal("committed");
+			shop.save(shop.of(BOB)).unwrap();
+			world.wait(10);
+			expect(world.store(MARKER_STORE).keys().size()).to.equal(1);
+			takeLock(shop, key);
+			const queued = shop.fault({ key, op: "GetAsync", effect: "delay", seconds: 11 });
+			outage.remove();
+			world.wait(5);
+			shop.start(() => shop.of(ANN).save());
+			world.wait(60);
+			expect(`${queued.hits > 0} ${world.store(MARKER_STORE).keys().size()}`).to.equal("true 0");
+		});
+	});
+
+	it("rule 3.3: a proof lapses while a stuck trade is recovered, if its holder beats again", () => {
+		playPets((shop, other, world) => {
+			const key = keyOf(ANN);
+			shop.outage({ keyPrefix: "CKTxn_", nth: 2 });
+			shop.begin("trade");
+			world.waitUntil(() => shop.record(key)!.Meta.PendingTransaction !== undefined, 10);
+			// It can neither beat nor take that back from its locks.
+			shop.outage();
+			const silence = shop.outage({ service: "MemoryStore" });
+			const journal = other.fault({ keyPrefix: "CKTxn_", effect: "delay", seconds: 8, count: 1 });
+			other.coming(ANN);
+			world.waitUntil(() => journal.hits === 1, 30);
+			silence.remove();
+			world.wait(20);
+			expect(`${shop.holds(key)} ${other.warned("took the lock")}`).to.equal("true 0");
+		});
+	});
 
 	for (const release of RECENT_RELEASES) {
 		it(`rule E10: a server that closes with a stuck commit leaves all or none to ${release}`, () => {

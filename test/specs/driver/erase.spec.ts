@@ -83,6 +83,18 @@ export = () => {
 			});
 		});
 
+		it("a failed try of a load that has worked since lands in vain", () => {
+			play((lobby, world) => {
+				const late = lobby.fault({ key: KEY, op: "UpdateAsync", count: 1, effect: "landLate", seconds: 20 });
+				lobby.join();
+				lobby.run(() => lobby.driver.erase(USER)).unwrap();
+				const since = world.now();
+				world.wait(30);
+				must(late.hits === 1 && lobby.updates({ key: KEY })[0].appliedAt! > since, "the try was not late");
+				expect(lobby.record()).to.equal(undefined);
+			});
+		});
+
 		it("a save that is answered late does not tell the game of data that are gone", () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);

@@ -65,6 +65,22 @@ export = () => {
 				});
 			});
 
+			it("without an entry, a load that comes during another's watch needs only its own silence", () => {
+				withServers({ profile }, ({ s1, s2 }, world) => {
+					for (const user of [7, 8]) s1.join(user);
+					s1.server.crash();
+					loseTails(s1.server);
+					world.wait(11);
+					s2.coming(7);
+					world.wait(1.5);
+					const { profile: loaded, seconds } = s2.arrive(8);
+					must(
+						loaded !== undefined && seconds >= 3.5 && seconds < (profile === "live" ? 7.5 : 6),
+						`the join took ${seconds} s`,
+					);
+				});
+			});
+
 			it("a failed read voids it", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					awaitFirstEmpty(servers, world);

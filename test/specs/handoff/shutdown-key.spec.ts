@@ -4,7 +4,8 @@ import { ShutdownOrder } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { ROSTER_NAME } from "../../../src/tails/roster";
 import { Game, KEY, play, SETTLE_SECONDS } from "../game";
-import { awaitBeat } from "./servers";
+import { Post } from "../message/post";
+import { awaitBeat, withServers } from "./servers";
 
 const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 
@@ -63,6 +64,22 @@ export = () => {
 				world.wait(3);
 				expect(removals(world, lobby).size()).to.equal(1);
 				expect(isThere(world, lobby)).to.equal(false);
+			});
+		});
+
+		it("leaves neither key nor spill if a request for a lock comes while it waits for a message", () => {
+			withServers({}, (servers, world) => {
+				const [s1, { s2 }] = [new Post(world), servers];
+				world.wait(SETTLE_SECONDS);
+				s1.fault({ key: "Player_8", effect: "delay", seconds: 3, count: 1 });
+				s1.fault({ key: KEY, effect: "delay", seconds: 3 });
+				s1.start(() => s1.grant.send(8, 1));
+				s2.server.task.delay(2, () => servers.request(s2, s1, "an old token"));
+				const spill = () => world.store(TAILS_NAME).get(s1.server.jobId);
+				expect(spill()).to.be.ok();
+				s1.server.shutdown();
+				expect(s1.updates({ key: KEY }).size()).to.equal(1);
+				expect(`${isThere(world, s1)} ${spill() !== undefined}`).to.equal("false false");
 			});
 		});
 

@@ -1,6 +1,6 @@
 import { transaction } from "../../../src/transaction/transaction";
-import { failureOf } from "../assertions";
-import { KEY, recordOf, STORE } from "../game";
+import { failureOf, must } from "../assertions";
+import { Game, KEY, recordOf, STORE } from "../game";
 import { Post, withPosts } from "./post";
 
 const SELLER = 8;
@@ -95,6 +95,41 @@ export = () => {
 				world.waitUntil(() => seller.data.coins === 4, 10);
 				expect(seller.data.coins).to.equal(4);
 				expect(there.joinUntilIn().profile.data.coins).to.equal(6);
+			});
+		});
+
+		it("a load frees such a message from its transaction, also if it cannot apply it", () => {
+			withPosts({}, ([here], world) => {
+				world.store(STORE).set(KEY, recordOf(10));
+				here.join();
+				here.fault({ store: "CKMarkers", effect: "crashAfter" });
+				here.start(() => pay(here, 4));
+				world.waitUntil(() => !here.server.alive, 20);
+				const stranger = new Game(world).attach();
+				const isBound = () => stranger.record(SELLER_KEY)!.Meta.Inbox![0].Tx !== undefined;
+				expect(isBound()).to.equal(true);
+				stranger.join(SELLER);
+				world.wait(10);
+				expect(isBound()).to.equal(false);
+			});
+		});
+
+		it("thirty messages that wait in one record for their transactions share its reads", () => {
+			withPosts({}, ([here], world) => {
+				const Inbox = new Array<number>(30, 0).map((_, n) => ({
+					Id: `1~${n}`,
+					Name: "grant",
+					Value: 1,
+					Tx: `tx${n}`,
+				}));
+				const record = recordOf(0);
+				world.store(STORE).set(KEY, { ...record, Meta: { ...record.Meta, Inbox } });
+				here.join();
+				expect(here.waiting()).to.equal(30);
+				const since = world.now();
+				world.wait(40);
+				const reads = world.trace.count({ op: "GetAsync", store: STORE, key: KEY, since });
+				must(reads >= 1 && reads <= 10, `${reads} reads`);
 			});
 		});
 	});

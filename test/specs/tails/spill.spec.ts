@@ -207,6 +207,28 @@ export = () => {
 		});
 	});
 
+	it("rule T5.8: a slow spill that begins to hang is warned of at its first failure [long]", () => {
+		withSpill((town, world) => {
+			let coins = 5;
+			const play = (seconds: number) => {
+				for (const _ of $range(1, seconds)) {
+					town.build(++coins);
+					world.wait(1);
+				}
+			};
+			// Its time limit grows to 6 s.
+			const slow = world.faults.add({ service: "DataStore", effect: "delay", seconds: 4, stage: "respond" });
+			play(60);
+			town.gaps.clear();
+			slow.remove();
+			const hung = town.spillFault({ effect: "hang" });
+			town.build(++coins);
+			world.waitUntil(() => hung.hits > 0, 10);
+			play(7);
+			expect(town.gaps.includes("spill")).to.equal(true);
+		});
+	});
+
 	it("rule T5.8: while MemoryStore is too full for the tails, they go to the spill", () => {
 		withTown(12, (town, world) => {
 			const { memory } = world.services.memory;
