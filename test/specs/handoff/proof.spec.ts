@@ -1,5 +1,6 @@
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { StoredRecord } from "../../../src/record/types";
+import { TAILS_NAME } from "../../../src/tails/generation";
 import { World } from "../../../kit/cloud/world";
 import { holds, must } from "../assertions";
 import { Coming, KEY, STORE } from "../game";
@@ -47,6 +48,27 @@ function edit(servers: Servers, world: World, change: (record: StoredRecord) => 
 
 // Rule 3.3.
 export = () => {
+	for (const growth of [0, 0.1]) {
+		it(`rule 3.5: a slow proof makes no look that comes too early to count, if the lag grows by ${growth} s`, () => {
+			withServers({}, ({ s1, s2 }, world) => {
+				s1.join();
+				s1.server.crash();
+				const late = (seconds: number) =>
+					world.faults.add({ service: "MemoryStore", effect: "delay", stage: "respond", seconds });
+				const first = late(1.5);
+				world.wait(11);
+				s2.coming();
+				const calls = { key: s1.server.jobId, server: s2.server, since: world.now() };
+				// The first look ends with a read of the entry, and the pause is worked out then.
+				world.waitUntil(() => world.trace.count({ ...calls, store: TAILS_NAME, outcome: "ok" }) > 0, 10);
+				first.remove();
+				late(1.5 + growth);
+				world.waitUntil(() => world.trace.count({ ...calls, store: TAILS_NAME, op: "UpdateAsync" }) > 0, 30);
+				expect(world.trace.count({ ...calls, store: PRESENCE_MAP })).to.equal(2);
+			});
+		});
+	}
+
 	for (const profile of PROFILES) {
 		describe(`rule 3.3: the proof is about this very lock, in the profile ${profile}`, () => {
 			it("one write under the lock, landed late, starts it over where the holder has no entry", () => {
