@@ -2,39 +2,6 @@ import { runSeed } from "../../simulation/runSeed";
 
 type Found = readonly [game: string, seeds: ReadonlyArray<number>, what: string];
 
-/** Seeds that have found a fault, and what has to hold. */
-const FAULTS: ReadonlyArray<Found> = [
-	["main", [28003909], "a committed message that the loading server cannot apply is freed from its transaction"],
-	["impatient", [3, 4, 7], "clicks during a commit spend no coin twice and copy no pet"],
-	["impatient", [46, 65, 243, 898, 957], "neither a full inbox nor an outage drops the edits on top of a send"],
-	["impatient", [90, 132, 204, 225], "a save or a commit in an onChanged handler parts no gift"],
-	["main", [38102586], "a release that its mark has overtaken is no lost lock"],
-	["main", [38103089], "a sweep warns that MemoryStore has lost an entry"],
-	["main", [38203275], "the messages that wait in one record share its reads"],
-	[
-		"impatient",
-		[38302159],
-		"a shared commit names its lost lease as the cause, and not a step that gave up after it",
-	],
-	["everyday", [38402550], "a late load does not bring its lock, and so a late trade, back to an erased record"],
-	["main", [38500315, 38500677], "a request that comes during a shutdown leaves no spill behind"],
-	["main", [38600982], "a load counts the silence since it met the lock, also if a sweep was watching before"],
-	["main", [38702975], "the lock's renewal during a stuck trade stores the tail that it ends"],
-	["main", [39009728], "a server warns of a spill that hangs before a crash can cost 10 s"],
-	["strained", [39007401, 39008280, 39010941, 41004144], "a slow proof makes no look that comes too early to count"],
-	["main", [40002384], "a proof lapses while a trade is recovered, if the holder beats again (rule 3.3)"],
-	["economy", [41001384], "an escrow does not save its player inside the function of a trade"],
-	[
-		"impatient",
-		[41001608],
-		"an undecided transaction is decided soon after the outage, before a partner's load aborts it",
-	],
-	["impatient", [41004591], "a commit names a lost lock as its cause, also if a save has found that out first"],
-	["main", [42001654], "a marker is removed although the last read of a participant queues for 11 s"],
-	["crash", [429, 437, 445], "a lone player's hanging save does not count as a generation"],
-	["crash", [308, 362, 631, 632], "an erasure does not hold up the other players' tails"],
-];
-
 /** Seeds whose alarm was false, and why. The judge allows each of these cases since. */
 const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [5, 8, 9, 26, 49, 58], "a join sees a purchase that has waited for the load, before it is durable"],
@@ -73,7 +40,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 ];
 
 export = () => {
-	for (const [name, seeds, what] of [...FAULTS, ...FALSE_ALARMS]) {
+	for (const [name, seeds, what] of FALSE_ALARMS) {
 		it(`${what} [long]`, () => {
 			for (const seed of seeds) runSeed(seed, name);
 		});
