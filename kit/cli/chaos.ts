@@ -132,10 +132,13 @@ export async function chaos(args: Array<string>): Promise<number> {
 	const search = async ({ game, notices }: Subject, count?: number, limit = seconds): Promise<ChaosOutcome> => {
 		const until = performance.now() + limit * 1000;
 		let seed = first;
+		// One game at least, however long the workers take to start.
+		const goesOn = (): boolean =>
+			count === undefined ? seed === first || performance.now() < until : seed < first + count;
 		const outcome = await searchChaos({
 			places: [KIT_PLACE, game.place],
 			workers: Math.min(availableParallelism(), Math.ceil((count ?? Infinity) / GAMES_PER_WORKER)),
-			next: () => ((count === undefined ? performance.now() < until : seed < first + count) ? seed++ : undefined),
+			next: () => (goesOn() ? seed++ : undefined),
 			retries: values.whole === true ? 0 : RETRIES,
 			keepGoing: values["keep-going"] === true || values.compare !== undefined,
 			trace: values.trace,
