@@ -21,6 +21,8 @@ export interface TraceCall {
 	wrote: boolean;
 	/** How often it did. */
 	writes: number;
+	/** For an update of a data store: when the run of its transform was that decided it. */
+	decidedAt?: number;
 	appliedAt?: number;
 	answeredAt?: number;
 	/** What the caller heard. */

@@ -5,9 +5,10 @@ import { decodeJson } from "../../kit/cloud/json";
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { GivenUp } from "./beats";
-import { Comebacks } from "./comebacks";
+import { Belongings } from "./belongings";
 import { Evidence } from "./evidence";
 import { Gift, Holdings, NEW_GUILD, NEW_WALLET } from "./holdings";
+import { Judge } from "./judge/judge";
 import { Letters } from "./letters";
 import { Operations } from "./operations";
 import { Change, Page } from "./page";
@@ -37,6 +38,8 @@ export interface Deposit extends Gift {
 	acknowledgedAt?: number;
 	/** The call that was to take it has failed. */
 	isRefused?: boolean;
+	/** What it has left a wallet with. */
+	belongings?: Belongings;
 }
 
 /** A rule that was broken. */
@@ -55,7 +58,7 @@ export class Book {
 	public readonly evidence = new Evidence();
 	public readonly givenUp: GivenUp;
 	public readonly tailLog: TailLog;
-	public readonly comebacks: Comebacks;
+	public readonly edits: Judge;
 	public readonly operations = new Operations((key, text) => this.broken(key, text));
 	public readonly letters = new Letters(this);
 	/** Age at which a lock without presence is stale: `lockTtlSeconds` + `lockSkewSeconds`. */
@@ -70,8 +73,7 @@ export class Book {
 
 	public constructor(public readonly world: World) {
 		this.givenUp = new GivenUp(world);
-		this.tailLog = new TailLog(world, (what) => this.count(what));
-		this.comebacks = new Comebacks(world, this.tailLog, this);
+		this.tailLog = new TailLog((what) => this.count(what));
 		world.services.memory.memory.onStored = (map, jobId, text) => {
 			if (map !== TAILS) return;
 			// Decoding every entry would slow the search down.
@@ -80,6 +82,7 @@ export class Book {
 			this.tailLog.push(jobId, "entry", { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") });
 		};
 		world.dataStores.onStored = (shelf, key, version) => this.push(shelf.name, key, version);
+		this.edits = new Judge(world, { stores: [WALLETS, GUILDS], idsOf: (data: Holdings) => data.deposits }, this);
 	}
 
 	/** The page of a key; every change of it is judged. */
@@ -96,7 +99,9 @@ export class Book {
 	/** Enters a server; one without handoff knows nothing of presence. */
 	public addServer(server: Server, handoff: boolean): void {
 		this.servers.set(server.jobId, server);
-		if (!handoff) this.silent.add(server.name);
+		if (handoff) return;
+		this.silent.add(server.name);
+		this.edits.blind.add(server);
 	}
 
 	public serverOf(jobId: string): Server | undefined {

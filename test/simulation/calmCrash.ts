@@ -68,5 +68,5 @@ function play(world: World, rules: Game): void {
 	for (let userId = 1; userId <= users; userId++) {
 		if (other.driver.get(userId) === undefined) book.broken(keyOf(userId), "a join fails after a crash in calm");
 	}
-	book.comebacks.judge();
+	book.edits.finish();
 }

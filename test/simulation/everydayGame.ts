@@ -8,12 +8,17 @@ import { Message } from "../../src/message/message";
 import { ownedTasks } from "../../src/platform/ownedTasks";
 import { Profile } from "../../src/session/profile";
 import { trade } from "../../src/transaction/trade";
+import { Judge, Verdicts } from "./judge/judge";
+import { keyOf } from "./lobby";
 import { endFaults } from "./platforms";
 
 interface Coins {
 	readonly coins: number;
+	/** The plain edits that they have had. */
+	readonly log: ReadonlyArray<number>;
 }
 
+const STORE = "Everyday";
 const USERS = [1, 2, 3];
 const ACTIONS = 60;
 /** The longest chain of waits: a write that hangs, its pause, and the round that looks for late writes. */
@@ -40,8 +45,8 @@ class Place {
 
 	public constructor(public readonly server: Server) {
 		const platform = { ...server.platform, task: ownedTasks(server.task) };
-		this.driver = new DataDriver<Coins>({ name: "Everyday", defaults: { coins: 0 }, platform });
-		this.gift = this.driver.message("gift", ({ coins }, more: number) => ({ coins: coins + more }));
+		this.driver = new DataDriver<Coins>({ name: STORE, defaults: { coins: 0, log: [] }, platform });
+		this.gift = this.driver.message("gift", (data, more: number) => ({ ...data, coins: data.coins + more }));
 		this.allTime = leaderboard(this.driver, "AllTime", scoreOf);
 		this.weekly = leaderboard(this.driver, "Weekly", scoreOf, { weekly: true });
 		server.startScript(() => this.driver.attach()).destroy();
@@ -63,11 +68,15 @@ export class EverydayGame {
 	/** Users who must be on the weekly board. An erasure ends that; who else may be there depends on races. */
 	private readonly played = new Set<number>();
 	private readonly erased = new Set<number>();
+	private readonly edits: Judge;
+	private made = 0;
 
 	public constructor(
 		private readonly world: World,
 		private readonly random: SeededRandom,
+		verdicts: Verdicts,
 	) {
+		this.edits = new Judge(world, { stores: [STORE], idsOf: ({ log }: Coins) => log }, verdicts);
 		this.trouble = this.any<Trouble>(["shutdowns", "faults", "faults", "crashes"]);
 		this.places = [this.open(), this.open()];
 	}
@@ -87,13 +96,23 @@ export class EverydayGame {
 		for (const place of this.places) this.judgeProfiles(place);
 		if (trouble === "crashes") for (const userId of USERS) this.visit(userId);
 		for (const { server } of this.places) server.shutdown();
+		this.edits.finish();
 		this.judgeBoards("after the last shutdown");
 	}
 
 	private open(): Place {
 		const server = this.world.startServer();
 		const place = server.run(() => new Place(server));
-		place.driver.onReady.connect(({ UserId }) => this.played.add(UserId));
+		const joinedAt = new Map<Player, number>();
+		const seen = new Set<Profile<Coins>>();
+		server.platform.players.PlayerAdded.Connect((player) => joinedAt.set(player, this.world.now()));
+		place.driver.onReady.connect((player, profile) => {
+			this.played.add(player.UserId);
+			const { key, data } = profile;
+			// One that goes on for a player who is back is no load.
+			if (!seen.has(profile)) this.edits.loaded({ server, key, ids: data.log, since: joinedAt.get(player)! });
+			seen.add(profile);
+		});
 		return place;
 	}
 
@@ -124,13 +143,14 @@ export class EverydayGame {
 		const coins = random.integer(1, 3);
 		const profile = driver.get(userId);
 		const roll = random.fraction();
+		const replace = (call: () => unknown) => this.edits.overwrites(server, keyOf(userId), 0, call);
 		if (roll < 0.03) {
 			this.erased.add(userId);
-			this.call(place, () => driver.erase(userId));
+			this.call(place, () => replace(() => driver.erase(userId)));
 		} else if (roll < 0.07) {
 			// Only the last version of an hour is kept, but a restore of it still races with all other writes.
 			const at = world.cloudTime();
-			this.call(place, () => driver.restoreAt(userId, at, { waitForLock: true }));
+			this.call(place, () => replace(() => driver.restoreAt(userId, at, { waitForLock: true })));
 		} else if (roll < 0.22) {
 			this.call(place, () => gift.send(userId, coins));
 		} else if (profile !== undefined) {
@@ -142,21 +162,37 @@ export class EverydayGame {
 	}
 
 	private use(place: Place, profile: Profile<Coins>, userId: number, more: number): void {
-		const { driver } = place;
-		const earn = ({ coins }: Coins): Coins => ({ coins: coins + more });
+		const { driver, server } = place;
+		const earn = (data: Coins): Coins => ({ ...data, coins: data.coins + more });
 		const other = USERS.mapFiltered((id) => driver.get(id)).find((each) => each !== profile);
-		this.call(place, () => profile.update(earn));
+		const commit = (call: () => unknown): void => {
+			const span = this.edits.commits.begin(server, [profile.key, other!.key]);
+			// If the caller's script is destroyed before the answer, a later edit ends the span.
+			this.edits.commits.answered(span, "put off");
+			call();
+		};
+		this.call(place, () => this.edit(server, profile, earn));
 		const calls: ReadonlyArray<() => unknown> = [
 			() => profile.save(),
 			() => driver.saveAll(),
 			() => place.leave(userId),
 			() => profile.release().success && profile.reacquire(),
-			() => other && trade(profile, other, (a, b) => [earn(b), a]),
-			() => other && driver.transaction([profile, other], (all) => all.map(earn)),
+			() =>
+				other &&
+				commit(() =>
+					trade(profile, other, (a, b) => [earn({ ...a, coins: b.coins }), { ...b, coins: a.coins }]),
+				),
+			() => other && commit(() => driver.transaction([profile, other], (all) => all.map(earn))),
 			() => driver.peek(userId, { savesFirst: true }),
 			() => place.allTime.top(3),
 		];
 		this.call(place, this.any(calls));
+	}
+
+	private edit(server: Server, profile: Profile<Coins>, change: (data: Coins) => Coins): void {
+		const id = ++this.made;
+		const answer = profile.update((data) => ({ ...change(data), log: [...data.log, id] }));
+		if (answer.success) this.edits.made(server, profile.key, id);
 	}
 
 	private call({ server }: Place, body: () => unknown): void {
@@ -169,7 +205,7 @@ export class EverydayGame {
 		for (const profile of USERS.mapFiltered((userId) => driver.get(userId))) {
 			let answer = "no answer";
 			server.spawn(() => {
-				profile.update(({ coins }) => ({ coins: coins + 4 }));
+				this.edit(server, profile, (data) => ({ ...data, coins: data.coins + 4 }));
 				const released = profile.release();
 				answer = released.success ? "released" : released.error.type;
 			});

@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../kit/cloud/random";
 import { EverydayGame } from "./everydayGame";
-import { SideReport } from "./sideGame";
+import { Findings, SideReport } from "./sideGame";
 import { drawWorld } from "./platforms";
 
 /** Plays the {@link EverydayGame} of a seed, in a world of its own. */
@@ -8,9 +8,6 @@ export function playEveryday(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("everyday");
 	const profile = random.chance(0.5) ? "fast" : "live";
 	const world = drawWorld({ seed, profile, switches: { deferredSignals: random.chance(0.7) } });
-	const [fine, cause] = pcall(() => world.run(() => new EverydayGame(world, random).play()));
-	return {
-		failure: fine ? undefined : `seed ${seed}, its everyday game: ${cause}`,
-		trace: () => world.trace.toText(),
-	};
+	const findings = new Findings(world);
+	return findings.play(`seed ${seed}, its everyday game`, () => new EverydayGame(world, random, findings).play());
 }

@@ -39,17 +39,23 @@ export class GuildHall {
 		const profile = this.profile(key);
 		const opening = profile !== undefined ? this.openings.get(profile) : undefined;
 		if (profile === undefined || opening === undefined) return;
-		const { book, random } = this.lobby.rules;
+		const { book, random, flushSeconds } = this.lobby.rules;
 		const gift: Gift = { coins: random.integer(0, 5), hasItem: random.chance(0.2) };
 		const { session, taken } = opening;
 		const deposit = { ...gift, key, server: this.lobby.server, session, isQueued: true };
 		const id = book.deposit(deposit);
 		taken.add(id);
 		const answer = profile.update((data) => deposited(data, id, gift));
-		if (!answer.success) {
-			book.deposits[id - 1].isRefused = true;
-			this.lobby.expectCalm(key, answer.error, EVEN_IN_CALM);
+		if (answer.success) {
+			book.edits.made(this.lobby.server, key, id, {
+				kind: "lockless",
+				hasTails: false,
+				saveSeconds: flushSeconds,
+			});
+			return;
 		}
+		book.deposits[id - 1].isRefused = true;
+		this.lobby.expectCalm(key, answer.error, EVEN_IN_CALM);
 	}
 
 	/** What is queued is to be stored now. Yields. */
@@ -102,16 +108,6 @@ export class GuildHall {
 		if (answer.value !== undefined) {
 			book.expectRead(key, answer.value, since, new Set(), `a peek on ${this.lobby.server.name}`);
 		}
-	}
-
-	/** Whether a lost deposit of an opening is one that was told of. */
-	public explains(key: string): boolean {
-		return this.lobby.server.warnings.some(
-			(text) =>
-				text.find(key, 1, true)[0] !== undefined &&
-				(text.find("are not known to be stored", 1, true)[0] !== undefined ||
-					text.find("queued updates are lost", 1, true)[0] !== undefined),
-		);
 	}
 
 	/** What an opening has accepted. */

@@ -4,9 +4,9 @@ import { StoredRecord } from "../../src/record/types";
 import { Book, Deposit, MADE_ANEW } from "./book";
 import { GameSize } from "./gameSize";
 import { judgeHands } from "./hands";
+import { hasWarned } from "./judge/warnings";
 import { awaitSweep, judgeClosed } from "./leftovers";
 import { Game, guildOf, keyOf, Lobby, tokenOf } from "./lobby";
-import { hasWarned } from "./notices";
 import { Page } from "./page";
 import { Workload } from "./workload";
 import { endFaults } from "./platforms";
@@ -106,19 +106,8 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	book.count("markers left", markers);
 	if (hasResidue()) book.broken("CK", `${journals} journals and ${markers} markers are left behind in calm`);
 	judgeHands(book);
-	book.comebacks.judge();
 	judgeClosed(book);
-	book.deposits.forEach((deposit, index) => {
-		const id = index + 1;
-		if (deposit.isRefused === true || book.page(deposit.key).has(id)) return;
-		const owner = lobbies.find((lobby) => lobby.server === deposit.server);
-		if (!rules.isCalm && book.comebacks.commits.hasDropped(deposit))
-			return book.count("edits dropped with a commit");
-		const isTold = deposit.isQueued ? owner?.crashed === true || owner?.hall.explains(deposit.key) : undefined;
-		if (isTold ?? owner?.explains(deposit.session, deposit.key) === true)
-			return book.count("deposits lost and told");
-		book.broken(deposit.key, `deposit ${id} of ${deposit.server.name} is lost without a word`);
-	});
+	book.edits.finish();
 }
 
 /** Yields until `condition` holds, or `seconds` have passed. */

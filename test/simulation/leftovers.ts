@@ -1,6 +1,7 @@
 import { Server } from "../../kit/cloud/server";
 import { Book } from "./book";
-import { isPrompt, StoredTails, TAILS } from "./tailLog";
+import { isPrompt } from "./judge/holds";
+import { StoredTails, TAILS } from "./tailLog";
 
 /** A sweep finds a server within 6 min and finishes it 11 min later; a write that lands late makes it begin again. */
 const SWEEP_SECONDS = 40 * 60;
@@ -30,9 +31,10 @@ export function judgeClosed(book: Book): void {
 
 /** T5.10: the servers that have ended are cleared away although no player returns. Yields until then. */
 export function awaitSweep(book: Book): void {
-	const { world, tailLog } = book;
+	const { world } = book;
+	const { listed } = book.edits.trail;
 	const isLeft = (server: Server): boolean => leftBy(server, true) !== undefined;
-	const ended = world.servers.filter((server) => !server.alive && tailLog.listed.has(server.jobId) && isLeft(server));
+	const ended = world.servers.filter((server) => !server.alive && listed.has(server.jobId) && isLeft(server));
 	const deadline = world.now() + SWEEP_SECONDS;
 	while (ended.some(isLeft) && world.now() < deadline) world.wait(10);
 	for (const server of ended) {

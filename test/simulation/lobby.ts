@@ -29,7 +29,6 @@ interface Session {
 	readonly id: number;
 	readonly key: string;
 	readonly profile: Profile<Holdings>;
-	lost?: BatonError;
 	/** It is being taken back after a release: others may have had the record since. */
 	isReturning?: boolean;
 	/** It went on for a player who is back. */
@@ -72,15 +71,6 @@ export const CALM = {
 
 /** How long what budgets that ran dry have held up may still be felt. */
 const DRY_SECONDS = 60;
-/** When a closing server tells at the latest what it could not store. */
-const TELLING_SECONDS = 28;
-
-/** What a server warns of updates that are not stored and will not be. */
-const TELLS_LOSS = [
-	"whose last save was not answered",
-	"that no write has stored are lost",
-	"they are lost unless it is committed",
-];
 
 /** The record's key of a user. */
 export function keyOf(userId: number): string {
@@ -109,14 +99,8 @@ export class Lobby {
 	/** What a letter is here. An older build does not know it. */
 	public readonly letter?: Message<number>;
 	public readonly guildLetter?: Message<number>;
-	/** Its memory was lost without a shutdown. */
-	public crashed = false;
 	/** It is about to close or has closed. */
 	public closing = false;
-	/** When it began to close. */
-	public closedAt = math.huge;
-	/** When it was paused last. */
-	public pausedAt = 0;
 	public readonly loads = new Array<Load>();
 	private readonly sessions = new Map<Profile<Holdings>, Session>();
 	private readonly sessionList = new Array<Session>();
@@ -135,12 +119,6 @@ export class Lobby {
 	) {
 		const { book } = rules;
 		this.server = book.world.startServer(options);
-		this.server.whenDead(() => {
-			// A server that crashes while it closes has not been torn down, and one that stands still to its end tells nothing.
-			const { tornDown, runner } = this.server;
-			const isFrozen = runner.paused && this.pausedAt < this.closedAt + TELLING_SECONDS;
-			if (!tornDown || isFrozen) this.crashed = true;
-		});
 		book.addServer(this.server, handoff);
 		const shared = {
 			platform: this.server.platform,
@@ -170,7 +148,7 @@ export class Lobby {
 					player.Kick(message);
 				},
 				onMetric: (name, _value, tags) => {
-					if (name === "tails.uncovered") book.comebacks.notices.push(this.server, tags.cause);
+					if (name === "tails.uncovered") book.world.trace.note(this.server.name, `uncovered: ${tags.cause}`);
 					if (name === "lock.taken") book.count(`lock taken: ${tags.verdict}`);
 					if (name === "lock.adopted" || name === "lock.lost" || name === "save.failing") book.count(name);
 				},
@@ -270,10 +248,13 @@ export class Lobby {
 		const load: Load = { key, from: since };
 		if (waitForLock) this.loads.push(load);
 		const driver = isWallet(key) ? this.driver : this.guilds;
+		const wasOpen = driver.get(key)?.active === true ? driver.get(key) : undefined;
 		const answer = driver.load(key, { waitForLock, handoffSeconds: this.rules.random.integer(0, 5) });
 		load.to = this.now();
 		if (!answer.success) return;
 		const profile = answer.value;
+		if (wasOpen === profile && this.now() === since)
+			this.broken(key, "a load has handed out a profile that was open");
 		this.enter(profile, since, "a load by hand");
 		this.manual.push(profile);
 		if (heeds) {
@@ -290,20 +271,6 @@ export class Lobby {
 	/** Lets go of all that was loaded by hand. */
 	public releaseManual(): void {
 		for (const profile of this.manual) this.server.spawn(() => this.releaseByHand(profile));
-	}
-
-	/** Whether a lost deposit of this server is one that its profile's owner was told about. */
-	public explains(session: number, key: string): boolean {
-		if (this.crashed) return true;
-		// One whose last trade or transaction is unsettled was closed with that answer.
-		const isTold = ({ id, lost, profile }: Session) =>
-			id === session && (lost !== undefined || isUnsettled(profile));
-		if (this.sessionList.some((each) => isTold(each))) return true;
-		return this.server.warnings.some(
-			(text) =>
-				text.find(key, 1, true)[0] !== undefined &&
-				TELLS_LOSS.some((part) => text.find(part, 1, true)[0] !== undefined),
-		);
 	}
 
 	/** The profiles of the players here. */
@@ -364,8 +331,10 @@ export class Lobby {
 		const before = this.sessions.get(profile);
 		const isHeld = page.isHeldBy(tokenOf(profile));
 		// A profile that goes on for a player who is back is handed out even where the store did not answer.
-		if (isHeld || before === undefined) book.expectAcknowledged(key, deposits, since, who);
-		else book.count("went on unanswered");
+		if (isHeld || before === undefined) {
+			book.expectAcknowledged(key, deposits, since, who);
+			book.edits.loaded({ server: this.server, key, ids: deposits, since });
+		} else book.count("went on unanswered");
 		// A purchase that has waited for the load is shown already.
 		if (isHeld && before === undefined) book.expectSame(key, this.market.withoutShown(key, profile.data), who);
 		page.view?.deposits.forEach((id, index) => {
@@ -388,7 +357,6 @@ export class Lobby {
 	}
 
 	private lost(session: Session, cause: BatonError): void {
-		session.lost = cause;
 		const { key, profile } = session;
 		if (session.wentOn === true) this.rules.book.count("adopted profile lost its lock");
 		const token = tokenOf(profile);
@@ -457,22 +425,20 @@ export class Lobby {
 			const gift: Gift = { coins: data.coins + wish < 0 ? 0 : wish, hasItem: random.chance(0.3) };
 			const { key } = profile;
 			id = book.deposit({ ...gift, key, server: this.server, session: session.id, isQueued: false });
-			return isWallet(key) ? this.played(profile, id, deposited(data, id, gift)) : deposited(data, id, gift);
+			return this.played(key, id, deposited(data, id, gift));
 		});
 		if (!answer.success && id !== 0)
 			this.broken(profile.key, `an update that ran was refused: ${answer.error.type}`);
 	}
 
-	/** Lets a deposit change the belongings too, and enters it among the play that a crash has to keep. */
-	private played(profile: Profile<Holdings>, id: number, data: Holdings): Holdings {
+	/** Shows a deposit to the judge, and lets it change a wallet's belongings too. */
+	private played(key: string, id: number, data: Holdings): Holdings {
 		const { book, random, bulk, autosaveSeconds } = this.rules;
-		const { server } = this;
-		const [key, token] = [profile.key, tokenOf(profile)];
-		const belongings = bulk !== undefined ? changed(data.belongings, id, bulk, random) : undefined;
-		if (book.page(key).isHeldBy(token)) {
-			const update = { id, key, server, token, belongings, at: this.now(), isAlone: server.playerCount() <= 1 };
-			book.comebacks.made({ ...update, autosaveSeconds, hasTails: this.hasTails && this.handoff });
-		}
+		const hasTails = this.hasTails && this.handoff && isWallet(key);
+		book.edits.made(this.server, key, id, { kind: "session", hasTails, saveSeconds: autosaveSeconds });
+		if (bulk === undefined || !isWallet(key)) return data;
+		const belongings = changed(data.belongings, id, bulk, random);
+		book.deposits[id - 1].belongings = belongings;
 		return { ...data, belongings };
 	}
 

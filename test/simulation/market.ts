@@ -7,7 +7,7 @@ import { TransactionOptions } from "../../src/transaction/options";
 import { Transactable } from "../../src/transaction/context";
 import { transaction } from "../../src/transaction/transaction";
 import { coreOf } from "../specs/session/inside";
-import { Answer, CommitSpan } from "./commitSpans";
+import { Answer, CommitSpan } from "./judge/commitSpans";
 import { handedRound, Holdings } from "./holdings";
 import type { Lobby } from "./lobby";
 import { Operation } from "./operations";
@@ -227,13 +227,13 @@ export class Market {
 		);
 		// A call that is repeated after `undecided` is another commit, which may outlast the first.
 		const span = this.spans.get(operation);
-		if (span === undefined || span.mayDrop !== undefined)
-			this.spans.set(operation, rules.book.comebacks.commits.begin(server, keys));
+		if (span === undefined || span.isAnswered === true)
+			this.spans.set(operation, rules.book.edits.commits.begin(server, keys));
 	}
 
 	private answered(operation: Operation, answer: Answer): void {
 		this.open.delete(operation);
-		this.lobby.rules.book.comebacks.commits.answered(this.spans.get(operation), answer);
+		this.lobby.rules.book.edits.commits.answered(this.spans.get(operation), answer);
 	}
 
 	/** An unknown transaction's profiles take changes again once a retry has found out. */

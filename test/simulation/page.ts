@@ -1,8 +1,10 @@
 import { StoredLock, StoredRecord } from "../../src/record/types";
 import { StoredVersion } from "../../kit/cloud/datastore/key-history";
+import { sameData } from "../../src/util/sameData";
 import { beatsBetween, cannotTell, landingNow } from "./beats";
 import type { Book } from "./book";
 import { Holdings } from "./holdings";
+import { hasWarned } from "./judge/warnings";
 import { KEPT } from "./keptLetters";
 import { Fence, refusedPrepares } from "./latePrepares";
 
@@ -236,13 +238,11 @@ export class Page {
 		const token = taken?.Token ?? Lock?.Token ?? Meta.ReleasedToken;
 		const holder = taken && this.book.serverOf(taken.JobId);
 		const stopped = holder?.name;
-		const isByGeneration = taken !== undefined && !this.book.givenUp.has(this.key, taken);
-		if (holder !== undefined) this.book.comebacks.taken(this.key, taken!, holder, writer, this.view!);
+		if (holder !== undefined) this.judgeComeback(holder.jobId, writer);
 		if (taken !== undefined && !added.isEmpty()) this.book.count("play came back after a crash");
 		for (const id of added) {
 			if (this.inStore.has(id)) this.broken(`deposit ${id} was stored twice`);
 			this.inStore.add(id);
-			this.book.comebacks.reached(id, isByGeneration);
 			const deposit = this.book.deposits[id - 1];
 			if (deposit === undefined) {
 				this.broken(`deposit ${id} was never made`);
@@ -271,12 +271,22 @@ export class Page {
 		if (givenUp.isKept(this.key, taken, sentAt)) this.judgeGivenUp(this.locks.get(taken.Token)?.session);
 	}
 
+	/** A tail's patch gives exactly the data that its server had. */
+	private judgeComeback(jobId: string, writer: string | undefined): void {
+		const { book } = this;
+		const { deposits, belongings } = this.view!;
+		const last = deposits[deposits.size() - 1] as number | undefined;
+		if (last !== undefined && !sameData(book.deposits[last - 1]?.belongings, belongings))
+			this.broken(`the belongings that came back are not those after deposit ${last}`);
+		if (book.speaks(writer) && book.tailLog.placeOf(jobId) === "spill") book.count("taken by way of the spill");
+	}
+
 	/** A lock that was given up goes with everything that its session has accepted, and not dropped with a commit. */
 	private judgeGivenUp(session: number | undefined): void {
 		this.book.deposits.forEach((deposit, index) => {
 			const { session: of, key, isRefused } = deposit;
 			if (of !== session || key !== this.key || isRefused === true || this.inStore.has(index + 1)) return;
-			if (!this.book.comebacks.commits.hasDropped(deposit))
+			if (!hasWarned(deposit.server, deposit.at, `"${key}"`, "edits are dropped"))
 				this.broken(`the lock was given up, and deposit ${index + 1} is lost`);
 		});
 	}
@@ -334,7 +344,7 @@ export class Page {
 			return book.count("taken by age from a living server while presence failed");
 		}
 		const lastBeat = beats[beats.size() - 1] ?? holder.startedAt;
-		if (isStale && book.comebacks.flushes.some((at) => at >= lastBeat && now - at >= REAPPEAR_SECONDS)) {
+		if (isStale && book.edits.trail.flushes.some((at) => at >= lastBeat && now - at >= REAPPEAR_SECONDS)) {
 			return book.count("taken by age from a living server that has not reappeared in a lost map");
 		}
 		this.broken(

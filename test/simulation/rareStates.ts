@@ -1,3 +1,7 @@
+import { KNOWN } from "./judge/judge";
+import { KNOWN_FAULTS } from "./judge/known";
+import { REACHED } from "./judge/sent";
+
 /**
  * States that the search has to come by, in the names under which they are counted: what the protocols' rules are for. One
  * that a long search never reaches is a fault of the workload.
@@ -47,7 +51,6 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"guild not saved: lockless_locked",
 	"purchase granted before",
 	"purchase not granted yet",
-	"deposits lost and told",
 	"letter applied where nobody was",
 	"letter came back after a crash",
 	"letter unknown",
@@ -57,22 +60,16 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"tails moved to the spill",
 	"tails moved to the entry",
 	"taken by way of the spill",
-	"crash held to 4 s",
-	"crash held to 5 s: a lone player",
-	"crash held to 7 s: during a commit",
-	"crash held to a minute: generations fail",
-	"crash held to a save's period: no tails",
-	"crash held to a save's period: the entry is missing",
-	"crash held to the start of a slow commit",
-	"edits dropped with a commit",
+	REACHED.uncovered,
+	REACHED.covered,
 	"letter kept by its sender",
 	"impatient: edit on top of a commit",
 	"impatient: everybody left",
 	"impatient: parcel kept by its sender",
-	"one instant judged",
 	"closed server left nothing",
 	"server cleared away by a sweep",
 	"left locks of the dead",
 	"journals left",
 	"markers left",
+	...KNOWN_FAULTS.map(({ name }) => KNOWN + name),
 ];

@@ -8,6 +8,7 @@ import { heal } from "./healing";
 import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
 import { Game, Lobby } from "./lobby";
+import { playMixed } from "./mixed/mixedSeed";
 import { playStrained } from "./strained";
 import { failureText } from "./timeline";
 import { drawSwitches, makeWeather, Mood, Weather } from "./weather";
@@ -48,6 +49,7 @@ const SIDE_GAMES = [
 	{ name: "strained", every: 3, play: playStrained },
 	{ name: "everyday", every: 5, play: playEveryday },
 	{ name: "economy", every: 4, play: playEconomy },
+	{ name: "mixed", every: 1, play: playMixed, isSearchOnly: true },
 ];
 
 /** How a seed is to be played. */
@@ -56,10 +58,12 @@ export interface SeedOptions {
 	readonly spared?: ReadonlySet<string>;
 	/** The only game to play: `main`, or the name of a side game. */
 	readonly only?: string;
+	/** Leaves out the games that only the search plays, and not `npm test`. */
+	readonly isSpec?: boolean;
 }
 
 /** Plays the games of a seed, up to the first that breaks a rule. */
-export function playSeed(seed: number, { spared = new Set(), only }: SeedOptions = {}): SeedReport {
+export function playSeed(seed: number, { spared = new Set(), only, isSpec = false }: SeedOptions = {}): SeedReport {
 	let report: SeedReport =
 		(only ?? "main") === "main"
 			? playMain(seed, spared)
@@ -73,9 +77,9 @@ export function playSeed(seed: number, { spared = new Set(), only }: SeedOptions
 					counts: [],
 					trace: () => "",
 				};
-	for (const { name, every, play } of SIDE_GAMES) {
+	for (const { name, every, play, isSearchOnly = false } of SIDE_GAMES) {
 		if (report.failure !== undefined || !spared.isEmpty()) break;
-		if (only !== undefined ? only !== name : seed % every !== 0) continue;
+		if (only !== undefined ? only !== name : seed % every !== 0 || (isSpec && isSearchOnly)) continue;
 		const { failure, trace, counts = new Map<string, number>() } = play(seed);
 		report = { ...report, counts: [...report.counts, ...counts] };
 		if (failure !== undefined || only !== undefined) report = { ...report, failure, trace };
@@ -156,7 +160,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 
 /** As {@link playSeed}; throws where a rule was broken, with the seed and a timeline. */
 export function runSeed(seed: number, only?: string): SeedReport {
-	const report = playSeed(seed, { only });
+	const report = playSeed(seed, { only, isSpec: true });
 	if (report.failure !== undefined) {
 		error(
 			`${report.failure}\nnpm run simulate -- --seed ${seed} plays it again, with as little as possible going wrong.`,

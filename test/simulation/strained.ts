@@ -4,13 +4,17 @@ import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { DataDriver } from "../../src/driver/dataDriver";
 import { Profile } from "../../src/session/profile";
-import { SideReport } from "./sideGame";
+import { EXCUSES } from "./judge/excuses";
+import { Judge } from "./judge/judge";
+import { Findings, SideReport } from "./sideGame";
 import { drawWorld } from "./platforms";
 
 interface Plot {
 	/** When its owner last played. */
 	readonly at: number;
 	readonly building: string;
+	/** The rounds that its owner has played. */
+	readonly rounds: ReadonlyArray<number>;
 }
 
 /** How services are strained. Seconds are 0 where one is not late. */
@@ -29,6 +33,7 @@ export interface Strain {
 	readonly isFresh: boolean;
 }
 
+const PLOTS = "Plots";
 const REJOIN_SECONDS = 3;
 const PLAY_SECONDS = 0.5;
 /** A server whose heartbeats have failed may have withdrawn its flags, so that its locks go by age. */
@@ -43,12 +48,15 @@ class Place {
 	public readonly metrics = new Array<string>();
 	private readonly driver: DataDriver<Plot>;
 
-	public constructor(private readonly world: World) {
+	public constructor(
+		private readonly world: World,
+		private readonly edits: Judge,
+	) {
 		this.server = world.startServer();
 		this.driver = this.server.run(() => {
 			const driver = new DataDriver<Plot>({
-				name: "Plots",
-				defaults: { at: 0, building: "" },
+				name: PLOTS,
+				defaults: { at: 0, building: "", rounds: [] },
 				platform: this.server.platform,
 				onMetric: (name, _, { cause, verdict }) => this.metrics.push(`${name} ${cause ?? verdict}`),
 			});
@@ -59,10 +67,11 @@ class Place {
 
 	public admit(user: number): void {
 		const { world, server } = this;
-		const player = server.join(user);
+		const [player, since] = [server.join(user), world.now()];
 		server.spawn(() => {
 			const loaded = this.driver.waitForProfile(player);
 			if (loaded.success) {
+				this.edits.loaded({ server, key: loaded.value.key, ids: loaded.value.data.rounds, since });
 				this.profiles.set(user, loaded.value);
 				this.arrivals.set(user, { at: world.now(), found: loaded.value.data.at });
 				return;
@@ -90,8 +99,7 @@ function drawStrain(random: SeededRandom): Strain {
 		isFull: kind === 5,
 		players: random.integer(2, 5),
 		bytes: random.chance(0.4) ? 4000 : 20,
-		// No new heartbeat fits into a full MemoryStore.
-		isFresh: kind !== 5 && random.chance(0.5),
+		isFresh: random.chance(0.5),
 	};
 }
 
@@ -103,9 +111,11 @@ function begin(world: World, strain: Strain): void {
 	if (strain.isFull) fillMemory(world);
 }
 
-/** Under strain, one player changes servers, and then the first server crashes. Throws if a rule is broken. Yields. */
-export function playUnderStrain(world: World, strain: Strain, playSeconds: number): void {
-	const [busy, other] = [new Place(world), new Place(world)];
+/** Under strain, one player changes servers, and then the first server crashes. Yields. */
+export function playStrain(findings: Findings, strain: Strain, playSeconds: number): void {
+	const { world } = findings;
+	const edits = new Judge(world, { stores: [PLOTS], idsOf: ({ rounds }: Plot) => rounds }, findings);
+	const [busy, other] = [new Place(world, edits), new Place(world, edits)];
 	const users = new Array<number>(strain.players, 0).map((_, index) => index + 1);
 	const hopper = strain.players + 1;
 	for (const user of [...users, hopper]) busy.admit(user);
@@ -115,7 +125,10 @@ export function playUnderStrain(world: World, strain: Strain, playSeconds: numbe
 		for (let round = 0; ; round++) {
 			const plot = { at: world.now(), building: string.rep(string.char(97 + (round % 26)), strain.bytes) };
 			for (const [user, profile] of busy.profiles) {
-				if (profile.active && profile.update(() => plot).success) played.set(user, plot.at);
+				if (!profile.active) continue;
+				profile.update(({ rounds }) => ({ ...plot, rounds: [...rounds, round] })).unwrap();
+				edits.made(busy.server, profile.key, round);
+				played.set(user, plot.at);
 			}
 			busy.server.task.wait(PLAY_SECONDS);
 		}
@@ -131,23 +144,36 @@ export function playUnderStrain(world: World, strain: Strain, playSeconds: numbe
 
 	const crashedAt = world.now();
 	busy.server.crash();
-	const taker = strain.isFresh ? new Place(world) : other;
+	const taker = strain.isFresh ? new Place(world, edits) : other;
 	for (const user of users) taker.admit(user);
-	world.waitUntil(() => users.every((user) => taker.arrivals.has(user)), AGE_SECONDS);
-	const arrivals = users.map((user) => taker.arrivals.get(user)!);
-	const waited = math.max(...arrivals.map(({ at }) => at)) - crashedAt;
 	// Only throttling makes heartbeats fail. A proof begins anew with each read that fails twice.
-	const isThrottled =
+	const isThrottled = (): boolean =>
 		strain.throttledShare > 0.1 || (strain.throttledShare > 0 && busy.told("tails.uncovered heartbeat"));
-	assert(isThrottled || waited <= mostSeconds, `the players have waited for ${waited} s`);
+	const areIn = (): boolean => users.every((user) => taker.arrivals.has(user));
+	const allowed = (): number => (isThrottled() ? AGE_SECONDS : mostSeconds);
+	world.waitUntil(() => areIn() || world.now() - crashedAt > allowed(), math.huge);
+	const waited = world.now() - crashedAt;
+	if (!areIn()) edits.waited(taker.server, "everybody", allowed());
+	else if (waited > mostSeconds) edits.allow(EXCUSES.throttled);
+	edits.finish();
+	if (!areIn()) return;
 
-	const [oldest, newest] = [math.min, math.max].map((pick) => pick(...arrivals.map(({ found }) => found)));
+	const arrivals = users.map((user) => taker.arrivals.get(user)!);
+	// Slow calls put the judge's deadlines off one by one. This bounds their sum.
+	const oldest = math.min(...arrivals.map(({ found }) => found));
 	const isWarned = busy.told("tails.uncovered");
 	// A generation that fails for the first time has no warning.
 	const retries = strain.throttledShare > 0 || strain.isFull ? 6 : 0;
 	const mostLost = isWarned ? 75 : 4 + PLAY_SECONDS + 2 * strain.memorySeconds + 2 * strain.storeSeconds + retries;
 	assert(crashedAt - oldest <= mostLost, `${crashedAt - oldest} s of play are lost`);
-	assert(isWarned || oldest === newest, "the players are back at different moments, without a warning");
+}
+
+/** The same in a spec's world. Throws if a rule is broken. Returns the judge's counts. Yields. */
+export function playUnderStrain(world: World, strain: Strain, playSeconds: number): ReadonlyMap<string, number> {
+	const findings = new Findings(world);
+	playStrain(findings, strain, playSeconds);
+	assert(findings.problems.isEmpty(), findings.problems.join("\n"));
+	return findings.counts;
 }
 
 /** Services are slow, throttled or full, but heartbeats land. */
@@ -156,10 +182,9 @@ export function playStrained(seed: number): SideReport {
 	const strain = drawStrain(random);
 	// Its bounds are for one slow call a write, and `older` takes three.
 	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000, switches: { updateBase: "newest" } });
-	const [fine, cause] = pcall(() => world.run(() => playUnderStrain(world, strain, random.between(0, 20))));
 	const drawn = [...(strain as object as Map<string, unknown>)].map(([name, value]) => `${name} ${value}`).sort();
-	return {
-		failure: fine ? undefined : `seed ${seed}, under strain (${drawn.join(", ")}): ${cause}`,
-		trace: () => world.trace.toText(),
-	};
+	const findings = new Findings(world);
+	return findings.play(`seed ${seed}, under strain (${drawn.join(", ")})`, () =>
+		playStrain(findings, strain, random.between(0, 20)),
+	);
 }

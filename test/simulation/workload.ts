@@ -203,13 +203,7 @@ export class Workload {
 					this.partition(lobby, service, random.between(0.1, random.chance(0.2) ? 320 : 40));
 				}),
 			],
-			[
-				rough * 0.5,
-				event("presence lost", () => {
-					world.services.memory.memory.flush();
-					this.rules.book.comebacks.flushes.push(world.now());
-				}),
-			],
+			[rough * 0.5, event("presence lost", () => world.services.memory.memory.flush())],
 		];
 	}
 
@@ -421,7 +415,6 @@ export class Workload {
 	private pause(lobby: Lobby, seconds: number): void {
 		const { server } = lobby;
 		if (server.runner.paused) return;
-		lobby.pausedAt = this.world.now();
 		server.pause();
 		this.world.after(seconds, () => server.resume());
 	}
@@ -500,7 +493,6 @@ export class Workload {
 	private shutDown(lobby: Lobby, order: ShutdownOrder): void {
 		if (lobby.server.runner.paused) return;
 		lobby.closing = true;
-		lobby.closedAt = this.world.now();
 		coroutine.wrap(() => lobby.server.shutdown({ order }))();
 	}
 

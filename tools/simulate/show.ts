@@ -1,7 +1,9 @@
 import type { SeedReport } from "../host/protocol.ts";
 
-/** How the counts of crashes with unsaved play begin; the bound follows. */
-const HELD = "crash held to ";
+/** How the counts of the judge begin, as in `test/simulation/judge/judge.ts`. */
+const EXCUSED = "excused: ";
+const KNOWN = "known fault: ";
+const JUDGED = "edits judged";
 
 /** A failing seed: what broke, what had to go wrong for it, and what happened. */
 export function failureText(report: SeedReport): string {
@@ -27,7 +29,11 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	const row = (what: string): string =>
 		`${String(counts.get(what) ?? 0).padStart(8)}  ${what.replace(/^fault /, "")}`;
 	const others = [...counts.keys()]
-		.filter((what) => !rareStates.includes(what) && !what.startsWith("fault ") && !what.startsWith(HELD))
+		.filter(
+			(what) =>
+				!rareStates.includes(what) &&
+				!["fault ", EXCUSED, KNOWN, JUDGED].some((start) => what.startsWith(start)),
+		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
 	return [
@@ -39,24 +45,23 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		"Whatever else happened:",
 		...others.map(row),
 		"Rare states reached:",
-		...rareStates.map(row),
-		...crashLines(counts),
+		...rareStates.filter((what) => !what.startsWith(KNOWN)).map(row),
+		...linesOf(
+			counts,
+			EXCUSED,
+			`Excuses, by how many edits or waits needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
+		),
+		...linesOf(counts, KNOWN, "Known faults, by the games that have met each:"),
 		`${reports.length} seeds, ${(sum(({ serverSeconds }) => serverSeconds) / 3600).toFixed(1)} simulated server-hours, ` +
 			`${sum(({ writes }) => writes)} durable writes; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");
 }
 
-/** How strictly the crashes were judged. */
-function crashLines(counts: ReadonlyMap<string, number>): Array<string> {
-	const rows = [...counts].filter(([what]) => what.startsWith(HELD)).sort((a, b) => b[1] - a[1]);
-	const all = rows.reduce((total, [, times]) => total + times, 0);
-	if (all === 0) return [];
-	const strict = counts.get(`${HELD}4 s`) ?? 0;
-	return [
-		"Crashes with unsaved play, by the most that they were allowed to lose:",
-		...rows.map(([what, times]) => `${String(times).padStart(8)}  ${what.slice(HELD.length)}`),
-		`${strict} of ${all} crashes with unsaved play (${Math.floor((100 * strict) / all)} %) were held to 4 s`,
-	];
+/** The counts that begin with `start`, the largest first. */
+function linesOf(counts: ReadonlyMap<string, number>, start: string, title: string): Array<string> {
+	const rows = [...counts].filter(([what]) => what.startsWith(start)).sort((a, b) => b[1] - a[1]);
+	if (rows.length === 0) return [];
+	return [title, ...rows.map(([what, times]) => `${String(times).padStart(8)}  ${what.slice(start.length)}`)];
 }
 
 /** The rare states that no game came by. */

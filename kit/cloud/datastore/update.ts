@@ -16,6 +16,8 @@ export interface UpdateAnswer {
 interface Plan {
 	/** What the transform saw; its version may be a tombstone. */
 	readonly base: Copy;
+	/** When it ran. */
+	readonly at: number;
 	/** Undefined: keep what is stored. */
 	readonly packed?: Packed;
 	readonly userIds?: Array<number>;
@@ -92,6 +94,7 @@ export class UpdateRun {
 			this.plan = plan;
 		}
 		const { packed, userIds, metadata, base } = plan;
+		context.call.decidedAt = plan.at;
 		if (packed === undefined) {
 			context.call.outcome = "cancelled";
 			return { answer: { copy: base, cancelled: true } };
@@ -134,6 +137,7 @@ export class UpdateRun {
 	private runTransform(base: Copy): Plan {
 		const { world, server } = this.handle;
 		const live = unlessDeleted(base.version);
+		const at = world.now();
 		const outcome = server.runner.callNow((): Returned => {
 			const info = live !== undefined ? new KeyInfoSnapshot(live) : undefined;
 			const [value, userIds, metadata] = this.transform(
@@ -150,12 +154,12 @@ export class UpdateRun {
 			if (world.switches.transformErrorPropagates) error(cause, 0);
 			// A crashed server reports no errors.
 			if (server.runner.alive) world.threadError(server.name, `Transform function error ${cause}`, traceback);
-			return { base };
+			return { base, at };
 		}
 		const { value, userIds, metadata } = outcome.value;
-		if (value === undefined) return { base };
+		if (value === undefined) return { base, at };
 		// From the cache, this runs in the caller's thread.
 		const packed = server.runner.uncounted(() => this.handle.pack(value, userIds, metadata));
-		return { base, packed, userIds, metadata };
+		return { base, at, packed, userIds, metadata };
 	}
 }

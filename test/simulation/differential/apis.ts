@@ -15,6 +15,23 @@ export function enter(data: Data, name: string): void {
 	data.log.set(name, (data.log.get(name) ?? 0) + 1);
 }
 
+/** The entries of a profile, each as often as it was made. */
+export function idsOf(data: Partial<Data> | undefined): Array<string> {
+	const ids = new Array<string>();
+	data?.log?.forEach((times, id) => {
+		for (const _ of $range(1, times)) ids.push(id);
+	});
+	data?.things?.forEach(({ id, value }) => {
+		if (value !== undefined) ids.push(`${id}:thing`);
+	});
+	return ids;
+}
+
+/** The entry that a message of either library makes. */
+export function idOfMessage({ id, Type }: { readonly id?: string; readonly Type?: string }): string | undefined {
+	return id ?? Type;
+}
+
 /** A session of either library. */
 export interface Handle {
 	readonly profile: { readonly Data: Data; IsActive(): boolean; Save(): void };
@@ -35,10 +52,12 @@ export interface Api {
 	readonly send: (key: string, id: string) => boolean;
 	/** Changes a profile without a session. Returns false if there is none, or `change` does. */
 	readonly edit: (key: string, change: (data: Data) => boolean) => boolean;
+	/** Only the drop-in has it. */
+	readonly trade: (handles: ReadonlyArray<Handle>, change: () => void) => boolean;
 	readonly onError: (listener: (message: string, store: string, key: string) => void) => RBXScriptConnection;
 }
 
-const template = (): Data => ({ log: new Map(), things: new Map() });
+export const template = (): Data => ({ log: new Map(), things: new Map() });
 
 export function storeApi(library: ProfileStoreModule): Api {
 	const store = library.New(STORE, template());
@@ -77,6 +96,11 @@ export function storeApi(library: ProfileStoreModule): Api {
 			view.SetAsync();
 			return true;
 		},
+		trade: (handles, change) =>
+			store.TradeAsync(
+				handles.map(({ profile }) => profile),
+				change,
+			)[0],
 		onError: (listener) => library.OnError.Connect(listener),
 	};
 }
@@ -127,6 +151,11 @@ export function serviceApi(library: ProfileServiceModule): Api {
 			view.OverwriteAsync();
 			return true;
 		},
+		trade: (handles, change) =>
+			store.TradeAsync(
+				handles.map(({ profile }) => profile),
+				change,
+			)[0],
 		onError: (listener) => library.IssueSignal.Connect(listener),
 	};
 }

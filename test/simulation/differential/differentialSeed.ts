@@ -7,8 +7,8 @@ import { ProfileServiceModule } from "../../../src/dropIn/serviceTypes";
 import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
 import { SeedReport } from "../runSeed";
 import { Api, serviceApi, storeApi } from "./apis";
+import { Alarm, Comparer } from "./comparer";
 import { Game, Luck, OpenApi } from "./game";
-import { Alarm, Judge } from "./judge";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
@@ -49,15 +49,17 @@ function play(
 	program: Program,
 	openApi: OpenApi,
 	roblox: WorldOptions,
+	isDropIn: boolean,
 	schedule?: ReadonlyArray<number>,
 	luck?: Luck,
 ): Ledger {
 	const world = newWorld(roblox);
-	const ledger = new Ledger(world);
+	const ledger = new Ledger(world, isDropIn);
 	world.run(() => {
 		new Game(program, openApi, ledger, luck).play(schedule);
 		const errors = world.takeThreadErrors();
 		if (errors !== "") ledger.harm("a thread throws", errors);
+		if (isDropIn) ledger.edits.finish();
 	});
 	return ledger;
 }
@@ -71,17 +73,17 @@ export interface Comparison {
 
 /** Plays a program on its original, and on `candidate`. */
 export function compare(program: Program, seed: number, boot: Boot, candidate = dropInOf(program)): Comparison {
-	// The judge knows a key whose quota is spent by its error.
-	const switches = { ...FOR_ORIGINALS, keyThroughput: "error" } as const;
 	const roblox = drawRoblox({
 		seed,
 		profile: program.profile,
 		maxSeconds: 10_000,
-		switches,
+		switches: FOR_ORIGINALS,
 	});
-	const original = play(program, originalOf(program, boot), roblox);
-	const dropIn = play(program, candidate, roblox, original.times);
-	let alarms = new Judge(program, dropIn, original).alarms();
+	const original = play(program, originalOf(program, boot), roblox, false);
+	const dropIn = play(program, candidate, roblox, true, original.times);
+	const comparer = new Comparer(program, dropIn, original);
+	let { alarms } = comparer;
+	for (const excuse of comparer.excuses) dropIn.edits.allow(excuse);
 	const delays = program.steps.mapFiltered((step) =>
 		step.kind === "fault" && step.fault.effect === "delay" ? { lead: step.fault.seconds } : undefined,
 	);
@@ -94,11 +96,13 @@ export function compare(program: Program, seed: number, boot: Boot, candidate = 
 	for (const { luck, times } of replays) {
 		replay += 1;
 		if (alarms.isEmpty()) break;
-		const again = play(program, originalOf(program, boot), { ...roblox, seed: seed + replay }, times, luck);
-		const standing = new Set(new Judge(program, dropIn, again).alarms().map(({ name }) => name));
+		const again = play(program, originalOf(program, boot), { ...roblox, seed: seed + replay }, false, times, luck);
+		const standing = new Set(new Comparer(program, dropIn, again).alarms.map(({ name }) => name));
 		alarms = alarms.filter(({ name }) => standing.has(name));
 	}
-	return { program, dropIn, original, alarms };
+	// These stand whatever the original does. Times differ from run to run.
+	const broken = dropIn.findings.problems.map((text) => ({ name: text.gsub("[%d.]+%.%d+", "…")[0], detail: text }));
+	return { program, dropIn, original, alarms: [...broken, ...alarms] };
 }
 
 /** Leaves out each step without which the first alarm stays, as long as `goesOn`. */
@@ -119,19 +123,21 @@ function textOf({ program, dropIn, alarms }: Comparison): string {
 		const rest = { ...step, id: undefined, kind: undefined, gap: undefined };
 		return string.format("%9.2f %s %s", dropIn.times[index], step.id, plain(rest));
 	});
-	const told = alarms.map(({ name, detail }) => (detail === "" ? name : `${name} (${detail})`));
+	const told = alarms.map(({ name, detail }) =>
+		detail === "" ? name : name.find("…")[0] !== undefined ? detail : `${name} (${detail})`,
+	);
 	return [told.join("; "), plain({ ...program, steps: undefined }), ...steps].join("\n");
 }
 
 /**
- * Plays the program of a seed on the original and on the drop-in. It fails if only the drop-in loses, doubles or locks
- * out. A failing program is shortened while `mayShrink` says so.
+ * Plays the program of a seed on the original and on the drop-in. It fails if the drop-in breaks a rule of edits, or
+ * answers worse or later. A failing program is shortened while `mayShrink` says so.
  */
 export function playDifferential(seed: number, boot: Boot, mayShrink: () => boolean = () => false): SeedReport {
 	const whole = compare(drawProgram(seed), seed, boot);
 	const shown = whole.alarms.isEmpty() ? whole : shrink(whole, seed, boot, mayShrink);
-	const { program, dropIn, original } = whole;
-	const counts = new Map<string, number>();
+	const { program, dropIn } = whole;
+	const { counts } = dropIn.findings;
 	const count = (what: string): unknown => counts.set(what, (counts.get(what) ?? 0) + 1);
 	count(`programs on ${program.library}`);
 	if (program.hasStudio) count("programs with Studio");
@@ -139,15 +145,6 @@ export function playDifferential(seed: number, boot: Boot, mayShrink: () => bool
 	if (program.yields !== undefined) count("programs with a yielding listener");
 	for (const step of program.steps)
 		count(step.kind === "fault" ? `fault ${step.fault.service} ${step.fault.effect}` : `step ${step.kind}`);
-	for (const [who, ledger] of [
-		["drop-in", dropIn],
-		["original", original],
-	] as const) {
-		for (const [, entry] of ledger.entries) {
-			const times = ledger.timesKept(entry);
-			count(`changes that the ${who} ${times === 1 ? "kept" : times === 0 ? "lost" : "doubled"}`);
-		}
-	}
 	const { world } = dropIn;
 	return {
 		seed,

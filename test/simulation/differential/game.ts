@@ -1,8 +1,9 @@
 import { FaultPoint } from "../../../kit/cloud/faults";
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { Api, Data, enter, Handle } from "./apis";
-import { countsOf, Ledger, Visit, Wait } from "./ledger";
+import { Terms } from "../judge/edit";
+import { Api, Data, enter, Handle, idsOf } from "./apis";
+import { Ledger, Visit, Wait } from "./ledger";
 import { Deed, KEYS, Program, Step, STUDIO_SLOT } from "./program";
 import { BROKEN_TEXT, canonical, LARGE, ODD } from "./values";
 
@@ -29,6 +30,8 @@ const SETTLE_SECONDS = 25;
 const QUOTA_SECONDS = 60;
 const ESCROW_SECONDS = 10;
 const EDIT_TRIES = 3;
+/** The periods of autosaves. */
+export const PERIOD_SECONDS = { ProfileStore: 300, ProfileService: 30 };
 
 interface Host {
 	readonly server: Server;
@@ -104,6 +107,7 @@ export class Game {
 		const server = this.world.startServer({ isStudio: this.program.hasStudio && slot === STUDIO_SLOT });
 		const host = { server, api: server.run(() => this.openApi(server)), seats: new Map<string, Seat>() };
 		this.hosts.set(slot, host);
+		if (server.platform.isStudio) this.ledger.edits.blind.add(server);
 		return host;
 	}
 
@@ -112,7 +116,7 @@ export class Game {
 		if (host === undefined) return;
 		this.hosts.delete(slot);
 		if (how === "crash") return host.server.crash();
-		for (const [, seat] of host.seats) this.ledger.ask(seat, true);
+		for (const [, seat] of host.seats) seat.leftAt ??= this.world.now();
 		host.server.shutdown();
 	}
 
@@ -146,7 +150,7 @@ export class Game {
 
 	private endSession(seat: Seat | undefined): void {
 		if (seat?.server.alive !== true || !seat.profile.IsActive()) return;
-		this.ledger.ask(seat, true);
+		seat.leftAt ??= this.world.now();
 		seat.server.spawn(seat.leave);
 	}
 
@@ -175,7 +179,6 @@ export class Game {
 		const { world, ledger } = this;
 		const player = this.players.get(key)!;
 		const wait: Wait = { server, key, from: world.now(), isServed: false };
-		const before = ledger.stored.get(key);
 		this.abandon(player);
 		player.seat = undefined;
 		player.joining = wait;
@@ -194,8 +197,8 @@ export class Game {
 			}
 			wait.isServed = true;
 			world.trace.note(server.name, `${id} is in`);
-			this.checkLoad(id, key, handle, before);
-			const seat: Seat = { ...handle, key, server, since: world.now(), askedAt: -math.huge, outside: new Set() };
+			this.checkLoad(id, wait, handle);
+			const seat: Seat = { ...handle, key, server, since: world.now(), outside: new Set() };
 			player.seat = seat;
 			seats.set(key, seat);
 			ledger.visits.push(seat);
@@ -203,16 +206,15 @@ export class Game {
 		});
 	}
 
-	/** `before`: what the record had when the load began. */
-	private checkLoad(id: string, key: string, handle: Handle, before?: ReadonlyMap<string, number>): void {
+	private checkLoad(id: string, { server, key, from }: Wait, handle: Handle): void {
 		const { ledger } = this;
 		const player = this.players.get(key)!;
 		const { Data: data } = handle.profile;
-		const counts = countsOf(data, handle.tags);
-		const missing = [...(before ?? new Map<string, number>())].find(
-			([name]) => !counts.has(name) && ledger.stored.get(key)!.has(name),
-		);
-		if (missing !== undefined) ledger.harm(`old data at ${id}`, `without ${missing[0]}`);
+		const ids = idsOf(data);
+		ledger.edits.loaded({ server, key, ids, since: from });
+		const bought = ids.filter((each) => each.sub(1, 3) === "buy");
+		const isTagged = bought.size() === handle.tags.size() && bought.every((each) => handle.tags.has(each));
+		if (this.program.library === "ProfileService" && !isTagged) ledger.harm(`purchases and tags differ at ${id}`);
 		if (handle.loadCount <= player.loadCount) ledger.harm(`an old SessionLoadCount at ${id}`);
 		player.loadCount = handle.loadCount;
 		if (data.list !== undefined && data.list.size() !== this.program.yields!.frames + 1)
@@ -225,12 +227,13 @@ export class Game {
 		const nextFrame = (): number => server.task.wait(0);
 		if (profile.IsActive()) seat.takeMessages();
 		seat.onEnd(() => {
-			this.ledger.ask(seat, true);
-			for (const name of outside) enter(profile.Data, name);
+			seat.leftAt ??= this.world.now();
+			for (const name of [...outside].sort()) this.make(name, seat);
 			outside.clear();
 			if (yields?.listener !== "end") return;
 			for (const _ of $range(1, yields.frames)) nextFrame();
-			this.make(`${id}:end`, seat);
+			// No scan looks at a session that has ended. Its last save must.
+			this.make(`${id}:end`, seat, { kind: "session", hasTails: false, saveSeconds: 0 });
 		});
 		if (yields?.listener !== "save") return;
 		seat.onSave!(() => {
@@ -243,16 +246,23 @@ export class Game {
 		});
 	}
 
-	private make(id: string, seat: Seat): void {
-		enter(seat.profile.Data, id);
-		this.ledger.note(id, seat.key, id, seat);
+	/** What the drop-in promises on a server. */
+	private termsOn({ platform }: Server, kind: Terms["kind"] = "session"): Terms {
+		const { hasOutside, yields, library } = this.program;
+		const hasTails = !hasOutside && !platform.isStudio && yields?.listener !== "save";
+		return { kind, hasTails, saveSeconds: PERIOD_SECONDS[library], isDropIn: true };
+	}
+
+	private make(id: string, { profile, server, key }: Seat, terms = this.termsOn(server)): void {
+		enter(profile.Data, id);
+		this.ledger.edits.made(server, key, id, terms);
 	}
 
 	private makeThing(id: string, seat: Seat, value: unknown, name = id): void {
 		this.make(id, seat);
 		if (value === undefined) return;
 		seat.profile.Data.things.set(name, { id, value });
-		this.ledger.note(id, seat.key, `${id}:thing`, seat);
+		this.ledger.edits.made(seat.server, seat.key, `${id}:thing`, this.termsOn(seat.server));
 	}
 
 	private activeSeat(key: string): Seat | undefined {
@@ -269,10 +279,7 @@ export class Game {
 				const friend = this.activeSeat(KEYS.find((other) => other !== key)!);
 				if (friend?.server === seat.server) for (const each of [seat, friend]) this.make(id, each);
 			},
-			save: () => {
-				this.ledger.ask(seat);
-				seat.profile.Save();
-			},
+			save: () => seat.profile.Save(),
 			buy: () => this.buy(id, seat, variant),
 			build: () => this.build(id, seat, variant),
 			odd: () => this.makeThing(id, seat, ODD[variant % ODD.size()]()),
@@ -287,65 +294,59 @@ export class Game {
 
 	private buy(id: string, seat: Seat, variant: number): void {
 		const { ledger, world } = this;
-		const hasTag = this.program.library === "ProfileService";
 		const wait: Wait = { server: seat.server, key: seat.key, from: world.now(), isServed: false };
 		ledger.waits.set(id, wait);
 		this.make(id, seat);
-		if (hasTag) ledger.note(id, seat.key, `${id}:tag`, seat);
-		if (!hasTag || variant % 2 === 0) ledger.ask(seat);
 		wait.isServed = seat.confirm(id, variant);
 		wait.to = world.now();
 		if (!wait.isServed) return;
 		world.trace.note(seat.server.name, `${id} is granted`);
-		const entry = ledger.entries.get(`${id} of ${seat.key}`)!;
-		entry.isPromised = true;
-		if (entry.writes === 0) ledger.harm(`${id} is granted before it is stored`);
+		ledger.edits.confirmed(seat.key, [id]);
+		if (!ledger.stored.get(seat.key)!.has(id)) ledger.harm(`${id} is granted before it is stored`);
 	}
 
 	/** The house reaches `Data` at the session's end or, like an item in an escrow, after a while. */
 	private build(id: string, seat: Seat, variant: number): void {
 		const house = `${id}:house`;
 		this.make(id, seat);
-		this.ledger.note(id, seat.key, house, seat);
 		seat.outside.add(house);
 		if (variant % 2 === 0) return;
 		seat.server.task.wait(ESCROW_SECONDS);
-		if (seat.outside.delete(house)) enter(seat.profile.Data, house);
+		if (seat.outside.delete(house)) this.make(house, seat);
 	}
 
 	private send(id: string, key: string, { server, api }: Host): void {
-		const entry = this.ledger.note(id, key, id);
+		const { edits } = this.ledger;
 		server.spawn(() => {
+			edits.made(server, key, id, this.termsOn(server, "message"));
 			const [isAnswered, isSent] = pcall(() => api.send(key, id));
-			entry.isPromised = isAnswered && isSent;
+			if (isAnswered && isSent) edits.confirmed(key, [id]);
 		});
 	}
 
-	/** An admin's tool for absent players. An error is its only sign of failure, and then it reads and adds again. */
+	/** An admin's tool for absent players. An error is its only sign of failure, and then it reads and sets again. */
 	private edit(id: string, key: string, { server, api }: Host): void {
+		const { edits, offlineEdits } = this.ledger;
 		server.spawn(() => {
 			for (const _ of $range(1, EDIT_TRIES)) {
 				const readAt = this.world.now();
 				let hasFailed = false;
 				let connection: RBXScriptConnection | undefined;
-				const isWritten = api.edit(key, (data: Data) => {
+				const change = (data: Data): boolean => {
 					const { seat, joining } = this.players.get(key)!;
 					if (seat !== undefined || joining !== undefined) return false;
-					enter(data, id);
-					if (!this.ledger.entries.has(`${id} of ${key}`)) {
-						const entry = this.ledger.note(id, key, id);
-						[entry.editor, entry.readAt] = [server, readAt];
+					data.log.set(id, 1);
+					if (!offlineEdits.has(id)) {
+						offlineEdits.set(id, { key, readAt });
+						edits.made(server, key, id, { kind: "commit", hasTails: false });
 					}
-					const made = this.ledger.entries.get(`${id} of ${key}`)!;
-					made.tries = [...(made.tries ?? []), [readAt, this.world.now()]];
 					connection = api.onError((_, __, failed) => (hasFailed ||= failed === key));
 					return true;
-				});
+				};
+				const isWritten = edits.overwrites(server, key, readAt, () => api.edit(key, change));
 				connection?.Disconnect();
 				if (!isWritten) return;
-				if (hasFailed) continue;
-				this.ledger.entries.get(`${id} of ${key}`)!.isPromised = true;
-				return;
+				if (!hasFailed) return edits.confirmed(key, [id]);
 			}
 		});
 	}
@@ -363,10 +364,9 @@ export class Game {
 		for (const { profile } of seats) host.server.spawn(() => profile.Save());
 		world.wait(SETTLE_SECONDS);
 		// The load may have used up the minute's writes of a large record, which puts that save off.
-		if (KEYS.some((key) => ledger.throttledAt(key) !== undefined)) world.wait(QUOTA_SECONDS);
-		for (const key of KEYS) ledger.final.set(key, ledger.stored.get(key) ?? new Map());
-		for (const { key, profile, tags } of seats) {
-			ledger.final.set(key, countsOf(profile.Data, tags));
+		if (KEYS.some((key) => ledger.isThrottled(key))) world.wait(QUOTA_SECONDS);
+		for (const { key, profile } of seats) {
+			ledger.edits.loaded({ server: host.server, key, ids: idsOf(profile.Data), since: world.now() });
 			for (const [, { id, value }] of profile.Data.things) {
 				const isLarge = id.sub(1, 5) === "large";
 				ledger.things.set(id, isLarge ? `${(value as Array<number>).size()} long` : canonical(value));

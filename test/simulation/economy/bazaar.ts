@@ -64,6 +64,8 @@ export interface BazaarOptions {
 	readonly count?: number;
 	readonly shards?: number;
 	readonly server?: ServerOptions;
+	/** Hears of each step that changes a wallet. */
+	readonly onStep?: (server: Server, tag: string, step: string) => void;
 	/** For both drivers. */
 	readonly driver?: Partial<Pick<DriverOptions<object>, "backend" | "migrations" | "check" | "scope" | "tails">>;
 }
@@ -77,7 +79,7 @@ function note(data: Wallet, { tag }: Order, what: string): void {
 }
 
 /** Takes the order's coins, or its item. */
-function steps(paysWith: "coins" | "item" | "nothing") {
+function steps(paysWith: "coins" | "item" | "nothing", tell: (order: Order, step: string) => void) {
 	return {
 		take: (data: Wallet, order: Order) => {
 			// Before the check, so that a refusal has something to undo.
@@ -85,10 +87,12 @@ function steps(paysWith: "coins" | "item" | "nothing") {
 			if (paysWith === "coins" && (data.coins -= order.coins) < 0) return undefined;
 			if (paysWith === "item" && !data.items.includes(order.item!)) return undefined;
 			if (paysWith === "item") data.items.remove(data.items.indexOf(order.item!));
+			tell(order, "t");
 			return order;
 		},
 		refund: (data: Wallet, order: Order) => {
 			note(data, order, "r");
+			tell(order, "r");
 			if (paysWith === "coins") data.coins += order.coins;
 			if (paysWith === "item") data.items.push(order.item!);
 		},
@@ -110,7 +114,7 @@ export class Bazaar {
 	/** Does not yield. */
 	public constructor(
 		public readonly world: World,
-		{ api = "driver", count = 10, shards, server: options, driver }: BazaarOptions = {},
+		{ api = "driver", count = 10, shards, server: options, driver, onStep }: BazaarOptions = {},
 	) {
 		const server = world.startServer(options);
 		const { platform } = server;
@@ -126,6 +130,7 @@ export class Bazaar {
 			own.attach();
 			return own;
 		});
+		const tell = ({ tag }: Order, step: string): void => onStep?.(server, tag, step);
 		const define = (
 			name: string,
 			paysWith: Parameters<typeof steps>[0],
@@ -133,13 +138,14 @@ export class Bazaar {
 			give?: (data: Wallet, answer: unknown) => void,
 		) =>
 			escrow(this.players, this.counters, name, {
-				...steps(paysWith),
+				...steps(paysWith, tell),
 				decide: (counter, order) => {
 					counter.served[order.tag] = (counter.served[order.tag] ?? 0) + 1;
 					return decide(counter, order);
 				},
 				give: (data, order, answer) => {
 					note(data, order, "g");
+					tell(order, "g");
 					give?.(data, answer);
 				},
 			});
@@ -165,9 +171,10 @@ export class Bazaar {
 		this.sword = stock(this.players, "Sword", {
 			count,
 			shards,
-			...steps("coins"),
+			...steps("coins", tell),
 			give: (data, order, serial) => {
 				note(data, order, "g");
+				tell(order, "g");
 				data.serials.push(serial);
 			},
 		});

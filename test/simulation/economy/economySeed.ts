@@ -1,8 +1,12 @@
 import { Fault, FaultEffect } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
+import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { EscrowOutcome, Profile, Result, transaction } from "../../../src";
-import { SideReport } from "../sideGame";
+import { Terms } from "../judge/edit";
+import { Judge } from "../judge/judge";
+import { keyOf } from "../lobby";
+import { Findings, SideReport } from "../sideGame";
 import { drawSwitches } from "../weather";
 import { hasOpenRequest, problemsIn, soldSerials, statusOf } from "./audit";
 import { APIS, BANK, Bazaar, BazaarOptions, Guest, Order, SWORD_PRICE, Wallet } from "./bazaar";
@@ -30,32 +34,50 @@ function pick<T extends defined>(random: SeededRandom, list: ReadonlyArray<T>): 
 	return list[random.integer(0, list.size() - 1)];
 }
 
+/** The steps of requests that a wallet has, each as its tag and letter. */
+function stepsIn({ log }: Readonly<Wallet>): Array<string> {
+	const steps = new Array<string>();
+	for (const [tag, letters] of pairs(log)) for (const letter of letters) steps.push(tag + letter);
+	return steps;
+}
+
 /** Impatient players of a {@link Bazaar}, on servers that hop, freeze, crash and close. */
 class Fair {
-	public readonly counts = new Map<string, number>();
-	private readonly problems = new Array<string>();
+	private readonly world: World;
+	private readonly edits: Judge;
+	private readonly terms: Terms;
+	/** By tag, the record of the player who has made the request. */
+	private readonly keys = new Map<string, string>();
 	private readonly told = new Map<string, string>();
-	private readonly options: Required<Pick<BazaarOptions, "api" | "count" | "shards">>;
+	private readonly options: Required<Pick<BazaarOptions, "api" | "count" | "shards" | "onStep">>;
 	private readonly users: ReadonlyArray<number>;
 	private readonly isCalm: boolean;
 	private readonly bazaars = new Array<Bazaar>();
 	private readonly seats = new Map<number, { readonly bazaar: Bazaar; readonly guest: Guest }>();
 	private readonly items: ReadonlyArray<string>;
+	private readonly profiles = new Set<object>();
 	private tags = 0;
 	private isOver = false;
 
 	public constructor(
-		private readonly world: World,
+		private readonly findings: Findings,
 		private readonly random: SeededRandom,
 	) {
-		this.options = { api: pick(random, APIS), count: random.integer(1, 25), shards: random.integer(1, 4) };
+		const api = pick(random, APIS);
+		const onStep = (server: Server, tag: string, step: string): void => {
+			this.edits.made(server, this.keys.get(tag)!, tag + step, this.terms);
+		};
+		this.world = findings.world;
+		this.edits = new Judge(this.world, { stores: ["Players"], idsOf: stepsIn }, findings);
+		this.terms = { kind: "session", hasTails: true, isDropIn: api.sub(1, 7) === "Profile" };
+		this.options = { api, count: random.integer(1, 25), shards: random.integer(1, 4), onStep };
 		this.users = new Array<number>(random.integer(2, 6), 0).map((_, index) => index + 1);
 		this.items = this.users.map((user) => `item${user}`);
 		this.isCalm = random.chance(0.2);
 	}
 
-	/** Yields. Returns the rules that were broken. */
-	public play(): ReadonlyArray<string> {
+	/** Yields. */
+	public play(): void {
 		const { world, random } = this;
 		for (const _ of $range(1, random.integer(2, 4))) this.bazaars.push(new Bazaar(world, this.options));
 		for (const user of this.users) {
@@ -73,11 +95,11 @@ class Fair {
 			this.act(pick(random, this.users));
 			if (!this.isCalm && random.chance(0.15)) this.trouble();
 		}
-		return this.judge();
+		this.judge();
 	}
 
 	private count(what: string): void {
-		this.counts.set(`economy: ${what}`, (this.counts.get(`economy: ${what}`) ?? 0) + 1);
+		this.findings.count(`economy: ${what}`);
 	}
 
 	/** A server that takes players. Yields while it starts one. */
@@ -100,10 +122,32 @@ class Fair {
 		});
 		if (bazaar.server.players().some(({ UserId }) => UserId === user)) return;
 		bazaar.server.spawn(() => {
-			const guest = bazaar.enter(user);
+			const guest = this.enter(bazaar, user);
 			if (this.isOver || seats.has(user)) guest?.leave();
 			else if (guest !== undefined) seats.set(user, { bazaar, guest });
 		});
+	}
+
+	/** Yields. */
+	private enter(bazaar: Bazaar, user: number): Guest | undefined {
+		const since = this.world.now();
+		const guest = bazaar.enter(user);
+		// One that goes on for a player who is back is no load.
+		if (guest === undefined || this.profiles.has(guest.profile)) return guest;
+		this.profiles.add(guest.profile);
+		this.edits.loaded({ server: bazaar.server, key: keyOf(user), ids: stepsIn(guest.data()), since });
+		return guest;
+	}
+
+	/** Runs a trade or transaction of these users. Yields. */
+	private commit({ server }: Bazaar, guests: ReadonlyArray<Guest>, call: () => unknown): void {
+		const { commits } = this.edits;
+		const span = commits.begin(
+			server,
+			guests.map(({ user }) => keyOf(user)),
+		);
+		call();
+		commits.answered(span, "put off");
 	}
 
 	private act(user: number): void {
@@ -114,9 +158,11 @@ class Fair {
 		const { server } = bazaar;
 		const draw = random.fraction();
 		const other = [...this.seats].find(([id, each]) => id !== user && each.bazaar === bazaar)?.[1].guest;
-		if (draw < 0.1 && other !== undefined) server.spawn(() => bazaar.trade(guest, other, 3));
+		if (draw < 0.1 && other !== undefined)
+			server.spawn(() => this.commit(bazaar, [guest, other], () => bazaar.trade(guest, other, 3)));
 		else if (draw < 0.2) server.spawn(() => guest.replace(() => {}));
-		else if (draw < 0.3 && "attach" in bazaar.players) server.spawn(() => this.payByLock(bazaar, guest));
+		else if (draw < 0.3 && "attach" in bazaar.players)
+			server.spawn(() => this.commit(bazaar, [guest], () => this.payByLock(bazaar, guest)));
 		const clicks = random.chance(0.25) ? random.integer(2, 10) : 1;
 		for (const click of $range(0, clicks - 1)) {
 			const request = this.drawRequest(bazaar, guest);
@@ -143,10 +189,11 @@ class Fair {
 		});
 	}
 
-	private drawRequest(bazaar: Bazaar, { profile, data }: Guest): () => void {
+	private drawRequest(bazaar: Bazaar, { user, profile, data }: Guest): () => void {
 		const { random, world, options } = this;
 		const kind = pick(random, ["deposit", "withdraw", "list", "buy", "sword", "sword"] as const);
 		const tag = `${kind.sub(1, 1)}${++this.tags}`;
+		this.keys.set(tag, keyOf(user));
 		const stall = KEYS[random.integer(1, 2)];
 		const item = kind === "list" ? (data().items[0] ?? "none") : pick(random, this.items);
 		const coins = random.integer(1, 40);
@@ -161,8 +208,8 @@ class Fair {
 			this.told.set(tag, status);
 			this.count(status);
 			if (kind === "sword" && status === "refused" && soldSerials(world, options.shards).size() < options.count)
-				this.problems.push(`${tag} was told that the sword is sold out`);
-			if (this.isCalm && status === "undecided") this.problems.push(`${tag} is undecided in calm`);
+				this.findings.broken(tag, "it was told that the sword is sold out");
+			if (this.isCalm && status === "undecided") this.findings.broken(tag, "it is undecided in calm");
 		};
 	}
 
@@ -200,7 +247,7 @@ class Fair {
 	}
 
 	/** Everything works again, and everybody comes back until nothing is open. Yields. */
-	private judge(): ReadonlyArray<string> {
+	private judge(): void {
 		const { world, options, users } = this;
 		this.isOver = true;
 		world.wait(this.random.between(0, 30));
@@ -212,7 +259,7 @@ class Fair {
 		const deadline = world.now() + RETURN_SECONDS;
 		const guests = users.map((user) => {
 			for (;;) {
-				const guest = last.server.run(() => last.enter(user));
+				const guest = last.server.run(() => this.enter(last, user));
 				if (guest !== undefined) return guest;
 				assert(world.now() < deadline, `user ${user} does not get in`);
 				world.wait(20);
@@ -226,10 +273,9 @@ class Fair {
 			counters: KEYS.map((key) => last.counter(key)),
 			sold: soldSerials(world, options.shards),
 		};
-		return [
-			...this.problems,
-			...problemsIn({ ...books, count: options.count, items: this.items, told: this.told }),
-		];
+		for (const problem of problemsIn({ ...books, count: options.count, items: this.items, told: this.told }))
+			this.findings.broken("the books", problem);
+		this.edits.finish();
 	}
 }
 
@@ -242,13 +288,6 @@ export function playEconomy(seed: number): SideReport {
 		maxSeconds: 10_000,
 		switches: drawSwitches(random.fork("switches")),
 	});
-	const fair = new Fair(world, random);
-	let problems: ReadonlyArray<string> = [];
-	const [fine, cause] = pcall(() => world.run(() => (problems = fair.play())));
-	const failure = fine ? problems.join("\n") : tostring(cause);
-	return {
-		failure: failure !== "" ? `seed ${seed}, with escrows: ${failure}` : undefined,
-		counts: fair.counts,
-		trace: () => world.trace.toText(),
-	};
+	const findings = new Findings(world);
+	return findings.play(`seed ${seed}, with escrows`, () => new Fair(findings, random).play());
 }

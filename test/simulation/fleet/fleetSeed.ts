@@ -4,9 +4,11 @@ import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { Judge } from "../judge/judge";
 import { SeedReport } from "../runSeed";
-import { Library, Session, STORE } from "./games";
-import { Judge } from "./judge";
+import { Findings } from "../sideGame";
+import { History, Library, MAIL, Session, STORE } from "./games";
+import { Histories } from "./history";
 import { Kind, Member, startMember } from "./member";
 import { drawWorld, FOR_ORIGINALS } from "../platforms";
 
@@ -31,9 +33,14 @@ interface User {
 	joining?: Member;
 }
 
+function named(log: ReadonlyArray<string>): Array<string> {
+	return log.filter((entry) => entry !== MAIL);
+}
+
 /** Two players among three servers, old and new, and then a rollback. In a calm game nothing may be lost. */
 class Fleet {
 	private readonly library: Library;
+	private readonly edits: Judge;
 	private readonly members = new Array<Member>();
 	private readonly users = KEYS.map((key): User => ({ key }));
 	/** The last session of each server and key. */
@@ -43,10 +50,11 @@ class Fleet {
 		private readonly world: World,
 		private readonly boot: Boot,
 		private readonly random: SeededRandom,
-		private readonly judge: Judge,
+		private readonly judge: Histories,
 		private readonly isCalm: boolean,
 	) {
 		this.library = random.chance(0.6) ? "ProfileStore" : "ProfileService";
+		this.edits = new Judge(world, { stores: [STORE], idsOf: ({ log }: History) => named(log) }, judge.findings);
 	}
 
 	public play(): void {
@@ -64,6 +72,7 @@ class Fleet {
 		}
 		this.rollBack();
 		judge.finish();
+		this.edits.finish();
 	}
 
 	private pick<T>(list: ReadonlyArray<T>): T {
@@ -73,6 +82,7 @@ class Fleet {
 	private start(kind: Kind): Member {
 		const member = startMember(this.world, this.boot, this.library, kind);
 		this.world.trace.note(member.server.name, `is ${kind}, for ${this.library}, as ${member.server.jobId}`);
+		if (kind === "old") this.edits.blind.add(member.server);
 		return member;
 	}
 
@@ -127,7 +137,9 @@ class Fleet {
 		member.server.spawn(() => {
 			// ProfileService itself hands over inside a save, and drops what changes until that is answered.
 			const mayDrop = member.kind === "old" && this.library === "ProfileService" && judge.isAskedFor(key);
-			if (session.append(`deed${step}`) && isCalm && !mayDrop) judge.promise(key, `deed${step}`);
+			const isTaken = session.append(`deed${step}`);
+			if (isTaken && isCalm && !mayDrop) judge.promise(key, `deed${step}`);
+			if (isTaken && member.kind !== "old") this.edits.made(member.server, key, `deed${step}`);
 			if (roll > 0.9 && session.isActive()) session.save();
 		});
 	}
@@ -140,7 +152,10 @@ class Fleet {
 			world.faults.add({ service: "DataStore", server, durableOnly: true, nth, effect: "crashAfter" });
 		}
 		server.spawn(() => {
-			if (!trade!(a, b, entry, asTransaction)) return;
+			const span = this.edits.commits.begin(server, KEYS);
+			const isCommitted = trade!(a, b, entry, asTransaction);
+			this.edits.commits.answered(span, isCommitted ? undefined : "put off");
+			if (!isCommitted) return;
 			judge.count("a committed trade");
 			for (const key of KEYS) judge.promise(key, entry);
 		});
@@ -158,7 +173,7 @@ class Fleet {
 		if (last?.isActive() === true) member.server.spawn(last.leave);
 		user.joining = member;
 		member.server.spawn(() => {
-			const before = judge.logOf(key);
+			const [before, since] = [judge.logOf(key), this.world.now()];
 			const session = member.open(key);
 			user.joining = undefined;
 			judge.count(
@@ -168,6 +183,7 @@ class Fleet {
 			);
 			if (session === undefined) return;
 			judge.loaded(key, session.log(), before);
+			this.edits.loaded({ server: member.server, key, ids: named(session.log()), since });
 			sessions.set(place, session);
 			user.at = { member, session };
 		});
@@ -179,6 +195,7 @@ class Fleet {
 		for (const { server } of this.members) server.shutdown();
 		world.wait(LATE_SECONDS + 15);
 		const office = world.startServer();
+		this.edits.blind.add(office);
 		const desk = new Desk(office.platform, { store: STORE, backend: dataStoreBackend });
 		for (const key of KEYS) {
 			if (office.run(() => desk.reopen(key)).unwrap().state !== "reopened") continue;
@@ -187,7 +204,10 @@ class Fleet {
 		}
 		const { server, open } = this.start("old");
 		for (const key of KEYS) {
-			if (server.run(() => open(key)) === undefined) judge.broken(`${key} is refused after the rollback`);
+			const since = world.now();
+			const session = server.run(() => open(key));
+			if (session === undefined) judge.broken(`${key} is refused after the rollback`);
+			else this.edits.loaded({ server, key, ids: named(session.log()), since });
 		}
 	}
 }
@@ -201,10 +221,12 @@ export function playFleet(seed: number, boot: Boot): SeedReport {
 		maxSeconds: 3000,
 		switches: FOR_ORIGINALS,
 	});
-	const judge = new Judge(world, KEYS);
+	const findings = new Findings(world);
+	const judge = new Histories(findings, KEYS);
 	const isCalm = random.chance(0.2);
-	const [fine, cause] = pcall(() => world.run(() => new Fleet(world, boot, random, judge, isCalm).play()));
-	if (!fine) judge.broken(tostring(cause));
+	const { failure, trace } = findings.play(`seed ${seed}, its fleet`, () =>
+		new Fleet(world, boot, random, judge, isCalm).play(),
+	);
 	let serverSeconds = 0;
 	for (const { startedAt, endedAt = world.now(), warnings } of world.servers) {
 		serverSeconds += endedAt - startedAt;
@@ -215,12 +237,12 @@ export function playFleet(seed: number, boot: Boot): SeedReport {
 	return {
 		seed,
 		mood: isCalm ? "calm" : "stormy",
-		failure: judge.problems[0],
+		failure,
 		violations: [],
 		injections: [],
 		serverSeconds,
 		writes: judge.writes,
-		counts: [...judge.counts],
-		trace: () => world.trace.toText(),
+		counts: [...findings.counts],
+		trace,
 	};
 }

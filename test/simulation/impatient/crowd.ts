@@ -174,8 +174,7 @@ export class Crowd {
 	/** Writes of the commit fail for a while, or its server freezes until a participant's lock is taken. */
 	private disturb({ server }: PetShop, userId: number): void {
 		const { random } = this;
-		const { world, troubled } = this.ledger;
-		troubled.add(server);
+		const { world } = this.ledger;
 		if (random.chance(0.12) && !server.runner.paused && !server.closing) {
 			server.pause();
 			world.after(random.between(5, 25), () => server.resume());

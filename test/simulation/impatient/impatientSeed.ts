@@ -8,11 +8,11 @@ import { SideReport } from "../sideGame";
 import { audit } from "./audit";
 import { Crowd } from "./crowd";
 import { Ledger } from "./ledger";
-import { ABSENT, GUILD, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
+import { ABSENT, GUILD, idsOf, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
 import { drawWorld, endFaults } from "../platforms";
 
 const USERS = [...PLAYERS, ABSENT];
-/** By the seed and not by a draw, which would change the games that `found.spec.ts` keeps. */
+/** Two seeds of seven. */
 const HANDLER_SEEDS = [1, 6];
 const INBOX_MESSAGES = 50;
 /** A write that hangs, its pause, and a dead server's transaction on the guild. */
@@ -26,21 +26,13 @@ export function playImpatient(seed: number): SideReport {
 	const profile = random.chance(0.3) ? "fast" : "live";
 	const world = drawWorld({ seed, profile, switches: { deferredSignals: random.chance(0.5) } });
 	const ledger = new Ledger(world, HANDLER_SEEDS.includes(seed % 7));
-	const [fine, cause] = pcall(() =>
-		world.run(() => {
-			for (const userId of USERS) if (random.chance(userId === ABSENT ? 0.6 : 0.04)) fillInbox(world, userId);
-			const crowd = new Crowd(ledger, random);
-			for (let left = random.integer(2, 4); left > 0; left--) crowd.burst();
-			audit(ledger, settle(ledger, crowd));
-		}),
-	);
-	const { broken, counts } = ledger;
-	if (!fine) broken.push(tostring(cause));
-	return {
-		failure: broken.isEmpty() ? undefined : `seed ${seed}, its impatient players:\n  ${broken.join("\n  ")}`,
-		counts,
-		trace: () => world.trace.toText(),
-	};
+	return ledger.findings.play(`seed ${seed}, its impatient players`, () => {
+		for (const userId of USERS) if (random.chance(userId === ABSENT ? 0.6 : 0.04)) fillInbox(world, userId);
+		const crowd = new Crowd(ledger, random);
+		for (let left = random.integer(2, 4); left > 0; left--) crowd.burst();
+		audit(ledger, settle(ledger, crowd));
+		ledger.edits.finish();
+	});
 }
 
 function fillInbox(world: World, userId: number): void {
@@ -92,5 +84,8 @@ function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> 
 		if (act.told === undefined) ledger.breaks(`purchase ${act.id} is not granted after everything has healed`);
 	}
 	const purses = new Map(profiles.map(({ key, data }) => [key, data]));
-	return purses.set(GUILD, server.run(() => guild.fetch()).unwrap());
+	const since = world.now();
+	purses.set(GUILD, server.run(() => guild.fetch()).unwrap());
+	for (const [key, purse] of purses) ledger.edits.loaded({ server, key, ids: idsOf(purse), since });
+	return purses;
 }

@@ -11,14 +11,18 @@ import { Transactable } from "../../../src/transaction/context";
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
 import { runsAtOnce } from "../atOnce";
-import { CommitSpan } from "../commitSpans";
+import { CommitSpan } from "../judge/commitSpans";
+import { Terms } from "../judge/edit";
 import { keyOf, userOf } from "../lobby";
 import { Act, Ledger } from "./ledger";
-import { apply, GUILD, JUNK, Move, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
+import { apply, GUILD, idsOf, JUNK, Move, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
 
 const PET_PRICE = 60;
 const GIFT_COINS = 35;
 const PRODUCT = 1;
+const LOCKLESS: Terms = { kind: "lockless", hasTails: false, saveSeconds: 30 };
+/** A commit changes all or none by itself, so it may be stored before the edits of others. */
+const COMMIT: Terms = { kind: "commit", hasTails: false };
 
 /** A server of a game in plain code: it checks `profile.data`, then edits, and leaves all results to the ledger. */
 export class PetShop {
@@ -41,19 +45,20 @@ export class PetShop {
 			name: PURSES,
 			defaults: NEW_PURSE,
 			platform,
-			onMetric: (name, _value, { cause }) => {
-				if (name === "tails.uncovered") ledger.notices.push(server, cause);
-			},
 		});
 		this.parcel = this.driver.message<Move>(
 			"parcel",
 			editing((data, move) => apply(data, move)),
 		);
 		if (knowsJunk) this.driver.message(JUNK, (data) => data);
+		const [seen, joinedAt] = [new Set<Profile<Purse>>(), new Map<string, number>()];
+		platform.players.PlayerAdded.Connect(({ UserId }) => joinedAt.set(keyOf(UserId), world.now()));
 		this.driver.onReady.connect((_player, profile) => {
-			const { key, onLockLost, onChanged } = profile;
+			const { key, data, onChanged } = profile;
 			if (ledger.hasHandlers) onChanged.connect(() => this.react(profile));
-			onLockLost.connect(() => ledger.lostLocks.push({ server, key, at: world.now() }));
+			// One that goes on for a player who is back is no load.
+			if (!seen.has(profile)) ledger.edits.loaded({ server, key, ids: idsOf(data), since: joinedAt.get(key)! });
+			seen.add(profile);
 		});
 		this.driver.attach();
 		this.guild = this.driver.lockless(GUILD).unwrap();
@@ -109,7 +114,7 @@ export class PetShop {
 	public sponsor(): void {
 		const act = this.ledger.begin("prize", this.server, false);
 		this.edit(this.guild, this.ledger.move(act, GUILD, { coins: 1 }));
-		if (this.guild.save().success) act.saved.add(GUILD);
+		if (this.guild.save().success) this.ledger.edits.confirmed(GUILD, [act.id]);
 	}
 
 	/** One round of the paying loop. */
@@ -118,17 +123,19 @@ export class PetShop {
 		for (const player of server.players()) {
 			const profile = this.driver.profileOf(player);
 			if (profile === undefined) continue;
-			ledger.wages.push({ server, key: profile.key, at: server.world.now() });
+			const wage = -++ledger.wages;
+			ledger.edits.made(server, profile.key, wage);
 			this.expectAtOnce(profile.key, () =>
-				profile.update((data) => ({ ...data, coins: data.coins + 1, wages: data.wages + 1 })),
+				profile.update((data) => ({ ...data, coins: data.coins + 1, wages: [...data.wages, wage] })),
 			);
 		}
 	}
 
 	/** Yields. */
 	public save(profile: Profile<Purse>): void {
-		const { acts } = profile.data;
-		if (profile.save().success) for (const id of acts) this.ledger.acts[id - 1].saved.add(profile.key);
+		const { acts, edits } = this.ledger;
+		const ids = idsOf(profile.data).filter((id) => id < 0 || !acts[id - 1].isCommit);
+		if (profile.save().success) edits.confirmed(profile.key, ids);
 	}
 
 	/** Yields. */
@@ -189,7 +196,7 @@ export class PetShop {
 	public askFor(act: Act): void {
 		const receipt = { PurchaseId: `${act.id}`, ProductId: PRODUCT, PlayerId: userOf(act.moves[0].key) };
 		const isGranted = this.processReceipt(receipt as ReceiptInfo) === Enum.ProductPurchaseDecision.PurchaseGranted;
-		this.ledger.commits.answered(this.spans.get(act), isGranted ? undefined : "put off");
+		this.ledger.edits.commits.answered(this.spans.get(act), isGranted ? undefined : "put off");
 		this.server.world.trace.note(this.server.name, `purchase ${act.id} is ${isGranted ? "granted" : "put off"}`);
 		if (!isGranted || act.told !== undefined) return;
 		act.told = "committed";
@@ -217,6 +224,7 @@ export class PetShop {
 	}
 
 	private edit(profile: Profile<Purse> | LocklessProfile<Purse>, move: Move): void {
+		this.ledger.edits.made(this.server, profile.key, move.act, profile === this.guild ? LOCKLESS : undefined);
 		this.expectAtOnce(profile.key, () => {
 			const answer = profile.edit((data) => apply(data, move));
 			const { data, key } = profile;
@@ -231,7 +239,7 @@ export class PetShop {
 		const { ledger, server } = this;
 		const now = server.world.now();
 		ledger.count(
-			ledger.commits.below(server, now, now, key) !== undefined ? "edit on top of a commit" : "other edit",
+			ledger.edits.commits.during(server, now, now, key).isEmpty() ? "other edit" : "edit on top of a commit",
 		);
 		const isOver = runsAtOnce(server, () => {
 			const answer = edit();
@@ -241,13 +249,16 @@ export class PetShop {
 	}
 
 	private shown(act: Act, keys = act.moves.map(({ key }) => key)): void {
-		if (!this.spans.has(act)) this.spans.set(act, this.ledger.commits.begin(this.server, keys));
+		const { edits } = this.ledger;
+		if (this.spans.has(act)) return;
+		this.spans.set(act, edits.commits.begin(this.server, keys));
+		for (const key of keys) edits.made(this.server, key, act.id, COMMIT);
 	}
 
 	private tell(act: Act, answer: Result<string>): void {
 		const said = answer.success ? answer.value : answer.error.type;
 		act.told = said === "committed" ? "committed" : said === "undecided" ? "unknown" : "failed";
-		this.ledger.commits.answered(this.spans.get(act), answer);
+		this.ledger.edits.commits.answered(this.spans.get(act), answer);
 		this.ledger.count(`${act.kind} ${act.told}`);
 		this.server.world.trace.note(
 			this.server.name,

@@ -1,7 +1,7 @@
 import { Api } from "../../simulation/differential/apis";
 import { compare, dropInOf, playDifferential } from "../../simulation/differential/differentialSeed";
 import { Action, drawProgram, KEYS, Program } from "../../simulation/differential/program";
-import { same } from "../assertions";
+import { expectText, same } from "../assertions";
 import { boot } from "../sharing/scene";
 
 const [key] = KEYS;
@@ -18,8 +18,8 @@ const SPOILED: ReadonlyArray<
 	readonly [alarm: string, spoil: (api: Api, pause: (seconds: number) => void) => Partial<Api>]
 > = [
 	["", () => ({})],
-	["message of Player_1 is doubled", ({ send }) => ({ send: (to, id) => send(to, id) && send(to, id) })],
-	["message of Player_1 is lost", () => ({ send: () => true })],
+	["loads message twice", ({ send }) => ({ send: (to, id) => send(to, id) && send(to, id) })],
+	["is confirmed before it is stored", () => ({ send: () => true })],
 	[
 		"join waits longer",
 		({ open }, pause) => ({
@@ -111,7 +111,9 @@ export = () => {
 				const api = dropInOf(program)(server);
 				return { ...api, ...spoil(api, (seconds) => server.task.wait(seconds)) };
 			});
-			same(alarms.map(({ name }) => name).join("; "), alarm, "the alarms");
+			const said = alarms.map(({ name }) => name).join("; ");
+			if (alarm === "") same(said, "", "the alarms");
+			else expectText(said, alarm);
 		});
 	}
 };

@@ -11,6 +11,7 @@ import { Injections } from "../../../kit/chaos/injections";
 import { CALM, Game, Lobby } from "../../simulation/lobby";
 import { World } from "../../../kit/cloud/world";
 import { Workload } from "../../simulation/workload";
+import { expectText } from "../assertions";
 
 const SIZE: GameSize = { users: 1, servers: 1, guilds: 0, seconds: 1, pace: 1 };
 /** A record that no user of the game has, and so none that anybody comes to heal. */
@@ -92,15 +93,12 @@ export = () => {
 			expect(landing(150)).to.equal("");
 		});
 
-		it("I4: a deposit that is lost without a word, and none that was refused", () => {
-			const deposit = (isRefused: boolean) =>
-				healed((lobby, { book }) => {
-					const gift = { coins: 0, hasItem: false, key: LEFT, server: lobby.server, session: 99 };
-					const id = book.deposit({ ...gift, isQueued: false });
-					book.deposits[id - 1].isRefused = isRefused;
-				});
-			expect(deposit(true)).to.equal("");
-			expect(deposit(false)).to.equal("Player_9: deposit 1 of S1 is lost without a word");
+		it("I4: a deposit that never leaves its server", () => {
+			const said = healed(({ server }, { book }) => {
+				book.edits.made(server, LEFT, 1);
+				book.world.wait(5);
+			});
+			expectText(said, "Player_9: edit 1 of S1, made at 20.000, is in no write by 25.000");
 		});
 
 		it("I13: an operation that is never answered", () => {
@@ -197,18 +195,15 @@ export = () => {
 		it("what a server lost that stood still while it closed, and not what another one lost", () => {
 			const closing = (standsStill: boolean) =>
 				healed((_, rules) => {
-					const { book } = rules;
 					const other = new Lobby(rules, {}, true);
 					rules.lobbies.push(other);
-					const gift = { coins: 0, hasItem: false, key: LEFT, server: other.server, session: 99 };
-					book.deposit({ ...gift, isQueued: false });
+					rules.book.edits.made(other.server, LEFT, 1);
 					other.closing = true;
-					[other.closedAt, other.pausedAt] = [book.world.now(), book.world.now()];
 					if (standsStill) other.server.pause();
 					other.server.shutdown();
 				});
 			expect(closing(true)).to.equal("");
-			expect(closing(false)).to.equal("Player_9: deposit 1 of S2 is lost without a word");
+			expectText(closing(false), "is lost without a word");
 		});
 
 		it("calls that fail since the services of a closing server have gone, or since budgets ran dry lately", () => {

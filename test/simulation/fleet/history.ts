@@ -1,5 +1,6 @@
 import { World } from "../../../kit/cloud/world";
 import { SharedRecord } from "../../../src/sharing/format";
+import { Findings } from "../sideGame";
 import { History, MAIL, STORE } from "./games";
 
 function continues(later: ReadonlyArray<string>, earlier: ReadonlyArray<string>): boolean {
@@ -7,29 +8,28 @@ function continues(later: ReadonlyArray<string>, earlier: ReadonlyArray<string>)
 }
 
 /** Checks each stored version of a mixed fleet's records, and the promises that its games were given. */
-export class Judge {
-	public readonly problems = new Array<string>();
-	public readonly counts = new Map<string, number>();
+export class Histories {
+	private readonly world: World;
 	public writes = 0;
 	private readonly records = new Map<string, Partial<SharedRecord>>();
 	private readonly promises = new Array<readonly [key: string, entry: string]>();
 
 	public constructor(
-		private readonly world: World,
+		public readonly findings: Findings,
 		private readonly keys: ReadonlyArray<string>,
 	) {
-		world.dataStores.onStored = ({ name }, key, { writer }) => {
+		this.world = findings.world;
+		this.world.dataStores.onStored = ({ name }, key, { writer }) => {
 			if (name === STORE && keys.includes(key)) this.stored(key, `${writer}`);
 		};
 	}
 
 	public count(what: string, times = 1): void {
-		this.counts.set(what, (this.counts.get(what) ?? 0) + times);
+		this.findings.count(what, times);
 	}
 
 	public broken(text: string): void {
-		this.world.trace.note("rule", `BROKEN: ${text}`);
-		this.problems.push(string.format("%.3f %s", this.world.now(), text));
+		this.findings.broken("the fleet", text);
 	}
 
 	public logOf(key: string): ReadonlyArray<string> {

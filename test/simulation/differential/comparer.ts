@@ -1,0 +1,104 @@
+import { ServiceName } from "../../../kit/cloud/latency";
+import { Excuse, EXCUSES } from "../judge/excuses";
+import { PERIOD_SECONDS } from "./game";
+import { Ledger, RETRY_SECONDS, Wait } from "./ledger";
+import { Program } from "./program";
+
+/** By so many seconds a wait may be longer than the original's. */
+const SLACK_SECONDS = 5;
+/** A release may take so many seconds longer: tails go first, and a late change takes a second write. */
+const SAVE_SECONDS = 2;
+/** A key's quota of bytes counts a minute. */
+const QUOTA_SECONDS = 60;
+/** After so many seconds ProfileStore takes a lock whose holder does not answer. */
+const STEAL_SECONDS = 40;
+/** The same from the start of a load, with its first pause. */
+const AFTER_CRASH_SECONDS = { ProfileStore: 45, ProfileService: 60 };
+
+/** What the drop-in has done worse than the original. */
+export interface Alarm {
+	/** The same in every run of a program. */
+	readonly name: string;
+	readonly detail: string;
+}
+
+/** Compares the answers and waits of one program. What is stored and kept is for the judge of edits to say. */
+export class Comparer {
+	/** One for each wait that needed it. */
+	public readonly excuses = new Array<Excuse>();
+	public readonly alarms = new Array<Alarm>();
+
+	public constructor(
+		private readonly program: Program,
+		private readonly dropIn: Ledger,
+		private readonly original: Ledger,
+	) {
+		const { alarms } = this;
+		for (const [id, wait] of dropIn.waits) this.checkWait(id, wait);
+		for (const [name, detail] of dropIn.harms) if (!original.harms.has(name)) alarms.push({ name, detail });
+		for (const [id, text] of dropIn.things) {
+			const wanted = original.things.get(id) ?? text;
+			if (text !== wanted) alarms.push({ name: `${id} has changed`, detail: `${text}, not ${wanted}` });
+		}
+		alarms.sort((a, b) => a.name < b.name);
+	}
+
+	/** Whether a server has crashed before this wait, with a player whom only the drop-in had let in. */
+	private meetsOwnCrash({ from }: Wait): boolean {
+		return [...this.dropIn.waits].some(([id, { server, isServed }]) => {
+			const hasCrashed = !server.closing && (server.endedAt ?? math.huge) <= from;
+			return id.sub(1, 4) === "join" && isServed && hasCrashed && this.original.waits.get(id)?.isServed === false;
+		});
+	}
+
+	/** Whether the player's last server has crashed while the release was under way. */
+	private followsCutRelease({ key, from }: Wait): boolean {
+		const last = this.dropIn.visits.filter((visit) => visit.key === key && visit.since < from).pop();
+		const { closing, endedAt = math.huge } = last?.server ?? {};
+		return closing === false && endedAt - (last!.leftAt ?? -math.huge) < SAVE_SECONDS;
+	}
+
+	/** Whether the player comes from a session that only the drop-in had let in. */
+	private followsOwnSession({ key, from }: Wait): boolean {
+		const joins = [...this.dropIn.waits].filter(
+			([id, wait]) => id.sub(1, 4) === "join" && wait.key === key && wait.from < from && wait.isServed,
+		);
+		const last = joins.sort(([, a], [, b]) => a.from < b.from).pop();
+		return last !== undefined && this.original.waits.get(last[0])?.isServed === false;
+	}
+
+	private checkWait(id: string, wait: Wait): void {
+		const { dropIn, original } = this;
+		const { library } = this.program;
+		const theirs = original.waits.get(id);
+		if (theirs?.isServed !== true) return;
+		const to = wait.to ?? wait.server.endedAt ?? dropIn.world.now();
+		const hasFaults = (of: ServiceName): boolean =>
+			dropIn.troubles.some(
+				({ service, from, to: over }) => service === of && from < to && over + RETRY_SECONDS > wait.from,
+			);
+		// The drop-in must not wipe a lock, so it may meet one that the original's player never did.
+		const meetsOtherLock =
+			this.meetsOwnCrash(wait) ||
+			this.followsOwnSession(wait) ||
+			this.followsCutRelease(wait) ||
+			original.hasWipedLock(theirs, dropIn);
+		// Without messages, ProfileStore's holder hears of a join only if it happens to save, and ProfileService's then.
+		const isUnheard = library === "ProfileStore" && id.sub(1, 4) === "join" && hasFaults("Messaging");
+		const awaitsAutosave = library === "ProfileService" && (id.sub(1, 3) === "buy" || hasFaults("Messaging"));
+		const [seconds, wanted] = [to - wait.from, theirs.to! - theirs.from];
+		let most = wanted;
+		const allow = (applies: boolean, excuse: Excuse, bound: number): void => {
+			if (!applies || seconds <= most + SLACK_SECONDS || bound <= most) return;
+			most = bound;
+			this.excuses.push(excuse);
+		};
+		allow(isUnheard, EXCUSES.unheard, STEAL_SECONDS);
+		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library]);
+		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
+		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
+		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);
+		if (seconds <= most + SLACK_SECONDS) return;
+		this.alarms.push({ name: `${id} waits longer`, detail: string.format("%.1f s, not %.1f s", seconds, wanted) });
+	}
+}

@@ -1,0 +1,59 @@
+import { Court } from "./court";
+import { describe, Edit } from "./edit";
+import { EXCUSES } from "./excuses";
+import { RETRY_SECONDS } from "./holds";
+import { droppedAt, HELD_SECONDS, tooLargeAt } from "./sent";
+import { FAILING, warnsOf } from "./warnings";
+
+/** A timer may wake this much early. */
+const MOMENT_SECONDS = 0.05;
+
+/** Whether the guarantees let `later` be stored without `edit`. */
+function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
+	const { server, key, at, take } = edit;
+	const { place, at: storedAt } = later.landed!;
+	// Those losses are judged by themselves.
+	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(edit) !== undefined) return true;
+	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
+	// Commits queue behind each other, and the backlog passes all of them once the first is slow.
+	const isOnTop = !court.commits.during(server, at, at, key).isEmpty();
+	const isSlow = !court.commits
+		.during(server, storedAt - HELD_SECONDS + MOMENT_SECONDS, math.min(at, storedAt - HELD_SECONDS))
+		.isEmpty();
+	if (isOnTop && isSlow && warnsOf(server, at, storedAt, ["trade"])) {
+		court.excuse(edit, EXCUSES.ownCommit);
+		return true;
+	}
+	if (place !== "record" || later.terms.kind === "message") return false;
+	const { ofTails, freezes } = court.holdsOf(server);
+	const since = at - (RETRY_SECONDS.throttled - RETRY_SECONDS.tails);
+	const isFailing = [...ofTails, ...freezes].some((hold) => hold.from <= storedAt && hold.until >= since);
+	if (!warnsOf(server, at, storedAt, isFailing ? FAILING : ["size"])) return false;
+	court.excuse(edit, EXCUSES.savedAhead);
+	return true;
+}
+
+/**
+ * Sent in order: nothing is stored before the earlier edits of its server, since a crash at that moment would tear a gift.
+ * `edits` are those of one server.
+ */
+export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
+	/** For each way to land, the later edit that came first. An excuse for one way must not hide another. */
+	const first = new Map<string, Edit>();
+	for (let index = edits.size() - 1; index >= 0; index--) {
+		const edit = edits[index];
+		const { terms, landed, server, key } = edit;
+		if (!terms.hasTails) continue;
+		for (const way of terms.kind === "session" ? ["tail", "record", "message"] : []) {
+			const later = first.get(way);
+			if (later === undefined || later.landed!.at >= (landed?.at ?? math.huge) || isAllowed(court, edit, later))
+				continue;
+			const { at, place } = later.landed!;
+			const text = `${describe(edit)} is in no write yet, and the later ${describe(later)} of ${later.key} is in the ${place}`;
+			court.raise({ rule: "ahead", at, key, text, server, edit, later });
+		}
+		if (landed === undefined) continue;
+		const way = terms.kind === "message" ? "message" : landed.place === "record" ? "record" : "tail";
+		if (landed.at <= (first.get(way)?.landed?.at ?? math.huge)) first.set(way, edit);
+	}
+}

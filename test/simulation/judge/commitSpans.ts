@@ -1,0 +1,58 @@
+import { Server } from "../../../kit/cloud/server";
+import { Result } from "../../../src/result";
+import { Edit } from "./edit";
+
+/** What a commit's call has returned. A receipt tells only whether it is put off. */
+export type Answer = Result<unknown> | "put off" | undefined;
+
+/** The time in which the outcome of a trade, transaction or purchase is shown, and not known to be durable. */
+export interface CommitSpan {
+	readonly server: Server;
+	readonly keys: ReadonlyArray<string>;
+	readonly from: number;
+	/** Infinite while the call runs, and after `undecided` until a participant's later edit is stored. */
+	to: number;
+	isAnswered?: boolean;
+	/** The type of the error that has ended it. */
+	cause?: string;
+}
+
+/** When each server had commits under way, as its game has seen them: only then may it hold edits back. */
+export class CommitSpans {
+	private readonly all = new Array<CommitSpan>();
+	private readonly undecided = new Set<CommitSpan>();
+
+	/** A commit's function has returned an outcome. */
+	public begin(server: Server, keys: ReadonlyArray<string>): CommitSpan {
+		const span = { server, keys, from: server.world.now(), to: math.huge };
+		this.all.push(span);
+		return span;
+	}
+
+	/** Its call has answered. */
+	public answered(span: CommitSpan | undefined, answer: Answer): void {
+		if (span?.to !== math.huge) return;
+		const problem = answer !== "put off" && answer?.success === false ? answer.error : undefined;
+		span.isAnswered = true;
+		span.cause = answer === "put off" ? "undecided" : (problem?.cause ?? problem)?.type;
+		if (answer === "put off" || problem?.type === "undecided") this.undecided.add(span);
+		else span.to = span.server.world.now();
+	}
+
+	/** An edit has landed, so the commits below it are over. */
+	public landed({ server, key, at }: Edit): void {
+		for (const span of this.undecided) {
+			if (span.server !== server || span.from >= at || !span.keys.includes(key)) continue;
+			span.to = server.world.now();
+			this.undecided.delete(span);
+		}
+	}
+
+	/** The commits of a server that began by `beganBy` and were not over at `openAt`; with `key`, those of that record. */
+	public during(server: Server, beganBy: number, openAt: number, key?: string): Array<CommitSpan> {
+		return this.all.filter(
+			({ server: of, from, to, keys }) =>
+				of === server && from <= beganBy && to >= openAt && (key === undefined || keys.includes(key)),
+		);
+	}
+}

@@ -1,0 +1,77 @@
+import { Server } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
+
+/** What a game has been promised for the edits of one store on one server. */
+export interface Terms {
+	/** `lockless` edits wait for a flush. A `commit` or `message` is stored by its own call, and may fail. */
+	readonly kind: "session" | "lockless" | "commit" | "message";
+	readonly hasTails: boolean;
+	/** The period of saves or flushes, if it is not left to Baton. */
+	readonly saveSeconds?: number;
+	readonly isDropIn?: boolean;
+}
+
+/** A write that has stored an edit. */
+export interface Landing {
+	readonly at: number;
+	readonly place: "record" | "entry" | "spill";
+	/** When the write left its server with its value: the last run of its transform. */
+	readonly sentAt: number;
+}
+
+/** The write that has ended a server's lock. */
+export interface Take {
+	readonly at: number;
+	readonly by?: Server;
+	/** The holder has given it back itself. */
+	readonly isRelease: boolean;
+	readonly call?: TraceCall;
+	/** When its transform last ran. */
+	readonly decidedAt: number;
+	/** Seconds since the holder's last write. */
+	readonly age: number;
+}
+
+/** One change of one record, and what the cloud has seen of it. */
+export interface Edit {
+	/** As the data name it. Unique in its record. */
+	readonly id: defined;
+	readonly key: string;
+	readonly server: Server;
+	readonly terms: Terms;
+	readonly at: number;
+	/** Whether its server had at most one player, then or when it landed. */
+	isAlone: boolean;
+	/** Its first landing anywhere, and its first in the record. */
+	landed?: Landing;
+	saved?: Landing;
+	/** When it last landed in the entry, and whether the spill has it now. */
+	enteredAt?: number;
+	isSpilled?: boolean;
+	/** Set once the record is no longer locked by its server. */
+	take?: Take;
+	/** When a call has told that it is stored. */
+	confirmedAt?: number;
+	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */
+	overwrittenAt?: number;
+	/** A load has lacked it, and that is judged. */
+	isLost?: boolean;
+}
+
+/** A rule that was broken. */
+export interface Alarm {
+	readonly rule: "sent" | "kept" | "ahead" | "dropped" | "told" | "waits";
+	readonly at: number;
+	readonly key: string;
+	readonly text: string;
+	/** The server of the edit, or the one that waits. */
+	readonly server: Server;
+	readonly edit?: Edit;
+	/** For `ahead`: the later edit that was stored first. */
+	readonly later?: Edit;
+}
+
+export function describe({ id, server, at, terms }: Edit): string {
+	const what = terms.kind === "session" || terms.kind === "lockless" ? "edit" : terms.kind;
+	return string.format("%s %s of %s, made at %.3f,", what, tostring(id), server.name, at);
+}

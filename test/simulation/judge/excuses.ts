@@ -1,0 +1,52 @@
+/** What the guarantees allow in place of a rule. */
+export interface Excuse {
+	/** With its bound. The search counts the edits that needed it under this name. */
+	readonly name: string;
+	/** A part of its line in docs/guarantees.md. */
+	readonly line: string;
+}
+
+/** Every excuse of the judge. */
+export const EXCUSES = {
+	alone: { name: "a lone player: 5 s", line: "5 s for a player who is alone" },
+	slowSave: { name: "a lone player's slow save: 6 s", line: "a lone player's save is not answered" },
+	commit: { name: "behind a commit: 7 s, or 9 s for the drop-in", line: "7 s while trades are being stored" },
+	size: { name: "tails of over 150 KB: 14 s", line: "the tails exceed 150 KB" },
+	ownCommit: {
+		name: "on top of a slow commit: 39 s after a failed call",
+		line: "and so are commits with edits on top",
+	},
+	tails: {
+		name: "a failed heartbeat or generation: 4 or 5 s after it, 16 s if throttled",
+		line: "Tails are tried again",
+	},
+	saves: { name: "a failed save: 35 s after it", line: "Saves are retried at least every 35 s" },
+	locked: { name: "a lockless key that others hold: 35 s after a try", line: "or while others hold their key" },
+	frozen: { name: "a frozen server: 4 s after it resumes", line: "A server freezes" },
+	lostLock: { name: "a lost lock: until its server's next save", line: "finds that out with its next save" },
+	overruled: { name: "an overruled commit: its server's outage", line: "Another server aborts the commit" },
+	savedAhead: { name: "a save ahead of failing tails: 16 s after they fail", line: "a save has stopped waiting" },
+	tooLarge: { name: "data over 4 MB: that session", line: "A record's data may take 4 MB" },
+	missing: { name: "MemoryStore has lost the entry: since the last save", line: "MemoryStore loses the tails" },
+	unread: { name: "a taker that cannot read tails: since the last save", line: "they ignore tails" },
+	returned: {
+		name: "a holder that returns too late: from 4 s before the taking write",
+		line: "from 4 s before another server",
+	},
+	overwritten: { name: "an overwrite from outside: since its read", line: "replaces what it has not read" },
+	throttled: {
+		name: "a join while MemoryStore is throttled: 11 minutes",
+		line: "players can wait until their locks expire",
+	},
+	retry: { name: "a wait around faults of the data store: 20 s more", line: "20 s longer around a fault" },
+	autosave: {
+		name: "a wait for ProfileService's autosave: 30 s more",
+		line: "30 s longer for ProfileService's autosave",
+	},
+	unheard: { name: "a join that no message announces: 40 s", line: "40 s without MessagingService" },
+	otherLock: {
+		name: "a join that meets a lock the original's did not: 45 s or 60 s",
+		line: "as long as the original after a crash",
+	},
+	quota: { name: "a wait for a throttled key: 60 s more", line: "a minute longer for a throttled key" },
+} as const satisfies Record<string, Excuse>;

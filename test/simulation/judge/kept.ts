@@ -1,0 +1,99 @@
+import { Server } from "../../../kit/cloud/server";
+import { Court } from "./court";
+import { describe, Edit, Take } from "./edit";
+import { Excuse, EXCUSES } from "./excuses";
+import { isPrompt } from "./holds";
+import { hasWarned } from "./warnings";
+
+/** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
+const PROOF_SECONDS = 4;
+/** How long before it takes a lock a server has asked for its holder's tails. */
+const ASKED_SECONDS = 15;
+
+/** What a server was given as a record's data. */
+export interface Load {
+	readonly server: Server;
+	readonly key: string;
+	readonly ids: ReadonlyArray<defined>;
+	/** When it began. */
+	readonly since: number;
+}
+
+/** An edit that had landed, and that a load has lacked. */
+export interface Loss {
+	readonly edit: Edit;
+	readonly load: Load;
+	readonly at: number;
+}
+
+/** Kept: a load has, exactly once, all that was confirmed or had landed when it began. Returns what it lacks. */
+export function checkLoad(court: Court, load: Load): Array<Loss> {
+	const { server, key, ids, since } = load;
+	const at = server.world.now();
+	const found = new Set<defined>();
+	for (const id of ids) {
+		if (found.has(id)) court.raise({ rule: "kept", at, key, server, text: `${server.name} loads ${id} twice` });
+		found.add(id);
+	}
+	const waiting = court.trail.waitingIn(key);
+	return court.trail.editsOf(key).mapFiltered((edit) => {
+		const isDue = math.min(edit.landed?.at ?? math.huge, edit.confirmedAt ?? math.huge) < since;
+		if (!isDue || edit.isLost === true || found.has(edit.id) || waiting.has(edit.id)) return undefined;
+		edit.isLost = true;
+		return { edit, load, at };
+	});
+}
+
+/** Why the taker could not have read the tail with this edit. */
+function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
+	const { server, landed, enteredAt = math.huge, isSpilled } = edit;
+	const { by, decidedAt } = take;
+	if (by === undefined || take.isRelease) return undefined;
+	if (court.blind.has(by)) return EXCUSES.unread;
+	if (isSpilled !== true && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at))
+		return EXCUSES.missing;
+	const isCutOff = court.holdsOf(by).calls.some((call) => {
+		const isLately = call.at <= decidedAt && call.at >= decidedAt - ASKED_SECONDS;
+		return isLately && call.service === "MemoryStore" && call.key === server.jobId && !isPrompt(call, decidedAt);
+	});
+	if (isCutOff && isSpilled !== true) return EXCUSES.unread;
+	const { ofTails, freezes } = court.holdsOf(server);
+	const wasSilent = [...ofTails, ...freezes].some(
+		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
+	);
+	return wasSilent && landed!.at > decidedAt - PROOF_SECONDS ? EXCUSES.returned : undefined;
+}
+
+/** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
+function isTold(court: Court, { server, key }: Edit, { by, call, at }: Take): boolean {
+	// A taker knows whose lock it took only from the answer of that write.
+	const isHeard =
+		call !== undefined &&
+		call.fault === undefined &&
+		isPrompt(call) &&
+		call.answeredAt! < (by!.endedAt ?? math.huge);
+	// Nor can it tell a server that never had a spill from one that a sweep has cleared away.
+	if (!isHeard || (court.trail.listed.get(server.jobId) ?? math.huge) > at) return true;
+	const isSwept = server.world.servers.some((other) =>
+		hasWarned(other, 0, `crashed server ${server.jobId}`, "may be lost"),
+	);
+	return isSwept || hasWarned(by!, call.at - ASKED_SECONDS, `"${key}"`);
+}
+
+/** Call it at the end of the game, since the warning of a loss may follow the load. */
+export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
+	const { key, server, take, saved, landed, confirmedAt } = edit;
+	if (edit.overwrittenAt !== undefined && edit.terms.kind !== "message")
+		return court.excuse(edit, EXCUSES.overwritten);
+	const isInTail = saved === undefined && confirmedAt === undefined && take !== undefined;
+	const excuse = isInTail ? whyUnread(court, edit, take) : undefined;
+	const had =
+		landed !== undefined
+			? string.format("was in the %s at %.3f", (saved ?? landed).place, (saved ?? landed).at)
+			: "was confirmed";
+	const text = `${describe(edit)} ${had}, and a load on ${load.server.name} lacks it`;
+	if (excuse === undefined) return court.raise({ rule: "kept", at, key, text, server, edit });
+	court.excuse(edit, excuse);
+	if (excuse !== EXCUSES.returned && !court.blind.has(take!.by!) && !isTold(court, edit, take!))
+		court.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });
+}

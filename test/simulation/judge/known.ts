@@ -1,0 +1,77 @@
+import { Court } from "./court";
+import { Alarm } from "./edit";
+
+/** A fault of Baton that is not mended yet. The search counts its alarms, and goes on. */
+export interface KnownFault {
+	readonly name: string;
+	readonly is: (alarm: Alarm, court: Court) => boolean;
+}
+
+/** The age from which a lock that claims a heartbeat may go by it, with the least `lockTtlSeconds` of the games. */
+const STALE_SECONDS = 75;
+const PROOF_SECONDS = 3;
+
+/** The take of a lock whose holder was alive when that write was sent. */
+function takeOfLiving({ rule, edit, server }: Alarm) {
+	const take = rule === "kept" ? edit?.take : undefined;
+	return take?.call !== undefined && take.call.at < (server.endedAt ?? math.huge) ? take : undefined;
+}
+
+/** Each has a scene in `known.spec.ts`, which fails once the fault no longer occurs. */
+export const KNOWN_FAULTS: ReadonlyArray<KnownFault> = [
+	{
+		name: "a running commit parts a drop-in's data from a driver's",
+		is: ({ rule, edit, later, server, at }, { commits }) =>
+			rule === "ahead" &&
+			edit!.terms.isDropIn === true &&
+			later!.terms.isDropIn !== true &&
+			later!.terms.kind !== "message" &&
+			!commits.during(server, at, edit!.at).isEmpty(),
+	},
+	{
+		name: "a message gets ahead of the changes before it",
+		is: ({ rule, later }) => rule === "ahead" && later!.terms.kind === "message",
+	},
+	{
+		name: "a new server in a full MemoryStore waits until a crashed server's locks expire",
+		is: ({ rule, server }, court) => {
+			const beats = court
+				.holdsOf(server)
+				.calls.filter(({ op, key }) => op === "SetAsync" && key === server.jobId);
+			return rule === "waits" && beats[0]?.failure?.find("TotalMemoryOverLimit")[0] !== undefined;
+		},
+	},
+	{
+		name: "a server that closes in a stuck commit drops the edits on top",
+		is: ({ rule, server, at, edit }, court) => {
+			const { closingAt = math.huge, ofStores, freezes } = court.holdsOf(server);
+			const isStuck = [...ofStores, ...freezes].some((hold) => hold.from <= at && hold.until >= (edit?.at ?? 0));
+			return rule === "dropped" && closingAt <= at && isStuck;
+		},
+	},
+	{
+		name: "escrows starve a transaction on their key",
+		is: ({ rule, server, at }, court) =>
+			rule === "dropped" &&
+			court.holdsOf(server).ofStores.some(({ call }) => call.at <= at && court.escrowKeys.has(call.key!)),
+	},
+	{
+		name: "a taking write acts on a proof that has lapsed",
+		is: (alarm) => {
+			const take = takeOfLiving(alarm);
+			return take?.call !== undefined && take.decidedAt - take.call.at > PROOF_SECONDS;
+		},
+	},
+	{
+		name: "an old lock goes by its age although its holder beats again",
+		is: (alarm, court) => {
+			const take = takeOfLiving(alarm);
+			const { ofTails, freezes } = court.holdsOf(alarm.server);
+			return (
+				take !== undefined &&
+				take.age > STALE_SECONDS &&
+				[...ofTails, ...freezes].some(({ from }) => from < take.at && from > take.at - take.age)
+			);
+		},
+	},
+];

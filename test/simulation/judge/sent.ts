@@ -1,0 +1,182 @@
+import { CLOSE_SECONDS } from "../../../kit/cloud/server";
+import { Court } from "./court";
+import { describe, Edit } from "./edit";
+import { Excuse, EXCUSES } from "./excuses";
+import { Hold, putOff, RETRY_SECONDS } from "./holds";
+import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
+
+/** Seconds within which an edit leaves its server, as docs/guarantees.md has them. */
+export const SENT_SECONDS = {
+	usual: 4,
+	alone: 5,
+	slowSave: 6,
+	commit: 7,
+	scannedCommit: 9,
+	size: 14,
+	uncovered: 60,
+	covered: 460,
+};
+/** How the search counts the edits that have come near the long bounds. */
+export const REACHED = {
+	uncovered: "a save after over 50 s without tails",
+	covered: "a save after over 390 s with tails",
+};
+/** A save that is due waits for autosave's tick and a generation, and then takes its own time. */
+const SAVING_SECONDS = 5;
+/** A closing server waits for its leavers, and then saves. */
+const CLOSING_SECONDS = 8;
+/** A server reports the second generation in a row that fails, and saves every minute from then on. */
+const NOTICE_SECONDS = 10;
+/** The backlog holds a bystander's change for so long. */
+export const HELD_SECONDS = 5;
+
+/** When the edit's server has said that it is dropped with its commit. */
+export function droppedAt({ commits }: Court, { server, key, at, landed }: Edit): number | undefined {
+	if (landed !== undefined || commits.during(server, at, at, key).isEmpty()) return undefined;
+	return warnedAt(server, at, `"${key}"`, "edits are dropped");
+}
+
+/** When its server has said that the data are too large for any record. */
+export function tooLargeAt({ server, key, landed }: Edit): number | undefined {
+	return landed === undefined ? warnedAt(server, 0, `"${key}"`, "is larger than a record's") : undefined;
+}
+
+/** The edit's own commits. Each holds it for as long as that commit's calls fail or are slow, and a pause more. */
+function ownCommits(court: Court, { server, key, at }: Edit, beganBy: number): Array<Hold> {
+	const { ofStores, freezes } = court.holdsOf(server);
+	// A commit has many steps, and waits for those before it.
+	const troubles = [...ofStores, ...freezes].map((hold) => ({ ...hold, isSlow: false }));
+	return court.commits.during(server, beganBy, at, key).map(({ from, to }) => {
+		const over = math.min(to, putOff(from + RETRY_SECONDS.record, troubles));
+		return { from, until: over + SENT_SECONDS.usual, excuse: EXCUSES.ownCommit };
+	});
+}
+
+/** Raises an alarm unless `holds` put the deadline off until `doneAt`. Returns the excuses that this has taken. */
+function expectBy(
+	court: Court,
+	edit: Edit,
+	{ deadline, doneAt, what }: { readonly deadline: number; readonly doneAt: number; readonly what: string },
+	holds: () => ReadonlyArray<Hold>,
+): ReadonlySet<Excuse> {
+	const used = new Set<Excuse>();
+	if (doneAt <= deadline) return used;
+	const at = putOff(deadline, holds(), doneAt, ({ excuse }) => used.add(excuse));
+	if (at >= doneAt) {
+		for (const excuse of used) court.excuse(edit, excuse);
+		return used;
+	}
+	const text = string.format("%s is in no %s by %.3f (%.3f)", describe(edit), what, at, doneAt);
+	court.raise({ rule: "sent", at, key: edit.key, text, server: edit.server, edit });
+	return new Set();
+}
+
+/** With tails, the edit is in a generation or a save within seconds. Otherwise its server warns. */
+function judgeTails(court: Court, edit: Edit, endsAt: number): void {
+	const { server, key, at, landed, take } = edit;
+	const holds = court.holdsOf(server);
+	// No tail counts without the lock.
+	const doneAt = math.min(landed?.sentAt ?? endsAt, endsAt, take?.isRelease === false ? take.at : math.huge);
+	if (take !== undefined && take.at <= at) return;
+	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
+		applies ? [{ from: at, until: at + seconds, excuse }] : [];
+	const isAlone = edit.isAlone || (landed === undefined && server.playerCount() <= 1);
+	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
+	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [
+		...within(SENT_SECONDS.alone, EXCUSES.alone, isAlone),
+		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
+		...within(SENT_SECONDS[edit.terms.isDropIn === true ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
+		...within(SENT_SECONDS.size, EXCUSES.size, warnsOf(server, at, doneAt, ["size"])),
+		...ownCommits(court, edit, at),
+		...holds.ofTails,
+		...holds.freezes,
+	]);
+	if (used.isEmpty()) return;
+	const played = holds.playedBetween(at, math.min(doneAt, holds.stoppedAt));
+	if (played <= NOTICE_SECONDS + (isBehind() ? HELD_SECONDS : 0)) return;
+	if (warnsOf(server, at, doneAt, used.has(EXCUSES.ownCommit) ? [...FAILING, "trade"] : FAILING)) return;
+	const text = string.format("%s is in no write for %.1f s, without a warning", describe(edit), played);
+	court.raise({ rule: "told", at: doneAt, key, text, server, edit });
+}
+
+/** The edit is in its record within a period of saves, or its server has found out that the lock is gone. */
+function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
+	const { server, key, at, terms, landed, saved, take } = edit;
+	const holds = court.holdsOf(server);
+	const isCovered = landed !== undefined && landed.place !== "record";
+	const uncovered = SENT_SECONDS.uncovered + (terms.hasTails ? NOTICE_SECONDS : 0);
+	const period = math.min(terms.saveSeconds ?? math.huge, isCovered ? SENT_SECONDS.covered : math.huge);
+	const seconds = terms.hasTails && !isCovered ? math.min(period, uncovered) : (terms.saveSeconds ?? period);
+	const closedBy = math.max(at, holds.closingAt ?? math.huge) + CLOSING_SECONDS;
+	const deadline = math.min(at + (seconds < math.huge ? seconds : uncovered) + SAVING_SECONDS, closedBy);
+	const foundOutAt = take?.isRelease === false ? foundOut(court, edit) : undefined;
+	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
+	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => [
+		// A release waits for a transaction's call, also one whose function has refused.
+		...(deadline === closedBy ? holds.ofStores : []),
+		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.
+		...(terms.kind === "lockless" ? [...holds.ofStores, ...holds.ofLocked(key)] : holds.ofRecord(key)),
+		...ownCommits(court, edit, math.huge),
+		...holds.freezes,
+	]);
+	const isByClock = saved !== undefined && doneAt <= deadline && doneAt < endsAt;
+	if (isByClock && doneAt - at > (isCovered ? 390 : 50)) court.reach(isCovered ? REACHED.covered : REACHED.uncovered);
+	if (landed !== undefined || edit.overwrittenAt !== undefined) return;
+	if (foundOutAt !== undefined) court.excuse(edit, EXCUSES.lostLock);
+	const isOver = foundOutAt !== undefined ? server.alive : endsAt > holds.stoppedAt;
+	if (isOver && !tellsLoss(server, at, key))
+		court.raise({ rule: "told", at: doneAt, key, text: `${describe(edit)} is lost without a word`, server, edit });
+}
+
+/** When a write of the edit's server has first met another's lock. */
+function foundOut(court: Court, { server, key, at, take }: Edit): number | undefined {
+	const since = math.max(at, take!.at);
+	const isAnswer = court
+		.holdsOf(server)
+		.calls.find(
+			(call) =>
+				call.key === key &&
+				call.op === "UpdateAsync" &&
+				call.failure === undefined &&
+				(call.answeredAt ?? 0) >= since,
+		);
+	return isAnswer?.answeredAt;
+}
+
+/** Edits go with their commit only if others have overruled it while its server was in trouble. */
+function judgeDrop(court: Court, edit: Edit, at: number): void {
+	const { server, key } = edit;
+	const { ofStores, freezes } = court.holdsOf(server);
+	const [span] = court.commits.during(server, edit.at, edit.at, key);
+	// Baton keeps room in the quotas for its commits, so only what the game's weather has done counts.
+	const outages = ofStores.filter(
+		({ call }) => call.failure?.find("KeyThrottled")[0] === undefined || call.fault !== undefined,
+	);
+	const isStuck = [...outages, ...freezes].some(({ from, until: to }) => from <= at && to >= span.from);
+	const isCut = (court.holdsOf(server).closingAt ?? math.huge) <= at;
+	const isTaken = span.keys.some((each) => {
+		const take = court.trail.takeOf(server, each);
+		return take?.isRelease === false && take.at <= at;
+	});
+	if (isTaken || (!isCut && isStuck)) return court.excuse(edit, EXCUSES.overruled);
+	const text = `${describe(edit)} is dropped with its commit (${isCut ? "the server closes" : span.cause})`;
+	court.raise({ rule: "dropped", at, key, text, server, edit });
+}
+
+/** Sent: an edit leaves its server in time, whether or not that server ever crashes. */
+export function judgeSent(court: Court, edit: Edit): void {
+	const { server, terms } = edit;
+	if (terms.kind !== "session" && terms.kind !== "lockless") return;
+	const { stoppedAt, closingAt } = court.holdsOf(server);
+	// A server that closes by itself could have gone on trying.
+	const hasClosed = server.tornDown && !server.runner.paused;
+	let endsAt = math.min(hasClosed ? closingAt! + CLOSE_SECONDS + 1 : stoppedAt, edit.overwrittenAt ?? math.huge);
+	const [dropped, tooLarge] = [droppedAt(court, edit), tooLargeAt(edit)];
+	if (tooLarge !== undefined) return court.excuse(edit, EXCUSES.tooLarge);
+	if (dropped !== undefined) {
+		judgeDrop(court, edit, dropped);
+		endsAt = math.min(endsAt, dropped);
+	}
+	if (terms.hasTails) judgeTails(court, edit, math.min(endsAt, stoppedAt));
+	judgeSaves(court, edit, endsAt);
+}

@@ -1,0 +1,233 @@
+import { unpackStored } from "../../../kit/cloud/datastore/json-copy";
+import { StoredVersion } from "../../../kit/cloud/datastore/key-history";
+import { decodeJson } from "../../../kit/cloud/json";
+import { Server } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
+import { World } from "../../../kit/cloud/world";
+import { shapeOf } from "../../../src/record/shape";
+import { withTail } from "../../../src/record/tail";
+import { StoredRecord } from "../../../src/record/types";
+import { RawRecord } from "../../../src/sharing/rawRecord";
+import { decode } from "../../../src/sharing/translate";
+import { StoredTails, TAILS } from "../tailLog";
+import { Edit, Landing, Take } from "./edit";
+
+/** How a game's data tell their own history. Keys are unique among its stores. */
+export interface Reader {
+	readonly stores: ReadonlyArray<string>;
+	/** The edits that these data have, each as often as it was applied. */
+	readonly idsOf: (data: never) => ReadonlyArray<defined>;
+	/** The edit that a waiting message will make. */
+	readonly idOfMessage?: (value: never) => defined | undefined;
+}
+
+/** A restore, erasure or offline edit. It knows of what had landed by `readAt`. */
+export interface Overwrite {
+	readonly server: Server;
+	readonly key: string;
+	readonly readAt: number;
+	readonly from: number;
+	to: number;
+}
+
+interface Stored {
+	readonly version: StoredVersion;
+	readonly record?: StoredRecord;
+	/** Who has written its lock first, and when that server last wrote. */
+	readonly holder?: Server;
+	readonly heldAt: number;
+}
+
+const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
+
+/**
+ * Follows each edit through the cloud: which write stored it where, and which ended its server's lock. Of Baton it uses
+ * only the pure functions that decode stored values.
+ */
+export class Trail {
+	public readonly edits = new Array<Edit>();
+	public readonly overwrites = new Array<Overwrite>();
+	/** When MemoryStore lost everything. */
+	public readonly flushes = new Array<number>();
+	/** By JobId, when each server's first spill has landed: only then can a sweep or a taker find it. */
+	public readonly listed = new Map<string, number>();
+	private readonly ofKey = new Map<string, Array<Edit>>();
+	private readonly stored = new Map<string, Stored>();
+	/** By server and key: the write that has ended that server's last lock. */
+	private readonly takes = new Map<string, Take>();
+	/** By JobId: the edits that only tails can have so far. */
+	private readonly unsaved = new Map<string, Array<Edit>>();
+
+	public constructor(
+		private readonly world: World,
+		private readonly reader: Reader,
+		private readonly onLanded: (edit: Edit) => void,
+	) {
+		const { dataStores } = world;
+		const { memory } = world.services.memory;
+		const [onStored, onKept] = [dataStores.onStored, memory.onStored];
+		dataStores.onStored = (shelf, key, version) => {
+			if (shelf.name === TAILS) this.pushSpill(key, version);
+			else if (reader.stores.includes(shelf.name) && key.sub(1, 2) !== "CK") this.pushRecord(key, version);
+			onStored?.(shelf, key, version);
+		};
+		memory.onStored = (map, jobId, text) => {
+			if (map === TAILS) this.pushTails(jobId, "entry", () => decodeJson(text) as StoredTails);
+			onKept?.(map, jobId, text);
+		};
+		const methods = memory as unknown as { flush: (owner: unknown) => void };
+		const { flush } = methods;
+		methods.flush = (owner) => {
+			this.flushes.push(world.now());
+			flush(owner);
+		};
+	}
+
+	public add(edit: Edit): void {
+		const { key, server, terms } = edit;
+		this.edits.push(edit);
+		listOf(this.ofKey, key).push(edit);
+		if (terms.kind !== "session") return;
+		listOf(this.unsaved, server.jobId).push(edit);
+		if (this.stored.get(key)?.holder !== server) edit.take = this.takeOf(server, key);
+	}
+
+	public editsOf(key: string): ReadonlyArray<Edit> {
+		return this.ofKey.get(key) ?? [];
+	}
+
+	/** The write that has ended a server's last lock of a key. */
+	public takeOf({ name }: Server, key: string): Take | undefined {
+		return this.takes.get(`${name} ${key}`);
+	}
+
+	/** The edits that wait in a record as messages. */
+	public waitingIn(key: string): ReadonlySet<defined> {
+		const { idOfMessage } = this.reader;
+		const raw = this.stored.get(key)?.version.packed.value as RawRecord | undefined;
+		if (idOfMessage === undefined || raw === undefined) return new Set();
+		const values = [
+			...(raw.Meta?.Inbox ?? []).mapFiltered(({ Value, Tx }) =>
+				Tx === undefined ? (Value as defined) : undefined,
+			),
+			...(raw.GlobalUpdates?.[1] ?? []).map((update) => update[update.size() - 1]),
+		];
+		return new Set(values.mapFiltered((value) => idOfMessage(value as never)));
+	}
+
+	private idsOf(data: unknown): ReadonlySet<defined> {
+		const [fine, ids] = pcall(() => this.reader.idsOf(data as never));
+		return new Set(fine ? ids : []);
+	}
+
+	private pushRecord(key: string, version: StoredVersion): void {
+		const now = this.world.now();
+		const before = this.stored.get(key);
+		const record = recordOf(version);
+		const [last, lock] = [before?.record?.Lock, record?.Lock];
+		const isByOther = lock !== undefined && lock.Token === last?.Token && lock.Seq === last.Seq;
+		const by = this.world.servers.find(({ name }) => name === version.writer);
+		const [was, holder] = [before?.holder, lock && (lock.Token === last?.Token ? before!.holder : by)];
+		this.stored.set(key, { version, record, holder, heldAt: isByOther ? before!.heldAt : now });
+		const call = this.landing(key, version.writer);
+		const sentAt = call?.decidedAt ?? now;
+		const [ids, waiting] = [this.idsOf(record?.Data), this.waitingIn(key)];
+		let take: Take | undefined;
+		if (was !== undefined && was !== holder) {
+			const isRelease = by === was && record?.Meta.ReleasedToken !== undefined;
+			take = { at: now, by, isRelease, call, decidedAt: sentAt, age: now - before!.heldAt };
+			this.takes.set(`${was.name} ${key}`, take);
+		}
+		const overwrite = this.overwrites.find(
+			(each) =>
+				each.key === key && each.server.name === call?.server && call.at >= each.from && call.at <= each.to,
+		);
+		for (const edit of this.editsOf(key)) {
+			const isThere = ids.has(edit.id) || waiting.has(edit.id);
+			if (!isThere && overwrite !== undefined && (edit.landed?.at ?? now) >= overwrite.readAt)
+				edit.overwrittenAt ??= overwrite.from;
+			if (edit.saved !== undefined) continue;
+			if (take !== undefined && edit.server === was) edit.take ??= take;
+			if (isThere) edit.saved = this.land(edit, { at: now, place: "record", sentAt });
+		}
+	}
+
+	private pushSpill(jobId: string, { deleted, packed }: StoredVersion): void {
+		if (deleted) return;
+		if (!this.listed.has(jobId)) this.listed.set(jobId, this.world.now());
+		this.pushTails(jobId, "spill", () => unpackStored(packed) as StoredTails);
+	}
+
+	/** A tail has landed with what a taker would make of it at that instant. */
+	private pushTails(jobId: string, place: "entry" | "spill", read: () => StoredTails): void {
+		const edits = this.unsaved.get(jobId)?.filter(({ saved, isLost }) => saved === undefined && isLost !== true);
+		if (edits === undefined) return;
+		this.unsaved.set(jobId, edits);
+		const call = edits.isEmpty() ? undefined : this.landing(jobId, edits[0].server.name);
+		if (call === undefined) return;
+		const { T } = read();
+		const now = this.world.now();
+		const idsOfKey = new Map<string, ReadonlySet<defined>>();
+		for (const edit of edits) {
+			const ids = idsOfKey.get(edit.key) ?? this.idsWithTail(jobId, edit.key, T);
+			idsOfKey.set(edit.key, ids);
+			const isThere = ids.has(edit.id);
+			if (place === "spill") edit.isSpilled = isThere;
+			if (!isThere) continue;
+			if (place === "entry") edit.enteredAt = now;
+			// Its server has the lock again.
+			edit.take = undefined;
+			this.land(edit, { at: now, place, sentAt: call.decidedAt ?? now });
+		}
+	}
+
+	private idsWithTail(jobId: string, key: string, drivers: StoredTails["T"]): ReadonlySet<defined> {
+		const ids = new Set<defined>();
+		const record = this.stored.get(key)?.record;
+		if (record?.Lock?.JobId !== jobId) return ids;
+		for (const [, tails] of drivers) {
+			// A tail goes on from a committed outcome.
+			for (const Data of record.Pending !== undefined ? [record.Data, record.Pending.Data] : [record.Data]) {
+				const base = { ...record, Data };
+				const newest = withTail(base, record.Lock, tails.get(key));
+				if (newest !== base) for (const id of this.idsOf(newest.Data)) ids.add(id);
+			}
+		}
+		return ids;
+	}
+
+	private land(edit: Edit, landing: Landing): Landing {
+		if (edit.landed !== undefined) return landing;
+		edit.landed = landing;
+		edit.isAlone ||= edit.server.playerCount() <= 1;
+		this.onLanded(edit);
+		return landing;
+	}
+
+	/** The write of a server that is being applied. */
+	private landing(key: string, writer: string | undefined): TraceCall | undefined {
+		const { calls } = this.world.trace;
+		const now = this.world.now();
+		for (let index = calls.size() - 1; index >= 0; index--) {
+			const call = calls[index];
+			if (call.appliedAt === now && call.key === key && call.server === writer && call.op !== "GetAsync")
+				return call;
+		}
+		return undefined;
+	}
+}
+
+function listOf<V extends defined>(lists: Map<string, Array<V>>, key: string): Array<V> {
+	const list = lists.get(key) ?? [];
+	lists.set(key, list);
+	return list;
+}
+
+function recordOf({ deleted, packed }: StoredVersion): StoredRecord | undefined {
+	if (deleted) return undefined;
+	const isShared = (packed.value as RawRecord).GlobalUpdates !== undefined;
+	const shape = shapeOf(
+		isShared ? decode(unpackStored(packed), { now: 0, placeId: 0, times: NO_TIMES }) : packed.value,
+	);
+	return shape.kind === "record" ? shape.record : undefined;
+}

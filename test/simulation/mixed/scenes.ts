@@ -1,0 +1,155 @@
+import { Injections } from "../../../kit/chaos/injections";
+import { Fault } from "../../../kit/cloud/faults";
+import { SeededRandom } from "../../../kit/cloud/random";
+import { STORE } from "../fleet/games";
+import { makeWeather } from "../weather";
+import { PETS, Shop } from "./shop";
+import { SIDES, Town } from "./town";
+
+const USERS = [1, 2, 3, 4];
+const EDITS = ["earn", "earn", "purchase", "gift", "gift", "save"] as const;
+const COMMITS = ["trade", "trade", "lock", "escrow"] as const;
+type Click = (typeof EDITS)[number] | (typeof COMMITS)[number] | "mail";
+
+function pick<T extends defined>(random: SeededRandom, list: ReadonlyArray<T>): T {
+	return list[random.integer(0, list.size() - 1)];
+}
+
+function click(shop: Shop, random: SeededRandom, what: Click, users: ReadonlyArray<number>): void {
+	const [user, other] = [pick(random, users), pick(random, USERS)];
+	const [side, otherSide] = [pick(random, SIDES), pick(random, SIDES)];
+	const actions: Record<Click, () => unknown> = {
+		earn: () => shop.earn(user, side),
+		purchase: () => shop.give(user, "coins", user, "pets"),
+		gift: () => shop.give(user, side, other, otherSide),
+		save: () => shop.save(user, side),
+		mail: () => shop.mail(user, other, side),
+		trade: () => shop.trade(user, other, side),
+		lock: () => shop.payByLock(user),
+		escrow: () => shop.payByEscrow(user),
+	};
+	if (shop.server.alive) shop.server.spawn(actions[what]);
+}
+
+/** The players of a server click, at most `pace` seconds apart, until the result is called. Does not yield. */
+function keepClicking(
+	shop: Shop,
+	random: SeededRandom,
+	clicks: ReadonlyArray<Click>,
+	pace: number,
+	users = USERS,
+): () => void {
+	let isOver = false;
+	const again = (): void => {
+		if (isOver || !shop.server.alive) return;
+		click(shop, random, pick(random, clicks), users);
+		shop.server.world.after(random.between(0, pace), again);
+	};
+	again();
+	return () => (isOver = true);
+}
+
+/** The same for so many seconds. Yields. */
+function play(shop: Shop, random: SeededRandom, clicks: ReadonlyArray<Click>, pace: number, seconds: number): void {
+	const stop = keepClicking(shop, random, clicks, pace);
+	shop.server.world.wait(seconds);
+	stop();
+}
+
+/** Yields. */
+function maybeEnd({ server }: Shop, random: SeededRandom): void {
+	if (random.chance(0.4)) server.crash();
+	else if (random.chance(0.7))
+		server.shutdown({ order: pick(random, ["removingFirst", "closeFirst", "closeOnly"] as const) });
+}
+
+/** Everything at once on two servers, in any weather, while players change between them. */
+function rush(town: Town, random: SeededRandom): void {
+	const shops = [town.open(USERS), town.open([])];
+	const seconds = random.between(10, 50);
+	if (random.chance(0.6))
+		makeWeather(town.world, random, seconds, new Injections(town.world, new Set()), {
+			isRich: false,
+			isBulky: false,
+		});
+	const clicks = [...EDITS, ...(random.chance(0.7) ? COMMITS : []), ...(random.chance(0.5) ? ["mail" as const] : [])];
+	const stops = shops.map((shop) => keepClicking(shop, random, clicks, random.between(0.3, 2)));
+	for (const _ of $range(1, 4)) {
+		town.world.wait(seconds / 4);
+		const [user, to] = [pick(random, USERS), pick(random, shops)];
+		if (random.chance(0.6)) for (const shop of shops) if (shop !== to) shop.leave(user);
+		to.join(user);
+	}
+	for (const stop of stops) stop();
+	maybeEnd(shops[0], random);
+}
+
+/** The data stores fail while commits are under way, and the server may end before they are back. */
+function outage(town: Town, random: SeededRandom): void {
+	const shop = town.open(USERS);
+	const clicks = [...EDITS, ...EDITS, ...COMMITS];
+	play(shop, random, clicks, 1, random.between(1, 8));
+	const effect = pick(random, ["failBefore", "failBefore", "loseAnswer", "delay", "hang"] as const);
+	town.world.faults.add({ service: "DataStore", effect, seconds: random.between(3, 12) });
+	play(shop, random, clicks, random.between(0.5, 4), random.between(5, 70));
+	maybeEnd(shop, random);
+}
+
+/** Other servers pay into a large guild by escrow, and one by transactions, while its players give gifts. */
+function largeKey(town: Town, random: SeededRandom): void {
+	town.fillGuild(random.integer(50_000, 400_000));
+	const shop = town.open([1, 2]);
+	const stops = [3, 4, 5, 6].map((user) => keepClicking(town.open([user]), random, ["escrow"], 10, [user]));
+	town.world.wait(random.between(5, 40));
+	stops.push(keepClicking(shop, random, ["lock"], 30, [1]), keepClicking(shop, random, ["gift"], 2, [1, 2]));
+	town.world.wait(random.between(10, 40));
+	for (const stop of stops) stop();
+}
+
+/** A holder cannot save, and loses MemoryStore until it seems dead. Then it beats again, while the taker's writes fail or wait. */
+function seemsDead(town: Town, random: SeededRandom): void {
+	const { world } = town;
+	const [holder, taker] = [town.open([1, 2]), town.open([])];
+	for (const store of [PETS, STORE])
+		world.faults.add({ service: "DataStore", server: holder.server, store, effect: "failBefore" });
+	if (random.chance(0.7)) world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+	world.wait(random.chance(0.4) ? 620 : 15);
+	const stop = keepClicking(holder, random, ["earn", "gift"], 1, [1, 2]);
+	world.wait(random.between(0, 4));
+	holder.server.partition("MemoryStore");
+	world.wait(random.between(6, 14));
+	taker.join(1);
+	const from = world.now() + random.between(0.5, 7);
+	const trouble: Partial<Fault> = random.chance(0.5)
+		? { effect: "failBefore" }
+		: { effect: "delay", seconds: random.between(4, 10) };
+	const over = from + random.between(5, 12);
+	for (const store of [PETS, STORE])
+		world.faults.add({ ...trouble, service: "DataStore", server: taker.server, store, from, until: over } as Fault);
+	world.wait(from - world.now() + random.between(0, 4));
+	holder.server.heal("MemoryStore");
+	world.wait(random.between(15, 50));
+	stop();
+}
+
+/** Long enough for the saves that come by the clock: with tails, without them, and while MemoryStore is down. */
+function longVisit(town: Town, random: SeededRandom): void {
+	const { world } = town;
+	const shop = town.open(USERS.filter((user) => user <= 2));
+	const isDown = random.chance(0.4);
+	if (isDown)
+		world.faults.add({ service: "MemoryStore", effect: "failBefore", from: world.now() + random.between(0, 60) });
+	play(shop, random, ["earn", "purchase", "gift"], 10, isDown ? random.between(150, 250) : random.between(480, 560));
+	if (random.chance(0.3)) world.services.memory.memory.flush();
+	maybeEnd(shop, random);
+}
+
+/** What a mixed game can be about. Each yields until it is played. */
+export const SCENES: ReadonlyArray<readonly [name: string, play: (town: Town, random: SeededRandom) => void]> = [
+	["a rush", rush],
+	["a rush", rush],
+	["an outage", outage],
+	["a large key", largeKey],
+	["a holder that seems dead", seemsDead],
+	["a long visit", longVisit],
+];
