@@ -1,4 +1,6 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { OrdersReport, SeedReport } from "../host/protocol.ts";
 import { textOf } from "../lib/failure.ts";
@@ -9,12 +11,13 @@ import { playOrders, type OrdersOptions } from "../simulate/playOrders.ts";
 import { failureText, failureTextOf, neverReached, searchText } from "../simulate/show.ts";
 import { orderFailureText, ordersText } from "../simulate/showOrders.ts";
 
-const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "differential"];
+const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "differential"];
 
 const USAGE = `npm run simulate                    plays random games on the emulated cloud for 60 s, on every core
 npm run simulate -- --seconds <s>   for so long; --first <n>: from this seed on
 npm run simulate -- --count <n>     so many seeds, or fewer if --seconds are over first
 npm run simulate -- --seed <n>      plays one seed; --trace prints everything that crosses the cloud
+npm run simulate -- --keep <folder> writes the report and the whole trace of each failing seed there
 npm run simulate -- --game <name>   plays only one game of each seed: ${GAMES.join(", ")}
                                     differential, the originals against the drop-in, is played only when named
 npm run simulate -- --fleet         plays servers on ProfileStore, ProfileService and Baton together, then a rollback
@@ -38,6 +41,7 @@ function readArguments() {
 				first: { type: "string", default: "1" },
 				seed: { type: "string" },
 				game: { type: "string" },
+				keep: { type: "string" },
 				fleet: { type: "boolean" },
 				small: { type: "boolean" },
 				depth: { type: "string", default: "2" },
@@ -92,7 +96,7 @@ async function playSmall(
 }
 
 async function main(): Promise<boolean> {
-	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, help, ...orders } = readArguments();
+	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, keep, help, ...orders } = readArguments();
 	if (help === true) {
 		print(USAGE);
 		return true;
@@ -118,8 +122,12 @@ async function main(): Promise<boolean> {
 				reports.push(report);
 				progress(`${reports.length} seeds`);
 				if (report.failure === undefined) return;
-				if (fleet === true) print(failureTextOf("--fleet", report));
-				else print(game === "differential" ? failureTextOf(`--game ${game}`, report) : failureText(report));
+				const flags = fleet === true ? "--fleet" : game === "differential" ? `--game ${game}` : undefined;
+				const text = flags !== undefined ? failureTextOf(flags, report) : failureText(report);
+				print(text);
+				if (keep === undefined) return;
+				mkdirSync(keep, { recursive: true });
+				writeFileSync(join(keep, `seed-${report.seed}.txt`), `${text}\n\nIts whole trace:\n${report.trace}\n`);
 			},
 			onLog: print,
 		}),

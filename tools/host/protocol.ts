@@ -19,6 +19,8 @@ export interface SeedReport {
 	readonly games?: number;
 	/** Of the whole trace of the seed's own game: the same seed, the same hash. */
 	readonly hash?: string;
+	/** That trace, if the game has failed. */
+	readonly trace?: string;
 	readonly counts: Array<{ readonly what: string; readonly times: number }>;
 	/** Real seconds that it took. */
 	readonly seconds: number;

@@ -70,7 +70,9 @@ while true do
 		table.insert(event.counts, { what = count[1], times = count[2] })
 	end
 	if report.failure ~= nil or hostArgument("hash") ~= "" then
-		event.hash = hashOf(report.trace())
+		local trace: string = report.trace()
+		event.hash = hashOf(trace)
+		event.trace = if report.failure ~= nil then trace else nil
 	end
 	if hostArgument("trace") ~= "" then
 		emit({ type = "log", text = report.trace() })

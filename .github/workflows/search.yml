@@ -1,0 +1,39 @@
+name: search
+
+on:
+    workflow_dispatch:
+    schedule:
+        - cron: "43 2 * * *"
+
+permissions:
+    contents: read
+
+jobs:
+    search:
+        name: ${{ matrix.name }}
+        runs-on: ubuntu-latest
+        timeout-minutes: 50
+        strategy:
+            fail-fast: false
+            matrix:
+                include:
+                    - { name: games, flags: "" }
+                    - { name: differential, flags: "--game differential" }
+                    - { name: fleet, flags: "--fleet" }
+        steps:
+            - uses: actions/checkout@v7
+            - uses: actions/setup-node@v7
+              with:
+                  node-version: 24
+                  cache: npm
+            - run: npm ci --no-audit --no-fund
+            # Each run has a million seeds of its own, above those that anybody plays by hand.
+            - run: npm run simulate -- $FLAGS --seconds 1800 --first $((1000000 * (100 + GITHUB_RUN_NUMBER))) --keep build/alarms
+              env:
+                  FLAGS: ${{ matrix.flags }}
+            - uses: actions/upload-artifact@v6
+              if: failure()
+              with:
+                  name: alarms-${{ matrix.name }}
+                  path: build/alarms
+                  retention-days: 90
