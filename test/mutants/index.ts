@@ -1,3 +1,4 @@
+import { builds } from "./builds";
 import { dropIn } from "./dropIn";
 import { edits } from "./edits";
 import { escrow } from "./escrow";
@@ -25,6 +26,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...leaving,
 	...tails,
 	...room,
+	...builds,
 	...messages,
 	...sharing,
 	...edits,

@@ -16,5 +16,7 @@ export interface RuleMutant {
 	readonly name: string;
 	/** Numbers of the rules that this breaks. */
 	readonly rules: ReadonlyArray<string>;
+	/** Why the random search cannot catch it, and only a scripted spec can. */
+	readonly scriptedOnly?: string;
 	readonly breaks: Break;
 }

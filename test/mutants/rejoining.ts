@@ -84,6 +84,7 @@ export const rejoining: ReadonlyArray<RuleMutant> = [
 	{
 		name: "data that the store refuses are tried on for good",
 		rules: ["4.6"],
+		scriptedOnly: "Baton refuses such data itself, unless a backend has stricter rules",
 		breaks: onStores((store) => {
 			replace(store, "UpdateAsync", (update) => (handle, key, transform) => {
 				const [fine, value, info] = pcall(() => update(handle, key, transform));

@@ -1,3 +1,4 @@
+import { Server } from "../../kit/cloud/server";
 import { HashMap, KeyInfo, Platform, Store, TransformReturn } from "../../src/platform/platform";
 import { StoredRecord } from "../../src/record/types";
 import { Break, Load } from "./mutant";
@@ -28,14 +29,13 @@ export function all(...breaks: ReadonlyArray<Break>): Break {
 }
 
 /** Changes the platform of every emulated server as it starts. */
-export function onPlatforms(change: (platform: Writable<Platform>) => void): Break {
+export function onPlatforms(change: (platform: Writable<Platform>, server: Server) => void): Break {
 	return (load) => {
-		const { Server } = load("kit/cloud/server") as typeof import("../../kit/cloud/server");
-		const maker = Server as unknown as { new: (...args: Array<unknown>) => { readonly platform: Platform } };
+		const maker = classOf<{ new: (...args: Array<unknown>) => Server }>(load, "kit/cloud/server", "Server");
 		const make = maker.new;
 		maker.new = (...args) => {
 			const server = make(...args);
-			change(server.platform);
+			change(server.platform, server);
 			return server;
 		};
 	};

@@ -167,6 +167,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a tail that the game refuses keeps the player out",
 		rules: ["T4.4"],
+		scriptedOnly: "no game has a check that refuses its own data",
 		breaks: (load) => {
 			const gate = classOf<{ problemOf: (record: unknown) => string | undefined }>(
 				load,
@@ -285,6 +286,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a copy of an older release is kept out of the entry",
 		rules: ["T1.6"],
+		scriptedOnly: "no game runs an earlier release",
 		breaks: (load) => replace(classOf<Tails>(load, "src/tails/tails", "Tails"), "stepAside", () => () => {}),
 	},
 	{
@@ -298,6 +300,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a tail that the game refuses is dropped at once",
 		rules: ["T4.4"],
+		scriptedOnly: "no game has a check that refuses its own data",
 		breaks: (load) => {
 			const module = load("src/tails/spill") as Writable<typeof import("../../src/tails/spill")>;
 			module.noteRefusal = () => ok(undefined);

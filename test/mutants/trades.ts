@@ -22,6 +22,7 @@ export const trades: ReadonlyArray<RuleMutant> = [
 	{
 		name: "misuse of trade is answered and not thrown",
 		rules: ["5.1"],
+		scriptedOnly: "no game misuses the API",
 		breaks: throwsNothing("src/transaction/trade", "trade"),
 	},
 	{
@@ -80,6 +81,7 @@ export const trades: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a trade whose journal is lost is dropped without a word of an operator",
 		rules: ["5.8"],
+		scriptedOnly: "only an operator removes a journal that is needed",
 		breaks: (load) => {
 			const pointers = new Map<string, string>();
 			seesRecord((record, { key }) => {

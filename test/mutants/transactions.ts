@@ -8,6 +8,7 @@ export const transactions: ReadonlyArray<RuleMutant> = [
 	{
 		name: "misuse of transaction is answered and not thrown",
 		rules: ["6.1"],
+		scriptedOnly: "no game misuses the API",
 		breaks: throwsNothing("src/transaction/transaction", "transaction"),
 	},
 	{
@@ -80,6 +81,7 @@ export const transactions: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a server of version 0.1 may apply a shared commit without its ids",
 		rules: ["6.9"],
+		scriptedOnly: "no game runs an earlier release",
 		breaks: writesRecord((wanted) => {
 			const { Pending, Meta } = wanted;
 			return Pending?.Shared === undefined

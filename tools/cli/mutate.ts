@@ -6,18 +6,22 @@ import { note, print, step } from "../lib/report.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
 import { makeSpecPlace, moduleOf, sourceOf } from "../lib/testPlace.ts";
 import { readArguments } from "../lib/usage.ts";
+import { huntBuilds, type Hunts, isCoreRule } from "../mutate/huntBuilds.ts";
 import { huntFile, type Judged } from "../mutate/huntFile.ts";
-import { huntRules, isCaught, readRuleMutants } from "../mutate/huntRules.ts";
-import { isLeft, ruleLine, summary, survivorTable } from "../mutate/show.ts";
+import { huntRules, isCaught, readRuleMutants, type RuleMutant } from "../mutate/huntRules.ts";
+import { buildLine, isLeft, ruleLine, summary, survivorTable } from "../mutate/show.ts";
 
 const USAGE = `npm run mutate                breaks each numbered rule of the protocol, and fails where no spec notices
 npm run mutate -- 4.3 5 T2    only these rules
 npm run mutate -- <words>     breaks each file of src/ whose path holds one of the words, in many small ways, and shows
                               what no spec notices; --thorough lets every spec run that comes by a fault
 npm run mutate -- --changed   the files that differ from the last commit but one; --changed=main: from another
-npm run mutate -- --search    hunts with the random search alone`;
+npm run mutate -- --search    plays the broken builds of locks, tails and commits against the random search alone, each up
+                              to its first alarm or 300 seeds (--seeds <n>), and goes on where its last run has stopped;
+                              with rules or words, it hunts those`;
 
-const SEEDS = 100;
+/** The most seeds for a broken build, and for each small fault of a file. */
+const SEEDS = { build: 300, file: 100 };
 
 /** Specs of the emulated cloud do not run the package; the search's own seeds and orders take too long. */
 const NOT_HUNTING = /^test\/specs\/(cloud|simulation|orders)\//;
@@ -27,9 +31,9 @@ const { values, positionals } = readArguments(USAGE, args, {
 	changed: { type: "string" },
 	thorough: { type: "boolean" },
 	search: { type: "boolean" },
+	seeds: { type: "string" },
 });
 const isRule = (word: string): boolean => /^(T\da?|[SEX]\d\d?|\d\d?)(\.\d+)?$/.test(word);
-const seeds = values.search === true ? SEEDS : undefined;
 const workers = availableParallelism();
 
 /** The spec modules, by their source files. */
@@ -37,14 +41,51 @@ function specFiles(): Array<string> {
 	return filesBelow("test/specs", ".spec.ts").filter((file) => !NOT_HUNTING.test(file));
 }
 
-/** Answers whether every mutant was caught. */
-async function breakRules(numbers: ReadonlyArray<string>): Promise<boolean> {
+/** Throws unless `--seeds` is a count. */
+function seedsOr(usual: number): number {
+	const seeds = Number(values.seeds ?? usual);
+	if (!Number.isInteger(seeds) || seeds < 1) throw new StepFailure("--seeds takes a whole number above 0.");
+	return seeds;
+}
+
+/** The mutants of these rules; all without any. */
+async function mutantsOf(numbers: ReadonlyArray<string>): Promise<ReadonlyArray<RuleMutant>> {
 	const mutants = (await readRuleMutants()).filter(
 		({ rules }) =>
 			numbers.length === 0 ||
 			rules.some((rule) => numbers.some((number) => rule === number || rule.startsWith(`${number}.`))),
 	);
 	if (mutants.length === 0) throw new StepFailure(`The protocol has no rule ${numbers.join(" or ")}.`);
+	return mutants;
+}
+
+/** Answers whether the search has caught every build that it can. Those that only a spec can catch are played if named. */
+async function breakBuilds(numbers: ReadonlyArray<string>): Promise<boolean> {
+	const seeds = seedsOr(SEEDS.build);
+	const isNamed = numbers.length > 0;
+	const mutants = (await mutantsOf(numbers)).filter(({ rules }) => isNamed || rules.some(isCoreRule));
+	const hunted = mutants.filter(({ scriptedOnly }) => isNamed || scriptedOnly === undefined);
+	const place = await makeSpecPlace();
+	const caughtIn = (hunts: Hunts): number =>
+		hunted.filter(({ name }) => hunts[name]?.alarm !== undefined && hunts[name].isFalse !== true).length;
+	const hunts = await step("hunt", (progress) =>
+		huntBuilds(hunted, {
+			place,
+			workers,
+			seeds,
+			file: fromRoot("build", "broken-builds.json"),
+			onProgress: (sofar) => progress(`${caughtIn(sofar)}/${hunted.length}`),
+		}),
+	);
+	for (const mutant of mutants) print(buildLine(mutant, hunts[mutant.name]));
+	const caught = caughtIn(hunts);
+	print(`${caught} caught, ${hunted.length - caught} not, ${mutants.length - hunted.length} left to specs`);
+	return hunted.every(({ name, scriptedOnly }) => scriptedOnly !== undefined || hunts[name]?.isFalse === false);
+}
+
+/** Answers whether every mutant was caught. */
+async function breakRules(numbers: ReadonlyArray<string>): Promise<boolean> {
+	const mutants = await mutantsOf(numbers);
 	const place = await makeSpecPlace();
 	const specs = specFiles().map((file) => ({ path: moduleOf(file), text: readFileSync(fromRoot(file), "utf8") }));
 	const verdicts = await step("hunt", (progress) => {
@@ -53,7 +94,6 @@ async function breakRules(numbers: ReadonlyArray<string>): Promise<boolean> {
 			place,
 			specs,
 			workers,
-			seeds,
 			onJudged: () => progress(`${(done += 1)}/${mutants.length}`),
 		});
 	});
@@ -78,6 +118,7 @@ async function breakFiles(words: ReadonlyArray<string>): Promise<void> {
 	if (files.length === 0) throw new StepFailure("No file of src/ is meant: name one, or a part of its path.");
 	const place = await makeSpecPlace();
 	const specs = specFiles().map(moduleOf);
+	const seeds = values.search === true ? seedsOr(SEEDS.file) : undefined;
 	const judged: Array<Judged> = [];
 	for (const file of files) {
 		const text = readFileSync(fromRoot(file), "utf8");
@@ -95,7 +136,7 @@ async function breakFiles(words: ReadonlyArray<string>): Promise<void> {
 try {
 	const files = positionals.filter((word) => !isRule(word));
 	if (files.length > 0 || values.changed !== undefined) await breakFiles(files);
-	else if (!(await breakRules(positionals)) && seeds === undefined) process.exitCode = 1;
+	else if (!(await (values.search === true ? breakBuilds : breakRules)(positionals))) process.exitCode = 1;
 } catch (error) {
 	note(textOf(error));
 	process.exitCode = 1;

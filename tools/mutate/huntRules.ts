@@ -8,6 +8,8 @@ export interface RuleMutant {
 	readonly name: string;
 	/** The numbers of the protocol's rules that it breaks. */
 	readonly rules: ReadonlyArray<string>;
+	/** Why the random search cannot catch it. */
+	readonly scriptedOnly?: string;
 }
 
 export interface RuleVerdict {
@@ -19,7 +21,7 @@ export interface RuleVerdict {
 	readonly seconds: number;
 }
 
-/** Whether a spec or seed failed that passes without the mutant. */
+/** Whether a spec failed that passes without the mutant. */
 export function isCaught({ caught, problem }: RuleVerdict): boolean {
 	return caught !== undefined && problem === undefined;
 }
@@ -46,8 +48,8 @@ export function linesOn(rules: ReadonlyArray<string>, text: string): number {
 /** What fails without any mutant, of all that caught one. */
 async function falseCatches(ground: Ground, catches: ReadonlyArray<Catch>): Promise<Set<Catch>> {
 	const wrong = new Set<Catch>();
-	const queue: Array<Job & { readonly by: Catch }> = catches.map((by) =>
-		by.kind === "spec" ? { by, specs: [{ path: by.path, names: [by.name] }] } : { by, specs: [], seeds: by.seed },
+	const queue = catches.flatMap((by): Array<Job & { readonly by: Catch }> =>
+		by.kind === "spec" ? [{ by, specs: [{ path: by.path, names: [by.name] }] }] : [],
 	);
 	await playJobs(
 		ground,
@@ -65,21 +67,17 @@ export interface SpecText {
 	readonly text: string;
 }
 
-/**
- * Lets the specs loose on each mutant: first those that name its rules, then all others. With `seeds`, so many seeds of
- * the random search take their place.
- */
+/** Lets the specs loose on each mutant: first those that name its rules, then all others. */
 export async function huntRules(
 	mutants: ReadonlyArray<RuleMutant>,
 	options: {
 		readonly place: string;
 		readonly specs: ReadonlyArray<SpecText>;
 		readonly workers: number;
-		readonly seeds?: number;
 		readonly onJudged?: (verdict: RuleVerdict) => void;
 	},
 ): Promise<Array<RuleVerdict>> {
-	const { place, specs, workers, seeds } = options;
+	const { place, specs, workers } = options;
 	const ground: Ground = { place, variants: [], workers };
 	const queue = [...mutants];
 	const verdicts: Array<RuleVerdict> = [];
@@ -88,7 +86,7 @@ export async function huntRules(
 		if (mutant === undefined) return undefined;
 		const ranked = specs.map(({ path, text }) => ({ path, lines: linesOn(mutant.rules, text) }));
 		ranked.sort((a, b) => b.lines - a.lines);
-		return { mutant, rule: mutant.name, specs: seeds === undefined ? ranked : [], seeds };
+		return { mutant, rule: mutant.name, specs: ranked };
 	};
 	await playJobs(ground, next, ({ mutant }, { caught, seconds }) => {
 		const isBroken = caught?.kind === "spec" && caught.name === BEFORE_SPECS;

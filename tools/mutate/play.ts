@@ -17,8 +17,9 @@ export interface Job {
 	readonly specs: ReadonlyArray<SpecChoice>;
 	/** Seconds after which no further spec begins. A failure ends nothing then: this is a look at the specs themselves. */
 	readonly surveySeconds?: number;
-	/** How many seeds of the random search follow. */
+	/** The seeds of the random search that follow: up to this one, and from `firstSeed` or 1. */
 	readonly seeds?: number;
+	readonly firstSeed?: number;
 	/** Real seconds that a spec or seed may take; one that a fault makes endless counts as failed. Default: 60. */
 	readonly limitSeconds?: number;
 }
@@ -59,11 +60,11 @@ export interface Played {
 	readonly seconds: number;
 }
 
-function textOf({ variant, rule, specs, surveySeconds, seeds }: Job, { variants }: Ground): string {
+function textOf({ variant, rule, specs, surveySeconds, seeds, firstSeed }: Job, { variants }: Ground): string {
 	// The place is the first, and each variant one more.
 	const place = variant === undefined ? 1 : variant + 2;
 	const module = variant === undefined ? "" : variants[variant]!.path;
-	const first = [place, module, rule ?? "", surveySeconds ?? "", seeds ?? 0];
+	const first = [place, module, rule ?? "", surveySeconds ?? "", seeds ?? 0, firstSeed ?? 1];
 	return [first, ...specs.map(({ path, names = [] }) => [path, ...names])].map((line) => line.join("\t")).join("\n");
 }
 

@@ -1,6 +1,7 @@
 import Table from "cli-table3";
+import type { Hunt } from "./huntBuilds.ts";
 import type { Judged } from "./huntFile.ts";
-import { isCaught, type RuleVerdict } from "./huntRules.ts";
+import { isCaught, type RuleMutant, type RuleVerdict } from "./huntRules.ts";
 
 const LEFT_OUT = "(left out)";
 
@@ -52,8 +53,19 @@ export function ruleLine(verdict: RuleVerdict, sourceOf: (path: string) => strin
 	const { mutant, caught, problem } = verdict;
 	const sign = isCaught(verdict) ? "✔" : "✖";
 	let end = "SURVIVED";
-	if (caught?.kind === "seed") end = `seed ${caught.seed} of the random search`;
-	else if (caught !== undefined) end = `${sourceOf(caught.path).replace("test/specs/", "")}: ${caught.name}`;
+	if (caught?.kind === "spec") end = `${sourceOf(caught.path).replace("test/specs/", "")}: ${caught.name}`;
 	if (problem !== undefined) end += ` (${problem})`;
 	return `${sign} ${mutant.rules.join(", ").padEnd(8)} ${mutant.name}\n    ${end}`;
+}
+
+/** What the random search has made of a broken build, on two lines. */
+export function buildLine({ name, rules, scriptedOnly }: RuleMutant, hunt: Hunt | undefined): string {
+	const { seeds = 0, alarm, isFalse } = hunt ?? {};
+	const title = `${rules.join(", ").padEnd(8)} ${name}`;
+	if (alarm === undefined && scriptedOnly !== undefined)
+		return `-      ${title}\n       only by a spec: ${scriptedOnly}`;
+	if (alarm === undefined) return `✖      ${title}\n       SURVIVED ${seeds} seeds`;
+	const told = short(alarm.split("\n").slice(0, 2).join(" "), 140);
+	if (isFalse === true) return `✖      ${title}\n       it fails without the mutant, too, or does not load: ${told}`;
+	return `✔ ${String(seeds).padStart(4)} ${title}\n       ${told}`;
 }

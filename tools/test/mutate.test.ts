@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { generate } from "../mutate/generate.ts";
 import { Catches, chooseSpecs, huntFile } from "../mutate/huntFile.ts";
+import { huntBuilds, type Hunts } from "../mutate/huntBuilds.ts";
 import { huntRules, isCaught, linesOn, readRuleMutants } from "../mutate/huntRules.ts";
 import { survivorTable } from "../mutate/show.ts";
 import { describing, withPlace } from "./fixture.ts";
@@ -116,4 +117,34 @@ end }`,
 	assert.match(odd!.problem ?? "", /the mutant does not work/);
 	const [nothing] = await hunt("wrong.spec", "harmless");
 	assert.match(nothing!.problem ?? "", /fails without the mutant/);
+});
+
+test("a broken build is played up to its first alarm, and a second run goes on where the first has stopped", async () => {
+	const sources = {
+		"faults.luau": "return {}",
+		"test/mutants.luau": `return { breakRule = function(name, load) load("faults").seed = tonumber(name) end }`,
+		"test/simulation/runSeed.luau": `local faults = require(script.Parent.Parent.Parent.faults)
+return { playSeed = function(seed) return { failure = if seed == faults.seed or seed == 40 then "alarm" else nil } end }`,
+	};
+	const mutants = ["3", "30", "none"].map((name) => ({ name, rules: [] }));
+	await withPlace(
+		sources,
+		async (place) => {
+			const seen = new Set<number>();
+			const onProgress = (hunts: Hunts): unknown => seen.add(hunts["30"]?.seeds ?? 0);
+			const hunt = (seeds: number) =>
+				huntBuilds(mutants, { place, workers: 1, seeds, file: `${place}.json`, onProgress });
+			assert.deepEqual(await hunt(10), {
+				3: { seeds: 3, alarm: "alarm", isFalse: false },
+				30: { seeds: 10 },
+				none: { seeds: 10 },
+			});
+			seen.clear();
+			const hunts = await hunt(50);
+			assert.deepEqual([...seen], [30]);
+			assert.deepEqual(hunts["30"], { seeds: 30, alarm: "alarm", isFalse: false });
+			assert.deepEqual(hunts["none"], { seeds: 40, alarm: "alarm", isFalse: true });
+		},
+		"Baton",
+	);
 });

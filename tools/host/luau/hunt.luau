@@ -39,7 +39,7 @@ end
 
 local function play(job)
 	local lines = string.split(job, "\n")
-	local variant, changed, rule, seconds, seeds = table.unpack(string.split(lines[1], "\t"))
+	local variant, changed, rule, seconds, seeds, firstSeed = table.unpack(string.split(lines[1], "\t"))
 	local began = os.clock()
 	local limit = tonumber(seconds)
 	local hasFailed = false
@@ -99,7 +99,7 @@ local function play(job)
 		end
 	end
 
-	for seed = 1, tonumber(seeds) do
+	for seed = tonumber(firstSeed), tonumber(seeds) do
 		emit({ type = "playingSeed", seed = seed })
 		local success, report = pcall(runner.load(`{SOURCES}test/simulation/runSeed`).playSeed, seed)
 		local failure = if success then report.failure else threads.describe(report)
