@@ -18,6 +18,8 @@ interface Known {
 	endedAt: number;
 	/** `UpdatedTime` of the newest version that the server has seen. */
 	newest: number;
+	/** Whether it has seen one since it last knew the key to be missing. */
+	exists?: boolean;
 	/** The last version that a read has shown to be replaced. */
 	outdated?: string;
 }
@@ -50,18 +52,25 @@ export class CachedKeys {
 		const { count } = known;
 		return (version, busySeconds = 0) => {
 			const time = version?.UpdatedTime ?? known.newest;
+			const isOlder = version !== undefined ? time < known.newest : known.exists === true;
+			if (version !== undefined) known.exists = true;
 			known.open -= 1;
 			known.endedAt = this.clock();
 			known.newest = math.max(known.newest, time);
 			if (followsAnother || known.count > count) return true;
 			// Others' calls on this server fill the cache too. Only the answer can give that away.
-			return known.endedAt - began - busySeconds < LOCAL_SECONDS || time < known.newest;
+			return known.endedAt - began - busySeconds < LOCAL_SECONDS || isOlder;
 		};
 	}
 
 	/** A read has just found another version than this one. */
 	public noteOutdated(key: string, version: string | undefined): void {
 		this.keys.get(key)!.outdated = version;
+	}
+
+	/** The key was just removed, or a read without the cache has found nothing. */
+	public noteMissing(key: string): void {
+		this.keys.get(key)!.exists = false;
 	}
 
 	public isOutdated(key: string, { Version }: KeyInfo): boolean {

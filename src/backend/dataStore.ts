@@ -129,6 +129,7 @@ class DataStoreBackend implements Backend {
 			return undefined;
 		});
 		ended();
+		if (removed.success) this.cached.noteMissing(key);
 		return removed;
 	}
 
@@ -173,6 +174,7 @@ class DataStoreBackend implements Backend {
 			return { value, info };
 		});
 		ended(read.success ? read.value.info : undefined);
+		if (fresh && read.success && read.value.info === undefined) this.cached.noteMissing(call.key);
 		return read;
 	}
 

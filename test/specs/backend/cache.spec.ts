@@ -207,6 +207,28 @@ export = () => {
 			same(world.store("Bank").get("k"), 3, "what is left");
 		}));
 
+	it("rule 0.4: so is a missing key that the server has written since its removal", () =>
+		withBank({ updateBase: "older" }, (bank, _, server) => {
+			bank.remove!("k").unwrap();
+			server.task.wait(10);
+			bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
+			server.task.wait(10);
+			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
+		}));
+
+	it("rule 0.4: a key that the server has removed, or has found missing, needs no read", () =>
+		withBank({}, (bank, world, server) => {
+			const removals = [() => bank.remove!("k"), () => [world.store("Bank").remove("k"), bank.read("k", true)]];
+			for (const remove of removals) {
+				bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
+				remove();
+				server.task.wait(10);
+				const since = world.now();
+				bank.update("k", withdraw).unwrap();
+				same(world.trace.count({ op: "GetAsync", since }), 0, "the reads");
+			}
+		}));
+
 	it("rule 0.4: a trade that meets the version before its own prepare leaves no pointer without a journal", () =>
 		playWith({ switches: { updateBase: "older", updateCache: "off" } }, (host, world) => {
 			const [a, b] = [host.join(7).profile, host.join(8).profile];
