@@ -178,6 +178,8 @@ export class Tails {
 	 * if it gave up: after 1.2 s, 5 s for the spill, longer while the place is slow, and at once while generations fail.
 	 */
 	public writeAhead(needsNew: boolean, slot?: TailSlot): boolean {
+		// A generation that is too large leaves nothing in doubt, and the save that is to mend it must not take an older one.
+		if (this.failures >= MOST_FAILURES) return false;
 		const { clock } = this.platform;
 		const began = clock();
 		const wanted = needsNew ? this.round.number + 1 : 0;

@@ -312,6 +312,16 @@ export = () => {
 			});
 		});
 
+		it("T3.3: that save has the large change, also if an earlier generation had a small one", () => {
+			withTown(3, (town, world) => {
+				town.build(4, 10);
+				town.beat();
+				town.build(5, 700000);
+				world.wait(10);
+				expect(town.crashed().wealth()).to.equal("5");
+			});
+		});
+
 		it("large migrated data are saved as loaded, and never make a tail", () => {
 			simulate({}, (world) => {
 				world.store(STORE).set(KEY, recordWith({ coins: 1, building: string.rep("b", 100000) }));
