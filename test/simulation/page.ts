@@ -4,6 +4,7 @@ import { sameData } from "../../src/util/sameData";
 import { beatsBetween, cannotTell, landingNow } from "./beats";
 import type { Book } from "./book";
 import { Holdings } from "./holdings";
+import { Holds } from "./judge/holds";
 import { hasWarned } from "./judge/warnings";
 import { KEPT } from "./keptLetters";
 import { Fence, refusedPrepares } from "./latePrepares";
@@ -338,7 +339,20 @@ export class Page {
 			silence = math.max(silence, at - latest);
 			latest = at;
 		}
-		if (silence > SILENT_SECONDS) return book.count("taken from a living server that had been silent");
+		if (silence > SILENT_SECONDS) {
+			// Rule 3.1: a server that reaches the data store withdraws its presence in time.
+			const { flushes } = book.edits.trail;
+			const { ofStores, freezes } = new Holds(holder, flushes);
+			const since = from - SILENT_SECONDS;
+			if (
+				[...ofStores, ...freezes].some((hold) => hold.until >= since) ||
+				holder.runner.paused ||
+				flushes.some((at) => at >= since) ||
+				isStale
+			)
+				return book.count("taken from a living server that had been silent");
+			return this.broken(`${holder.name} was silent, and has not withdrawn its presence although it could`);
+		}
 		// By the seed only a stale lock goes by age, where its taker cannot tell presence.
 		if (isStale && cannotTell(book.world, version.writer, holder.jobId)) {
 			return book.count("taken by age from a living server while presence failed");

@@ -2,16 +2,22 @@ import { Court } from "./court";
 import { describe, Edit } from "./edit";
 import { EXCUSES } from "./excuses";
 import { RETRY_SECONDS } from "./holds";
-import { droppedAt, HELD_SECONDS, tooLargeAt } from "./sent";
+import { droppedAt, HELD_SECONDS, NOTICE_SECONDS, tooLargeAt } from "./sent";
 import { FAILING, warnsOf } from "./warnings";
 
 /** A timer may wake this much early. */
 const MOMENT_SECONDS = 0.05;
 
+/** How an edit has landed. A mark stands in for a save. */
+function wayOf({ terms, landed }: Edit): string {
+	if (terms.kind === "message") return "message";
+	return landed!.place === "record" || landed!.place === "mark" ? "save" : "generation";
+}
+
 /** Whether the guarantees let `later` be stored without `edit`. */
 function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	const { server, key, at, take } = edit;
-	const { place, at: storedAt } = later.landed!;
+	const { at: storedAt } = later.landed!;
 	// Those losses are judged by themselves.
 	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(edit) !== undefined) return true;
 	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
@@ -24,11 +30,15 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 		court.excuse(edit, EXCUSES.ownCommit);
 		return true;
 	}
-	if (place !== "record" || later.terms.kind === "message") return false;
-	const { ofTails, freezes } = court.holdsOf(server);
+	if (wayOf(later) !== "save") return false;
+	const { ofTails, freezes, stoppedAt } = court.holdsOf(server);
 	const since = at - (RETRY_SECONDS.throttled - RETRY_SECONDS.tails);
 	const isFailing = [...ofTails, ...freezes].some((hold) => hold.from <= storedAt && hold.until >= since);
-	if (!warnsOf(server, at, storedAt, isFailing ? FAILING : ["size"])) return false;
+	// A mark waits for no failing spill, and so may come before the warning of the second failure.
+	const toldBy = storedAt + (later.landed!.place === "mark" ? NOTICE_SECONDS : 0);
+	const isMended =
+		isFailing && later.landed!.place === "mark" && math.min(edit.landed?.at ?? math.huge, stoppedAt) <= toldBy;
+	if (!isMended && !warnsOf(server, at, toldBy, isFailing ? FAILING : ["size"])) return false;
 	court.excuse(edit, EXCUSES.savedAhead);
 	return true;
 }
@@ -44,7 +54,7 @@ export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 		const edit = edits[index];
 		const { terms, landed, server, key } = edit;
 		if (!terms.hasTails) continue;
-		for (const way of terms.kind === "session" ? ["tail", "record", "message"] : []) {
+		for (const way of terms.kind === "session" ? ["generation", "save", "message"] : []) {
 			const later = first.get(way);
 			if (later === undefined || later.landed!.at >= (landed?.at ?? math.huge) || isAllowed(court, edit, later))
 				continue;
@@ -53,7 +63,7 @@ export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 			court.raise({ rule: "ahead", at, key, text, server, edit, later });
 		}
 		if (landed === undefined) continue;
-		const way = terms.kind === "message" ? "message" : landed.place === "record" ? "record" : "tail";
+		const way = wayOf(edit);
 		if (landed.at <= (first.get(way)?.landed?.at ?? math.huge)) first.set(way, edit);
 	}
 }

@@ -14,7 +14,7 @@ export interface Terms {
 /** A write that has stored an edit. */
 export interface Landing {
 	readonly at: number;
-	readonly place: "record" | "entry" | "spill";
+	readonly place: "record" | "entry" | "spill" | "mark";
 	/** When the write left its server with its value: the last run of its transform. */
 	readonly sentAt: number;
 }
@@ -45,9 +45,14 @@ export interface Edit {
 	/** Its first landing anywhere, and its first in the record. */
 	landed?: Landing;
 	saved?: Landing;
-	/** When it last landed in the entry, and whether the spill has it now. */
+	/** When it last landed in the entry, and which places have it now. */
 	enteredAt?: number;
+	isEntered?: boolean;
 	isSpilled?: boolean;
+	/** The first answered write of tails that had it, or else the last one. */
+	carrier?: TraceCall;
+	/** When its own server took it out of the last place that had it, before the record had it. */
+	erasedAt?: number;
 	/** Set once the record is no longer locked by its server. */
 	take?: Take;
 	/** When a call has told that it is stored. */

@@ -20,6 +20,7 @@ export const EXCUSES = {
 		name: "a failed heartbeat or generation: 4 or 5 s after it, 16 s if throttled",
 		line: "Tails are tried again",
 	},
+	slowTails: { name: "a save behind slow tails: 14 s more", line: "up to 14 s while they are slow" },
 	saves: { name: "a failed save: 35 s after it", line: "Saves are retried at least every 35 s" },
 	locked: { name: "a lockless key that others hold: 35 s after a try", line: "or while others hold their key" },
 	frozen: { name: "a frozen server: 4 s after it resumes", line: "A server freezes" },

@@ -6,7 +6,7 @@ import { Court } from "./court";
 import { Alarm, describe, Edit, Terms } from "./edit";
 import { Excuse } from "./excuses";
 import { Holds } from "./holds";
-import { checkLoad, judgeLoss, Load, Loss } from "./kept";
+import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
 import { KNOWN_FAULTS } from "./known";
 import { judgeSent } from "./sent";
 import { Reader, Trail } from "./trail";
@@ -100,6 +100,7 @@ export class Judge implements Court {
 				this,
 				edits.filter((edit) => edit.server === server),
 			);
+		for (const edit of edits) judgeErased(this, edit);
 		for (const loss of this.losses) judgeLoss(this, loss);
 		verdicts.count(JUDGED, edits.size());
 		for (const [{ name }, excused] of this.excused) verdicts.count(EXCUSED + name, excused.size());

@@ -44,6 +44,25 @@ export function checkLoad(court: Court, load: Load): Array<Loss> {
 	});
 }
 
+/** Kept at every instant, so also without a crash: a server's tails have an edit until its record does. */
+export function judgeErased(court: Court, edit: Edit): void {
+	const { key, server, erasedAt: at } = edit;
+	// An erasure takes the tail out first.
+	if (
+		at === undefined ||
+		court.trail.overwrites.some((each) => each.key === key && each.from <= at && each.to >= edit.at)
+	)
+		return;
+	court.raise({
+		rule: "kept",
+		at,
+		key,
+		server,
+		edit,
+		text: `${describe(edit)} has left the tails, and is not saved`,
+	});
+}
+
 /** Why the taker could not have read the tail with this edit. */
 function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	const { server, landed, enteredAt = math.huge, isSpilled } = edit;

@@ -13,7 +13,7 @@ const PROOF_SECONDS = 3;
 
 /** The take of a lock whose holder was alive when that write was sent. */
 function takeOfLiving({ rule, edit, server }: Alarm) {
-	const take = rule === "kept" ? edit?.take : undefined;
+	const take = rule === "kept" && edit?.erasedAt === undefined ? edit?.take : undefined;
 	return take?.call !== undefined && take.call.at < (server.endedAt ?? math.huge) ? take : undefined;
 }
 

@@ -23,10 +23,12 @@ export const REACHED = {
 };
 /** A save that is due waits for autosave's tick and a generation, and then takes its own time. */
 const SAVING_SECONDS = 5;
+/** Rule T3.3: the most that slow tails hold up a save. */
+const WRITE_AHEAD_SECONDS = 14;
 /** A closing server waits for its leavers, and then saves. */
 const CLOSING_SECONDS = 8;
 /** A server reports the second generation in a row that fails, and saves every minute from then on. */
-const NOTICE_SECONDS = 10;
+export const NOTICE_SECONDS = 10;
 /** The backlog holds a bystander's change for so long. */
 export const HELD_SECONDS = 5;
 
@@ -112,6 +114,9 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const foundOutAt = take?.isRelease === false ? foundOut(court, edit) : undefined;
 	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
 	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => [
+		...(holds.ofTails.some((hold) => hold.from <= deadline && hold.until >= at)
+			? [{ from: at, until: deadline + WRITE_AHEAD_SECONDS, excuse: EXCUSES.slowTails }]
+			: []),
 		// A release waits for a transaction's call, also one whose function has refused.
 		...(deadline === closedBy ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.

@@ -11,6 +11,7 @@ import { RawRecord } from "../../../src/sharing/rawRecord";
 import { decode } from "../../../src/sharing/translate";
 import { StoredTails, TAILS } from "../tailLog";
 import { Edit, Landing, Take } from "./edit";
+import { isPrompt } from "./holds";
 
 /** How a game's data tell their own history. Keys are unique among its stores. */
 export interface Reader {
@@ -79,6 +80,7 @@ export class Trail {
 		const { flush } = methods;
 		methods.flush = (owner) => {
 			this.flushes.push(world.now());
+			for (const edit of this.edits) edit.isEntered = false;
 			flush(owner);
 		};
 	}
@@ -172,13 +174,24 @@ export class Trail {
 			const ids = idsOfKey.get(edit.key) ?? this.idsWithTail(jobId, edit.key, T);
 			idsOfKey.set(edit.key, ids);
 			const isThere = ids.has(edit.id);
-			if (place === "spill") edit.isSpilled = isThere;
+			const wasKept = edit.isEntered === true || edit.isSpilled === true;
+			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
+			if (wasKept && edit.isEntered !== true && edit.isSpilled !== true && edit.take === undefined)
+				this.erase(edit);
 			if (!isThere) continue;
+			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
 			if (place === "entry") edit.enteredAt = now;
 			// Its server has the lock again.
 			edit.take = undefined;
-			this.land(edit, { at: now, place, sentAt: call.decidedAt ?? now });
+			const isMark = [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
+			this.land(edit, { at: now, place: isMark ? "mark" : place, sentAt: call.decidedAt ?? now });
 		}
+	}
+
+	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
+	private erase(edit: Edit): void {
+		if (isAnswered(edit.carrier!)) edit.erasedAt ??= this.world.now();
+		else edit.landed = undefined;
 	}
 
 	private idsWithTail(jobId: string, key: string, drivers: StoredTails["T"]): ReadonlySet<defined> {
@@ -215,6 +228,11 @@ export class Trail {
 		}
 		return undefined;
 	}
+}
+
+/** Whether its server has heard in time that it is stored. */
+function isAnswered(call: TraceCall): boolean {
+	return call.answeredAt !== undefined && isPrompt(call);
 }
 
 function listOf<V extends defined>(lists: Map<string, Array<V>>, key: string): Array<V> {

@@ -49,5 +49,6 @@ export function warnsOf(server: Server, from: number, to: number, causes: Readon
 /** Whether a server has said that changes of this key are lost, or may be. */
 export function tellsLoss(server: Server, since: number, key: string): boolean {
 	const says = (name: string): boolean => LOSSES.some((part) => hasWarned(server, since, name, part));
-	return says(`"${key}"`) || says(`${key} (`);
+	// A closing server lists its keys without quotes.
+	return ['"', " (", ",", "."].some((after) => says(key + after));
 }

@@ -135,7 +135,7 @@ export = () => {
 			});
 		});
 
-		it("generations that fail for over 10 s need their warning, and a save within 75 s", () => {
+		it("generations that fail for over 10 s need their warning, and a save within 75 s and 14 more for slow tails", () => {
 			const failing = (warns: boolean, seconds: number, stage: Stage): void => {
 				stage.edit();
 				if (warns) stage.warn("entry");
@@ -143,7 +143,7 @@ export = () => {
 				stage.save(A, [1]);
 			};
 			draws(true, false, "without a warning", (warns, stage) => failing(warns, 12, stage));
-			draws(74, 76, "is in no save by", (seconds, stage) => failing(true, seconds, stage));
+			draws(88, 90, "is in no save by", (seconds, stage) => failing(true, seconds, stage));
 		});
 
 		it("slow generations that work must have the edit soon", () => {
@@ -255,12 +255,12 @@ export = () => {
 			}
 		});
 
-		it("a later generation without the edit excuses nothing", () => {
-			draws([1], [], "was in the entry at", (log, stage) => {
+		it("no later generation lacks an edit that is not saved, although nobody loads it", () => {
+			draws(true, false, "has left the tails", (isSaved, stage) => {
 				stage.edit();
 				stage.generation(A, [1]);
-				stage.generation(A, []);
-				stage.load(A, log);
+				if (isSaved) stage.save(A, [1]);
+				stage.generation(B, []);
 			});
 		});
 

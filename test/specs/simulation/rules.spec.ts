@@ -124,12 +124,17 @@ export = () => {
 			);
 		});
 
-		it("not one of a server that is silent for 10 s, or is gone", () => {
+		it("not one of a server that is frozen for 10 s, or is gone, but one that could have withdrawn its presence", () => {
 			const take = (desk: Desk): void => desk.write(desk.record(desk.lock("b", { Turn: 2 }, desk.s2)), desk.s2);
+			breaks("has not withdrawn its presence", flagged, (desk) => {
+				desk.world.wait(11);
+				take(desk);
+			});
 			breaks(
 				"the record was removed",
 				(desk) => {
 					flagged(desk);
+					desk.s1.pause();
 					desk.world.wait(11);
 					take(desk);
 				},
