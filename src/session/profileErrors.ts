@@ -116,13 +116,12 @@ export function releasedWithout(name: ProfileName, state: SessionState): string 
 }
 
 /**
- * What is warned where a session that was `before` has ended as `state`; undefined if it has lost no play against anybody's
- * will. An erasure and a restore are meant to drop it, and a mark has handed it on.
+ * What is warned where a session with changes has ended as `state`; undefined if it has lost no play against anybody's will.
+ * An erasure and a restore are meant to drop it.
  */
-export function endedUnsaved(name: ProfileName, before: SessionState, state: SessionState): string | undefined {
+export function endedUnsaved(name: ProfileName, state: SessionState): string | undefined {
 	if (state.kind !== "lost" || state.why.changes === "stored") return undefined;
 	if (state.reason === "gone" || state.reason === "restored") return undefined;
-	if (before.kind === "leaving" && before.isMarked === true) return undefined;
 	return signed(
 		`the session of ${named(name)} is over, and its last changes are not known to be saved. ` +
 			`Check the data of this player. Cause: ${state.why.message}`,

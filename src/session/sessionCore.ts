@@ -233,10 +233,10 @@ export class SessionCore<T extends object>
 
 	public end(event: SessionEvent): void {
 		const lost = event.kind === "lost" ? event.why : undefined;
-		const before = this.state;
 		this.turnTo(event);
 		// The player may be gone, and the last warning may have said that nothing is lost.
-		const loss = this.writes.hasChanges() ? endedUnsaved(this.name, before, this.state) : undefined;
+		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
+		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) this.context.store.platform.warn(loss);
 		this.writes.tail.leave(event.kind === "lost" && event.reason === "gone");
 		this.writes.unsaved.supersede();

@@ -18,7 +18,7 @@ export interface LockHost {
 	readonly live: Pick<LiveData<object>, "stable" | "isStable" | "awaitStable">;
 	readonly writes: Pick<
 		Writer<object>,
-		"ledger" | "queue" | "unsaved" | "tail" | "partOf" | "isFlaggedWrongly" | "lastLook"
+		"ledger" | "queue" | "unsaved" | "tail" | "partOf" | "isFlaggedWrongly" | "lastLook" | "handedOn"
 	>;
 	dispatch(event: SessionEvent): void;
 }
@@ -67,7 +67,10 @@ export class SessionLock {
 		// A mark is final, so it is made only if MemoryStore can hold its whole tail.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
 			this.host.dispatch({ kind: "mark" });
-		return this.host.state !== state;
+		if (this.host.state === state) return false;
+		// A generation that is answered much later may come after the lock was taken.
+		if (writes.tail.isWritten()) writes.handedOn = live.stable;
+		return true;
 	}
 
 	/** Marks the lock if its release fails or hangs. Yields. Returns whether other servers can read the mark. */
@@ -80,6 +83,10 @@ export class SessionLock {
 		const { lastLook } = host.writes;
 		lastLook.hurry();
 		host.changes.until(() => !lastLook.isPending() || host.state.kind !== "leaving");
-		return host.context.handoff?.reachesMemory() === true && this.mark() && host.writes.tail.writeMark();
+		if (host.context.handoff?.reachesMemory() !== true || !this.mark()) return false;
+		const marked = host.live.stable;
+		if (!host.writes.tail.writeMark()) return false;
+		host.writes.handedOn = marked;
+		return true;
 	}
 }

@@ -32,6 +32,11 @@ export class TailLink {
 		return this.joined?.tails.covers(this.joined.slot) === true;
 	}
 
+	/** Whether an answered generation has the session's stable data. */
+	public isWritten(): boolean {
+		return this.joined?.slot.isAhead() === false;
+	}
+
 	/** Yields as `Tails.writeAhead`. Returns which data may go to the record: those of now, or of the last generation. */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {
 		if (this.joined === undefined) return "current";

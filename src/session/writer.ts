@@ -5,6 +5,7 @@ import { DataPart, Kept, Lost, saving, WriteDecision } from "../record/write";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { WRITE_SECONDS } from "../util/retry";
+import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { Autosaved } from "./autosave";
 import { backlogOf } from "./backlog";
@@ -71,6 +72,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly tail: TailLink;
 	public readonly traffic: KeyTraffic;
 	public readonly lastLook: LastLook;
+	/** Data that the next holder is known to get: by a mark, or because its record has shown them. */
+	public handedOn?: object;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
@@ -291,6 +294,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		if (kept.keep !== "lost")
 			return { kind: "failed", error: unresolvedTransaction(this.host.name.store, this.host.name.key) };
 		const { state } = this.host;
+		if (sameData(kept.record?.Data, this.live.stable)) this.handedOn = this.live.stable;
 		const isPassedOn = releases && (kept.why === "taken" || kept.why === "unlocked");
 		// The mark has invited the other server, and a release that was slow or held back comes after it.
 		const isGivenUp = isPassedOn && state.kind === "leaving" && state.isMarked === true;

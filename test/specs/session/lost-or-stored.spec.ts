@@ -11,7 +11,7 @@ import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, holds, same } from "../assertions";
-import { Coins, Game, KEY, play } from "../game";
+import { Coins, Game, KEY, play, playWith } from "../game";
 
 /** Two players of one server, the first with 5 unsaved coins, and another server; both have proved that they beat. */
 function twoServers(lobby: Game, onLost: (changes: LostChanges | undefined) => void) {
@@ -75,6 +75,50 @@ export = () => {
 			});
 		});
 	}
+
+	/** The player leaves with 50 unsaved coins while `trouble` lasts, and must find `coins` on another server. */
+	function warningsAfterHop(coins: number, trouble: (lobby: Game, till: number) => void, comesBack = false): number {
+		let warnings = 0;
+		playWith({ seed: 3, profile: "live" }, (lobby, world) => {
+			const elsewhere = new Game(world).attach();
+			const { player, profile } = lobby.join();
+			world.wait(25);
+			const till = world.now() + 40;
+			trouble(lobby, till);
+			lobby.set(profile, 50);
+			lobby.server.leave(player);
+			const there = elsewhere.joinUntilIn();
+			same(there.profile.data.coins, coins, "coins");
+			if (comesBack) {
+				elsewhere.earn(there.profile, 1);
+				elsewhere.save(there.profile);
+				world.wait(till - world.now());
+				elsewhere.server.leave(there.player);
+				same(lobby.joinUntilIn().profile.data.coins, coins + 1, "coins after the return");
+			}
+			world.wait(120);
+			warnings = lobby.warned("not known to be saved");
+		});
+		return warnings;
+	}
+
+	it("no loss is told of a player who has hopped by a mark, and is back before the release is answered", () => {
+		const trouble = (lobby: Game, till: number) => lobby.fault({ effect: "failBefore", key: KEY, until: till });
+		same(warningsAfterHop(50, trouble, true), 0, "warnings");
+	});
+
+	it("no loss is told of a release without an answer whose data the next server's record shows", () => {
+		const trouble = (lobby: Game) => lobby.fault({ effect: "loseAnswer", key: KEY, count: 1 });
+		same(warningsAfterHop(50, trouble), 0, "warnings");
+	});
+
+	it("a loss is told if the mark has never reached MemoryStore", () => {
+		const trouble = (lobby: Game, till: number) => {
+			lobby.fault({ effect: "failBefore", key: KEY, until: till });
+			lobby.world.faults.add({ service: "MemoryStore", server: lobby.server, effect: "hang", until: till });
+		};
+		same(warningsAfterHop(0, trouble), 1, "warnings");
+	});
 
 	it("the single write of a transaction that landed unanswered: the changes are called stored", () => {
 		const heard = heardAfter(50, (profile) =>
