@@ -26,9 +26,9 @@ export function withPostedSince(updates: GlobalUpdates, seen: GlobalUpdates, sto
 		const known = versions.get(id);
 		return (id as number) > seen[0] || (typeIs(version, "number") && typeIs(known, "number") && version > known);
 	});
-	if (posted.isEmpty()) return updates;
 	const others = updates[1].filter(([id]) => !posted.some((each) => each[0] === id));
 	const list = [...others, ...posted].sort((a, b) => (a[0] as number) < (b[0] as number));
+	// No id is used twice: another view would take that update for one that it has seen.
 	return [math.max(updates[0], stored[0]), list];
 }
 

@@ -518,6 +518,21 @@ export = () => {
 				}));
 		}
 
+		it("keeps what was posted between two overwrites of one view with ClearGlobalUpdates", () =>
+			play(({ server }) => {
+				const store = server.run(() => createService(server.platform).GetProfileStore("Old", template()));
+				const listed = server.run(() => {
+					store.GlobalUpdateProfileAsync("a", (all) => all.AddActiveUpdate({ Type: "old" }));
+					const view = store.ViewProfileAsync("a")!;
+					view.ClearGlobalUpdates();
+					view.OverwriteAsync();
+					store.GlobalUpdateProfileAsync("a", (all) => all.AddActiveUpdate({ Type: "gift" }));
+					view.OverwriteAsync();
+					return store.ViewProfileAsync("a")!.GlobalUpdates.GetActiveUpdates();
+				});
+				same(listed.map(([, data]) => data.Type).join(), "gift", "the updates");
+			}));
+
 		it("sends a message once whose answer is lost", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", key: "a", effect: "loseAnswer", count: 1 });
