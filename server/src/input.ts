@@ -21,7 +21,7 @@ function readBytes(path: string): Buffer {
 			if (more === 0) return bytes.subarray(0, size);
 			size += more;
 		}
-		throw new Error(`it has over ${MAX_FILE_MB} MB`);
+		throw new Error(`it has over ${MAX_FILE_MB} MB; split it`);
 	} finally {
 		closeSync(file);
 	}

@@ -182,6 +182,38 @@ test("a column of amounts with units is sent only as the texts that were asked f
 	assert.throws(() => read("--value-column", "coins", "--as-text", "gems"), /not "gems"/);
 });
 
+test("a cell that can only be the thousands of the value before it is refused", () => {
+	for (const cell of ["2,000", "-12,050.5"])
+		assert.throws(
+			() => valuesOf(`user id,coins,note / 7,${cell}`),
+			/row 2: .* one number or two cells.*quotes/,
+			cell,
+		);
+	assert.deepEqual(valuesOf('user id,coins,code / 7,2,"007" / 8,3,0 / 9,4,0.5'), [2, 3, 4]);
+});
+
+test("a placeholder does not turn amounts with units into texts", () => {
+	for (const cell of ["-", "?", "none", "None", "TBD"]) {
+		const lines = `user id,coins / 7,${cell} / 8,500 coins`;
+		assert.throws(() => valuesOf(lines), /row 3: .*"500 coins".*--as-text "coins"/, cell);
+		assert.deepEqual(valuesOf(lines, ["coins"], ["coins"]), [cell, "500 coins"]);
+	}
+	assert.deepEqual(valuesOf("user id,coins / 7,none"), ["none"]);
+});
+
+test("a refused list names its cure", () => {
+	for (const [lines, cure] of [
+		["user id,Coins owed / 7,5", /The headings are "user id", "Coins owed"/],
+		["user id,coins,coins / 7,5,6", /Rename one/],
+		["user id,coins / 7,", /Fill it, or delete the row/],
+		["user id,coins / 7,=A1", /Write the value/],
+		["user id,coins / 7,007", /--as-text/],
+		["user id,coins / 7,5 / 8,six", /one type.*--as-text/],
+		["user id,coins / 7,5 / Total,5", /correct or delete the row/],
+	] as const)
+		assert.throws(() => valuesOf(lines), cure, lines);
+});
+
 test("a number is sent as long as it is exact", () => {
 	assert.deepEqual(valuesOf("user id,coins / 7,2000000000000000 / 8,-9007199254740991"), [2e15, 1 - 2 ** 53]);
 	assert.throws(() => valuesOf("user id,coins / 7,9007199254740993"), /row 2: .*above 9007199254740991/);
@@ -225,7 +257,7 @@ test("a pipe is read only up to the limit", { skip: process.platform === "win32"
 	};
 	assert.equal(
 		through("(yes 1234567890 | head -c 300000000 && echo all was read >&2)"),
-		" cannot be read: it has over 10 MB\n",
+		" cannot be read: it has over 10 MB; split it\n",
 	);
 	assert.match(through("(yes 1234567890 | head -n 20000; echo Ann)"), /^: row 20001: "Ann" is no user id/);
 });

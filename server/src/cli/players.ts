@@ -38,7 +38,7 @@ function whoIn({ cells }: Line, index: number, takesKeys: boolean): Player["who"
 	}
 	if (cell === "") throw new Error(`"${cells.join()}" names no player; fill in or delete the row`);
 	if (takesKeys && !cell.includes("\ufffd")) return cell;
-	throw new Error(`"${cell}" is no ${takesKeys ? "key in UTF-8" : "user id"}`);
+	throw new Error(`"${cell}" is no ${takesKeys ? "key in UTF-8" : "user id"}; correct or delete the row`);
 }
 
 function playersIn(

@@ -4,6 +4,8 @@ import { isOfKeys, type Layout, nameOf, otherHeading } from "./layout.js";
 
 /** Two cells that may be one number with a separator of thousands, or with a decimal comma. */
 const SPLIT_NUMBER = /^-?\d{1,3},\d+(\.\d+)?$/;
+/** Such as 2,000: no spreadsheet writes a number of its own as 000. */
+const SPLIT_THOUSANDS = /,0\d\d(\.|$)/;
 
 /** Makes sure that each cell stands below its own heading. */
 export class Table {
@@ -53,7 +55,14 @@ export class Table {
 			);
 		}
 		if (line.width < headings) this.shortRow ??= row;
-		const number = this.valuesAt.map(splitAt).find((each) => each !== undefined);
+		const numbers = this.valuesAt.flatMap((at) => splitAt(at) ?? []);
+		const thousands = numbers.find((each) => SPLIT_THOUSANDS.test(each));
+		if (thousands !== undefined) {
+			throw new Error(
+				`"${thousands}" may be one number or two cells. Write numbers as 2000, or put the second cell in quotes`,
+			);
+		}
+		const [number] = numbers;
 		if (number !== undefined) this.split ??= { row, number };
 	}
 

@@ -1,6 +1,7 @@
 import { encodeArguments } from "../desk/arguments.js";
 import type { Line } from "./csv.js";
 import { nameOf, OF_AMOUNTS } from "./layout.js";
+import { shortened } from "./terminal.js";
 import { readJson } from "./values.js";
 
 /** The largest message, in bytes. */
@@ -16,6 +17,8 @@ const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i
 const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(\P{Nd}*)$/u;
 /** What may stand before an amount. Other words make a name, such as "Sword 2". */
 const BEFORE_AMOUNT = /^(x|r|usd?|eur|gbp|rbx|about|approx|ca)?$/;
+/** What people write where there is no amount. */
+const PLACEHOLDER = /^([-–—?]+|none|tbd)$/i;
 
 /** Such as "500 coins", "x5" or "Robux: 80". */
 function isAmountWithUnit(cell: string): boolean {
@@ -25,7 +28,7 @@ function isAmountWithUnit(cell: string): boolean {
 }
 
 function textOf(cell: string): string {
-	if (cell === "") throw new Error("is empty");
+	if (cell === "") throw new Error("is empty. Fill it, or delete the row");
 	if (cell.includes("\ufffd")) throw new Error("is not in UTF-8");
 	if (Buffer.byteLength(cell) > MAX_BYTES) throw new Error(`has over ${MAX_BYTES} bytes`);
 	return cell;
@@ -40,9 +43,10 @@ function valueOf(cell: string): unknown {
 	}
 	if (FORMATTED_NUMBER.test(cell))
 		throw new Error(
-			`has "${cell}", which can be misread. Write a number without separators or signs of currency, as 1500 or 1.5`,
+			`has "${cell}", which can be misread. Write a number without separators or signs of currency, as 1500 or 1.5, or send texts with --as-text`,
 		);
-	if (SPREADSHEET_ERROR.test(cell)) throw new Error(`has "${cell}", a formula or a missing value`);
+	if (SPREADSHEET_ERROR.test(cell))
+		throw new Error(`has "${cell}", a formula or a missing value. Write the value, or delete the row`);
 	// Spreadsheets write these in capitals.
 	if (/^(true|false)$/i.test(cell)) return cell.toLowerCase() === "true";
 	if (!/^[[{]/.test(cell)) return cell;
@@ -56,6 +60,7 @@ function valueOf(cell: string): unknown {
 export class ValueColumn {
 	public readonly index: number;
 	private hasOnlyUnits = true;
+	private firstWithUnit?: { readonly row: number; readonly cell: string };
 	private first?: { readonly row: number; readonly value: unknown };
 
 	/** Throws unless exactly one of the `headings` is `name`. With `isText`, each cell is a text as it stands. */
@@ -66,8 +71,14 @@ export class ValueColumn {
 	) {
 		const names = headings.map(nameOf);
 		this.index = names.indexOf(nameOf(name));
-		if (this.index < 0) throw new Error(`no column has the heading "${name}"`);
-		if (names.lastIndexOf(nameOf(name)) !== this.index) throw new Error(`two columns have the heading "${name}"`);
+		if (this.index < 0) {
+			const known = headings.map((heading) => `"${heading}"`).join(", ");
+			const cure =
+				known === "" ? "Write headings above the first row" : `The headings are ${shortened(known, 300)}`;
+			throw new Error(`no column has the heading "${name}". ${cure}`);
+		}
+		if (names.lastIndexOf(nameOf(name)) !== this.index)
+			throw new Error(`two columns have the heading "${name}". Rename one`);
 	}
 
 	/** The value of a row. Throws if that is in doubt. */
@@ -76,11 +87,12 @@ export class ValueColumn {
 			const cell = textOf(cells[this.index] ?? "");
 			if (this.isText) return cell;
 			const value = valueOf(cell);
-			this.hasOnlyUnits &&= typeof value === "string" && isAmountWithUnit(value);
+			if (typeof value === "string" && isAmountWithUnit(value)) this.firstWithUnit ??= { row, cell };
+			else this.hasOnlyUnits &&= PLACEHOLDER.test(cell);
 			const first = (this.first ??= { row, value });
 			if (typeof value === typeof first.value) return value;
 			throw new Error(
-				`has ${JSON.stringify(value)}, but in row ${first.row} a value of another type, ${JSON.stringify(first.value)}`,
+				`has ${JSON.stringify(value)}, but in row ${first.row} a value of another type, ${JSON.stringify(first.value)}. Give all cells one type, or send texts with --as-text`,
 			);
 		} catch (error) {
 			throw new Error(`column "${this.name}" ${(error as Error).message}`);
@@ -89,10 +101,10 @@ export class ValueColumn {
 
 	/** Call it after the last row. Throws if the column as a whole is in doubt. */
 	public finish(): void {
-		if (this.first === undefined || !this.hasOnlyUnits) return;
-		const { row, value } = this.first;
+		if (this.firstWithUnit === undefined || !this.hasOnlyUnits) return;
+		const { row, cell } = this.firstWithUnit;
 		throw new Error(
-			`row ${row}: column "${this.name}" has "${String(value)}", and only such amounts with units. Leave only the numbers, or add --as-text "${this.name}" to send texts`,
+			`row ${row}: column "${this.name}" has "${cell}", and only such amounts with units. Leave only the numbers, or add --as-text "${this.name}" to send texts`,
 		);
 	}
 }
