@@ -125,7 +125,12 @@ export async function chaos(args: Array<string>): Promise<number> {
 		console.log(CHAOS_USAGE);
 		return 0;
 	}
+	const [, second] = positionals;
+	if (second !== undefined)
+		throw new StepFailure(`Name one project. To play a second beside it, write --compare ${second}`);
 	const only = numberOf("seed", values.seed);
+	if (only !== undefined && (values.games ?? values.first) !== undefined)
+		throw new StepFailure(`--seed plays one game. For several, write --first ${only} with --games, and no --seed`);
 	const first = only ?? numberOf("first", values.first) ?? 1;
 	const games = only === undefined ? numberOf("games", values.games) : 1;
 	const seconds = numberOf("seconds", values.seconds) ?? 60;

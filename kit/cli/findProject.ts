@@ -8,7 +8,9 @@ export function findProject(folder: string, named?: string, command = "test"): s
 		const path = resolve(folder, named);
 		const project = existsSync(path) && statSync(path).isDirectory() ? join(path, "default.project.json") : path;
 		if (existsSync(project)) return project;
-		throw new StepFailure(`There is no Rojo project ${project}.`);
+		throw new StepFailure(
+			`There is no Rojo project ${project}. Name a project file, or a folder with default.project.json.`,
+		);
 	}
 	const usual = join(folder, "default.project.json");
 	if (existsSync(usual)) return usual;

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sourceLineOf } from "../../kit/cli/alignLines.js";
+import { chaos } from "../../kit/cli/chaos.js";
+import { findProject } from "../../kit/cli/findProject.js";
 import { Changes } from "../../kit/cli/watch.js";
 import type { SpecRun } from "../../kit/host/runSpecs.js";
 import { assignedGlobals } from "../../kit/host/scriptGlobals.js";
@@ -72,4 +74,14 @@ type Alias = number
 function greet() count = 1 top = nil top.field = 2 end
 local function own() for index = 1, 2 do a, b = index == 1, 2 end end`;
 	assert.deepEqual(assignedGlobals(source).sort(), ["a", "b", "count", "greet"]);
+});
+
+void test("chaos refuses arguments that it would ignore", async () => {
+	await assert.rejects(chaos(["before", "after"]), /--compare after/);
+	for (const flag of ["--games", "--first"])
+		await assert.rejects(chaos(["gone", "--seed", "1", flag, "4"]), /--seed plays one game/);
+});
+
+void test("a project that is missing names its cure", () => {
+	assert.throws(() => findProject(process.cwd(), "gone"), /Name a project file, or a folder with/);
 });
