@@ -29,6 +29,8 @@ const ESCROW_WARNING =
 
 /** Seconds after its call in which a game's changes are in a save for certain: the quickest read of a record in Studio. */
 const LATE_SECONDS = 0.075;
+/** Less than any frame. */
+const POLL_SECONDS = 0.001;
 /** Seconds that a save waits for listeners that yield. The originals commonly read `Data` after as long. */
 const LISTENER_SECONDS = 0.2;
 /** The same for a trade, which must not begin on half of what they write. */
@@ -178,7 +180,8 @@ export class Session implements Scanned {
 
 	/** Yields until an ended session has begun its release. */
 	public awaitReleasing(): void {
-		while (this.phase === "ended") this.context.library.platform.task.wait();
+		// Not `wait()`: on a platform without frames that takes no time, and the late changes' time would never be over.
+		while (this.phase === "ended") this.context.library.platform.task.wait(POLL_SECONDS);
 	}
 
 	/** Yields until an ended session's release is stored, `seconds` at most. Returns false if it is not. */

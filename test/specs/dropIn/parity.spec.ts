@@ -53,6 +53,16 @@ export = () => {
 			}
 		}
 
+		it("is waited for by a rejoin in the same instant, also on a platform without frames", () => {
+			simulate({ switches: { frames: false } }, (world) => {
+				const lobby = new Lobby(world);
+				const profile = lobby.start();
+				profile.Data.coins = 5;
+				lobby.server.spawn(() => profile.EndSession());
+				same(lobby.start().Data.coins, 5, "coins");
+			});
+		});
+
 		it("is stored if the store is slow", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
