@@ -358,6 +358,7 @@ export class Lobby {
 
 	private lost(session: Session, cause: BatonError): void {
 		const { key, profile } = session;
+		this.rules.book.edits.toldLost(this.server, key);
 		if (session.wentOn === true) this.rules.book.count("adopted profile lost its lock");
 		const token = tokenOf(profile);
 		const record = this.rules.book.page(key).record;

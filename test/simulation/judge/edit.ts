@@ -25,6 +25,7 @@ export interface Take {
 	readonly by?: Server;
 	/** The holder has given it back itself. */
 	readonly isRelease: boolean;
+	readonly isOverwrite: boolean;
 	readonly call?: TraceCall;
 	/** When its transform last ran. */
 	readonly decidedAt: number;
@@ -59,6 +60,8 @@ export interface Edit {
 	confirmedAt?: number;
 	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */
 	overwrittenAt?: number;
+	/** Its game has heard that its lock is lost. */
+	isTold?: boolean;
 	/** A load has lacked it, and that is judged. */
 	isLost?: boolean;
 }

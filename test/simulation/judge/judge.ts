@@ -66,6 +66,12 @@ export class Judge implements Court {
 		}
 	}
 
+	/** A profile's `onLockLost` has told the game. */
+	public toldLost(server: Server, key: string): void {
+		for (const edit of this.trail.editsOf(key))
+			if (edit.server === server && edit.take !== undefined) edit.isTold = true;
+	}
+
 	public loaded(load: Load): void {
 		for (const loss of checkLoad(this, load)) this.losses.push(loss);
 	}

@@ -129,7 +129,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	if (landed !== undefined || edit.overwrittenAt !== undefined) return;
 	if (foundOutAt !== undefined) court.excuse(edit, EXCUSES.lostLock);
 	const isOver = foundOutAt !== undefined ? server.alive : endsAt > holds.stoppedAt;
-	if (isOver && !tellsLoss(server, at, key))
+	if (isOver && edit.isTold !== true && !tellsLoss(server, at, key))
 		court.raise({ rule: "told", at: doneAt, key, text: `${describe(edit)} is lost without a word`, server, edit });
 }
 
@@ -182,6 +182,7 @@ export function judgeSent(court: Court, edit: Edit): void {
 		judgeDrop(court, edit, dropped);
 		endsAt = math.min(endsAt, dropped);
 	}
-	if (terms.hasTails) judgeTails(court, edit, math.min(endsAt, stoppedAt));
+	if (terms.hasTails)
+		judgeTails(court, edit, math.min(endsAt, stoppedAt - (hasClosed ? server.world.switches.teardownSeconds : 0)));
 	judgeSaves(court, edit, endsAt);
 }

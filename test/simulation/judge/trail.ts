@@ -39,6 +39,7 @@ interface Stored {
 	readonly heldAt: number;
 }
 
+const NOTICE_SECONDS = 5;
 const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 
 /**
@@ -92,6 +93,8 @@ export class Trail {
 		if (terms.kind !== "session") return;
 		listOf(this.unsaved, server.jobId).push(edit);
 		if (this.stored.get(key)?.holder !== server) edit.take = this.takeOf(server, key);
+		// A session may hear of an overwrite a moment late.
+		if (edit.take?.isOverwrite === true && edit.at - edit.take.at < NOTICE_SECONDS) edit.overwrittenAt = edit.at;
 	}
 
 	public editsOf(key: string): ReadonlyArray<Edit> {
@@ -134,16 +137,24 @@ export class Trail {
 		const call = this.landing(key, version.writer);
 		const sentAt = call?.decidedAt ?? now;
 		const [ids, waiting] = [this.idsOf(record?.Data), this.waitingIn(key)];
-		let take: Take | undefined;
-		if (was !== undefined && was !== holder) {
-			const isRelease = by === was && record?.Meta.ReleasedToken !== undefined;
-			take = { at: now, by, isRelease, call, decidedAt: sentAt, age: now - before!.heldAt };
-			this.takes.set(`${was.name} ${key}`, take);
-		}
 		const overwrite = this.overwrites.find(
 			(each) =>
 				each.key === key && each.server.name === call?.server && call.at >= each.from && call.at <= each.to,
 		);
+		let take: Take | undefined;
+		if (was !== undefined && was !== holder) {
+			const isRelease = by === was && record?.Meta.ReleasedToken !== undefined;
+			take = {
+				at: now,
+				by,
+				isRelease,
+				isOverwrite: overwrite !== undefined,
+				call,
+				decidedAt: sentAt,
+				age: now - before!.heldAt,
+			};
+			this.takes.set(`${was.name} ${key}`, take);
+		}
 		for (const edit of this.editsOf(key)) {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
 			if (!isThere && overwrite !== undefined && (edit.landed?.at ?? now) >= overwrite.readAt)

@@ -35,6 +35,8 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		"the write that takes a frozen server's lock lands late, after that server has marked the lock",
 	],
 	["main", [39010200], "after the loss of the map, a frozen server's expired lock gets 5 s (rule 3.2)"],
+	["main", [59000084], "a closed server's calls are refused before it is torn down"],
+	["everyday", [59000475], "an edit is made between an erasure and its session's end"],
 	["main", [54000791], "a flush that only ever gets the version before the newest waits for as long as that lasts"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
