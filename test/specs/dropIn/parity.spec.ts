@@ -1,4 +1,5 @@
 import { FaultEffect } from "../../../kit/cloud/faults";
+import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
@@ -194,17 +195,20 @@ export = () => {
 				same(`${early} ${saved(lobby).coins}`, "1 2", "the stored coins");
 			}));
 
-		it("is tried at once by a Save, also while earlier ones fail", () =>
+		it("needs no further write once the try after an overtaken one has stored it", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
-				const outage = world.faults.add({ service: "DataStore", key: "a", effect: "failBefore" });
+				world.wait(PAST_CACHE);
+				// It is given up after 5 s, and lands in the pause before the next try.
+				world.faults.add({ service: "DataStore", key: "a", effect: "delay", seconds: 5.2, count: 1 });
+				profile.Data.coins = 1;
+				lobby.server.task.delay(1, () => (profile.Data.coins = 2));
 				lobby.server.run(() => profile.Save());
-				world.wait(35);
-				outage.remove();
-				profile.Data.coins = 5;
-				lobby.server.run(() => profile.Save());
-				world.wait(2);
-				same(saved(lobby).coins, 5, "the stored coins");
+				world.waitUntil(() => saved(lobby).coins === 1, 10);
+				world.waitUntil(() => saved(lobby).coins === 2, 15);
+				const since = world.now();
+				world.wait(15);
+				same(world.trace.count({ store: "Players", key: "a", since }), 0, "further calls");
 			}));
 
 		it("does not hold up a hop in an outage", () =>
@@ -215,6 +219,50 @@ export = () => {
 				const [seconds, coins] = timeJoin(new Lobby(world));
 				same(coins, 5, "coins");
 				must(seconds < 10, `${seconds} s`);
+			}));
+	});
+
+	describe("a save that fails for long", () => {
+		/** Returns when a try has just failed, so that a whole pause lies ahead. */
+		function failForAMinute(lobby: Lobby): StoreProfile<Data> {
+			const { world } = lobby.server;
+			const profile = lobby.start();
+			const outage = world.faults.add({ service: "DataStore", key: "a", effect: "failBefore" });
+			profile.Data.coins = 5;
+			lobby.server.run(() => profile.Save());
+			world.wait(60);
+			const since = world.now();
+			world.waitUntil(() => world.trace.count({ store: "Players", key: "a", since }) > 0, 60);
+			world.wait(1);
+			outage.remove();
+			same(saved(lobby).coins, 0, "the coins after the outage");
+			return profile;
+		}
+
+		it("pauses for 20 s at most, as the originals do", () =>
+			play((lobby, world) => {
+				failForAMinute(lobby);
+				world.wait(21);
+				same(saved(lobby).coins, 5, "the stored coins");
+			}));
+
+		it("is tried at once by a Save", () =>
+			play((lobby, world) => {
+				const profile = failForAMinute(lobby);
+				profile.Data.coins = 6;
+				lobby.server.run(() => profile.Save());
+				world.wait(2);
+				same(saved(lobby).coins, 6, "the stored coins");
+			}));
+
+		it("is tried at once for a message", () =>
+			play((lobby, world) => {
+				const [sender, profile] = [new Lobby(world), failForAMinute(lobby)];
+				let heard = 0;
+				lobby.server.run(() => profile.MessageHandler(() => (heard += 1)));
+				sender.server.run(() => sender.store.MessageAsync("a", { coins: 100 }));
+				world.wait(5);
+				same(`${saved(lobby).coins} ${heard}`, "5 1", "the stored coins, and the messages");
 			}));
 	});
 
@@ -373,6 +421,21 @@ export = () => {
 				}));
 		}
 
+		it("which gives a silent holder a minute with ProfileService's API", () =>
+			play((_, world) => {
+				const [holder, loader] = [false, true].map((isStudio) => world.startServer({ isStudio }));
+				const load = (server: Server) =>
+					server.run(() =>
+						createService(server.platform).GetProfileStore("Old", template()).LoadProfileAsync("a")!,
+					);
+				load(holder);
+				holder.crash();
+				const since = world.now();
+				must(load(loader).IsActive(), "the player is in");
+				const seconds = world.now() - since;
+				must(seconds >= 60 && seconds <= 64, `${seconds} s`);
+			}));
+
 		it("in a MemoryStore outage, with what the holder has saved meanwhile [long]", () =>
 			play((lobby, world) => {
 				const [profile, other] = [lobby.start(), new Lobby(world)];
@@ -468,6 +531,25 @@ export = () => {
 					same(admin.errors.size(), 1, "errors");
 				}));
 		}
+
+		it("spares a session that begins between its read and its prompt write", () => {
+			simulate({ profile: "fast" }, (world) => {
+				const [admin, other] = [new Lobby(world), new Lobby(world)];
+				leave(admin, admin.start());
+				const view = viewOf(admin);
+				view.Data.coins = 11;
+				const fault = { service: "DataStore", key: "a", server: admin.server, count: 1 } as const;
+				world.faults.add({ ...fault, effect: "delay", stage: "arrive", seconds: 0.4 });
+				admin.server.spawn(() => view.SetAsync());
+				const profile = other.start();
+				profile.Data.coins = 5000;
+				world.wait(5);
+				must(profile.IsActive(), "the player plays on");
+				leave(other, profile);
+				same(saved(admin).coins, 5000, "coins");
+				expectText(admin.errors[0], "a session has begun since");
+			});
+		});
 
 		it("restores a copy from before a session", () =>
 			play((admin) => {
@@ -672,6 +754,14 @@ export = () => {
 				profile.Data.coins = 1;
 				lobby.save(profile);
 				must(world.now() - since < 2 * (late + 1), `${world.now() - since} s`);
+			}));
+
+		it(`lets a player in by the first answer if the store begins to answer ${late} s late`, () =>
+			play((lobby, world) => {
+				world.wait(10);
+				world.faults.add({ service: "DataStore", store: "Players", effect: "delay", seconds: late });
+				const [seconds] = timeJoin(lobby);
+				must(seconds < late + 2, `${seconds} s`);
 			}));
 	}
 

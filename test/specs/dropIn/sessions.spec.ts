@@ -260,6 +260,19 @@ export = () => {
 				expectText(studio.server.warnings[0], "kept in memory");
 			}));
 
+		it("does not save every minute as a driver does, since each save can part a gift without tails", () =>
+			play((_, world) => {
+				const studio = new Lobby(world, { isStudio: true });
+				const [ann, bob] = [studio.start("a"), studio.start("b")];
+				const coins = () => ["a", "b"].map((key) => (studio.stored(key).Data as Data).coins).join(" ");
+				ann.Data.coins -= 60;
+				bob.Data.coins += 60;
+				world.wait(60);
+				same(coins(), "0 0", "the coins before a lock is renewed");
+				world.wait(245);
+				same(coins(), "-60 60", "the coins after a period");
+			}));
+
 		it("gets in at once after a hard Stop", () =>
 			play((_, world) => {
 				const studio = new Lobby(world, { isStudio: true });

@@ -34,12 +34,12 @@ export = () => {
 			});
 		}
 
-		it("is tried on: a server that was deaf at its start hears requests once the service is back, with no second warning", () => {
+		it("is tried on: a server that was deaf at its start hears requests 15 s after the service is back, with no second warning", () => {
 			simulate({}, (world) => {
 				const outage = world.faults.add({ service: "Messaging", op: "SubscribeAsync", effect: "failBefore" });
 				const [first, second] = settledPair(world);
 				outage.remove();
-				world.wait(60);
+				world.wait(15);
 				first.join(7);
 				const since = world.now();
 				second.join(7);
