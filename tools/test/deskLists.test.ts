@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { readRequest, type Request } from "../../server/src/cli/access.ts";
 import { changeWords } from "../../server/src/cli/changes.ts";
 import { readPlayers } from "../../server/src/cli/players.ts";
+import { oneLine } from "../../server/src/cli/terminal.ts";
 import { readTime } from "../../server/src/cli/values.ts";
 import { effectWords, shortLookWords } from "../../server/src/cli/words.ts";
 import { serverEnv } from "../../server/src/serverEnv.ts";
@@ -190,6 +191,55 @@ test("a cell that can only be the thousands of the value before it is refused", 
 			cell,
 		);
 	assert.deepEqual(valuesOf('user id,coins,code / 7,2,"007" / 8,3,0 / 9,4,0.5'), [2, 3, 4]);
+});
+
+test("a number whose thousands may fill a cell that the row has left out is refused", () => {
+	for (const lines of [
+		"user id,coins,note / 7,1,500",
+		"user id,coins,note / 7,1,500 / 8,250,late / 9,5,12",
+		"user id,coins,note / 7,1,500 / 8,2,750 / 9,5,",
+		"user id,coins,note / 7,1,500 coins",
+		"user id,coins,note,by / 7,1,500,late",
+		"user id,gems,coins,note / 7,1,500,20",
+		"user id,coins,gems,note / 7,1,500,20",
+	])
+		assert.throws(() => valuesOf(lines), /row 2: "1,500.*one number or two cells.*"note"/, lines);
+	for (const lines of [
+		"user id,coins,gems / 7,1,500",
+		"user id,coins,level / 7,1,500 / 8,1,4",
+		'user id,coins,note / 7,1,"500"',
+		"user id;coins;note / 7;1;500",
+		"user id,coins,note / 7,1,5000",
+		"user id,coins,gems,note / 7,1,500,late",
+	])
+		assert.equal(valuesOf(lines)[0], 1, lines);
+	assert.deepEqual(valuesOf("user id,coins,level / 7,1,500", ["coins", "level"]), [1, 500]);
+	assert.deepEqual(valuesOf("user id,level,coins / 7,1,500"), [500]);
+});
+
+test("a sum or a product is an amount with a unit, and a code or a date is none", () => {
+	for (const cell of [
+		"2 x 100 coins",
+		"2x100",
+		"2*100",
+		"500 coins + 20 gems",
+		"100-200 coins",
+		"5 coins (ticket 12)",
+	])
+		assert.throws(() => valuesOf(`user id,coins / 7,500 coins / 8,${cell}`), /row 2: .*--as-text "coins"/, cell);
+	for (const cell of ["2026-12-17", "2026-12-17 14:00", "3f2a-11b0", "1.2.3b4", "Sword 2 of 3"])
+		assert.deepEqual(valuesOf(`user id,coins / 7,${cell}`), [cell]);
+});
+
+test("the lines of a row stay apart in one line", () => {
+	assert.equal(
+		oneLine(["It is old.", "  a: 1 becomes 2", "  b: 3 becomes 4", "These go:", "  one", "  two", "That is all."]),
+		"It is old. a: 1 becomes 2; b: 3 becomes 4. These go: one; two. That is all.",
+	);
+	assert.equal(
+		oneLine(["Player_7", ...JSON.stringify({ a: [1], b: 2 }, undefined, 2).split("\n"), "No server has it."]),
+		'Player_7: { "a": [ 1 ], "b": 2 }. No server has it.',
+	);
 });
 
 test("a placeholder does not turn amounts with units into texts", () => {

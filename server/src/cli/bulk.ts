@@ -11,7 +11,7 @@ import { UsageError } from "../input.js";
 import type { Request } from "./access.js";
 import type { Action, Done, Preview } from "./actions.js";
 import { type Player, readPlayers } from "./players.js";
-import { type Lines, type Plan, type Report, shortened, showProgress } from "./terminal.js";
+import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
 import { counted, effectNotes, effectWords } from "./words.js";
 
 /** Rows that the preview of a send reads. A send takes one read, so reading all would double its time on Open Cloud. */
@@ -171,7 +171,7 @@ function repeatedResult(action: Action, logged: Logged | undefined): RowResult |
 	if (first === undefined) return undefined;
 	return {
 		status: "repeated",
-		detail: [`Done at ${logged!.time}.`, ...first.lines.map((line) => line.trim())].join(" "),
+		detail: oneLine([`Done at ${logged!.time}.`, ...first.lines]),
 		value: rowValue(first),
 	};
 }
@@ -186,7 +186,7 @@ async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 	const { logged, earlier } = row;
 	const preview = await action.preview(row, id);
 	const { isRepeated = false, isGone = false, effects = {} } = preview;
-	const text = shortened(preview.lines.map((line) => line.trim()).join(" "), SHOWN_LENGTH);
+	const text = shortened(oneLine(preview.lines), SHOWN_LENGTH);
 	const again = earlier === undefined || isRepeated || isGone ? undefined : action.againNote;
 	const notes = [...preview.notes, ...effectNotes(effects), ...(again === undefined ? [] : [again])];
 	row.preview = { ...preview, lines: [text], notes };
@@ -205,7 +205,7 @@ async function runRow(action: Action, row: Row, id: string): Promise<void> {
 	const done = await action.run(row, id, row.preview?.versionAt);
 	const result: RowResult = {
 		status: done.status,
-		detail: done.lines.map((line) => line.trim()).join(" "),
+		detail: oneLine(done.lines),
 		value: rowValue(done),
 	};
 	const isTold = done.status === "done" || result.value!.first !== undefined;

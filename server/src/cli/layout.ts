@@ -18,7 +18,7 @@ const DATE =
 	/\b\d{1,4}([-./])\d\d?\1\d{2,4}\b|\b(\d\d?\.? )?(jan|feb|mar|apr|may|jun|jul|aug|sept?|oct|nov|dec)(r?uary|ch|il|e|y|ust|[eo]m?ber)?\b/gi;
 /** Headings that may stand above players, and those that stand above other numbers. */
 const OF_PEOPLE = /user|player|roblox|account|member|name|nick|profile|^who$|^key$|^u?id$/;
-export const OF_AMOUNTS =
+const OF_AMOUNTS =
 	/\b(amount|coins|gems|gold|cash|money|robux|balance|price|gain|loss|value|score|count|time(stamp)?|date(time)?)s?\b/;
 /** A cell that names a user, whatever its heading says: a long number, also as a spreadsheet has it, a key or a link. */
 const NAMES_USER = /^'?\d(\D?\d){4,14}$|^\d\.\d+e\+?\d+$|^Player_\d+$|\/users\/\d/i;
@@ -40,6 +40,11 @@ export function nameOf(heading: string): string {
 /** Whether the column with this heading has keys of records, and not only user ids. */
 export function isOfKeys(heading = ""): boolean {
 	return nameOf(heading) === "key";
+}
+
+/** Whether a heading, such as `totalCoins`, stands above numbers that are no players. */
+export function isOfAmounts(heading: string): boolean {
+	return OF_AMOUNTS.test(heading.replace(/(?<=[a-z])(?=[A-Z])|_/g, " ").toLowerCase());
 }
 
 export function otherHeading(row: number): string {
@@ -69,8 +74,7 @@ function rivalOf(text: string, { delimiter, heading, index }: Required<Layout>, 
 		const has = (pattern: RegExp): boolean => cellsAt(at).some((cell) => pattern.test(cell));
 		if (isClear) return countsRows && OF_PEOPLE.test(nameOf(title)) && has(NAMES_USER);
 		if (OF_PEOPLE.test(nameOf(title))) return countsRows || has(NUMERIC) || has(/\d{5}|^Player_\d+$/);
-		const words = title.replace(/(?<=[a-z])(?=[A-Z])|_/g, " ").toLowerCase();
-		if (OF_AMOUNTS.test(words)) return false;
+		if (isOfAmounts(title)) return false;
 		const isUser = (cell: string): boolean =>
 			NAMES_USER.test(cell.replace(DATE, "date").replace(/^\d+[.:]\d+$/, ""));
 		return cellsAt(at).some(isUser) || (countsRows && has(/\d{5}|^\d+$/));

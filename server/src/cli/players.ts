@@ -5,6 +5,7 @@ import { BEGINS_WITH_ID, isOfKeys, layoutOf, nameOf, NUMERIC, USER_ID } from "./
 import { Table } from "./table.js";
 import { shortened } from "./terminal.js";
 import { ValueColumn } from "./valueColumn.js";
+import { counted } from "./words.js";
 
 const MAX_ROWS = 100_000;
 /** How many bad rows an error names, and the characters of each. */
@@ -96,7 +97,7 @@ function playersIn(
 		if (players.length + refused > MAX_ROWS)
 			throw new Error(`it has over ${MAX_ROWS.toLocaleString("en")} rows; split it`);
 	});
-	if (refused > NAMED_ROWS) problems.push(`and ${refused - NAMED_ROWS} more rows`);
+	if (refused > NAMED_ROWS) problems.push(`and ${counted(refused - NAMED_ROWS, "more row")}`);
 	if (problems.length > 0) throw new Error(problems.join("; "));
 	if (players.length === 0) throw new Error("it names no player");
 	for (const whole of [table, ...(valueColumns ?? [])]) whole.finish();

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Line } from "./csv.js";
 import { isOfKeys, type Layout, nameOf, otherHeading } from "./layout.js";
+import { Thousands } from "./thousands.js";
 
 /** Two cells that may be one number with a separator of thousands, or with a decimal comma. */
 const SPLIT_NUMBER = /^-?\d{1,3},\d+(\.\d+)?$/;
@@ -10,6 +11,7 @@ const SPLIT_THOUSANDS = /,0\d\d(\.|$)/;
 /** Makes sure that each cell stands below its own heading. */
 export class Table {
 	private readonly names: ReadonlyArray<string>;
+	private readonly thousands?: Thousands;
 	/** The first row that leaves out cells at its end, and the first with a number that may be split. */
 	private shortRow?: number;
 	private split?: { readonly row: number; readonly number: string };
@@ -19,7 +21,9 @@ export class Table {
 		private readonly layout: Layout,
 		private readonly valuesAt: ReadonlyArray<number>,
 	) {
-		this.names = layout.heading?.cells.map(nameOf) ?? [];
+		const headings = layout.heading?.cells ?? [];
+		this.names = headings.map(nameOf);
+		if (layout.delimiter === ",") this.thousands = new Thousands(headings, layout.index, valuesAt);
 	}
 
 	/** Whether a row repeats the heading. Throws if it is another one. */
@@ -64,12 +68,13 @@ export class Table {
 		}
 		const [number] = numbers;
 		if (number !== undefined) this.split ??= { row, number };
+		this.thousands?.note(line);
 	}
 
 	/** Call it after the last row. Where rows may end early, a split number leaves no surplus cell. Throws then. */
 	public finish(): void {
 		const { split, shortRow } = this;
-		if (split === undefined || shortRow === undefined) return;
+		if (split === undefined || shortRow === undefined) return this.thousands?.finish();
 		throw new Error(
 			`row ${split.row}: "${split.number}" may be one number or two cells, since row ${shortRow} has fewer cells than there are headings. Write numbers as 1500 or 1.5, and give each row all its commas`,
 		);

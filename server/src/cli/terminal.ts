@@ -30,6 +30,16 @@ export function shortened(text: string, length: number): string {
 	return text.length > length ? Buffer.from(`${text.slice(0, length)}…`).toString() : text;
 }
 
+/** Several lines as one, in which sentences and the items of indented lists stay apart. */
+export function oneLine(lines: Lines): string {
+	const gapBefore = (line: string, above: string): string => {
+		if (/[.:,[{]$/.test(above) || /^\s*[\]}],?$/.test(line)) return " ";
+		if (/^[[{]/.test(line)) return ": ";
+		return line.startsWith(" ") ? "; " : ". ";
+	};
+	return lines.map((line, at) => (at === 0 ? "" : gapBefore(line, lines[at - 1]!)) + line.trim()).join("");
+}
+
 export function showProgress(done: number, all: number): void {
 	if (!process.stderr.isTTY) return;
 	const filled = Math.round((done / all) * BAR_WIDTH);

@@ -1,6 +1,6 @@
 import { encodeArguments } from "../desk/arguments.js";
 import type { Line } from "./csv.js";
-import { nameOf, OF_AMOUNTS } from "./layout.js";
+import { isOfAmounts, nameOf } from "./layout.js";
 import { shortened } from "./terminal.js";
 import { readJson } from "./values.js";
 
@@ -13,18 +13,21 @@ const TWO_READINGS = /^-?[1-9]\d{0,2}\.\d{3}$/;
 /** A number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
 const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
 const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i;
-/** One number, with the text before and after it. */
-const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(\P{Nd}*)$/u;
+/** The first number, with the text before and after it. */
+const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(.*)$/su;
+/** What makes an amount of several numbers, and no code or date: a factor, a sum, or a word of its own. */
+const AMONG_NUMBERS = /^[x×*]\s*\p{Nd}|\+\s*\p{Nd}+\s*\p{L}|(?<!\S)\p{L}+(?![^\s,;])/iu;
 /** What may stand before an amount. Other words make a name, such as "Sword 2". */
 const BEFORE_AMOUNT = /^(x|r|usd?|eur|gbp|rbx|about|approx|ca)?$/;
 /** What people write where there is no amount. */
 const PLACEHOLDER = /^([-–—?]+|none|tbd)$/i;
 
-/** Such as "500 coins", "x5" or "Robux: 80". */
+/** Such as "500 coins", "2 x 100 coins", "x5" or "Robux: 80". */
 function isAmountWithUnit(cell: string): boolean {
-	const [, before] = AROUND_NUMBER.exec(cell) ?? [];
-	const word = before?.replace(/\P{L}/gu, "").toLowerCase();
-	return word !== undefined && (BEFORE_AMOUNT.test(word) || OF_AMOUNTS.test(word));
+	const [, before, after] = AROUND_NUMBER.exec(cell) ?? [];
+	if (before === undefined || (/\p{Nd}/u.test(after!) && !AMONG_NUMBERS.test(after!))) return false;
+	const word = before.replace(/\P{L}/gu, "").toLowerCase();
+	return BEFORE_AMOUNT.test(word) || isOfAmounts(word);
 }
 
 function textOf(cell: string): string {
