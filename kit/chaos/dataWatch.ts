@@ -1,7 +1,7 @@
 import { World } from "../cloud/world";
 import { Chaos } from "./chaos";
 import { GameServer } from "./gameServers";
-import { Gains, gainsOf, halfOf } from "./gifts";
+import { gainsOf, Gifts, Half, Mover } from "./gifts";
 import { Change, History } from "./history";
 import { Seat, User, Users } from "./users";
 
@@ -30,11 +30,6 @@ interface Stay {
 	endedAt?: number;
 }
 
-interface Half {
-	readonly history: History;
-	readonly changes: ReadonlyArray<Change>;
-}
-
 const LOOK_SECONDS = 0.1;
 
 /** Watches the players' data through the game's `dataOf`, from outside the servers, so it works with any library. */
@@ -44,7 +39,7 @@ export class DataWatch {
 	private hasYielded = false;
 	private readonly stays = new Array<Stay>();
 	private readonly lastHistories = new Map<User, History>();
-	private readonly gifts = new Array<readonly [Half, Half]>();
+	private readonly gifts = new Gifts<History>();
 	/** Each server's own module; false while it loads. */
 	private readonly modules = new Map<GameServer, Chaos | false>();
 
@@ -71,23 +66,24 @@ export class DataWatch {
 
 	public felt(): Felt {
 		const now = this.world.now();
-		const isTorn = (halves: ReadonlyArray<Half>): boolean => {
-			const fates = halves.mapFiltered(({ history, changes }) => history.fateOf(changes));
+		const gifts = this.gifts.all();
+		const isTorn = (halves: ReadonlyArray<Half<History>>): boolean => {
+			const fates = halves.mapFiltered(({ who, changes }) => who.fateOf(changes));
 			return fates.includes("lost") && fates.includes("kept");
 		};
 		return {
 			waits: this.stays.map(({ seat, loadedAt, endedAt }) => (loadedAt ?? endedAt ?? now) - seat.since),
 			unserved: this.stays.filter(({ loadedAt }) => loadedAt === undefined).size(),
 			losses: this.stays.mapFiltered(lossOf),
-			gifts: this.gifts.size(),
-			torn: this.gifts.filter(isTorn).size(),
+			gifts: gifts.size(),
+			torn: gifts.filter(isTorn).size(),
 		};
 	}
 
 	private look(): void {
 		const { stays, users } = this;
 		while (stays.size() < users.visits.size()) stays.push({ ...users.visits[stays.size()] });
-		const changed = new Array<{ readonly stay: Stay; readonly gains: Gains }>();
+		const changed = new Map<GameServer, Array<Mover<History>>>();
 		for (const stay of stays) {
 			if (stay.endedAt !== undefined) continue;
 			const { on, player } = stay.seat;
@@ -95,17 +91,10 @@ export class DataWatch {
 			if (!on.server.alive || player.Parent === undefined) stay.endedAt = at;
 			// A crashed server still shows its last moment.
 			const changes = player.Parent === undefined ? [] : this.changesOf(stay, at);
-			if (!changes.isEmpty()) changed.push({ stay, gains: gainsOf(changes) });
+			if (!changes.isEmpty())
+				changed.set(on, [...(changed.get(on) ?? []), { who: stay.history!, gains: gainsOf(changes) }]);
 		}
-		changed.forEach((one, index) => {
-			for (const other of changed.filter(
-				({ stay }, place) => place > index && stay.seat.on === one.stay.seat.on,
-			)) {
-				const half = { history: one.stay.history!, changes: halfOf(one.gains, other.gains) };
-				if (!half.changes.isEmpty())
-					this.gifts.push([half, { history: other.stay.history!, changes: halfOf(other.gains, one.gains) }]);
-			}
-		});
+		for (const [, movers] of changed) this.gifts.note(movers);
 	}
 
 	private changesOf(stay: Stay, at: number): ReadonlyArray<Change> {

@@ -30,11 +30,78 @@ export function gainsOf(changes: ReadonlyArray<Change>): Gains {
 	return gains;
 }
 
-/** The changes by which a player has gained just what another has lost, or the other way round. */
-export function halfOf(own: Gains, other: Gains): ReadonlyArray<Change> {
-	const half = new Array<Change>();
-	for (const [thing, { amount, changes }] of own) {
-		if (amount !== 0 && other.get(thing)?.amount === -amount) for (const change of changes) half.push(change);
+/** What one player's data have done between two looks. */
+export interface Mover<Who> {
+	readonly who: Who;
+	readonly gains: Gains;
+}
+
+/** What a gift has changed for one of its two players. */
+export interface Half<Who> {
+	readonly who: Who;
+	readonly changes: Array<Change>;
+}
+
+/** Sums of fractions differ in their last digits. */
+function rounded(amount: number): number {
+	return amount % 1 === 0 ? amount : math.round(amount * 1e6) / 1e6;
+}
+
+/** Finds the gifts among all that has changed in a game. */
+export class Gifts<Who> {
+	private readonly looks = new Array<ReadonlyArray<Mover<Who>>>();
+	/** For each thing, the amounts that somebody has gained while nobody lost any. */
+	private readonly incomes = new Map<string, Set<number>>();
+
+	/** Takes all players of one server whose data have changed since the last look. */
+	public note(movers: ReadonlyArray<Mover<Who>>): void {
+		if (movers.size() > 1) this.looks.push(movers);
+		for (const { gains } of movers) {
+			for (const [thing, { amount }] of gains) {
+				if (amount > 0 && movers.every((each) => (each.gains.get(thing)?.amount ?? 0) >= 0))
+					this.incomes.set(thing, (this.incomes.get(thing) ?? new Set<number>()).add(rounded(amount)));
+			}
+		}
 	}
-	return half;
+
+	/** All that has gone between two players from one look to the next is one gift. */
+	public all(): ReadonlyArray<ReadonlyArray<Half<Who>>> {
+		const gifts = new Array<ReadonlyArray<Half<Who>>>();
+		for (const movers of this.looks) {
+			const byPair = new Map<number, ReadonlyArray<Half<Who>>>();
+			const taken = new Set<Gain>();
+			// A gain that looks like income comes last: it may be that of a bystander.
+			for (const takesIncome of [false, true]) {
+				movers.forEach((one, index) => {
+					for (const place of $range(index + 1, movers.size() - 1)) {
+						const [other, pair] = [movers[place], index * movers.size() + place];
+						for (const [thing, own] of one.gains) {
+							const others = other.gains.get(thing);
+							if (others === undefined || taken.has(own) || taken.has(others)) continue;
+							if (!this.isGift(thing, own.amount, others.amount, takesIncome)) continue;
+							taken.add(own).add(others);
+							const halves =
+								byPair.get(pair) ?? [one, other].map(({ who }): Half<Who> => ({ who, changes: [] }));
+							byPair.set(pair, halves);
+							for (const change of own.changes) halves[0].changes.push(change);
+							for (const change of others.changes) halves[1].changes.push(change);
+						}
+					}
+				});
+			}
+			for (const [, halves] of byPair) gifts.push(halves);
+		}
+		return gifts;
+	}
+
+	/** Whether one has gained just what the other has lost, apart from what either may have earned meanwhile. */
+	private isGift(thing: string, one: number, other: number, takesIncome: boolean): boolean {
+		if (one * other >= 0) return false;
+		const incomes = this.incomes.get(thing) ?? new Set<number>();
+		const surplus = rounded(one + other);
+		if (incomes.has(rounded(math.max(one, other)))) return takesIncome && surplus === 0;
+		return (
+			surplus === 0 || incomes.has(surplus) || [...incomes].some((each) => incomes.has(rounded(surplus - each)))
+		);
+	}
 }

@@ -15,6 +15,8 @@ export interface Change {
 
 /** No store takes deeper data, so these contain themselves. */
 const MOST_DEPTH = 200;
+/** An income that comes more often than this comes between any two looks. */
+const UNSEEN_SECONDS = 0.15;
 const EMPTY: Table = new Map();
 
 /** What stands for a value in comparisons; a table is only its leaves. */
@@ -45,6 +47,21 @@ function follow(
 	for (const [key, value] of data) if (copy.get(key) !== value) followKey(key, copy.get(key), value);
 }
 
+/** Whether a steady income may have led from a leaf's last state to `loaded`, unseen around the leave and the load. */
+function mayBeEarned({ states }: Leaf, loaded: unknown): boolean {
+	const gainOf = (before: unknown, after: unknown): number =>
+		typeIs(before, "number") && typeIs(after, "number") ? after - before : 0;
+	const stepTo = (index: number): number => gainOf(states[index - 1].value, states[index].value);
+	const gain = gainOf(states[states.size() - 1].value, loaded);
+	for (const index of $range(3, gain > 0 ? states.size() - 1 : 0)) {
+		const step = stepTo(index);
+		if (step <= 0 || stepTo(index - 1) !== step || stepTo(index - 2) !== step) continue;
+		const seconds = (states[index].since - states[index - 2].since) / 2;
+		if (gain === step || (seconds > 0 && seconds < UNSEEN_SECONDS && gain <= 2 * step)) return true;
+	}
+	return false;
+}
+
 /** The data of one session as they have changed. With those of the next load, it tells what was lost. */
 export class History {
 	private readonly copy: Table = new Map();
@@ -73,6 +90,7 @@ export class History {
 		for (const [, leaf] of this.leaves) {
 			let value: unknown = loaded;
 			for (const key of leaf.path) value = typeIs(value, "table") ? rawget(value, key) : undefined;
+			if (mayBeEarned(leaf, value)) continue;
 			leaf.states.forEach((state, index) => {
 				if (state.value === leafValue(value))
 					this.found.set(leaf, { first: this.found.get(leaf)?.first ?? index, last: index });

@@ -84,6 +84,39 @@ export = () => {
 			expect(gifts > 20 && lost > 1).to.equal(true);
 		});
 
+		it("counts a gift beside income, and no purchase as one", () => {
+			let [gifts, counted] = [0, 0];
+			for (const seed of $range(1, 6)) {
+				const boot = gameOf(({ platform }) => {
+					const loaded = new Map<Player, { coins: number }>();
+					platform.players.PlayerAdded.Connect((player) => loaded.set(player, { coins: 100.1 }));
+					const earn = (): void => loaded.forEach((data) => (data.coins += 1));
+					return {
+						dataOf: (player) => loaded.get(player),
+						actions: {
+							earn,
+							buy: ({ player }) => {
+								loaded.get(player)!.coins -= 7;
+								earn();
+							},
+							give: (player) => {
+								const [from, friend] = [loaded.get(player.player)!, player.partner()];
+								earn();
+								if (friend === undefined) return;
+								from.coins -= 10.3;
+								loaded.get(friend.player)!.coins += 10.3;
+								gifts += 1;
+							},
+						},
+					};
+				});
+				counted += figuresOf(seed, boot).felt!.gifts;
+			}
+			expect(gifts > 20).to.equal(true);
+			// A player's first tenth of a second counts as the load.
+			expect(counted).to.be.near(gifts * 0.95, gifts * 0.05);
+		});
+
 		it("counts no gift as torn that is kept or lost whole, and no loss where there is none", () => {
 			let hit = 0;
 			for (const seed of $range(1, 12)) {

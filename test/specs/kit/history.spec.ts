@@ -1,4 +1,4 @@
-import { gainsOf, halfOf } from "../../../kit/chaos/gifts";
+import { gainsOf, Gifts } from "../../../kit/chaos/gifts";
 import { History } from "../../../kit/chaos/history";
 import { thrownBy } from "../assertions";
 
@@ -10,9 +10,21 @@ function play(states: ReadonlyArray<object>, loaded: object) {
 	return { history, changes };
 }
 
-function isGift(one: readonly [object, object], other: readonly [object, object]): boolean {
-	const [own, others] = [one, other].map((states) => gainsOf(play(states, {}).changes[1]));
-	return !halfOf(own, others).isEmpty();
+type Step = readonly [before: object, after: object];
+
+/** The gifts of some looks, each of which has a step for each player. */
+function giftsIn(...looks: Array<ReadonlyArray<Step>>): string {
+	const gifts = new Gifts<number>();
+	for (const steps of looks)
+		gifts.note(steps.map((step, who) => ({ who, gains: gainsOf(play(step, {}).changes[1]) })));
+	return gifts
+		.all()
+		.map((halves) => halves.map(({ who }) => who).join("-"))
+		.join(" ");
+}
+
+function isGift(one: Step, other: Step): boolean {
+	return giftsIn([one, other]) !== "";
 }
 
 export = () => {
@@ -33,6 +45,17 @@ export = () => {
 		it("judges by the other fields if a join has changed one", () => {
 			expect(play(states, { coins: 52, pets: [{ name: "Rex" }] }).history.lostSince()).to.equal(3);
 			expect(play(states, { coins: 54, pets: [{ name: "Tom" }] }).history.lostSince()).to.equal(undefined);
+		});
+
+		it("takes no income that came between two looks for a loss", () => {
+			const coins = [100, 101, 102, 103, 104, 105, 101, 102].map((each) => ({ coins: each }));
+			expect(play(coins, { coins: 103 }).history.lostSince()).to.equal(undefined);
+			expect(play(coins, { coins: 104 }).history.lostSince()).to.equal(5);
+			// Each frame brings a coin.
+			const history = new History({ coins: 0 });
+			[6, 12, 18, 24, 13].forEach((each, look) => history.note({ coins: each }, look / 10));
+			history.compareWith(new History({ coins: 18 }));
+			expect(history.lostSince()).to.equal(undefined);
 		});
 
 		it("follows a table that is changed in place, and takes NaN and buffers for unchanged", () => {
@@ -59,6 +82,16 @@ export = () => {
 			const profile: { owner?: object } = {};
 			profile.owner = profile;
 			thrownBy(() => new History(profile), "contains itself");
+		});
+
+		it("sees through the income of both, of one, and of a bystander", () => {
+			const by = (...amounts: Array<number>) => amounts.map((coins): Step => [{ coins: 0 }, { coins }]);
+			expect(giftsIn(by(-9, 11), by(1, 1))).to.equal("0-1");
+			expect(giftsIn(by(1), by(3), by(-9, 13), by(13, -10))).to.equal("0-1 0-1");
+			expect(giftsIn(by(1), by(-1, 1, 3))).to.equal("0-2");
+			expect(giftsIn(by(1), by(-1, 1, 1))).to.equal("0-1");
+			// Purchases, and a fee.
+			expect(giftsIn(by(1), by(5), by(-4, 5), by(-6, 1), by(-10, 9))).to.equal("");
 		});
 
 		it("takes for a gift only what one player loses and another gains", () => {
