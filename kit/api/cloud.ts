@@ -2,9 +2,11 @@ import { Fault, FaultHandle } from "../cloud/faults";
 import { WebHandler } from "../cloud/http/web";
 import { ServiceName } from "../cloud/latency";
 import { StoredKeys } from "../cloud/datastore/stored-keys";
+import { defaultSwitches } from "../cloud/switches";
 import { World, WorldOptions } from "../cloud/world";
-import { GameServer, GameServerOptions } from "./gameServer";
+import { GameServer, GameServerOptions, SERVER_OPTIONS } from "./gameServer";
 import { FollowingClock, hostOfSpecs, KitHost } from "./host";
+import { warnOfUnknownOptions } from "./unknownOptions";
 
 /** Options of a {@link Cloud}. */
 export interface CloudOptions {
@@ -15,6 +17,31 @@ export interface CloudOptions {
 	/** How Roblox's services behave where that is not known for sure, and their limits. */
 	readonly switches?: WorldOptions["switches"];
 }
+
+const CLOUD_OPTIONS: Record<keyof CloudOptions, true> = { seed: true, services: true, switches: true };
+const FAULT_FIELDS: Record<keyof Fault, true> = {
+	service: true,
+	op: true,
+	store: true,
+	exceptStore: true,
+	key: true,
+	keyPrefix: true,
+	server: true,
+	durableOnly: true,
+	nth: true,
+	count: true,
+	effect: true,
+	seconds: true,
+	afterWrites: true,
+	times: true,
+	message: true,
+	lands: true,
+	stage: true,
+	from: true,
+	until: true,
+	chance: true,
+	decides: true,
+};
 
 /**
  * Roblox for a spec: servers that run your game, players who join them, data stores with their real limits, and a clock
@@ -43,8 +70,12 @@ export class Cloud {
 	public readonly expectedWarnings = new Array<string>();
 	private readonly clock: FollowingClock;
 
-	public constructor({ seed, services = "live", switches }: CloudOptions = {}) {
+	public constructor(options: CloudOptions = {}) {
+		const { seed, services = "live", switches } = options;
 		this.host = hostOfSpecs();
+		// In Luau, `new` stands between the spec and a constructor.
+		warnOfUnknownOptions("Cloud", options, CLOUD_OPTIONS, 4);
+		warnOfUnknownOptions("switches", switches, defaultSwitches, 4);
 		// Games' specs rely on handlers having run when `join` and `leave` return.
 		const world = new World({ seed, profile: services, switches: { deferredSignals: false, ...switches } });
 		this.world = world;
@@ -68,6 +99,7 @@ export class Cloud {
 	 * ```
 	 */
 	public startServer(options: GameServerOptions = {}): GameServer {
+		warnOfUnknownOptions("startServer", options, SERVER_OPTIONS);
 		return this.act(() => this.boot(options));
 	}
 
@@ -180,6 +212,7 @@ export class Cloud {
 	 * ```
 	 */
 	public addFault(fault: Fault): FaultHandle {
+		warnOfUnknownOptions("addFault", fault, FAULT_FIELDS);
 		return this.world.faults.add(fault);
 	}
 

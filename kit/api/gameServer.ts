@@ -32,6 +32,19 @@ export interface GameServerOptions {
 	readonly globals?: Readonly<Record<string, unknown>>;
 }
 
+/** @internal */
+export const SERVER_OPTIONS: Record<keyof GameServerOptions, true> = {
+	name: true,
+	project: true,
+	place: true,
+	placeId: true,
+	scripts: true,
+	isStudio: true,
+	services: true,
+	classes: true,
+	globals: true,
+};
+
 /** A server of your game. Made by {@link Cloud.startServer}. */
 export class GameServer {
 	/** `game` of this server. No other server has the same instances. */

@@ -37,6 +37,12 @@ export interface Travel {
 	readonly send: (trip: Trip) => void;
 }
 
+/** When something has happened. `order` counts on, and tells apart what has the same time. */
+export interface Moment {
+	readonly at: number;
+	readonly order: number;
+}
+
 /** What runs on a server. */
 export interface BootOptions {
 	/** From {@link KitHost.open}. Default: the place of the specs. */
@@ -50,6 +56,8 @@ export interface BootOptions {
 	readonly globals?: Readonly<Record<string, unknown>>;
 	/** Whether the spec has announced a warning, or a wait for a child. */
 	readonly isExpected?: (text: string) => boolean;
+	/** Called for each remote event that is sent to a player, which keeps the answer as its `moment`. */
+	readonly stamp?: () => Moment;
 	/** Hears each line that the scripts print or warn. */
 	readonly print: (text: string) => void;
 }
@@ -79,6 +87,8 @@ export interface KitHost {
 	readonly follow: (clock: FollowingClock) => void;
 	/** Yields for so many virtual seconds. */
 	readonly wait: (seconds: number) => void;
+	/** Writes a line into the output of the run. */
+	readonly print: (text: string) => void;
 	/** Builds another Rojo project, or lays one over a saved place. Throws if that fails. */
 	readonly open: (project?: string, savedPlace?: string) => number;
 	/** Puts a place on an emulated server. */

@@ -1,6 +1,7 @@
 import { ClientReplica } from "../api/clientReplica";
 import { ChaosPlayer } from "./chaos";
 import type { Performance } from "./performance";
+import { momentOf } from "./story";
 import { Seat, User } from "./users";
 
 /** A client sees nothing at once, so that other things can happen between the steps of an action. */
@@ -45,8 +46,7 @@ export class ActingPlayer implements ChaosPlayer {
 		return this.waitFor(seconds, () => {
 			const events = this.received(remote);
 			const taken = this.taken.get(remote) ?? 0;
-			// The event has more than its arguments.
-			const isNew = (event: unknown): boolean => (event as { at: number }).at >= this.action.beganAt;
+			const isNew = (event: object): boolean => momentOf(event).order > this.action.began.order;
 			const index = events.findIndex((event, place) => place >= taken && isNew(event));
 			if (index < 0) return undefined;
 			this.taken.set(remote, index + 1);

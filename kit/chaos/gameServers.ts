@@ -6,7 +6,7 @@ import { Chaos } from "./chaos";
 import { Story } from "./story";
 
 /** Starts the game's scripts on a server. */
-export type Boot = (server: Server, options: Pick<BootOptions, "travel" | "privateServerId">) => BootedGame;
+export type Boot = (server: Server, options: Pick<BootOptions, "travel" | "privateServerId" | "stamp">) => BootedGame;
 
 /** Where one server at a time takes players: a number, or the `PrivateServerId` of a reserved server. */
 export type Place = number | string;
@@ -56,7 +56,7 @@ export class GameServers {
 			jobIdFor: (trip) => this.travel?.jobIdFor(trip),
 			send: (trip) => this.travel?.send(trip),
 		};
-		const booted = this.boot(server, { travel, privateServerId });
+		const booted = this.boot(server, { travel, privateServerId, stamp: () => this.story.stamp() });
 		let chaos: Chaos | undefined;
 		const started = { server, booted, chaos: () => (chaos ??= booted.require("chaos") as Chaos) };
 		this.all.push(started);

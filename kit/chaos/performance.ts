@@ -1,15 +1,15 @@
+import { Moment } from "../api/host";
 import { SeededRandom } from "../cloud/random";
 import { ActingPlayer } from "./chaosPlayer";
 import { GameServer } from "./gameServers";
 import type { Scene } from "./party";
-import { show } from "./stored";
+import { show, showAll } from "./stored";
 import { Line } from "./story";
 import { User } from "./users";
 
 /** One run of one of the game's actions, and its part of the story. */
 export class Performance {
-	/** On its server's clock. */
-	public readonly beganAt: number;
+	public readonly began: Moment;
 	private readonly players = new Map<User, ActingPlayer>();
 	/** Tells of the action itself, until a call can. */
 	private opening?: Line;
@@ -21,7 +21,7 @@ export class Performance {
 		private readonly on: GameServer,
 		public readonly random: SeededRandom,
 	) {
-		this.beganAt = on.server.clocks.monotonic();
+		this.began = scene.story.stamp();
 	}
 
 	public start(): void {
@@ -45,9 +45,9 @@ export class Performance {
 
 	public noteCall(user: User, remote: string, args: ReadonlyArray<defined>): void {
 		const { scene, name, actor, opening } = this;
-		const call = `${remote}(${args.map((arg) => show(arg)).join(", ")})`;
+		const call = `${remote}(${showAll(args)})`;
 		this.opening = undefined;
-		if (user === actor && opening?.at === scene.world.now()) opening.text += `: ${call}`;
+		if (user === actor && opening !== undefined && scene.story.isLatest(opening)) opening.text += `: ${call}`;
 		else scene.story.tell(`${user.name} sends ${call} in ${actor.name}'s "${name}"`);
 		scene.watch?.lookAround();
 	}

@@ -1,3 +1,4 @@
+import { unknownOptionsText } from "../api/unknownOptions";
 import { SeededRandom } from "../cloud/random";
 import { World } from "../cloud/world";
 import { Blows } from "./blows";
@@ -13,7 +14,7 @@ import { Injections } from "./injections";
 import { Party, Scene } from "./party";
 import { drawSize } from "./partySize";
 import { Played } from "./shrink";
-import { show } from "./stored";
+import { showAll } from "./stored";
 import { Line, Story } from "./story";
 import { travelOf } from "./travel";
 import { Users } from "./users";
@@ -41,9 +42,29 @@ export interface ChaosReport extends Played {
 const USERS = 5;
 /** Players come when the game's scripts have started. */
 const START_SECONDS = 2;
-/** An event's time comes from its server's clock. With this much more, it stands after the call that has caused it. */
-const ROUNDING_SECONDS = 1e-6;
 const SCRIPT_ERROR = "no script of the game throws while nothing goes wrong";
+const FIELDS: Record<keyof Chaos, true> = {
+	actions: true,
+	rules: true,
+	dataOf: true,
+	products: true,
+	players: true,
+	expectedErrors: true,
+	loadsPlayers: true,
+	services: true,
+	classes: true,
+	globals: true,
+};
+
+/** A world whose story has each error of a script in its place. */
+class ToldWorld extends World {
+	public readonly story = new Story(this);
+
+	public override threadError(server: string, cause: unknown, traceback: string, thread?: thread): void {
+		this.story.tell(`a script of server ${server} throws: ${cause}`);
+		super.threadError(server, cause, traceback, thread);
+	}
+}
 
 /**
  * Plays a game drawn from `seed`: what the players do, and what goes wrong meanwhile. Then lets everything work again, and
@@ -52,10 +73,10 @@ const SCRIPT_ERROR = "no script of the game throws while nothing goes wrong";
 export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot): ChaosReport {
 	const random = new SeededRandom(seed).fork("chaos");
 	const switches = { deferredSignals: random.chance(0.5) };
-	const world = new World({ seed, profile: "live", switches, hasLatencyByKey: true });
+	const world = new ToldWorld({ seed, profile: "live", switches, hasLatencyByKey: true });
 	// They are judged here.
 	world.expectThreadErrors.push("");
-	const story = new Story(world);
+	const { story } = world;
 	const deeds = new Deeds();
 	world.dataStores.onStored = ({ name, scope }, key, version) => {
 		story.tellStored(name, key, version);
@@ -79,6 +100,8 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 			return;
 		}
 		const chaos: Chaos = loaded;
+		const unknown = unknownOptionsText('Baton: the module "chaos"', chaos, FIELDS);
+		if (unknown !== undefined) first.server.warnings.push(unknown);
 		const size = drawSize(random.fork("size"), chaos.players ?? USERS);
 		const users = new Users(world, servers, story, size.users);
 		servers.travel = travelOf(servers, users);
@@ -92,8 +115,6 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 		violations = [...scriptErrors(world, chaos, injections), ...healAndJudge(scene)];
 		dataUse = chaos.loadsPlayers === false ? "loads" : dataUseOf(world.trace, users.all);
 	});
-	for (const { server, at, message } of world.threadErrors)
-		story.tell(`a script of server ${server} throws: ${message}`, at);
 	for (const server of world.servers) {
 		for (const kick of server.kicks) story.tellKick(kick, closingAt(world, server));
 	}
@@ -142,10 +163,8 @@ function answersOf({ users, remotes }: Scene): ReadonlyArray<Line> {
 		const [isThere, heard] = pcall(() => users.heard(remote));
 		// An action may have named an event that the game does not have: then it has thrown.
 		if (!isThere) continue;
-		for (const { user, at, args } of heard) {
-			const told = (args as ReadonlyArray<defined>).map((arg) => show(arg)).join(", ");
-			lines.push({ at: at + ROUNDING_SECONDS, text: `    ${user.name} hears: ${remote}(${told})` });
-		}
+		for (const { user, at, order, args } of heard)
+			lines.push({ at, order, text: `    ${user.name} hears: ${remote}(${showAll(args)})` });
 	}
 	return lines;
 }

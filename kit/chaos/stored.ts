@@ -1,4 +1,4 @@
-import { decodeJson, tryEncodeJson } from "../cloud/json";
+import { tryEncodeJson } from "../cloud/json";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -38,26 +38,40 @@ export function dataIn(value: unknown): unknown {
 	return envelope === undefined ? value.Data : (envelope.List ?? { ...value.Data, CKEscrow: envelope.Own });
 }
 
-/** A value as JSON with its fields in alphabetical order, so that equal values have one text. */
+/** A value as JSON with its fields in alphabetical order, so that equal values have one text. What JSON lacks is named. */
 export function textOf(value: unknown): string {
-	if (value === undefined) return "nothing";
-	const text = tryEncodeJson(value);
-	if (text === undefined) return tostring(value);
-	return sortedText(typeIs(value, "table") ? decodeJson(text) : value);
+	return value === undefined ? "nothing" : sortedText(value, new Set());
 }
 
-function sortedText(value: unknown): string {
+function sortedText(value: unknown, open: Set<unknown>): string {
 	if (typeIs(value, "number")) return value !== value ? "nan" : tostring(value);
-	if (!typeIs(value, "table")) return tryEncodeJson(value)!;
-	const names = namesOf(value as Fields);
-	if (!typeIs(names[0], "string")) {
-		const items = new Array<string>();
-		// By place, since a list may have gaps.
-		const last = (names[names.size() - 1] ?? 0) as unknown as number;
-		for (const place of $range(1, last)) items.push(sortedText(rawget(value, place)));
-		return `[${items.join(",")}]`;
-	}
-	return `{${names.map((name) => `${tryEncodeJson(name)}:${sortedText((value as Fields)[name])}`).join(",")}}`;
+	if (typeIs(value, "function") || typeIs(value, "thread")) return typeOf(value);
+	if (typeIs(value, "Instance")) return `${value.ClassName}(${value.Name})`;
+	if (type(value) === "userdata" || type(value) === "vector") return `${typeOf(value)}(${value})`;
+	if (!typeIs(value, "table")) return tryEncodeJson(value) ?? tostring(value);
+	if (open.has(value)) return "itself";
+	open.add(value);
+	const fields = [...(value as Map<defined, unknown>)];
+	const isOfNames = !isList(value) && !fields.isEmpty();
+	const parts = isOfNames
+		? fields.map(([name, item]) => `${sortedText(tostring(name), open)}:${sortedText(item, open)}`).sort()
+		: itemsOf(value, (value as ReadonlyArray<unknown>).size(), (item) => sortedText(item, open));
+	open.delete(value);
+	return isOfNames ? `{${parts.join(",")}}` : `[${parts.join(",")}]`;
+}
+
+/** By place, since a list may have gaps. */
+function itemsOf(list: object, last: number, textFor: (item: unknown) => string): Array<string> {
+	const items = new Array<string>();
+	for (const place of $range(1, last)) items.push(textFor(rawget(list, place)));
+	return items;
+}
+
+/** The arguments of a remote. */
+export function showAll(args: ReadonlyArray<unknown>): string {
+	let last = 0;
+	for (const [place] of args as unknown as Map<number, unknown>) last = math.max(last, place);
+	return itemsOf(args, last, show).join(", ");
 }
 
 /** A value in a few words. Of a GUID, the beginning will do. */

@@ -1,8 +1,9 @@
 import { ClientReplica } from "../api/clientReplica";
+import { Moment } from "../api/host";
 import { processReceipt } from "../api/processReceipt";
 import { World } from "../cloud/world";
 import { GameServer, GameServers, Place } from "./gameServers";
-import { Story } from "./story";
+import { momentOf, Story } from "./story";
 
 const NAMES = ["Ann", "Bob", "Cid", "Dan", "Eve", "Fay", "Gus", "Hal", "Ida", "Jim"];
 /** Roblox lets a player in a moment after the client has come. */
@@ -32,9 +33,8 @@ export interface User {
 }
 
 /** What a player's client was sent. */
-export interface Heard {
+export interface Heard extends Moment {
 	readonly user: User;
-	readonly at: number;
 	readonly args: ReadonlyArray<unknown>;
 }
 
@@ -121,23 +121,17 @@ export class Users {
 		let missing: unknown;
 		let isThere = false;
 		for (const { user, seat } of this.visits) {
-			const { server, booted } = seat.on;
-			const clockStart = server.clocks.monotonic() - this.world.now();
 			// A server may have crashed before the game's scripts made the event.
-			const [hasEvent, events] = pcall(() => booted.received(remote, seat.player));
+			const [hasEvent, events] = pcall(() => seat.on.booted.received(remote, seat.player));
 			if (!hasEvent) {
 				missing = events;
 				continue;
 			}
 			isThere = true;
-			for (const event of events) {
-				// The event has more than its arguments.
-				const [{ at }, args] = [event as unknown as { at: number }, [...event]];
-				all.push({ user, at: at - clockStart, args });
-			}
+			for (const event of events) all.push({ ...momentOf(event), user, args: [...event] });
 		}
 		if (missing !== undefined && !isThere) error(missing, 0);
-		return all.sort((a, b) => a.at < b.at);
+		return all.sort((a, b) => a.order < b.order);
 	}
 
 	/** The user pays for a product. */

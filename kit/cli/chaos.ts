@@ -19,7 +19,7 @@ npx baton-kit chaos --strict            fails, too, if a script still waits for 
 npx baton-kit chaos other.project.json  with another Rojo project than default.project.json
 npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both tallies side by side`;
 
-const MISSING = `Your game has no module named "chaos", which names what players do and what must be true. Make a file such as src/server/chaos.luau:
+const MISSING = `has no module named "chaos", which names what players do and what must be true. Make a file such as src/server/chaos.luau:
 
 return {
 	actions = {
@@ -51,9 +51,9 @@ function numberOf(name: string, text: string | undefined): number | undefined {
 }
 
 /** Throws, with a file to begin with, if the game has no module that names its actions. */
-function checkModule({ place }: BuiltGame): void {
+function checkModule({ place }: BuiltGame, project = "Your game"): void {
 	const modules = instancesOf(place).filter(({ className }) => className === "ModuleScript");
-	if (!modules.some(({ name }) => name === "chaos")) throw new StepFailure(MISSING);
+	if (!modules.some(({ name }) => name === "chaos")) throw new StepFailure(`${project} ${MISSING}`);
 }
 
 /** A line that is replaced by the next one, for a reader who waits. */
@@ -77,7 +77,7 @@ interface Subject {
 
 async function subjectOf(project: string | undefined, place: string | undefined): Promise<Subject> {
 	const game = await buildGame(findProject(process.cwd(), project, "chaos"), place);
-	checkModule(game);
+	checkModule(game, project);
 	const title = project ?? "default.project.json";
 	return { title, command: commandOf(project, place), game, notices: new Notices(game.files) };
 }

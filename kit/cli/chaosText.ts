@@ -1,4 +1,5 @@
 import type { ChaosTally } from "./chaosTally.js";
+import { counted } from "./counted.js";
 import { linesOf } from "./locate.js";
 import type { ChaosFailure } from "./searchChaos.js";
 
@@ -12,7 +13,8 @@ export function storyText(failure: ChaosFailure, command: string): string {
 		...[...new Set(linesOf(detail))].map((line) => `    ${line}`),
 	]);
 	if (happened > 0) {
-		lines.push("", `What happened (${left} of the ${happened} things that happen with seed ${seed} are enough):`);
+		const things = `${counted(happened, "thing")} that ${happened === 1 ? "happens" : "happen"} with seed ${seed}`;
+		lines.push("", `What happened (${left} of the ${things} ${left === 1 ? "is" : "are"} enough):`);
 		lines.push(...story.map((line) => `  ${line}`));
 	}
 	if (warnings.length > 0) lines.push("", "Warnings in this game:", ...warnings.map(({ text }) => `    ${text}`));
@@ -25,15 +27,15 @@ export function storyText(failure: ChaosFailure, command: string): string {
 }
 
 export function outcomeText({ games, happened, brokenGames }: ChaosTally): string {
-	const verdict = brokenGames === 0 ? "every rule was kept" : `${brokenGames} games broke a rule`;
-	return `${games} games, ${happened} things that players did or that went wrong: ${verdict}`;
+	const verdict = brokenGames === 0 ? "every rule was kept" : `${counted(brokenGames, "game")} broke a rule`;
+	return `${counted(games, "game")}, ${counted(happened, "thing")} that players did or that went wrong: ${verdict}`;
 }
 
 /** How often each rule was broken. */
 export function tallyText(tally: ChaosTally, command: string): string {
 	const rules = tally.rules();
 	const lines = rules.flatMap(({ rule, games, withException, seed }) => [
-		`Broken in ${games} of ${tally.games} games: ${rule}`,
+		`Broken in ${games} of ${counted(tally.games, "game")}: ${rule}`,
 		...(withException > 0 ? [`    ${withException} of these had an exception to Baton's promise for crashes`] : []),
 		`    Play one: ${command} --seed ${seed}`,
 	]);
@@ -45,7 +47,8 @@ export function warningsText(tally: ChaosTally): string {
 	return tally
 		.warnings()
 		.map(
-			({ text, games, seed }) => `Warned in ${games} of ${tally.games} games, as with seed ${seed}:\n    ${text}`,
+			({ text, games, seed }) =>
+				`Warned in ${games} of ${counted(tally.games, "game")}, as with seed ${seed}:\n    ${text}`,
 		)
 		.join("\n");
 }
@@ -53,7 +56,7 @@ export function warningsText(tally: ChaosTally): string {
 /** Why a search in which no player was loaded fails. */
 export function noDataText({ games }: ChaosTally): string {
 	return `Broken: the game loads its players
-    In ${games} games, no server has read or written keys by the players' user ids, so the rules had nothing to judge.
+    In ${counted(games, "game")}, no server has read or written keys by the players' user ids, so the rules had nothing to judge.
     Look for a script that waits or never starts: --seed 1 --trace shows what the servers print and call.
     If your game keeps no data by player, add loadsPlayers = false to the module "chaos".`;
 }

@@ -2,15 +2,26 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { StepFailure } from "../host/failure.js";
 
+const NAME_ONE = "Name a project file, or a folder with default.project.json.";
+export const SAVED_PLACE = /\.rbxlx?$/i;
+
+/** What to do with a file that is named as a project, and is none. */
+function cureFor(file: string): string {
+	if (SAVED_PLACE.test(file))
+		return 'is a saved place, and no Rojo project. To lay a project over it, name it with --place, or with the option "place" of startServer.';
+	if (/\.rbxmx?$/i.test(file))
+		return "is a model, and no Rojo project. To play your game with it, copy the game's folder, put the model into the copy's project, and name that folder.";
+	return `is no Rojo project. ${NAME_ONE}`;
+}
+
 /** The game's Rojo project: the one that is named, or `default.project.json` in this folder. */
 export function findProject(folder: string, named?: string, command = "test"): string {
 	if (named !== undefined) {
 		const path = resolve(folder, named);
 		const project = existsSync(path) && statSync(path).isDirectory() ? join(path, "default.project.json") : path;
-		if (existsSync(project)) return project;
-		throw new StepFailure(
-			`There is no Rojo project ${project}. Name a project file, or a folder with default.project.json.`,
-		);
+		if (!existsSync(project)) throw new StepFailure(`There is no Rojo project ${project}. ${NAME_ONE}`);
+		if (!/\.jsonc?$/i.test(project)) throw new StepFailure(`${named} ${cureFor(project)}`);
+		return project;
 	}
 	const usual = join(folder, "default.project.json");
 	if (existsSync(usual)) return usual;

@@ -1,12 +1,9 @@
 import type { Notice } from "../host/protocol.js";
+import { counted } from "./counted.js";
 import type { Files } from "./locate.js";
 
 /** More notices of a kind than this are only counted. */
 const SHOWN = 20;
-
-function counted(count: number, noun: string): string {
-	return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
 
 /** The waits and warnings of all servers of a run; each once, however many servers had it. */
 export class Notices {

@@ -1,6 +1,7 @@
 import type { Notice } from "../host/protocol.js";
 import { workOn } from "../host/workOn.js";
 import { ChaosTally } from "./chaosTally.js";
+import { counted } from "./counted.js";
 
 /** See `Warning` in kit/chaos/warnings.ts. */
 export interface Warning {
@@ -114,7 +115,7 @@ export async function searchChaos(options: ChaosOptions): Promise<ChaosOutcome> 
 			} else if (event.type === "played") {
 				tally.add(event);
 				failure ??= event.failure;
-				if (!isBroken) options.onProgress?.(`${tally.games} games`);
+				if (!isBroken) options.onProgress?.(counted(tally.games, "game"));
 			}
 		},
 	});

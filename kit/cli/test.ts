@@ -6,7 +6,7 @@ import { instancesOf, KIT_PLACE } from "../host/built.js";
 import { textOf as textOfError } from "../host/failure.js";
 import { NO_MODULE, runSpecs, type SpecFailure } from "../host/runSpecs.js";
 import { buildGame, type BuiltGame, forgetGames } from "./buildGame.js";
-import { findProject } from "./findProject.js";
+import { findProject, SAVED_PLACE } from "./findProject.js";
 import { linesOf, shown } from "./locate.js";
 import { Notices } from "./notices.js";
 import { OtherProjects } from "./otherProjects.js";
@@ -135,7 +135,7 @@ export async function test(args: Array<string>): Promise<number> {
 		console.log(TEST_USAGE);
 		return 0;
 	}
-	const named = positionals.find((word) => /\.jsonc?$/.test(word));
+	const named = positionals.find((word) => /\.jsonc?$/.test(word) || SAVED_PLACE.test(word));
 	const choice = {
 		project: findProject(process.cwd(), named),
 		savedPlace: values.place,

@@ -83,6 +83,42 @@ const CASES: Readonly<Record<string, Case>> = {
 		code: 0,
 		says: ['Action "ping"', "add dataOf", "every rule was kept"],
 	},
+	"a story with instances, and with much in one moment": {
+		main: `${LOAD}
+		local function make(className, name) local remote = Instance.new(className, game.ReplicatedStorage) remote.Name = name return remote end
+		local zed, abe = make("RemoteEvent", "Zed"), make("RemoteEvent", "Abe")
+		make("RemoteFunction", "Ask").OnServerInvoke = function(player)
+			zed:FireClient(player, { from = player }, nil, 2)
+			task.spawn(function() error("oops") end)
+			player:Kick("bye")
+			abe:FireClient(player)
+			return Vector3.new(1, 2, 3)
+		end`,
+		chaos: `return { expectedErrors = { "oops" }, actions = { ask = function(ann)
+			ann:invoke("Ask", nil, ann.player)
+			ann:receive("Abe")
+			ann:receive("Zed")
+		end }, rules = { quiet = function(calm) return #calm:heard("Zed") == 0 or calm:same("place", { workspace }, { game.Players }) end } }`,
+		code: 1,
+		says: [
+			"place: [Workspace(Workspace)] instead of [Players(Players)]",
+			/Ask\(nothing, Player\((\w+)\)\)\n.*hears: Zed\(\{"from":Player\(\1\)\}, nothing, 2\)\n/,
+			/hears: Zed.*\n.*throws: .*oops\n.*kicks.*\n.*hears: Abe\(\)\n.*answers \w+: Vector3\(1, 2, 3\)/,
+		],
+	},
+	"a mistyped field": {
+		main: LOAD,
+		chaos: "return { actions = {}, rules = {}, product = { 1 }, dataof = print }",
+		code: 0,
+		says: [/^Warned in 4 of 4 games.*\n.*"chaos" ignores "dataof", "product"\. It knows .*dataOf/],
+	},
+	"a single game": {
+		main: `${LOAD}\nwarn("Baton: hello")`,
+		chaos: "return { actions = {}, rules = { never = function() return false end } }",
+		flags: ["--games", "1", "--keep-going"],
+		code: 1,
+		says: ["Warned in 1 of 1 game,", "Broken in 1 of 1 game:", /^1 game, .*: 1 game broke a rule/m],
+	},
 	"a teleport to a reserved server": {
 		main: `${LOAD}
 		game.Players.PlayerAdded:Connect(function(player)

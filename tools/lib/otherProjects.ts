@@ -37,6 +37,12 @@ return function()
 		cloud:wait(10)
 		expect(cloud:store("Visits"):get("all")).to.equal("new old ")
 	end)
+	it("goes on with mistyped options", function()
+		local cloud = Cloud.new({ sede = 2, switches = { cacheMising = true } })
+		for _ = 1, 2 do cloud:startServer({ projekt = "live" }) end
+		cloud:addFault({ service = "DataStore", effect = "delay", keys = "a" })
+	end)
+	it("takes a place for a project", function() Cloud.new():startServer({ project = "map.rbxlx" }) end)
 	it("throws in the old version", function() Cloud.new():startServer({ project = "live" }):join(1, "Boom") end)
 	it("throws in the new version", function() Cloud.new():startServer():join(1, "Boom") end)
 	it("lacks the project", function() Cloud.new():startServer({ project = "gone.project.json" }) end)
@@ -48,7 +54,10 @@ const SAYS = [
 	/\/next\/main\.server\.luau:2: thrown by new/,
 	/No server can start from "gone\.project\.json"\. There is no Rojo project/,
 	/No server can start from "broken\.project\.json"\.[^✖]*Map/,
-	/2 passed, 4 failed/,
+	/update\.spec\.luau:\d+: startServer ignores "projekt"\. It knows .*project.*\n(?![^]*projekt)/,
+	/spec\.luau:\d+: Cloud ignores "sede"[^]*switches ignores "cacheMising"[^]*addFault ignores "keys"/,
+	/No server can start from "map\.rbxlx"\. .*is a saved place.*option "place"/,
+	/3 passed, 5 failed/,
 ];
 
 /** Runs specs that start servers from other projects than their own. Needs the test place. */

@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { sourceLineOf } from "../../kit/cli/alignLines.js";
 import { chaos } from "../../kit/cli/chaos.js";
 import { findProject } from "../../kit/cli/findProject.js";
+import { test as runSpecs } from "../../kit/cli/test.js";
 import { Changes } from "../../kit/cli/watch.js";
 import type { SpecRun } from "../../kit/host/runSpecs.js";
 import { assignedGlobals } from "../../kit/host/scriptGlobals.js";
+import { writeGame } from "../lib/kitGames.ts";
 
 const SOURCE = `import { Players } from "@rbxts/services";
 
@@ -84,4 +89,20 @@ void test("chaos refuses arguments that it would ignore", async () => {
 
 void test("a project that is missing names its cure", () => {
 	assert.throws(() => findProject(process.cwd(), "gone"), /Name a project file, or a folder with/);
+});
+
+void test("a file that is no project is named as what it is", async (context) => {
+	const folder = writeGame(mkdtempSync(join(tmpdir(), "baton-kit-")), {
+		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
+		"src/chaos.luau": "return {}",
+		"bare.project.json": { $className: "DataModel" },
+		...Object.fromEntries(["x.rbxm", "x.rbxl", "x.luau"].map((name) => [name, "<roblox!"])),
+	});
+	context.after(() => rmSync(folder, { recursive: true }));
+	const compare = (name: string) => chaos([folder, "--compare", join(folder, name)]);
+	await assert.rejects(compare("x.rbxm"), /x\.rbxm is a model, and no Rojo project.*copy/s);
+	await assert.rejects(compare("x.luau"), /x\.luau is no Rojo project/);
+	await assert.rejects(compare("bare.project.json"), /bare\.project\.json has no module named "chaos"/);
+	for (const command of [chaos, runSpecs])
+		await assert.rejects(command([join(folder, "x.rbxl")]), /x\.rbxl is a saved place.*--place/);
 });

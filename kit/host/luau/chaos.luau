@@ -37,6 +37,7 @@ local function bootUnstarted(server: any, options: any, say: (string) -> ()): an
 	return host.boot(server, {
 		services = {},
 		travel = options.travel,
+		stamp = options.stamp,
 		privateServerId = options.privateServerId,
 		print = say,
 		isExpected = isExpected,

@@ -49,8 +49,8 @@ local function supplyServices(game: any, services: Supplied)
 	end
 end
 
-return function(scheduler, place: number?)
-	local host = { follow = scheduler.follow, wait = scheduler.task.wait, open = servers.open }
+return function(scheduler, place: number?, onPrint: ((string) -> ())?)
+	local host = { follow = scheduler.follow, wait = scheduler.task.wait, open = servers.open, print = onPrint or print }
 
 	function host.boot(server, options)
 		-- What the scripts wait for in vain: often why something is missing.
@@ -65,7 +65,7 @@ return function(scheduler, place: number?)
 			end
 		end, options.globals, options.classes or {})
 		local game = model.game
-		model.world.travel = options.travel
+		model.world.travel, model.world.stamp = options.travel, options.stamp
 		model.world.root.members.PlaceId, model.world.root.members.PrivateServerId = options.placeId, options.privateServerId
 		notices.watch(model.world, server.warnings, traces, options.isExpected)
 		completePlace(model)

@@ -1,4 +1,4 @@
-import { BootedGame } from "../../../kit/api/host";
+import { BootedGame, Moment } from "../../../kit/api/host";
 import { Calm, Chaos, ChaosPlayer } from "../../../kit/chaos/chaos";
 import { Boot } from "../../../kit/chaos/gameServers";
 import { Injection } from "../../../kit/chaos/injections";
@@ -32,7 +32,7 @@ const moving: Chaos = {
 
 /** A game of which the spec is the script. `onMove` runs on the server when a player fires the remote. */
 function gameOf(chaos: Chaos, onMove: (server: Server) => void, onStart?: (server: Server) => void): Boot {
-	return (server) => {
+	return (server, { stamp }) => {
 		if (onStart !== undefined) server.spawn(() => onStart(server));
 		const decision = { Name: "NotProcessedYet" };
 		const services = { GetService: () => ({ ProcessReceipt: () => decision }) };
@@ -44,16 +44,15 @@ function gameOf(chaos: Chaos, onMove: (server: Server) => void, onStart?: (serve
 			fire: () => server.spawn(() => onMove(server)),
 			invoke: () => undefined,
 			trigger: () => {},
-			received: (_, player) => [answerOf(server, player)],
+			received: (_, player) => [answerOf(player, stamp!())],
 		} satisfies BootedGame;
 	};
 }
 
 /** What a server has sent to a player: an event as the host keeps it, with its time. */
-function answerOf(server: Server, player: Player): Array<unknown> {
+function answerOf(player: Player, moment: Moment): Array<unknown> {
 	const event = ["moved", player.UserId];
-	(event as unknown as { at: number }).at = server.clocks.monotonic();
-	return event;
+	return setmetatable(event, { __index: { moment } as never });
 }
 
 const add = (server: Server, key: string, count: number): void => {

@@ -30,7 +30,8 @@ function RemoteEvent.FireClient(state: State, player: any, ...: any)
 		api.raise("FireClient: player argument must be a Player object")
 	end
 	-- Specs get this list and compare it, so it has no keys but those of the arguments.
-	local envelope = { __index = { player = player, at = state.world.options.clock() } }
+	local stamp = state.world.stamp
+	local envelope = { __index = { player = player, at = state.world.options.clock(), moment = stamp and stamp() } }
 	table.insert(state.proxy.Sent, setmetatable({ transfer.overNetwork(state.world, ...) }, envelope))
 end
 
