@@ -84,6 +84,7 @@ export const edits: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a kept message does not note who forwards it",
 		rules: ["E11"],
+		scriptedOnly: "needs two servers that forward one kept message at once, which no game brings about",
 		breaks: writesRecord((wanted) => {
 			const Inbox = wanted.Meta.Inbox?.map((each) =>
 				each.Name === "CKKept" ? { ...each, Value: { ...(each.Value as object), Via: undefined } } : each,
@@ -94,11 +95,13 @@ export const edits: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a record does not count its writes",
 		rules: ["E13"],
+		scriptedOnly: "no game floods a large record",
 		breaks: writesRecord((wanted) => ({ ...wanted, Meta: { ...wanted.Meta, Traffic: undefined } })),
 	},
 	{
 		name: "one server may use all reads of a key",
 		rules: ["E13"],
+		scriptedOnly: "no game floods a large record",
 		breaks: (load) =>
 			replace(
 				classOf<ReadShare>(load, "src/backend/readShare", "ReadShare"),
@@ -109,6 +112,7 @@ export const edits: ReadonlyArray<RuleMutant> = [
 	{
 		name: "other requests do not give way to a commit",
 		rules: ["E13"],
+		scriptedOnly: "no game floods its server with requests",
 		breaks: (load) =>
 			replace(
 				classOf<RequestBudget>(load, "src/backend/requestBudget", "RequestBudget"),

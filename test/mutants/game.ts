@@ -3,7 +3,7 @@ import { Break, Load } from "./mutant";
 
 /** The class of all drivers, which has their methods. */
 export function drivers(load: Load): DataDriver<object> {
-	return (load("src") as { DataDriver: unknown }).DataDriver as DataDriver<object>;
+	return (load("src/driver/dataDriver") as { DataDriver: unknown }).DataDriver as DataDriver<object>;
 }
 
 /**

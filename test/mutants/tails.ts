@@ -180,6 +180,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a server that was taken for dead leaves its locks as they are",
 		rules: ["T4.5"],
+		scriptedOnly: "after a silence rule 3.1 renews the locks too, and no game loses a single heartbeat",
 		breaks: onTransforms((transform, key, jobId) => (entry) => {
 			return transform(entry !== undefined && key === jobId ? { ...entry, X: undefined } : entry);
 		}),
@@ -192,6 +193,8 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a tail that gives up an earlier lock gives up the current one, too",
 		rules: ["T4a.4"],
+		scriptedOnly:
+			"needs a late reply while the holder can neither write its entry nor hear requests, which no game draws",
 		breaks: (load) => {
 			const module = load("src/record/tail") as { isMarkOf: (tail?: StoredTail) => boolean };
 			module.isMarkOf = (tail) => tail?.R === true;

@@ -39,7 +39,11 @@ export class GivenUp {
 	public constructor(private readonly world: World) {}
 
 	public has(key: string, { JobId, Token }: StoredLock): boolean {
-		return this.locks.has([JobId, key, Token.sub(1, 8)].join());
+		return this.isMarked(JobId, key, Token);
+	}
+
+	public isMarked(jobId: string, key: string, token: string): boolean {
+		return this.locks.has([jobId, key, token.sub(1, 8)].join());
 	}
 
 	/** Whether it was marked by `sentAt`, and MemoryStore still has what goes with it: it may have lost everything since. */
@@ -68,14 +72,13 @@ export class GivenUp {
 	}
 }
 
-/** The update of a record that a server has made right now. */
+/** The write of a server that is being applied to this key. */
 export function landingNow(world: World, key: string, writer: string | undefined): TraceCall | undefined {
 	const now = world.now();
 	const { calls } = world.trace;
 	for (let index = calls.size() - 1; index >= 0; index--) {
 		const call = calls[index];
-		if (call.service !== "DataStore" || call.key !== key || call.server !== writer) continue;
-		if (call.op === "UpdateAsync" && call.appliedAt === now) return call;
+		if (call.appliedAt === now && call.key === key && call.server === writer && call.op !== "GetAsync") return call;
 	}
 	return undefined;
 }

@@ -12,7 +12,7 @@ import { Judge } from "./judge/judge";
 import { Letters } from "./letters";
 import { Operations } from "./operations";
 import { Change, Page } from "./page";
-import { StoredTails, TailLog, TAILS } from "./tailLog";
+import { headOf, StoredTails, TailLog, TAILS } from "./tailLog";
 
 /** The store of the users' records. */
 export const WALLETS = "Wallets";
@@ -76,10 +76,8 @@ export class Book {
 		this.tailLog = new TailLog((what) => this.count(what));
 		world.services.memory.memory.onStored = (map, jobId, text) => {
 			if (map !== TAILS) return;
-			// Decoding every entry would slow the search down.
-			const field = (name: string) => text.match(`"${name}":([^,}]+)`)[0] as string | undefined;
-			if (field("R") !== undefined) this.givenUp.note(jobId, decodeJson(text) as StoredTails);
-			this.tailLog.push(jobId, "entry", { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") });
+			if (text.find('"R":', 1, true)[0] !== undefined) this.givenUp.note(jobId, decodeJson(text) as StoredTails);
+			this.tailLog.push(jobId, "entry", headOf(text));
 		};
 		world.dataStores.onStored = (shelf, key, version) => this.push(shelf.name, key, version);
 		this.edits = new Judge(world, { stores: [WALLETS, GUILDS], idsOf: (data: Holdings) => data.deposits }, this);

@@ -1,5 +1,6 @@
 import { CLOSE_SECONDS } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
+import { KEPT_IDS } from "../../src/record/transactionIds";
 import { StoredRecord } from "../../src/record/types";
 import { Book, Deposit, MADE_ANEW } from "./book";
 import { GameSize } from "./gameSize";
@@ -101,6 +102,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		if (page.record?.Pending !== undefined) book.broken(page.key, "a transaction is left on the record");
 		if (page.record?.Meta.PendingTransaction !== undefined) book.broken(page.key, "a trade is left on the record");
 	}
+	judgeNames(book);
 	const { journals, markers } = book.evidence.count();
 	book.count("journals left", journals);
 	book.count("markers left", markers);
@@ -108,6 +110,19 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	judgeHands(book);
 	judgeClosed(book);
 	book.edits.finish();
+}
+
+/** Rule 6.9: a record knows the id of each transaction that has changed it, for as long as it has room. */
+function judgeNames(book: Book): void {
+	for (const operation of book.operations.all) {
+		const { name, keys, id } = operation;
+		if (name === undefined || !book.operations.hasCommitted(operation)) continue;
+		for (const key of keys) {
+			const names = book.page(key).record?.Meta.TransactionIds ?? [];
+			if (names.size() < KEPT_IDS && !names.includes(name))
+				book.broken(key, `it lacks the id of operation ${id}`);
+		}
+	}
 }
 
 /** Yields until `condition` holds, or `seconds` have passed. */

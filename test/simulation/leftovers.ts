@@ -1,10 +1,11 @@
 import { Server } from "../../kit/cloud/server";
-import { Book } from "./book";
+import { Book, isWallet } from "./book";
 import { isPrompt } from "./judge/holds";
 import { StoredTails, TAILS } from "./tailLog";
 
 /** A sweep finds a server within 6 min and finishes it 11 min later; a write that lands late makes it begin again. */
 const SWEEP_SECONDS = 40 * 60;
+const PRESENCE = "CKPresence";
 
 /** What a server has in either store, in words. With `tailsOnly`, an entry without tails is let be: it expires. */
 function leftBy({ world, jobId }: Server, tailsOnly: boolean): string | undefined {
@@ -13,10 +14,22 @@ function leftBy({ world, jobId }: Server, tailsOnly: boolean): string | undefine
 	return entry === undefined || (tailsOnly && entry.T.isEmpty()) ? undefined : "its entry";
 }
 
+/** Rule 3.4: a closing server removes its heartbeat after it has given its locks back. */
+function judgeLastBeat(book: Book, server: Server): void {
+	const [removal] = book.world.trace.select({ server, store: PRESENCE, op: "RemoveAsync", key: server.jobId });
+	if (removal === undefined) return;
+	for (const { key } of book.pages) {
+		const take = isWallet(key) ? book.edits.trail.takeOf(server, key) : undefined;
+		if (take?.isRelease === true && take.call !== undefined && take.call.at >= removal.at)
+			book.broken(key, `${server.name} has removed its heartbeat before this lock`, take.at);
+	}
+}
+
 /** T5.9: a server that has closed, with all its calls answered, leaves nothing. */
 export function judgeClosed(book: Book): void {
 	const { servers, trace } = book.world;
 	for (const server of servers) {
+		judgeLastBeat(book, server);
 		if (server.alive || !server.tornDown || !server.warnings.isEmpty()) continue;
 		const isDisturbed =
 			trace.events.some(

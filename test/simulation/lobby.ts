@@ -16,6 +16,7 @@ import { Injections } from "../../kit/chaos/injections";
 import { letterOf, Mail } from "./mail";
 import { Market } from "./market";
 import { short } from "./page";
+import { requestsIn } from "./requests";
 
 /** A load that may ask other servers for their lock. */
 interface Load {
@@ -29,6 +30,8 @@ interface Session {
 	readonly id: number;
 	readonly key: string;
 	readonly profile: Profile<Holdings>;
+	/** Of its lock, when it was last handed out. */
+	token: string;
 	/** It is being taken back after a release: others may have had the record since. */
 	isReturning?: boolean;
 	/** It went on for a player who is back. */
@@ -206,6 +209,7 @@ export class Lobby {
 	public teleport(player: Player, arrive: (() => void) | undefined): void {
 		const profile = this.driver.profileOf(player);
 		if (profile === undefined) return;
+		const token = tokenOf(profile);
 		const released = this.driver.releaseForTeleport(player);
 		if (released.success) this.judgeReleased(profile);
 		else this.expectCalm(profile.key, released.error, ["already_loaded"]);
@@ -220,9 +224,13 @@ export class Lobby {
 		session.isReturning = false;
 		if (!back.success) {
 			this.rules.book.count(`reacquire: ${back.error.type}`);
+			// Rule 4.3.
+			if (back.error.type === "lock_lost" && this.rules.book.page(profile.key).isLast(token))
+				this.broken(profile.key, "a profile cannot be taken back, and nobody has had its record");
 			return;
 		}
 		this.rules.book.count("reacquired");
+		session.token = tokenOf(profile);
 		// Somebody may have released it again meanwhile, and waits for a trade.
 		if (!profile.active && !isHeld(coreOf(profile).state))
 			this.broken(profile.key, "a profile that was taken back is not active");
@@ -251,6 +259,7 @@ export class Lobby {
 		const wasOpen = driver.get(key)?.active === true ? driver.get(key) : undefined;
 		const answer = driver.load(key, { waitForLock, handoffSeconds: this.rules.random.integer(0, 5) });
 		load.to = this.now();
+		if (!waitForLock) this.judgeSilent(key, since);
 		if (!answer.success) return;
 		const profile = answer.value;
 		if (wasOpen === profile && this.now() === since)
@@ -291,6 +300,17 @@ export class Lobby {
 	/** Players whose load has not ended. */
 	public unsettled(): Array<Player> {
 		return this.server.players().filter((player) => this.joinOf(player).to === undefined);
+	}
+
+	/** Rule 2.4: a load for nobody asks for no lock. */
+	private judgeSilent(key: string, since: number): void {
+		const { name, world } = this.server;
+		const isWaiting = this.loads.some((load) => load.key === key && (load.to ?? math.huge) >= since - DRY_SECONDS);
+		if (
+			!isWaiting &&
+			requestsIn(world).some((each) => each.server === name && each.key === key && each.at >= since)
+		)
+			this.broken(key, "a load that is not to wait has asked for the lock");
 	}
 
 	private ready(player: Player, profile: Profile<Holdings>): void {
@@ -334,7 +354,15 @@ export class Lobby {
 		if (isHeld || before === undefined) {
 			book.expectAcknowledged(key, deposits, since, who);
 			book.edits.loaded({ server: this.server, key, ids: deposits, since });
-		} else book.count("went on unanswered");
+		} else {
+			book.count("went on unanswered");
+			// Rule T4a.5.
+			if (
+				book.givenUp.isMarked(this.server.jobId, key, before.token) &&
+				page.seenAt(tokenOf(profile)) === undefined
+			)
+				this.broken(key, "a profile whose lock was given up goes on without an answer of the store");
+		}
 		// A purchase that has waited for the load is shown already.
 		if (isHeld && before === undefined) book.expectSame(key, this.market.withoutShown(key, profile.data), who);
 		page.view?.deposits.forEach((id, index) => {
@@ -346,9 +374,10 @@ export class Lobby {
 		);
 		if (before !== undefined) {
 			before.wentOn = true;
+			before.token = tokenOf(profile);
 			return;
 		}
-		const session: Session = { id: book.newSession(), key, profile };
+		const session: Session = { id: book.newSession(), key, profile, token: tokenOf(profile) };
 		this.sessions.set(profile, session);
 		this.sessionList.push(session);
 		profile.onReleased.connect(() => this.released(profile));
@@ -395,19 +424,17 @@ export class Lobby {
 	/** A session ends only for a reason. */
 	private judgeEnd(player: Player, reason: SessionEndReason): void {
 		const { key } = this.joinOf(player);
-		const { book, lobbies } = this.rules;
+		const { book } = this.rules;
 		book.count(`ended: ${reason}`);
 		if (reason === "restored" || reason === "erased") {
 			this.broken(key, `${player.Name} was ended: ${reason}, and nobody has changed the record from outside`);
 		}
 		if (reason === "handed_over" || reason === "maintenance") {
 			const profile = this.profiles.get(player);
-			const since = profile !== undefined ? (book.page(key).seenAt(tokenOf(profile)) ?? 0) : 0;
-			const asked = lobbies.some(
-				(lobby) =>
-					lobby !== this && lobby.loads.some((load) => load.key === key && (load.to ?? math.huge) >= since),
-			);
-			if (!asked) this.broken(key, `${player.Name} was handed over, and nobody had asked`);
+			const token = profile && tokenOf(profile);
+			// Rule 4.5.
+			if (!requestsIn(book.world).some((each) => each.key === key && each.token === token))
+				this.broken(key, `${player.Name} was handed over, and nobody had asked for that lock`);
 		} else if (!this.closing && this.rules.isCalm && reason !== "lock_lost" && !this.isDry())
 			this.broken(key, `${player.Name} was ended in calm: ${reason}`);
 	}

@@ -107,16 +107,20 @@ export class Market {
 		this.transactOnce(profiles, changes, options, getters);
 	}
 
-	private transactOnce(
+	/** The same without followers or mishaps. Yields. */
+	public transactOnce(
 		profiles: ReadonlyArray<Transactable<Holdings>>,
 		changes: number,
 		options: TransactionOptions,
-		getters: ReadonlyArray<string>,
+		getters: ReadonlyArray<string> = [],
 	): void {
 		const { book, random } = this.lobby.rules;
 		const letters = new Array<number>();
 		let runs = 0;
+		/** The operations that its last run has seen before they were committed. */
+		let staged = new Array<number>();
 		const operation = this.begin("transaction");
+		operation.name = options.id;
 		const whim = random.fraction();
 		const [fine, answer] = pcall(() =>
 			transaction(
@@ -127,7 +131,11 @@ export class Market {
 					if (whim < 0.03) error(THROWN, 0);
 					const all = profiles.map((profile) => ctx.get(profile));
 					const isStaged = (id: number) => !book.operations.hasCommitted(book.operations.all[id - 1]);
-					if (all.some((data) => data.operations.some(isStaged))) book.count("transaction shared a commit");
+					staged = all.reduce(
+						(ids, data) => [...ids, ...data.operations.filter(isStaged)],
+						new Array<number>(),
+					);
+					if (!staged.isEmpty()) book.count("transaction shared a commit");
 					const [payer] = all;
 					if (whim < 0.08 || payer.coins < changes - 1) return false;
 					const changed = profiles.filter((_, index) => index < changes);
@@ -156,6 +164,10 @@ export class Market {
 			return this.cancelled("transaction", operation);
 		}
 		if (answer.success) {
+			// Rule 6.8.
+			const untrue = staged.find((id) => !book.operations.hasCommitted(book.operations.all[id - 1]));
+			if (untrue !== undefined)
+				book.broken(profiles[0].key, `operation ${operation.id} rests on ${untrue}, which is not committed`);
 			if (answer.value === "cancelled") return this.cancelled("transaction", operation);
 			return this.tell("transaction", operation, "committed");
 		}

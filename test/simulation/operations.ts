@@ -12,6 +12,8 @@ export interface Operation {
 	/** The records that it changes; known once its function has run. */
 	keys: ReadonlyArray<string>;
 	told?: Told;
+	/** The id that its game has given it. */
+	name?: string;
 }
 
 /** Every trade, transaction and purchase: which records hold it, and whether what the game was told of it is true. */

@@ -68,6 +68,7 @@ export class Page {
 	/** The same by the store's time, in milliseconds. */
 	private heldTime = 0;
 	private fence?: Fence;
+	private writer?: string;
 	/** The other server's lock that the last write has taken away: what that server had not saved comes with it. */
 	public taken?: StoredLock;
 
@@ -92,6 +93,16 @@ export class Page {
 		return lock?.Token === token && lock.Turn === this.locks.get(token)?.turn;
 	}
 
+	/** Whether that session has made the last write of all, and no other lock has come since its first. */
+	public isLast(token: string): boolean {
+		const lock = this.locks.get(token);
+		return (
+			lock !== undefined &&
+			lock.turn === this.record?.Meta.Turn &&
+			this.book.serverOf(lock.jobId)?.name === this.writer
+		);
+	}
+
 	/** Whether a reader could have found so much at some time since `since`. */
 	public wasSeen(deposits: number, operations: number, since: number): boolean {
 		for (let index = this.seen.size() - 1; index >= 0; index--) {
@@ -114,6 +125,7 @@ export class Page {
 		if (version.deleted) return this.broken("the record was removed");
 		const after = version.packed.value as StoredRecord;
 		this.record = after;
+		this.writer = version.writer;
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && holder.Token !== after.Lock?.Token;
 		this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;

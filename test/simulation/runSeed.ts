@@ -1,6 +1,7 @@
 import { SeededRandom } from "../../kit/cloud/random";
 import { Book, Violation } from "./book";
 import { playCalmCrash } from "./calmCrash";
+import { playDrill } from "./drills/drillSeed";
 import { playEconomy } from "./economy/economySeed";
 import { playEveryday } from "./everydaySeed";
 import { drawSize } from "./gameSize";
@@ -50,6 +51,7 @@ const SIDE_GAMES = [
 	{ name: "everyday", every: 5, play: playEveryday },
 	{ name: "economy", every: 4, play: playEconomy },
 	{ name: "mixed", every: 1, play: playMixed, isSearchOnly: true },
+	{ name: "drill", every: 1, play: playDrill, isSearchOnly: true },
 ];
 
 /** How a seed is to be played. */

@@ -13,6 +13,12 @@ export interface StoredTails {
 	readonly T: ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 }
 
+/** An entry without its tails, from its text: decoding every entry would slow the search down. */
+export function headOf(text: string): Omit<StoredTails, "T"> {
+	const field = (name: string) => text.match(`"${name}":([^,}]+)`)[0] as string | undefined;
+	return { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") };
+}
+
 /** Where each server has stored its newest generation. */
 export class TailLog {
 	private readonly newest = new Map<string, { readonly G: number; readonly place: Place }>();

@@ -11,7 +11,7 @@ import { playOrders, type OrdersOptions } from "../simulate/playOrders.ts";
 import { failureText, failureTextOf, neverReached, searchText } from "../simulate/show.ts";
 import { orderFailureText, ordersText } from "../simulate/showOrders.ts";
 
-const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "differential"];
+const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "drill", "differential"];
 
 const USAGE = `npm run simulate                    plays random games on the emulated cloud for 60 s, on every core
 npm run simulate -- --seconds <s>   for so long; --first <n>: from this seed on

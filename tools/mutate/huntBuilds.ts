@@ -5,6 +5,8 @@ import { type Ground, type Job, playJobs } from "./play.ts";
 
 /** Each build gets so many seeds in its turn, so that the quick catches come first, and little is played again. */
 const TURN_SEEDS = 25;
+/** The seeds after this one play the larger games, as fresh seeds do. */
+const BASE_SEED = 1_000_000;
 
 /** How far the random search has got with one broken build. */
 export interface Hunt {
@@ -63,27 +65,32 @@ export async function huntBuilds(mutants: ReadonlyArray<RuleMutant>, options: Bu
 			.sort((a, b) => played(a) - played(b));
 		if (rule === undefined) return undefined;
 		playing.add(rule);
-		return { rule, specs: [], firstSeed: played(rule) + 1, seeds: Math.min(seeds, played(rule) + TURN_SEEDS) };
+		const last = Math.min(seeds, played(rule) + TURN_SEEDS);
+		return { rule, specs: [], firstSeed: BASE_SEED + played(rule) + 1, seeds: BASE_SEED + last };
 	};
 	await playJobs(ground, next, (job, { caught }) => {
 		playing.delete(job.rule);
-		if (caught === undefined) return keep(job.rule, { seeds: job.seeds });
+		if (caught === undefined) return keep(job.rule, { seeds: job.seeds - BASE_SEED });
 		// A mutant that fails before its first seed does not work.
 		const isSeed = caught.kind === "seed";
-		keep(job.rule, { seeds: isSeed ? caught.seed : 0, alarm: caught.message, isFalse: isSeed ? undefined : true });
+		keep(job.rule, {
+			seeds: isSeed ? caught.seed - BASE_SEED : 0,
+			alarm: caught.message,
+			isFalse: isSeed ? undefined : true,
+		});
 	});
 
 	const unchecked = Object.entries(hunts).filter(
 		([, { alarm, isFalse }]) => alarm !== undefined && isFalse === undefined,
 	);
-	const controls = [...new Set(unchecked.map(([, hunt]) => hunt.seeds))];
+	const controls = [...new Set(unchecked.map(([, hunt]) => BASE_SEED + hunt.seeds))];
 	const nextControl = (): Job | undefined => {
 		const seed = controls.shift();
 		return seed === undefined ? undefined : { specs: [], firstSeed: seed, seeds: seed };
 	};
 	await playJobs(ground, nextControl, (job, { caught }) => {
 		for (const [name, hunt] of unchecked)
-			if (hunt.seeds === job.seeds) keep(name, { ...hunt, isFalse: caught !== undefined });
+			if (BASE_SEED + hunt.seeds === job.seeds) keep(name, { ...hunt, isFalse: caught !== undefined });
 	});
 	return hunts;
 }

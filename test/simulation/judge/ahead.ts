@@ -43,6 +43,14 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	return true;
 }
 
+/** Edits with one id that a game has made without a yield are the halves of a gift, and neither may be stored alone. */
+function firstHalf(edits: ReadonlyArray<Edit>, index: number): Edit | undefined {
+	const { id, at } = edits[index];
+	for (let before = index - 1; before >= 0 && edits[before].at === at; before--)
+		if (edits[before].id === id && edits[before].terms.kind === "session") return edits[before];
+	return undefined;
+}
+
 /**
  * Sent in order: nothing is stored before the earlier edits of its server, since a crash at that moment would tear a gift.
  * `edits` are those of one server.
@@ -50,10 +58,15 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 	/** For each way to land, the later edit that came first. An excuse for one way must not hide another. */
 	const first = new Map<string, Edit>();
+	const note = (edit: Edit | undefined): void => {
+		if (edit?.landed === undefined || !edit.terms.hasTails) return;
+		if (edit.landed.at <= (first.get(wayOf(edit))?.landed?.at ?? math.huge)) first.set(wayOf(edit), edit);
+	};
 	for (let index = edits.size() - 1; index >= 0; index--) {
 		const edit = edits[index];
 		const { terms, landed, server, key } = edit;
 		if (!terms.hasTails) continue;
+		note(firstHalf(edits, index));
 		for (const way of terms.kind === "session" ? ["generation", "save", "message"] : []) {
 			const later = first.get(way);
 			if (later === undefined || later.landed!.at >= (landed?.at ?? math.huge) || isAllowed(court, edit, later))
@@ -62,8 +75,6 @@ export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 			const text = `${describe(edit)} is in no write yet, and the later ${describe(later)} of ${later.key} is in the ${place}`;
 			court.raise({ rule: "ahead", at, key, text, server, edit, later });
 		}
-		if (landed === undefined) continue;
-		const way = wayOf(edit);
-		if (landed.at <= (first.get(way)?.landed?.at ?? math.huge)) first.set(way, edit);
+		note(edit);
 	}
 }

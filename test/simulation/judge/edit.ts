@@ -50,6 +50,9 @@ export interface Edit {
 	enteredAt?: number;
 	isEntered?: boolean;
 	isSpilled?: boolean;
+	isMarked?: boolean;
+	/** Whether a taker would find it in one of them. */
+	isKept?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */
 	carrier?: TraceCall;
 	/** When its own server took it out of the last place that had it, before the record had it. */

@@ -1,5 +1,5 @@
 import { Court } from "./court";
-import { Alarm } from "./edit";
+import { Alarm, Take } from "./edit";
 
 /** A fault of Baton that is not mended yet. The search counts its alarms, and goes on. */
 export interface KnownFault {
@@ -11,10 +11,16 @@ export interface KnownFault {
 const STALE_SECONDS = 75;
 const PROOF_SECONDS = 3;
 
-/** The take of a lock whose holder was alive when that write was sent. */
-function takeOfLiving({ rule, edit, server }: Alarm) {
+/** The take of a lock whose holder was alive when that write was sent, and could not renew it. */
+function takeOfLiving({ rule, edit, server, key }: Alarm, court: Court): Take | undefined {
 	const take = rule === "kept" && edit?.erasedAt === undefined ? edit?.take : undefined;
-	return take?.call !== undefined && take.call.at < (server.endedAt ?? math.huge) ? take : undefined;
+	if (take?.call === undefined || take.call.at >= (server.endedAt ?? math.huge)) return undefined;
+	return court
+		.holdsOf(server)
+		.ofRecord(key)
+		.some(({ from, until: to }) => from < take.at && to > take.at)
+		? take
+		: undefined;
 }
 
 /** Each has a scene in `known.spec.ts`, which fails once the fault no longer occurs. */
@@ -57,15 +63,15 @@ export const KNOWN_FAULTS: ReadonlyArray<KnownFault> = [
 	},
 	{
 		name: "a taking write acts on a proof that has lapsed",
-		is: (alarm) => {
-			const take = takeOfLiving(alarm);
+		is: (alarm, court) => {
+			const take = takeOfLiving(alarm, court);
 			return take?.call !== undefined && take.decidedAt - take.call.at > PROOF_SECONDS;
 		},
 	},
 	{
 		name: "an old lock goes by its age although its holder beats again",
 		is: (alarm, court) => {
-			const take = takeOfLiving(alarm);
+			const take = takeOfLiving(alarm, court);
 			const { ofTails, freezes } = court.holdsOf(alarm.server);
 			return (
 				take !== undefined &&

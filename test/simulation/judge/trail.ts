@@ -9,7 +9,8 @@ import { withTail } from "../../../src/record/tail";
 import { StoredRecord } from "../../../src/record/types";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { decode } from "../../../src/sharing/translate";
-import { StoredTails, TAILS } from "../tailLog";
+import { landingNow } from "../beats";
+import { headOf, Place, StoredTails, TAILS } from "../tailLog";
 import { Edit, Landing, Take } from "./edit";
 import { isPrompt } from "./holds";
 
@@ -39,7 +40,8 @@ interface Stored {
 	readonly heldAt: number;
 }
 
-const NOTICE_SECONDS = 5;
+/** A session may hear of an overwrite so late. */
+const OVERHEARD_SECONDS = 5;
 const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 
 /**
@@ -57,6 +59,8 @@ export class Trail {
 	private readonly stored = new Map<string, Stored>();
 	/** By server and key: the write that has ended that server's last lock. */
 	private readonly takes = new Map<string, Take>();
+	/** By JobId: the number of the generation in each place. */
+	private readonly ranks = new Map<string, Record<Place, number>>();
 	/** By JobId: the edits that only tails can have so far. */
 	private readonly unsaved = new Map<string, Array<Edit>>();
 
@@ -74,14 +78,19 @@ export class Trail {
 			onStored?.(shelf, key, version);
 		};
 		memory.onStored = (map, jobId, text) => {
-			if (map === TAILS) this.pushTails(jobId, "entry", () => decodeJson(text) as StoredTails);
+			if (map === TAILS) {
+				const { A, G } = headOf(text);
+				this.pushTails(jobId, "entry", A ?? G, () => decodeJson(text) as StoredTails);
+			}
 			onKept?.(map, jobId, text);
 		};
 		const methods = memory as unknown as { flush: (owner: unknown) => void };
 		const { flush } = methods;
 		methods.flush = (owner) => {
 			this.flushes.push(world.now());
-			for (const edit of this.edits) edit.isEntered = false;
+			for (const [jobId, { spill }] of this.ranks) this.ranks.set(jobId, { entry: 0, spill });
+			for (const edit of this.edits)
+				[edit.isEntered, edit.isMarked, edit.isKept] = [false, false, edit.isSpilled];
 			flush(owner);
 		};
 	}
@@ -93,8 +102,7 @@ export class Trail {
 		if (terms.kind !== "session") return;
 		listOf(this.unsaved, server.jobId).push(edit);
 		if (this.stored.get(key)?.holder !== server) edit.take = this.takeOf(server, key);
-		// A session may hear of an overwrite a moment late.
-		if (edit.take?.isOverwrite === true && edit.at - edit.take.at < NOTICE_SECONDS) edit.overwrittenAt = edit.at;
+		if (edit.take?.isOverwrite === true && edit.at - edit.take.at < OVERHEARD_SECONDS) edit.overwrittenAt = edit.at;
 	}
 
 	public editsOf(key: string): ReadonlyArray<Edit> {
@@ -134,7 +142,7 @@ export class Trail {
 		const by = this.world.servers.find(({ name }) => name === version.writer);
 		const [was, holder] = [before?.holder, lock && (lock.Token === last?.Token ? before!.holder : by)];
 		this.stored.set(key, { version, record, holder, heldAt: isByOther ? before!.heldAt : now });
-		const call = this.landing(key, version.writer);
+		const call = landingNow(this.world, key, version.writer);
 		const sentAt = call?.decidedAt ?? now;
 		const [ids, waiting] = [this.idsOf(record?.Data), this.waitingIn(key)];
 		const overwrite = this.overwrites.find(
@@ -168,15 +176,18 @@ export class Trail {
 	private pushSpill(jobId: string, { deleted, packed }: StoredVersion): void {
 		if (deleted) return;
 		if (!this.listed.has(jobId)) this.listed.set(jobId, this.world.now());
-		this.pushTails(jobId, "spill", () => unpackStored(packed) as StoredTails);
+		const { A, G } = packed.value as StoredTails;
+		this.pushTails(jobId, "spill", A ?? G, () => unpackStored(packed) as StoredTails);
 	}
 
 	/** A tail has landed with what a taker would make of it at that instant. */
-	private pushTails(jobId: string, place: "entry" | "spill", read: () => StoredTails): void {
+	private pushTails(jobId: string, place: Place, rank: number, read: () => StoredTails): void {
+		const ranks = { entry: 0, spill: 0, ...this.ranks.get(jobId), [place]: rank };
+		this.ranks.set(jobId, ranks);
 		const edits = this.unsaved.get(jobId)?.filter(({ saved, isLost }) => saved === undefined && isLost !== true);
 		if (edits === undefined) return;
 		this.unsaved.set(jobId, edits);
-		const call = edits.isEmpty() ? undefined : this.landing(jobId, edits[0].server.name);
+		const call = edits.isEmpty() ? undefined : landingNow(this.world, jobId, edits[0].server.name);
 		if (call === undefined) return;
 		const { T } = read();
 		const now = this.world.now();
@@ -185,16 +196,19 @@ export class Trail {
 			const ids = idsOfKey.get(edit.key) ?? this.idsWithTail(jobId, edit.key, T);
 			idsOfKey.set(edit.key, ids);
 			const isThere = ids.has(edit.id);
-			const wasKept = edit.isEntered === true || edit.isSpilled === true;
+			const wasKept = edit.isKept === true;
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
-			if (wasKept && edit.isEntered !== true && edit.isSpilled !== true && edit.take === undefined)
-				this.erase(edit);
+			if (place === "entry")
+				edit.isMarked = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
+			// Rule T5.7: the higher generation counts alone.
+			edit.isKept = edit.isMarked === true || (ranks.entry >= ranks.spill ? edit.isEntered : edit.isSpilled);
+			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit);
 			if (!isThere) continue;
 			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
 			if (place === "entry") edit.enteredAt = now;
 			// Its server has the lock again.
 			edit.take = undefined;
-			const isMark = [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
+			const isMark = place === "entry" && edit.isMarked === true;
 			this.land(edit, { at: now, place: isMark ? "mark" : place, sentAt: call.decidedAt ?? now });
 		}
 	}
@@ -226,18 +240,6 @@ export class Trail {
 		edit.isAlone ||= edit.server.playerCount() <= 1;
 		this.onLanded(edit);
 		return landing;
-	}
-
-	/** The write of a server that is being applied. */
-	private landing(key: string, writer: string | undefined): TraceCall | undefined {
-		const { calls } = this.world.trace;
-		const now = this.world.now();
-		for (let index = calls.size() - 1; index >= 0; index--) {
-			const call = calls[index];
-			if (call.appliedAt === now && call.key === key && call.server === writer && call.op !== "GetAsync")
-				return call;
-		}
-		return undefined;
 	}
 }
 

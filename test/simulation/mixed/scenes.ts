@@ -3,7 +3,7 @@ import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { STORE } from "../fleet/games";
 import { makeWeather } from "../weather";
-import { PETS, Shop } from "./shop";
+import { keyOfSide, PETS, Shop } from "./shop";
 import { SIDES, Town } from "./town";
 
 const USERS = [1, 2, 3, 4];
@@ -84,13 +84,14 @@ function rush(town: Town, random: SeededRandom): void {
 	maybeEnd(shops[0], random);
 }
 
-/** The data stores fail while commits are under way, and the server may end before they are back. */
+/** The data stores, or one record, fail while commits are under way, and the server may end before they are back. */
 function outage(town: Town, random: SeededRandom): void {
 	const shop = town.open(USERS);
 	const clicks = [...EDITS, ...EDITS, ...COMMITS];
 	play(shop, random, clicks, 1, random.between(1, 8));
 	const effect = pick(random, ["failBefore", "failBefore", "loseAnswer", "delay", "hang"] as const);
-	town.world.faults.add({ service: "DataStore", effect, seconds: random.between(3, 12) });
+	const key = random.chance(0.3) ? keyOfSide(pick(random, USERS), "coins") : undefined;
+	town.world.faults.add({ service: "DataStore", key, effect, seconds: random.between(3, 12) });
 	play(shop, random, clicks, random.between(0.5, 4), random.between(5, 70));
 	maybeEnd(shop, random);
 }

@@ -1,0 +1,107 @@
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { hasWarned } from "../judge/warnings";
+import { guildOf, keyOf } from "../lobby";
+import { JOURNALS } from "../weather";
+import { Drill, Stage } from "./stage";
+
+const GUILD = guildOf(1);
+
+/** Users 1 and 2 trade or transact on the holder. Does not yield. */
+function begin(stage: Stage, isTrade: boolean): void {
+	const { holder } = stage;
+	const [a, b] = [stage.profileOf(holder, 1)!, stage.profileOf(holder, 2)!];
+	holder.server.spawn(() => (isTrade ? holder.market.trade(a, b) : holder.market.transact([a, b], 2, {})));
+}
+
+/** A commit's decision fails or gets no answer, and its players leave, or their server closes. */
+function undecided(stage: Stage): void {
+	const { random, holder, other } = stage;
+	const isTrade = random.chance(0.5);
+	stage.fail(random.between(20, 80), {
+		service: "DataStore",
+		op: "UpdateAsync",
+		server: holder.server,
+		...(isTrade ? { keyPrefix: JOURNALS, nth: 2 } : { store: MARKER_STORE }),
+		effect: stage.pick(["failBefore", "loseAnswer", "loseAnswer", "landLate"] as const),
+		seconds: random.between(5, 60),
+	});
+	begin(stage, isTrade);
+	stage.wait(0, 40);
+	if (random.chance(0.3)) stage.close(holder);
+	for (const user of [1, 2]) {
+		stage.wait(0, 10);
+		stage.move(user, stage.pick([holder, other]));
+	}
+	stage.wait(0, 40);
+}
+
+/** A server stands still in the middle of a commit, which another one finishes for its players. Then it goes on. */
+function overruled(stage: Stage): void {
+	const { random, holder, other } = stage;
+	const isTrade = random.chance(0.7);
+	const decision = isTrade ? { keyPrefix: JOURNALS, nth: 2 } : { store: MARKER_STORE };
+	const late = { effect: "delay", stage: "arrive", seconds: random.between(5, 45) } as const;
+	stage.fail(5, { service: "DataStore", server: holder.server, ...decision, ...late });
+	begin(stage, isTrade);
+	stage.wait(0.5, 3);
+	holder.server.pause();
+	for (const user of [1, 2]) other.join(user);
+	stage.wait(10, 40);
+	holder.server.resume();
+	stage.wait(0, 20);
+}
+
+/** A trade cannot write one of its records, and aborts. Its players go on playing while it clears up. */
+function aborted(stage: Stage): void {
+	const { world, random, holder } = stage;
+	const { server } = holder;
+	const effect = stage.pick(["failBefore", "loseAnswer", "hang"] as const);
+	stage.fail(random.between(40, 90), { service: "DataStore", server, key: keyOf(2), effect });
+	const since = world.now();
+	begin(stage, true);
+	const decisions = () =>
+		world.trace
+			.select({ server, op: "UpdateAsync", outcome: "ok", since })
+			.filter(({ key }) => key!.sub(1, JOURNALS.size()) === JOURNALS);
+	while (decisions().size() < 2 && world.now() - since < 60) world.wait(0.25);
+	stage.keepEarning(holder);
+	stage.wait(10, 40);
+	if (hasWarned(server, since, "edits are dropped"))
+		stage.book.broken(keyOf(1), "an aborted trade has dropped later edits");
+}
+
+/** Letters arrive while a slow commit holds everybody's changes back, and then the server crashes. */
+function heldLetters(stage: Stage): void {
+	const { random, holder } = stage;
+	const { server } = holder;
+	stage.keepEarning(holder);
+	stage.fail(10, { service: "DataStore", server, key: keyOf(1), effect: "delay", seconds: random.between(3, 8) });
+	begin(stage, random.chance(0.5));
+	const sender = stage.pick([holder, stage.other]);
+	stage.keepDoing(sender, 1, () => sender.mail.send(keyOf(random.integer(3, 4)), 0));
+	stage.wait(2, 6);
+	server.crash();
+}
+
+/** A server closes with a payment for a guild, whose transaction on another server is slow, and has to commit. */
+function passerBy(stage: Stage): void {
+	const { world, random, holder, other, book } = stage;
+	const seconds = random.between(2, 6);
+	stage.fail(10, { service: "DataStore", store: MARKER_STORE, server: holder.server, effect: "delay", seconds });
+	const parties = [stage.profileOf(holder, 1)!, holder.server.run(() => holder.hall.profile(GUILD)!)];
+	holder.server.spawn(() => holder.market.transactOnce(parties, 2, {}));
+	stage.wait(0.5, 3);
+	other.server.run(() => other.hall.pay(GUILD));
+	stage.close(other);
+	world.wait(30);
+	if (book.counts.has("reader's abort beat a living coordinator"))
+		book.broken(GUILD, "a closing server has aborted a young commit");
+}
+
+export const COMMIT_DRILLS: ReadonlyArray<Drill> = [
+	{ name: "an undecided commit", play: undecided },
+	{ name: "an overruled commit", play: overruled },
+	{ name: "an aborted trade", play: aborted },
+	{ name: "letters behind a commit", play: heldLetters },
+	{ name: "a closing server beside a commit", play: passerBy },
+];

@@ -1,0 +1,155 @@
+import { UNJUDGED, WALLETS } from "../book";
+import { keyOf } from "../lobby";
+import { StoredTails, TAILS } from "../tailLog";
+import { Drill, Stage } from "./stage";
+
+/** A request, a second for the release, the mark, the reply and a load; the first request may come before the subscription. */
+const MARKED_HOP_SECONDS = 10;
+
+/** MemoryStore restarts, and a holder's heartbeats need longer than the others', but less than makes it seem dead. */
+function lostMap(stage: Stage): void {
+	const { world, random, holder, other } = stage;
+	stage.keepEarning(holder);
+	stage.dropMessages();
+	const beats = () => world.trace.select({ server: holder.server, op: "SetAsync", outcome: "ok" }).size();
+	const before = beats();
+	world.waitUntil(() => beats() > before, 10);
+	world.services.memory.memory.flush();
+	for (const user of [1, 2, 3]) world.after(random.between(0, 2), () => other.join(user));
+	const op = random.chance(0.6) ? "SetAsync" : undefined;
+	stage.fail(random.between(4.5, 6), { service: "MemoryStore", op, server: holder.server, effect: "failBefore" });
+	// A save wants a generation, also between two heartbeats.
+	stage.wait(0, 0.3);
+	const [saver] = holder.playersOf(4);
+	if (random.chance(0.6)) holder.server.spawn(() => [holder.earn(saver), holder.save(saver)]);
+	stage.wait(10, 20);
+}
+
+/** A holder loses MemoryStore for longer than its heartbeat lasts, and still saves. */
+function cutOff(stage: Stage): void {
+	const { random, holder, other } = stage;
+	stage.keepEarning(holder);
+	stage.dropMessages();
+	stage.fail(random.between(8, 40), {
+		service: "MemoryStore",
+		server: holder.server,
+		effect: stage.pick(["failBefore", "hang"] as const),
+	});
+	for (const user of [1, 2, 3]) {
+		stage.wait(0, 8);
+		other.join(user);
+	}
+	stage.wait(10, 20);
+}
+
+/** Tools load records that are in play, and users go back and forth while old requests arrive again. */
+function echoes(stage: Stage): void {
+	const { world, random, holder, other } = stage;
+	world.faults.add({ service: "Messaging", op: "Deliver", effect: "duplicate", seconds: random.between(3, 15) });
+	for (const lobby of [holder, other]) {
+		stage.keepEarning(lobby);
+		lobby.server.spawn(() => lobby.loadByHand(keyOf(random.integer(3, 4)), false, 1, true));
+	}
+	for (const _ of $range(1, 4)) {
+		stage.move(random.integer(1, 2), stage.pick([holder, other]));
+		stage.wait(1, 6);
+	}
+	stage.wait(5, 15);
+}
+
+/** A holder cannot save, and gives its locks up through MemoryStore. The user goes back and forth, also to a third server. */
+function marks(stage: Stage): void {
+	const { world, random, holder, other } = stage;
+	const { server } = holder;
+	const lobbies = [holder, other, stage.open()];
+	for (const lobby of lobbies) stage.keepEarning(lobby);
+	const effect = stage.pick(["failBefore", "failBefore", "hang", "landLate"] as const);
+	const outage = world.faults.add({ service: "DataStore", store: WALLETS, server, effect, seconds: 20 });
+	stage.wait(0, 5);
+	stage.move(1, other);
+	const since = world.now();
+	while (stage.profileOf(other, 1) === undefined && world.now() - since < MARKED_HOP_SECONDS) world.wait(0.25);
+	if (stage.profileOf(other, 1) === undefined)
+		stage.book.broken(keyOf(1), "a holder that cannot save keeps its player out");
+	if (random.chance(0.5)) outage.remove();
+	stage.move(1, holder);
+	for (const _ of $range(1, 3)) {
+		stage.wait(1, 8);
+		if (random.chance(0.2)) stage.dropMessages();
+		stage.move(1, stage.pick([other, ...lobbies]));
+	}
+	stage.wait(1, 12);
+}
+
+/** A holder stands still until it seems dead, and goes on while the write that takes its lock is on its way. */
+function returning(stage: Stage): void {
+	const { world, random, holder, other } = stage;
+	const { server } = holder;
+	stage.keepEarning(holder);
+	stage.dropMessages();
+	stage.wait(4, 8);
+	server.pause();
+	stage.wait(0, 10);
+	other.join(1);
+	const since = world.now();
+	const isClosed = () => world.trace.select({ server: other.server, op: "UpdateAsync", key: server.jobId, since });
+	while (isClosed().isEmpty() && world.now() - since < 15) world.wait(0.05);
+	const seconds = random.between(0, 15);
+	stage.fail(2, { service: "DataStore", store: WALLETS, server: other.server, effect: "delay", seconds });
+	stage.wait(0, 3);
+	server.resume();
+	stage.wait(1, 20);
+	if (random.chance(0.5)) server.crash();
+}
+
+/** Writes of tails land late or twice, and then their server crashes. Its taker cannot reach the spill at first. */
+function lateTails(stage: Stage): void {
+	const { random, holder, other } = stage;
+	const { server } = holder;
+	stage.keepEarning(holder, random.between(0, 0.3));
+	for (const service of ["MemoryStore", "DataStore"] as const) {
+		const [effect, seconds] = [stage.pick(["duplicate", "landLate"] as const), random.between(3, 10)];
+		stage.fail(random.between(0, 15), { service, store: TAILS, server, effect, seconds, chance: 0.4 });
+	}
+	stage.wait(10, 25);
+	server.crash();
+	const effect = stage.pick(["failBefore", "hang", "loseAnswer"] as const);
+	stage.fail(random.between(0, 40), { service: "DataStore", store: TAILS, server: other.server, effect });
+	stage.wait(0, 12);
+	for (const user of [1, 2]) other.join(user);
+	stage.wait(10, 30);
+}
+
+/** A crashed server's players stay away. One is erased, and the sweep meets failing records, or lists that find nothing. */
+function sweep(stage: Stage): void {
+	const { world, random, holder, other } = stage;
+	const { server } = holder;
+	stage.keepEarning(holder);
+	const erased = server.run(() => holder.driver.load(UNJUDGED).unwrap());
+	server.run(() => erased.update((data) => ({ ...data, coins: 0 })));
+	stage.wait(5, 15);
+	server.crash();
+	stage.wait(12, 20);
+	const hasTail = (): boolean => {
+		const spill = world.store(TAILS).get<StoredTails>(server.jobId);
+		return spill !== undefined && [...spill.T].some(([, tails]) => tails.has(UNJUDGED));
+	};
+	if (other.server.run(() => other.driver.erase(UNJUDGED)).success && hasTail())
+		stage.book.broken(UNJUDGED, "an erased player's tail is in the spill");
+	const isOld = random.chance(0.5);
+	if (isOld) world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
+	else world.faults.add({ service: "DataStore", store: WALLETS, effect: "failBefore" });
+	world.wait(isOld ? 1800 : random.between(900, 1500));
+	if (isOld && world.store(TAILS).info(server.jobId) !== undefined)
+		stage.book.broken(server.jobId, "no sweep finds a crashed server within 30 minutes");
+}
+
+export const LOCK_DRILLS: ReadonlyArray<Drill> = [
+	{ name: "a lost map", play: lostMap },
+	{ name: "a holder without MemoryStore", play: cutOff },
+	{ name: "tools and late requests", play: echoes },
+	{ name: "marks", play: marks },
+	{ name: "a holder that returns", play: returning, bulkyShare: 0.5 },
+	{ name: "late tails", play: lateTails, bulkyShare: 0.7 },
+	{ name: "a sweep", play: sweep, bulkyShare: 0.6, awaitsSweep: true },
+];

@@ -1,0 +1,106 @@
+import { Fault } from "../../../kit/cloud/faults";
+import { SeededRandom } from "../../../kit/cloud/random";
+import { World } from "../../../kit/cloud/world";
+import { Profile } from "../../../src/session/profile";
+import { Book } from "../book";
+import { GameSize } from "../gameSize";
+import { Holdings } from "../holdings";
+import { Game, Lobby } from "../lobby";
+
+export const SIZE: GameSize = { users: 4, servers: 2, guilds: 1, seconds: 60, pace: 1 };
+/** Servers trust each other's silence after 13 s of heartbeats. */
+const WARM_SECONDS = 14;
+
+export interface Drill {
+	readonly name: string;
+	/** Yields until it is played. */
+	readonly play: (stage: Stage) => void;
+	/** The share of its games whose tails are too large for MemoryStore. */
+	readonly bulkyShare?: number;
+	readonly awaitsSweep?: boolean;
+}
+
+/** Two servers, with all users on the first. Making one yields. */
+export class Stage {
+	public readonly world: World;
+	public readonly random: SeededRandom;
+	public readonly book: Book;
+	public readonly holder: Lobby;
+	public readonly other: Lobby;
+	public isOver = false;
+
+	public constructor(public readonly rules: Game) {
+		this.random = rules.random;
+		this.book = rules.book;
+		this.world = rules.book.world;
+		this.holder = this.open();
+		this.wait(0, 3);
+		this.other = this.open();
+		for (const user of $range(1, SIZE.users)) this.holder.join(user);
+		this.world.wait(WARM_SECONDS);
+	}
+
+	public open(): Lobby {
+		const lobby = new Lobby(this.rules, {}, true);
+		this.rules.lobbies.push(lobby);
+		return lobby;
+	}
+
+	public pick<T extends defined>(list: ReadonlyArray<T>): T {
+		return list[this.random.integer(0, list.size() - 1)];
+	}
+
+	/** Yields for a time between the two. */
+	public wait(least: number, most: number): void {
+		this.world.wait(this.random.between(least, most));
+	}
+
+	/** Puts a fault in force for so many seconds from now. */
+	public fail(seconds: number, fault: Fault): void {
+		this.world.faults.add({ ...fault, until: this.world.now() + seconds });
+	}
+
+	public dropMessages(): void {
+		this.world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+	}
+
+	/** Does something again and again on a server, at most `pace` seconds apart. Does not yield. */
+	public keepDoing({ server }: Lobby, pace: number, act: () => void): void {
+		server.spawn(() => {
+			while (!this.isOver) {
+				server.spawn(act);
+				server.task.wait(this.random.between(pace / 10, pace));
+			}
+		});
+	}
+
+	/** The server's players earn until the drill is over, and one saves with this chance each time. Does not yield. */
+	public keepEarning(lobby: Lobby, saveChance = 0): void {
+		this.keepDoing(lobby, 2, () => {
+			const players = lobby.server.players();
+			for (const player of players) if (this.random.chance(0.7)) lobby.earn(player);
+			if (!players.isEmpty() && this.random.chance(saveChance)) lobby.save(this.pick(players));
+		});
+	}
+
+	public profileOf(lobby: Lobby, user: number): Profile<Holdings> | undefined {
+		const [player] = lobby.playersOf(user);
+		return player && lobby.driver.profileOf(player);
+	}
+
+	/** The user joins here, and mostly leaves the other servers first. Does not yield. */
+	public move(user: number, to: Lobby): void {
+		const leaves = this.random.chance(0.7);
+		for (const lobby of this.rules.lobbies) {
+			if (!lobby.server.alive || !(leaves || lobby === to)) continue;
+			for (const player of lobby.playersOf(user)) lobby.leave(player);
+		}
+		if (to.server.alive && !to.closing) to.join(user);
+	}
+
+	/** Does not yield. */
+	public close(lobby: Lobby): void {
+		lobby.closing = true;
+		coroutine.wrap(() => lobby.server.shutdown())();
+	}
+}
