@@ -58,16 +58,23 @@ function after({ at, answeredAt = math.huge, outcome, failure }: TraceCall, seco
 export class Holds {
 	/** When it last ran: now, its end, or the start of the pause in which it ended. */
 	public readonly stoppedAt: number;
+	/** Whether it has closed by itself, and so could have gone on trying. */
+	public readonly hasClosed: boolean;
 	/** When it began to close. */
 	public readonly closingAt?: number;
 	public readonly calls: ReadonlyArray<TraceCall>;
+	/** The reads that have checked a cancelled update (rule 0.4). */
+	public readonly checks = new Set<TraceCall>();
 	public readonly freezes = new Array<Hold>();
 	/** Heartbeats and generations that failed, were slow or met a closed place, and MemoryStore's losses. */
 	public readonly ofTails = new Array<Hold>();
 	/** Failed and slow calls of records, journals and markers. */
 	public readonly ofStores = new Array<Hold & { readonly call: TraceCall }>();
 
-	public constructor({ world, name, jobId, endedAt = world.now() }: Server, flushes: ReadonlyArray<number>) {
+	public constructor(
+		{ world, name, jobId, tornDown, endedAt = world.now() }: Server,
+		flushes: ReadonlyArray<number>,
+	) {
 		let pausedAt: number | undefined;
 		for (const { at, server, text } of world.trace.events) {
 			if (server !== name || at > endedAt) continue;
@@ -78,11 +85,19 @@ export class Holds {
 			pausedAt = undefined;
 		}
 		this.stoppedAt = pausedAt ?? endedAt;
+		this.hasClosed = tornDown && pausedAt === undefined;
 		this.calls = world.trace.calls.filter(({ server, service }) => server === name && service !== "Messaging");
 		for (const at of flushes)
 			this.ofTails.push({ from: at, until: at + RETRY_SECONDS.tails, excuse: EXCUSES.tails });
+		const lastOf = new Map<string, TraceCall>();
 		for (const call of this.calls) {
-			const isTroubled = !isPrompt(call, this.stoppedAt);
+			const last = lastOf.get(`${call.store} ${call.key}`);
+			lastOf.set(`${call.store} ${call.key}`, call);
+			const follows = last?.answeredAt === call.at;
+			if (follows && call.op === "GetAsync" && last.op === "UpdateAsync") this.checks.add(call);
+			// The update has started again, and has got the older version once more.
+			const isBehind = follows && call.outcome === "cancelled" && this.checks.has(last);
+			const isTroubled = isBehind || !isPrompt(call, this.stoppedAt);
 			if (call.key === jobId) {
 				if (call.op === "GetAsync" || !(isTroubled || call.outcome === "cancelled")) continue;
 				const isThrottled = call.service === "MemoryStore" && call.failure?.find("Throttled")[0] !== undefined;

@@ -1,6 +1,6 @@
 import { CLOSE_SECONDS } from "../../../kit/cloud/server";
 import { Court } from "./court";
-import { describe, Edit } from "./edit";
+import { describe, Edit, Terms } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
 import { Hold, putOff, RETRY_SECONDS } from "./holds";
 import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
@@ -16,10 +16,11 @@ export const SENT_SECONDS = {
 	uncovered: 60,
 	covered: 460,
 };
-/** How the search counts the edits that have come near the long bounds. */
+/** From when an edit has come near the long bounds, and how the search counts those. */
+const NEAR_SECONDS = { uncovered: 50, covered: 390 };
 export const REACHED = {
-	uncovered: "a save after over 50 s without tails",
-	covered: "a save after over 390 s with tails",
+	uncovered: `a save after over ${NEAR_SECONDS.uncovered} s without tails`,
+	covered: `a save after over ${NEAR_SECONDS.covered} s with tails`,
 };
 /** A save that is due waits for autosave's tick and a generation, and then takes its own time. */
 const SAVING_SECONDS = 5;
@@ -96,9 +97,17 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	if (used.isEmpty()) return;
 	const played = holds.playedBetween(at, math.min(doneAt, holds.stoppedAt));
 	if (played <= NOTICE_SECONDS + (isBehind() ? HELD_SECONDS : 0)) return;
-	if (warnsOf(server, at, doneAt, used.has(EXCUSES.ownCommit) ? [...FAILING, "trade"] : FAILING)) return;
+	const isOnTop = !ownCommits(court, edit, at).isEmpty();
+	if (warnsOf(server, at, doneAt, isOnTop ? [...FAILING, "trade"] : FAILING)) return;
 	const text = string.format("%s is in no write for %.1f s, without a warning", describe(edit), played);
 	court.raise({ rule: "told", at: doneAt, key, text, server, edit });
+}
+
+/** Seconds until an edit's save is due. */
+function periodOf({ hasTails, saveSeconds }: Terms, isCovered: boolean): number {
+	if (!hasTails) return saveSeconds ?? SENT_SECONDS.uncovered;
+	if (isCovered) return saveSeconds ?? SENT_SECONDS.covered;
+	return math.min(saveSeconds ?? math.huge, SENT_SECONDS.uncovered + NOTICE_SECONDS);
 }
 
 /** The edit is in its record within a period of saves, or its server has found out that the lock is gone. */
@@ -106,12 +115,10 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const { server, key, at, terms, landed, saved, take } = edit;
 	const holds = court.holdsOf(server);
 	const isCovered = landed !== undefined && landed.place !== "record";
-	const uncovered = SENT_SECONDS.uncovered + (terms.hasTails ? NOTICE_SECONDS : 0);
-	const period = math.min(terms.saveSeconds ?? math.huge, isCovered ? SENT_SECONDS.covered : math.huge);
-	const seconds = terms.hasTails && !isCovered ? math.min(period, uncovered) : (terms.saveSeconds ?? period);
 	const closedBy = math.max(at, holds.closingAt ?? math.huge) + CLOSING_SECONDS;
-	const deadline = math.min(at + (seconds < math.huge ? seconds : uncovered) + SAVING_SECONDS, closedBy);
-	const foundOutAt = take?.isRelease === false ? foundOut(court, edit) : undefined;
+	const deadline = math.min(at + periodOf(terms, isCovered) + SAVING_SECONDS, closedBy);
+	// A profile can go on without knowing that its release has landed.
+	const foundOutAt = take !== undefined && (!take.isRelease || take.at <= at) ? foundOut(court, edit) : undefined;
 	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
 	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => [
 		...(holds.ofTails.some((hold) => hold.from <= deadline && hold.until >= at)
@@ -125,7 +132,8 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 		...holds.freezes,
 	]);
 	const isByClock = saved !== undefined && doneAt <= deadline && doneAt < endsAt;
-	if (isByClock && doneAt - at > (isCovered ? 390 : 50)) court.reach(isCovered ? REACHED.covered : REACHED.uncovered);
+	const kind = isCovered ? "covered" : "uncovered";
+	if (isByClock && doneAt - at > NEAR_SECONDS[kind]) court.reach(REACHED[kind]);
 	if (landed !== undefined || edit.overwrittenAt !== undefined) return;
 	if (foundOutAt !== undefined) court.excuse(edit, EXCUSES.lostLock);
 	const isOver = foundOutAt !== undefined ? server.alive : endsAt > holds.stoppedAt;
@@ -136,16 +144,15 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 /** When a write of the edit's server has first met another's lock. */
 function foundOut(court: Court, { server, key, at, take }: Edit): number | undefined {
 	const since = math.max(at, take!.at);
-	const isAnswer = court
-		.holdsOf(server)
-		.calls.find(
-			(call) =>
-				call.key === key &&
-				call.op === "UpdateAsync" &&
-				call.failure === undefined &&
-				(call.answeredAt ?? 0) >= since,
-		);
-	return isAnswer?.answeredAt;
+	const { calls, checks } = court.holdsOf(server);
+	return calls.find(
+		(call) =>
+			call.key === key &&
+			(call.op === "UpdateAsync" || checks.has(call)) &&
+			call.failure === undefined &&
+			!(take!.isRelease && call.wrote) &&
+			(call.answeredAt ?? 0) >= since,
+	)?.answeredAt;
 }
 
 /** Edits go with their commit only if others have overruled it while its server was in trouble. */
@@ -172,9 +179,7 @@ function judgeDrop(court: Court, edit: Edit, at: number): void {
 export function judgeSent(court: Court, edit: Edit): void {
 	const { server, terms } = edit;
 	if (terms.kind !== "session" && terms.kind !== "lockless") return;
-	const { stoppedAt, closingAt } = court.holdsOf(server);
-	// A server that closes by itself could have gone on trying.
-	const hasClosed = server.tornDown && !server.runner.paused;
+	const { stoppedAt, closingAt, hasClosed } = court.holdsOf(server);
 	let endsAt = math.min(hasClosed ? closingAt! + CLOSE_SECONDS + 1 : stoppedAt, edit.overwrittenAt ?? math.huge);
 	const [dropped, tooLarge] = [droppedAt(court, edit), tooLargeAt(edit)];
 	if (tooLarge !== undefined) return court.excuse(edit, EXCUSES.tooLarge);

@@ -97,6 +97,9 @@ export class Trail {
 
 	public add(edit: Edit): void {
 		const { key, server, terms } = edit;
+		// An escrow's step that was lost with its server is made again on the next.
+		for (const other of this.editsOf(key))
+			if (other.id === edit.id && other.landed === undefined) other.isRedone = true;
 		this.edits.push(edit);
 		listOf(this.ofKey, key).push(edit);
 		if (terms.kind !== "session") return;
@@ -167,7 +170,7 @@ export class Trail {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
 			if (!isThere && overwrite !== undefined && (edit.landed?.at ?? now) >= overwrite.readAt)
 				edit.overwrittenAt ??= overwrite.from;
-			if (edit.saved !== undefined) continue;
+			if (edit.saved !== undefined || edit.isRedone === true) continue;
 			if (take !== undefined && edit.server === was) edit.take ??= take;
 			if (isThere) edit.saved = this.land(edit, { at: now, place: "record", sentAt });
 		}
