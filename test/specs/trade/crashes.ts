@@ -1,6 +1,6 @@
 import { must } from "../assertions";
 import { Follow, KEYS, Outcome, Setting, settle, Side, SIDES, Traders, TradeServer, withTraders } from "./traders";
-import { isUnreferenced } from "./recoveries";
+import { isUnreferenced } from "../recovery/recoveries";
 import { TradeWrite } from "./writes";
 
 /** Both are loaded; the records agree, the answer was true, and nothing is left that a record pointed at. */

@@ -1,7 +1,18 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { must } from "../assertions";
-import { FOLLOWS, KEYS, Outcome, settle, Side, SIDES, Traders, TradeServer, USERS, withTraders } from "./traders";
-import { WRITES } from "./writes";
+import {
+	FOLLOWS,
+	KEYS,
+	Outcome,
+	settle,
+	Side,
+	SIDES,
+	Traders,
+	TradeServer,
+	USERS,
+	withTraders,
+} from "../trade/traders";
+import { WRITES } from "../trade/writes";
 
 /** Where one of the trade's writes is when another server comes. */
 interface Moment {

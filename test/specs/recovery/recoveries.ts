@@ -1,7 +1,7 @@
 import { TraceCall } from "../../../kit/cloud/trace";
 import { must } from "../assertions";
 import { STORE } from "../game";
-import { KEYS, Outcome, Setting, sibling, Side, SIDES, Traders, TradeServer, withTraders } from "./traders";
+import { KEYS, Outcome, Setting, sibling, Side, SIDES, Traders, TradeServer, withTraders } from "../trade/traders";
 
 /** A write of a recovering server: where it goes, and what it is for. */
 export interface RecoveryWrite {

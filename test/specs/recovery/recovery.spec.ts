@@ -16,7 +16,7 @@ import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, must as check, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Coins, Game, play, recordOf, STORE } from "../game";
-import { journalKeys, KEY_A, KEY_B, payment } from "./market";
+import { journalKeys, KEY_A, KEY_B, payment } from "../trade/market";
 
 /** Given by the host that runs the specs: starts a real web server on this machine and returns its URL. */
 declare const __BATON_LOOPBACK: ((kind: "enforcing" | "ignoring") => string) | undefined;

@@ -1,7 +1,7 @@
 import { STORE } from "../game";
 import { expectText, must } from "../assertions";
 import { Cut, CUTS, isUnreferenced } from "./recoveries";
-import { KEYS, Setting, settle, Side, SIDES, USERS, withTraders } from "./traders";
+import { KEYS, Setting, settle, Side, SIDES, USERS, withTraders } from "../trade/traders";
 
 /** Bounds of the crash wait in seconds: seed "Lock handoff", and what slower answers add. */
 const WAITS: ReadonlyArray<readonly [profile: "fast" | "live", seconds: number]> = [

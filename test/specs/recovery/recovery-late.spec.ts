@@ -1,6 +1,6 @@
 import { trade } from "../../../src/transaction/trade";
 import { holds, must } from "../assertions";
-import { FOLLOWS, settle, SIDES, TRADE_ID, TradeServer } from "./traders";
+import { FOLLOWS, settle, SIDES, TRADE_ID, TradeServer } from "../trade/traders";
 import { Cut, CUTS, isUnreferenced, letIn, placeOf, withCut } from "./recoveries";
 
 /** What follows both loads, and how many durable writes it makes: see {@link live}. */

@@ -1,5 +1,5 @@
 import { must } from "../assertions";
-import { Follow, FOLLOWS, settle } from "./traders";
+import { Follow, FOLLOWS, settle } from "../trade/traders";
 import { Cut, CUTS, isUnreferenced, letIn, placeOf, withCut, writtenAt } from "./recoveries";
 
 const JOIN_SECONDS = 60;

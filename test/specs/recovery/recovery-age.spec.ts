@@ -1,6 +1,6 @@
 import { must } from "../assertions";
 import { CUTS } from "./recoveries";
-import { KEYS, Side, SIDES, sibling, USERS, withTraders } from "./traders";
+import { KEYS, Side, SIDES, sibling, USERS, withTraders } from "../trade/traders";
 
 /** `lockTtlSeconds` and `lockSkewSeconds`: the age at which a dead server's lock may be taken. */
 const STALE_SECONDS = 240;
