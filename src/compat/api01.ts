@@ -1,5 +1,5 @@
 import { forPair } from "../session/editing";
-import { DataDriver } from "../driver/dataDriver";
+import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverOptions } from "../driver/options";
 import { SESSION_END_MESSAGES, SessionEndReason } from "../driver/sessionEnd";
 import { BatonError, ErrorDetails, ErrorType } from "../errors";
@@ -59,7 +59,7 @@ export function options01<T extends object>(options: DriverOptions<T>): DriverOp
 
 /** Gives a new driver the answers of the first release. */
 export function adaptDriver<T extends object>(driver: DataDriver<T>): void {
-	contexts.add(driver["parts"].context);
+	contexts.add(partsOf(driver).context);
 	const methods = driver as unknown as Methods;
 	const { lockless, restoreAt, transaction } = methods;
 	methods.lockless = (receiver, key, userIds) => {

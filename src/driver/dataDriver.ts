@@ -377,3 +377,8 @@ export class DataDriver<T extends object> {
 		return this.sessions;
 	}
 }
+
+/** How features on top of a driver, such as escrows, reach its parts. It is no public API. */
+export function partsOf<T extends object>(driver: DataDriver<T>): DriverParts<T> {
+	return driver["parts"];
+}

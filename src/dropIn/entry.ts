@@ -11,7 +11,7 @@ interface Factory {
 // eslint-disable-next-line roblox-ts/no-invalid-identifier -- it declares the compiler's own local
 declare const TS: { readonly import: (from: Instance, folder: Instance | undefined, name: string) => Factory };
 
-/** Loads a library when the game first reads a member, so other games load nothing of this folder but this file. */
+/** Loads a library when the game first reads a member, so other games load only the entries of this folder. */
 function lazy<T extends object>(load: () => Factory): T {
 	let library: Record<string, unknown> | undefined;
 	return setmetatable({} as T, {

@@ -1,5 +1,5 @@
 import { checkKey, checkName, KEY_BYTES } from "../backend/limits";
-import { DataDriver } from "../driver/dataDriver";
+import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
@@ -136,7 +136,7 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 		error("Baton: escrow needs the DataDriver of the shared keys as its second argument", 2);
 	const payers = checked("escrow", players, name, definition, ["take", "decide"]);
 	checkOptions(`escrow "${name}"`, definition, { ...STEPS, decide: STEP }, 2);
-	const parts = shared["parts"] as unknown as DriverParts<object>;
+	const parts = partsOf(shared) as unknown as DriverParts<object>;
 	const decide = definition.decide as (shared: object, order: unknown) => unknown;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];

@@ -1,9 +1,6 @@
-import { DataDriver } from "../driver/dataDriver";
+import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
-import { ProfileHost } from "../dropIn/profileHost";
-import { Session as DropInSession } from "../dropIn/session";
-import { StoreDriver } from "../dropIn/storeDriver";
-import { StoreContext } from "../dropIn/stores";
+import { driverOf, DropInDriver, DropInSession, sessionOf } from "../dropIn/escrowEntry";
 import { BatonError } from "../errors";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { edited } from "../session/editing";
@@ -58,7 +55,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 	};
 }
 
-function dropInPayer({ id }: StoreDriver, own: DropInSession): Payer {
+function dropInPayer({ id }: DropInDriver, own: DropInSession): Payer {
 	const { session } = own.core;
 	const closedError = (): BatonError | undefined =>
 		own.isActive() ? session.editError() : releasedProfile({ store: id.name, key: session.key });
@@ -74,32 +71,28 @@ function dropInPayer({ id }: StoreDriver, own: DropInSession): Payer {
 	};
 }
 
-/** The private part of a drop-in's store or profile. That folder is not loaded for games that do not use it. */
-function hiddenIn<H>(value: unknown): Partial<H> | undefined {
-	const hidden = typeIs(value, "table") ? (value as { readonly _baton?: unknown })._baton : undefined;
-	return typeIs(hidden, "table") ? hidden : undefined;
-}
-
 /** Undefined for a value that is neither a driver nor a store of a drop-in. Does not yield. */
 export function payersOf(players: unknown): Payers | undefined {
 	if (players instanceof DataDriver) {
-		const parts = (players as DataDriver<object>)["parts"];
+		const parts = partsOf(players as DataDriver<object>);
 		return {
 			parts,
 			ofProfile: (profile) => {
-				if (OpenProfile.commitsOf(profile)?.context !== parts.context) return undefined;
-				return driverPayer(parts, (profile as OpenProfile<object>)["session"] as unknown as Session<object>);
+				const session = OpenProfile.hostOf(profile);
+				return session?.context === parts.context
+					? driverPayer(parts, session as unknown as Session<object>)
+					: undefined;
 			},
 			ofSession: (session) => driverPayer(parts, session),
 		};
 	}
-	const driver = hiddenIn<StoreContext>(players)?.driver;
+	const driver = driverOf(players);
 	if (driver === undefined) return undefined;
 	return {
 		parts: driver.core.parts,
 		ofProfile: (profile) => {
-			const { context, session } = hiddenIn<ProfileHost>(profile) ?? {};
-			return context?.driver === driver && session !== undefined ? dropInPayer(driver, session) : undefined;
+			const own = sessionOf(driver, profile);
+			return own !== undefined ? dropInPayer(driver, own) : undefined;
 		},
 		ofSession: (session) => {
 			const own = driver.sessions.get(session.key);

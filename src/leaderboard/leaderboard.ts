@@ -1,5 +1,5 @@
 import { NAME_BYTES, checkName } from "../backend/limits";
-import { DataDriver } from "../driver/dataDriver";
+import { DataDriver, partsOf } from "../driver/dataDriver";
 import { ErasureTemplate } from "../driver/erase";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ok, Result } from "../result";
@@ -62,8 +62,7 @@ export function leaderboard<T extends object>(
 	const rules = { weekly: isA("boolean"), ascending: isA("boolean") };
 	for (const problem of optionProblems(`the leaderboard "${name}"`, options, rules))
 		platform.warn(`${problem}. It is ignored`);
-	// The parts are no public API.
-	const parts = driver["parts"];
+	const parts = partsOf(driver);
 	const store = new BoardStore(parts.context.store, name, isWeekly, options.ascending === true);
 	const publisher = parts.follower instanceof Publisher ? parts.follower : new Publisher(parts);
 	parts.follower = publisher;

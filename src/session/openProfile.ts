@@ -45,6 +45,11 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	private watchers: ReadonlyArray<() => void> = [];
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
 
+	/** The session behind a profile, open or not; undefined for any other value. Does not yield. */
+	public static hostOf(value: unknown): ProfileHost<object> | undefined {
+		return value instanceof OpenProfile ? (value as OpenProfile<object>).session : undefined;
+	}
+
 	/** The session behind a profile, as commits may use it; undefined for any other value. Does not yield. */
 	public static commitsOf<D extends object>(value: unknown): CommitSide<D> | undefined {
 		return value instanceof OpenProfile ? (value as OpenProfile<D>).session.commits : undefined;
