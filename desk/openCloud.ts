@@ -1,4 +1,4 @@
-import { urlDecode } from "../kit/cloud/http/urlEncode";
+import { urlDecode } from "./encoding/urlEncode";
 import {
 	HttpRequest,
 	HttpResponse,

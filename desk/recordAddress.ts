@@ -1,4 +1,4 @@
-import { urlDecode } from "../kit/cloud/http/urlEncode";
+import { urlDecode } from "./encoding/urlEncode";
 
 /** What a request for Baton's record server is about, from its address below `/records/`. Pure. */
 export function partsOf(path: string): { store: string; scope: string; key: string; query: string } {

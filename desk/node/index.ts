@@ -1,6 +1,7 @@
-import { decodeJson, encodeJson } from "../../kit/cloud/json";
 import { isUtf8, Result } from "../../src/internal";
 import { RestoreOptions } from "../desk";
+import { decodeJson } from "../encoding/decode";
+import { encodeJson } from "../encoding/encode";
 import { OpenCloudPlace } from "../openCloud";
 import { DeskNames, openCloudDesk, OpenDesk, recordServerDesk } from "../places";
 import { Host, HostEvent } from "./host";

@@ -1,6 +1,7 @@
-import { urlEncode } from "../../kit/cloud/http/urlEncode";
-import { decodeJson, encodeJson } from "../../kit/cloud/json";
 import { HttpRequest, HttpResponse, HttpSecret, HttpsService, Platform } from "../../src/internal";
+import { decodeJson } from "../encoding/decode";
+import { encodeJson } from "../encoding/encode";
+import { urlEncode } from "../encoding/urlEncode";
 import { Host } from "./host";
 import { Threads } from "./threads";
 

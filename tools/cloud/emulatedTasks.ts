@@ -74,7 +74,9 @@ export class EmulatedTasks {
 		const places = await Promise.all([
 			buildTree(join(this.folder, "cloud.rbxlx"), {
 				$className: "DataModel",
-				...service("ServerScriptService", { Baton: folderOf({ src: compiled("src"), kit: compiled("kit") }) }),
+				...service("ServerScriptService", {
+					Baton: folderOf({ src: compiled("src"), kit: compiled("kit"), desk: compiled("desk") }),
+				}),
 				...service("ReplicatedStorage", { include: INCLUDE }),
 			}),
 			buildTree(join(this.folder, "task.rbxlx"), {

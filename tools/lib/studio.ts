@@ -31,6 +31,7 @@ export async function withSpecPlace<T>(
 					Baton: {
 						$className: "Folder",
 						kit: { $path: fromRoot("build", "test", "kit") },
+						desk: { $path: fromRoot("build", "test", "desk") },
 						test: {
 							$className: "Folder",
 							specs: { $path: "specs" },

@@ -1,6 +1,6 @@
-import { base64Length } from "../json/base64";
-import { encodeNumber } from "../json/encode";
-import { wholeKey } from "../json/wholeKey";
+import { base64Length } from "../../../desk/encoding/base64";
+import { encodeNumber } from "../../../desk/encoding/encode";
+import { wholeKey } from "../../../desk/encoding/wholeKey";
 import { cannotStore } from "./errors";
 
 /** A value as it is stored: never changed, shared with nobody outside, with its size in bytes of JSON. */

@@ -7,7 +7,7 @@ import { Server } from "../server";
 import { World } from "../world";
 import { createSecret, revealSecret } from "./secret";
 import { statusText } from "./statusTexts";
-import { urlEncode } from "./urlEncode";
+import { urlEncode } from "../../../desk/encoding/urlEncode";
 import { Web, WebResponse } from "./web";
 
 /** Requests of one server in a minute (HttpService docs). */

@@ -1,8 +1,8 @@
-export { decodeJson } from "./decode";
-export { encodeJson } from "./encode";
+export { decodeJson } from "../../desk/encoding/decode";
+export { encodeJson } from "../../desk/encoding/encode";
 
-import { decodeJson } from "./decode";
-import { encodeJson } from "./encode";
+import { decodeJson } from "../../desk/encoding/decode";
+import { encodeJson } from "../../desk/encoding/encode";
 
 /** The JSON text of a value, or undefined where it has none. */
 export function tryEncodeJson(value: unknown): string | undefined {
