@@ -109,14 +109,17 @@ export default tseslint.config(
 		},
 	},
 	{
-		files: ["src/**/*.ts"],
+		files: ["src/**/*.ts", "kit/**/*.ts"],
 		plugins: { "import-x": importX },
 		settings: {
 			"import-x/extensions": [".ts"],
-			"import-x/resolver-next": [createNodeResolver({ extensions: [".ts"] })],
+			"import-x/resolver-next": [createNodeResolver({ extensions: [".ts"], extensionAlias: { ".js": [".ts"] } })],
 		},
+		rules: { "import-x/no-cycle": ["error", { ignoreExternal: true }] },
+	},
+	{
+		files: ["src/**/*.ts", "kit/{api,chaos,cloud}/**/*.ts"],
 		rules: {
-			"import-x/no-cycle": ["error", { ignoreExternal: true }],
 			// That rule passes over `import type`.
 			"@typescript-eslint/consistent-type-imports": ["error", { prefer: "no-type-imports" }],
 		},

@@ -1,4 +1,5 @@
 import { ClientReplica } from "./clientReplica";
+// eslint-disable-next-line @typescript-eslint/consistent-type-imports -- the public classes name each other
 import type { GameServer } from "./gameServer";
 import { processReceipt } from "./processReceipt";
 

@@ -2,6 +2,7 @@ import { ROSTER } from "../chaos/kept";
 import { ServiceName } from "../cloud/latency";
 import { Server } from "../cloud/server";
 import { Client } from "./client";
+// eslint-disable-next-line @typescript-eslint/consistent-type-imports -- the public classes name each other
 import type { Cloud } from "./cloud";
 import { ServerGlobals } from "./globals";
 import { BootedGame, Supplied } from "./host";

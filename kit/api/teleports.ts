@@ -1,5 +1,6 @@
+// eslint-disable-next-line @typescript-eslint/consistent-type-imports -- a part of that public class
 import type { GameServer } from "./gameServer";
-import type { Travel, Trip } from "./host";
+import { Travel, Trip } from "./host";
 
 /** Until a player who is teleported leaves the server. */
 const DEPARTURE_SECONDS = 1;

@@ -1,12 +1,24 @@
 import { ClientReplica } from "../api/clientReplica";
+import { Moment } from "../api/host";
+import { SeededRandom } from "../cloud/random";
 import { ChaosPlayer } from "./chaos";
-import type { Performance } from "./performance";
+import { Scene } from "./scene";
 import { momentOf } from "./story";
 import { Seat, User } from "./users";
 
 /** A client sees nothing at once, so that other things can happen between the steps of an action. */
 const REACTION_SECONDS = 0.1;
 const PATIENCE_SECONDS = 5;
+
+/** What a player uses of the `Performance` that it acts in. */
+interface Action {
+	readonly scene: Scene;
+	readonly began: Moment;
+	readonly random: SeededRandom;
+	playerOf(user: User): ActingPlayer;
+	noteCall(user: User, remote: string, args: ReadonlyArray<defined>): void;
+	noteAnswer(user: User, remote: string, answer: unknown): void;
+}
 
 /** A player for one action. What it draws is the same each time that the same seed is played. */
 export class ActingPlayer implements ChaosPlayer {
@@ -17,7 +29,7 @@ export class ActingPlayer implements ChaosPlayer {
 	private readonly taken = new Map<string, number>();
 
 	public constructor(
-		private readonly action: Performance,
+		private readonly action: Action,
 		private readonly user: User,
 		private readonly seat: Seat,
 	) {

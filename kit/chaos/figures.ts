@@ -2,7 +2,7 @@ import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
 import { Felt } from "./dataWatch";
 import { Deeds } from "./deeds";
-import { Scene } from "./party";
+import { Scene } from "./scene";
 
 /** What really happened in one game. */
 export interface Figures {

@@ -1,7 +1,7 @@
 import { CalmGame } from "./calmGame";
 import { Chaos } from "./chaos";
 import { GameServer } from "./gameServers";
-import { Scene } from "./party";
+import { Scene } from "./scene";
 import { openRequests } from "./requests";
 import { User } from "./users";
 

@@ -2,7 +2,7 @@ import { Moment } from "../api/host";
 import { SeededRandom } from "../cloud/random";
 import { ActingPlayer } from "./chaosPlayer";
 import { GameServer } from "./gameServers";
-import type { Scene } from "./party";
+import { Scene } from "./scene";
 import { show, showAll } from "./stored";
 import { Line } from "./story";
 import { User } from "./users";

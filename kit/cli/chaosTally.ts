@@ -1,4 +1,4 @@
-import type { Figures, PlayedGame } from "./searchChaos.js";
+import type { Figures, PlayedGame } from "./playedGame.js";
 
 /** The games that have broken one rule. */
 export interface RuleCount {

@@ -1,7 +1,7 @@
 import type { ChaosTally } from "./chaosTally.js";
 import { counted } from "./counted.js";
 import { linesOf } from "./locate.js";
-import type { ChaosFailure } from "./searchChaos.js";
+import type { ChaosFailure } from "./playedGame.js";
 
 const GUARANTEES = 'See "Guarantees" in its manual';
 

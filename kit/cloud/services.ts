@@ -5,8 +5,7 @@ import { MemoryCloud } from "./memoryStore/memoryCloud";
 import { EmulatedMemoryStores } from "./memoryStore/service";
 import { Broker } from "./messaging/broker";
 import { EmulatedMessaging } from "./messaging/service";
-import { Server } from "./server";
-import { World } from "./world";
+import { ServiceServer, ServiceWorld } from "./surroundings";
 
 /** The services that one server reaches besides its data stores. */
 export interface ServerServices {
@@ -25,7 +24,7 @@ export class CloudServices {
 	/** The web servers, secrets and settings of HttpService. */
 	public readonly web = new Web();
 
-	public constructor(private readonly world: World) {
+	public constructor(private readonly world: ServiceWorld) {
 		this.broker = new Broker(world);
 		this.memory = new MemoryCloud(world, false);
 		this.studioMemory = new MemoryCloud(world, true);
@@ -38,7 +37,7 @@ export class CloudServices {
 	}
 
 	/** The services as `server` sees them. */
-	public forServer(server: Server): ServerServices {
+	public forServer(server: ServiceServer): ServerServices {
 		const { world } = this;
 		return {
 			messaging: new EmulatedMessaging(world, server, this.broker),

@@ -1,13 +1,13 @@
 import { Platform } from "../../src/platform/platform";
 import { DataStoreCloud } from "./datastore/cloud";
 import { StoredKeys } from "./datastore/stored-keys";
+import { EmulatedServer, ServerOptions } from "./emulatedServer";
 import { Faults } from "./faults";
 import { LatencyProfile, LatencyProfileName, latencyProfiles } from "./latency";
 import { Moments } from "./moments";
 import { SeededRandom } from "./random";
 import { Requests } from "./requests";
 import { Scheduler } from "./scheduler";
-import { Server, ServerOptions } from "./server";
 import { CloudServices } from "./services";
 import { defaultSwitches, Switches } from "./switches";
 import { Runner, Running } from "./tasks";
@@ -26,7 +26,7 @@ export interface WorldOptions {
 	/** Keeps the time. Default a virtual clock. */
 	readonly scheduler?: Scheduler;
 	/** What a server reaches in place of the emulated services. */
-	readonly connect?: (server: Server) => Partial<Platform>;
+	readonly connect?: (server: EmulatedServer<World>) => Partial<Platform>;
 	/**
 	 * Whether each server draws the latencies of each key by themselves: then a call that is left out shifts none of another
 	 * key. Default false.
@@ -58,7 +58,7 @@ export class World {
 	public readonly requests: Requests;
 	public readonly dataStores: DataStoreCloud;
 	public readonly services: CloudServices;
-	public readonly servers = new Array<Server>();
+	public readonly servers: Array<EmulatedServer<World>> = [];
 	/** Unix seconds at the start. */
 	public readonly startTime: number;
 	/** Whose code runs right now. */
@@ -189,9 +189,9 @@ export class World {
 	}
 
 	/** Boots a server. */
-	public startServer(options: ServerOptions = {}): Server {
+	public startServer(options: ServerOptions = {}): EmulatedServer<World> {
 		this.started += 1;
-		const server = new Server(this, `S${this.started}`, options);
+		const server = new EmulatedServer<World>(this, `S${this.started}`, options, this.options.connect);
 		this.servers.push(server);
 		return server;
 	}

@@ -31,7 +31,11 @@ export function all(...breaks: ReadonlyArray<Break>): Break {
 /** Changes the platform of every emulated server as it starts. */
 export function onPlatforms(change: (platform: Writable<Platform>, server: Server) => void): Break {
 	return (load) => {
-		const maker = classOf<{ new: (...args: Array<unknown>) => Server }>(load, "kit/cloud/server", "Server");
+		const maker = classOf<{ new: (...args: Array<unknown>) => Server }>(
+			load,
+			"kit/cloud/emulatedServer",
+			"EmulatedServer",
+		);
 		const make = maker.new;
 		maker.new = (...args) => {
 			const server = make(...args);

@@ -37,7 +37,7 @@ export function importsOf(layer, paths) {
 	return { paths, patterns: [{ regex: `^(\\.\\./)+(${above.join("|")})/`, message }] };
 }
 
-/** What the drop-in and the folders beside src/ may not import. */
+/** What the drop-in, escrows and the folders beside src/ may not import. */
 export const BOUNDARIES = [
 	{
 		files: ["src/dropIn/**/*.ts"],
@@ -47,9 +47,14 @@ export const BOUNDARIES = [
 		message: "The drop-in uses the core through src/frontEnd/entry.ts: export it there.",
 	},
 	{
+		files: ["src/escrow/**/*.ts"],
+		regex: "^\\.\\./dropIn/(?!(escrowEntry|serviceTypes|storeTypes)$)",
+		message: "Escrows use the drop-in through src/dropIn/escrowEntry.ts: export it there.",
+	},
+	{
 		files: ["desk/**/*.ts"],
-		regex: "^(\\.\\./)+src(?!/internal$)",
-		message: "The desk uses the core through src/internal.ts: export it there.",
+		regex: "^(\\.\\./)+(kit/|src(?!/internal$))",
+		message: "The desk uses the core through src/internal.ts, and nothing of the test kit.",
 	},
 	{
 		files: ["{bench,story,try}/**/*.{ts,tsx}"],

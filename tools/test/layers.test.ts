@@ -32,10 +32,12 @@ test("a folder may import those below it", async () => {
 	assert.deepEqual(await complaintsAbout("src/session/profile.ts", "../errors"), []);
 });
 
-test("the drop-in and the folders beside src/ keep their boundaries", async () => {
+test("the drop-in, escrows and the folders beside src/ keep their boundaries", async () => {
 	for (const [file, allowed, refused] of [
 		["src/dropIn/loads.ts", "../frontEnd/entry", "../session/session"],
 		["desk/node/index.ts", "../../src/internal", "../../src/result"],
+		["desk/openCloud.ts", "./encoding/urlEncode", "../kit/cloud/json"],
+		["src/escrow/payer.ts", "../dropIn/escrowEntry", "../dropIn/profileHost"],
 		["bench/cpu.ts", "../story/cases/host", "../test/specs/game"],
 		["try/view/show.tsx", "../../story/results/case.ts", "../../tools/story/play.ts"],
 		["tools/story/show.ts", "../../story/results/case.ts", "../../try/cases.ts"],
@@ -43,5 +45,30 @@ test("the drop-in and the folders beside src/ keep their boundaries", async () =
 		const rule = "@typescript-eslint/no-restricted-imports";
 		assert.deepEqual(await complaintsAbout(file, allowed, rule), []);
 		assert.equal((await complaintsAbout(file, refused, rule)).length, 1, file);
+	}
+});
+
+test("an import that closes a cycle does not pass the lint, in src/ and in the kit", async () => {
+	const [cycle, typeOnly] = ["import-x/no-cycle", "@typescript-eslint/consistent-type-imports"];
+	const eslint = new ESLint({
+		cwd: fromRoot(),
+		// Neither rule needs types, which take long.
+		overrideConfig: { languageOptions: { parserOptions: { project: false } } },
+		ruleFilter: ({ ruleId }) => ruleId === cycle || ruleId === typeOnly,
+	});
+	for (const [file, line, broken] of [
+		["src/result.ts", 'import { X } from "./driver/dataDriver";', [cycle]],
+		["kit/cloud/datastore/budget.ts", 'import { X } from "../surroundings";', []],
+		["kit/cloud/datastore/budget.ts", 'import { X } from "../world";', [cycle]],
+		["kit/cloud/datastore/budget.ts", 'import type { X } from "../world";', [typeOnly]],
+		["kit/chaos/scene.ts", 'import { X } from "./party";', [cycle]],
+		["kit/cli/chaosTally.ts", 'import { X } from "./searchChaos.js";', [cycle]],
+	] as const) {
+		const [result] = await eslint.lintText(`${line}\n`, { filePath: fromRoot(file) });
+		assert.deepEqual(
+			result!.messages.map(({ ruleId }) => ruleId),
+			broken,
+			`${file}: ${line}`,
+		);
 	}
 });

@@ -2,7 +2,7 @@ import { RollingSum } from "./key-history";
 import { RequestKind, StoreErrors } from "./errors";
 import { Scheduler, ScheduledEvent } from "../scheduler";
 import { Switches } from "../switches";
-import { World } from "../world";
+import { ServiceWorld } from "../surroundings";
 
 /** Requests that wait for budget, per kind. */
 export const QUEUE_LENGTH = 30;
@@ -131,7 +131,7 @@ const MOST: Rate = [10000, 200];
 export class ExperienceBudget {
 	private readonly buckets = new Map<RequestKind, Bucket>();
 
-	public constructor(private readonly world: World) {
+	public constructor(private readonly world: ServiceWorld) {
 		for (const kind of kinds) {
 			const [base, perPlayer] = experienceRates[kind];
 			const rate = (): number => base + perPlayer * world.playersOnline();
@@ -183,7 +183,7 @@ export class ServerBudget {
 	private readonly configured = new Set<RequestKind>();
 
 	public constructor(
-		private readonly world: World,
+		private readonly world: ServiceWorld,
 		playerCount: () => number,
 		private readonly warn: (message: string) => void,
 	) {

@@ -1,13 +1,13 @@
 import { CallDescriptor } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer } from "../surroundings";
 import { ServerBudget } from "./budget";
+import { StoreWorld } from "./cloud";
 import { keyProblem, RequestKind, StoreErrors } from "./errors";
 
 /** The data store that is called, of either kind, on one server. */
 export interface CalledStore {
-	readonly world: World;
-	readonly server: Server;
+	readonly world: StoreWorld;
+	readonly server: ServiceServer;
 	readonly budget: ServerBudget;
 	readonly name: string;
 }

@@ -1,4 +1,4 @@
-import { World } from "../world";
+import { ServiceWorld } from "../surroundings";
 import { ExperienceBudget } from "./budget";
 import { JsonCopier, Packed } from "./json-copy";
 import { KeyHistory, StoredVersion } from "./key-history";
@@ -21,6 +21,11 @@ export interface WriteExtras {
 	readonly writer?: string;
 }
 
+/** What a server's data stores see of the `World`. */
+export interface StoreWorld extends ServiceWorld {
+	readonly dataStores: DataStoreCloud;
+}
+
 /** .NET ticks at the Unix epoch and per millisecond: version ids begin with them. */
 const EPOCH_TICKS = 621355968000000000;
 const TICKS_PER_MILLISECOND = 10000;
@@ -35,7 +40,7 @@ export class DataStoreCloud {
 	private readonly ordered = new Map<string, Map<string, number>>();
 	private writes = 0;
 
-	public constructor(private readonly world: World) {
+	public constructor(private readonly world: ServiceWorld) {
 		this.copier = new JsonCopier(world.switches.nanStorable, world.switches.oddTables === "refuse");
 		this.budget = new ExperienceBudget(world);
 	}

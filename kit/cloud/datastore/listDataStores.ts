@@ -1,13 +1,16 @@
 import { CallDescriptor } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer } from "../surroundings";
+import { StoreWorld } from "./cloud";
 import { StoreErrors } from "./errors";
 import { ListPages } from "./pages";
 
 const PAGE_SIZE = 32;
 
 /** `DataStoreService:ListDataStoresAsync` on a server: the stores that were ever written. Yields. */
-export function listDataStores(world: World, server: Server): ListPages<{ readonly DataStoreName: string }> {
+export function listDataStores(
+	world: StoreWorld,
+	server: ServiceServer,
+): ListPages<{ readonly DataStoreName: string }> {
 	const errors = new StoreErrors(world.switches.errorTexts, "ListDataStoresAsync", "");
 	const call: CallDescriptor = {
 		service: "DataStore",

@@ -1,7 +1,7 @@
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer } from "../surroundings";
 import { ServerBudget } from "./budget";
 import { describeCall, describeKeyCall } from "./call";
+import { StoreWorld } from "./cloud";
 import { ListPages } from "./pages";
 import { takeNumberKeys } from "../numberKeys";
 
@@ -44,8 +44,8 @@ export class OrderedStoreHandle {
 	private readonly values: Map<string, number>;
 
 	public constructor(
-		public readonly world: World,
-		public readonly server: Server,
+		public readonly world: StoreWorld,
+		public readonly server: ServiceServer,
 		public readonly budget: ServerBudget,
 		public readonly name: string,
 		scope: string,

@@ -1,6 +1,6 @@
 import { DataStoresService } from "../../../src/platform/platform";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer } from "../surroundings";
+import { StoreWorld } from "./cloud";
 import { listDataStores } from "./listDataStores";
 import { ListPages } from "./pages";
 import { ServerBudget } from "./budget";
@@ -34,8 +34,8 @@ export class ServerDataStores implements DataStoresService {
 	private readonly orderedHandles = new Map<string, OrderedStoreHandle>();
 
 	public constructor(
-		private readonly world: World,
-		private readonly server: Server,
+		private readonly world: StoreWorld,
+		private readonly server: ServiceServer,
 	) {
 		this.budget = new ServerBudget(
 			world,

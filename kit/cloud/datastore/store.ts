@@ -7,12 +7,11 @@ import {
 	VersionPages,
 } from "../../../src/platform/platform";
 import { ApplyOutcome, CallDescriptor } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer } from "../surroundings";
 import { kilobytes, READ_KILOBYTES, ServerBudget, throughputWait, WRITE_KILOBYTES } from "./budget";
 import { Copy, ReadCache } from "./cache";
 import { describeKeyCall } from "./call";
-import { Shelf, WriteExtras } from "./cloud";
+import { Shelf, StoreWorld, WriteExtras } from "./cloud";
 import { metadataProblem, RequestKind, StoreErrors, tooLarge, userIdsProblem, VALUE_BYTES } from "./errors";
 import { Packed, unpackStored } from "./json-copy";
 import { KeyInfoSnapshot } from "./key-info";
@@ -42,8 +41,8 @@ export class StoreHandle implements Store {
 	private readonly lastWrites = new Map<string, number>();
 
 	public constructor(
-		public readonly world: World,
-		public readonly server: Server,
+		public readonly world: StoreWorld,
+		public readonly server: ServiceServer,
 		public readonly budget: ServerBudget,
 		public readonly name: string,
 		public readonly scope: string,
@@ -366,7 +365,7 @@ takeNumberKeys(StoreHandle, [
 ]);
 
 /** A version as a method returns it: a fresh copy of its value, and its key info. */
-function answerOf({ runner }: Server, version: StoredVersion | undefined): ReadAnswer {
+function answerOf({ runner }: ServiceServer, version: StoredVersion | undefined): ReadAnswer {
 	if (version === undefined) return $tuple(undefined, undefined);
 	const value = runner.uncounted(() => unpackStored(version.packed));
 	return $tuple(value, new KeyInfoSnapshot(version));

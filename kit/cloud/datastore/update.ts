@@ -1,10 +1,29 @@
 import { KeyInfo, TransformReturn } from "../../../src/platform/platform";
 import { ApplyContext, ApplyOutcome, CallDescriptor } from "../requests";
-import { Copy } from "./cache";
+import { Copy, ReadCache } from "./cache";
+import { CalledStore } from "./call";
+import { WriteExtras } from "./cloud";
+import { StoreErrors } from "./errors";
 import { Packed, unpackStored } from "./json-copy";
 import { KeyInfoSnapshot } from "./key-info";
-import { KeyHistory, unlessDeleted } from "./key-history";
-import type { StoreHandle } from "./store";
+import { KeyHistory, StoredVersion, unlessDeleted } from "./key-history";
+
+/** What an update uses of its `StoreHandle`. */
+interface UpdatedStore extends CalledStore {
+	readonly cache: ReadCache;
+	errors(api: string): StoreErrors;
+	noteRead(key: string, copy: Copy): void;
+	countRead(history: KeyHistory, version: StoredVersion | undefined, api: string): ApplyOutcome<unknown> | undefined;
+	writeOutcome(
+		history: KeyHistory,
+		key: string,
+		packed: Packed,
+		extras: WriteExtras,
+		api: string,
+		valid: () => boolean,
+	): ApplyOutcome<StoredVersion>;
+	pack(value: unknown, userIds: unknown, metadata: unknown): Packed;
+}
 
 /** What an update comes to: the version it wrote, or what it kept. */
 export interface UpdateAnswer {
@@ -39,7 +58,7 @@ export class UpdateRun {
 	private charged = false;
 
 	public constructor(
-		private readonly handle: StoreHandle,
+		private readonly handle: UpdatedStore,
 		private readonly key: string,
 		private readonly history: KeyHistory,
 		private readonly transform: (value: unknown, info: KeyInfo | undefined) => TransformReturn,

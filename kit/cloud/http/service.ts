@@ -3,8 +3,7 @@ import { decodeJson, encodeJson } from "../json";
 import { MinuteCounter } from "../minuteCounter";
 import { SeededRandom } from "../random";
 import { CallDescriptor, FailureKind } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer, ServiceWorld } from "../surroundings";
 import { createSecret, revealSecret } from "./secret";
 import { statusText } from "./statusTexts";
 import { urlEncode } from "../../../desk/encoding/urlEncode";
@@ -28,8 +27,8 @@ export class EmulatedHttp implements HttpsService {
 	private readonly requestsMade: MinuteCounter;
 
 	public constructor(
-		private readonly world: World,
-		private readonly server: Server,
+		private readonly world: ServiceWorld,
+		private readonly server: ServiceServer,
 		private readonly web: Web,
 	) {
 		this.random = world.random.fork(`guids ${server.name}`);

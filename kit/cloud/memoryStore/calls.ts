@@ -1,7 +1,6 @@
 import { decodeJson, tryEncodeJson } from "../json";
 import { ApplyOutcome, CallDescriptor, FailureKind } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer, ServiceWorld } from "../surroundings";
 import { MemoryStoreCode, memoryStoreError } from "./errors";
 import {
 	MAX_EXPIRATION_SECONDS,
@@ -59,8 +58,8 @@ export class MapCalls {
 	public readonly id: string;
 
 	public constructor(
-		public readonly world: World,
-		private readonly server: Server,
+		public readonly world: ServiceWorld,
+		private readonly server: ServiceServer,
 		public readonly cloud: MemoryCloud,
 		private readonly kind: MapKind,
 		private readonly name: string,

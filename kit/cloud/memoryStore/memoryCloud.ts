@@ -1,5 +1,5 @@
 import { MinuteCounter } from "../minuteCounter";
-import { World } from "../world";
+import { ServiceWorld } from "../surroundings";
 import { Memory } from "./memory";
 
 /** One experience's MemoryStore: what it holds, and what was used of its limits. Studio has one of its own. */
@@ -10,7 +10,7 @@ export class MemoryCloud {
 	private mostUsers = 0;
 
 	public constructor(
-		private readonly world: World,
+		private readonly world: ServiceWorld,
 		private readonly isStudio: boolean,
 	) {
 		this.memory = new Memory(() => world.now());

@@ -1,6 +1,5 @@
 import { HashMap, MemoryStoresService } from "../../../src/platform/platform";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer, ServiceWorld } from "../surroundings";
 import { memoryStoreError } from "./errors";
 import { MapCalls, MapKind } from "./calls";
 import { EmulatedHashMap } from "./hashMap";
@@ -13,8 +12,8 @@ export class EmulatedMemoryStores implements MemoryStoresService {
 	private readonly sortedMaps = new Map<string, EmulatedSortedMap>();
 
 	public constructor(
-		private readonly world: World,
-		private readonly server: Server,
+		private readonly world: ServiceWorld,
+		private readonly server: ServiceServer,
 		private readonly cloud: MemoryCloud,
 	) {}
 

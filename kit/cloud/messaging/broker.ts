@@ -4,9 +4,8 @@ import { MinuteCounter } from "../minuteCounter";
 import { MomentCall } from "../moments";
 import { SeededRandom } from "../random";
 import { EmulatedScript } from "../script";
-import { Server } from "../server";
+import { ServiceServer, ServiceWorld } from "../surroundings";
 import { TraceCall } from "../trace";
-import { World } from "../world";
 import { receivedPerGame, receivedPerTopic } from "./limits";
 
 type MessageCallback = (message: ReceivedMessage) => void;
@@ -16,7 +15,7 @@ class TopicSubscription implements Connection {
 	public Connected = true;
 
 	public constructor(
-		public readonly server: Server,
+		public readonly server: ServiceServer,
 		public readonly topic: string,
 		public readonly callback: MessageCallback,
 		public readonly owner: EmulatedScript,
@@ -44,13 +43,18 @@ export class Broker {
 	private readonly received: MinuteCounter;
 	private readonly random: SeededRandom;
 
-	public constructor(private readonly world: World) {
+	public constructor(private readonly world: ServiceWorld) {
 		this.received = new MinuteCounter(() => world.now());
 		this.random = world.random.fork("messages");
 	}
 
 	/** From now on `callback` hears the topic. */
-	public subscribe(server: Server, topic: string, callback: MessageCallback, owner: EmulatedScript): Connection {
+	public subscribe(
+		server: ServiceServer,
+		topic: string,
+		callback: MessageCallback,
+		owner: EmulatedScript,
+	): Connection {
 		const subscription = new TopicSubscription(server, topic, callback, owner, (gone) => {
 			this.subscriptions = this.subscriptions.filter((other) => other !== gone);
 		});
@@ -59,7 +63,7 @@ export class Broker {
 	}
 
 	/** How many subscriptions a server has. */
-	public subscriptionsOf(server: Server): number {
+	public subscriptionsOf(server: ServiceServer): number {
 		return this.subscriptions.filter((subscription) => subscription.server === server).size();
 	}
 
@@ -69,7 +73,7 @@ export class Broker {
 	}
 
 	/** Sends a message, published by `call`, to all who subscribe now. */
-	public publish(sender: Server, topic: string, text: string, call: TraceCall): void {
+	public publish(sender: ServiceServer, topic: string, text: string, call: TraceCall): void {
 		const { switches } = this.world;
 		const clock = switches.messageSentClock === "cloud" ? this.world.cloudTime() : sender.platform.time();
 		const sent = switches.messageSentWhole ? math.floor(clock) : math.floor(clock * 1000) / 1000;

@@ -2,8 +2,7 @@ import { Connection, MessageService, ReceivedMessage } from "../../../src/platfo
 import { tryEncodeJson } from "../json";
 import { MinuteCounter } from "../minuteCounter";
 import { CallDescriptor } from "../requests";
-import { Server } from "../server";
-import { World } from "../world";
+import { ServiceServer, ServiceWorld } from "../surroundings";
 import { Broker } from "./broker";
 import { messagingErrors, messagingFailure } from "./errors";
 import {
@@ -20,8 +19,8 @@ export class EmulatedMessaging implements MessageService {
 	private readonly calls: MinuteCounter;
 
 	public constructor(
-		private readonly world: World,
-		private readonly server: Server,
+		private readonly world: ServiceWorld,
+		private readonly server: ServiceServer,
 		private readonly broker: Broker,
 	) {
 		this.calls = new MinuteCounter(() => world.now());
@@ -85,6 +84,6 @@ export class EmulatedMessaging implements MessageService {
 	}
 
 	private players(): number {
-		return this.server.players().size();
+		return this.server.playerCount();
 	}
 }

@@ -1,0 +1,25 @@
+import { World } from "../cloud/world";
+import { Blows } from "./blows";
+import { Chaos } from "./chaos";
+import { DataWatch } from "./dataWatch";
+import { GameServers } from "./gameServers";
+import { Injections } from "./injections";
+import { Story } from "./story";
+import { Users } from "./users";
+
+/** What a party takes place in. */
+export interface Scene {
+	readonly world: World;
+	readonly chaos: Chaos;
+	readonly servers: GameServers;
+	readonly users: Users;
+	readonly injections: Injections;
+	readonly story: Story;
+	readonly blows: Blows;
+	/** The remote events that players have fired or waited for. */
+	readonly remotes: Set<string>;
+	/** How often each action has run. */
+	readonly performed: Map<string, number>;
+	/** Only in a game that has `dataOf`. */
+	readonly watch?: DataWatch;
+}
