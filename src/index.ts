@@ -33,7 +33,7 @@ export { HandoffOptions } from "./handoff/serverParts";
 export { PresenceReading, PresenceStore } from "./handoff/presence";
 export { Leaderboard, leaderboard, LeaderboardOptions } from "./leaderboard/leaderboard";
 export { RankedUser } from "./leaderboard/boardStore";
-export { fromDataStore2 } from "./legacy/fromDataStore2";
+export { DataStore2Options, fromDataStore2 } from "./legacy/fromDataStore2";
 export { fromLapis } from "./legacy/fromLapis";
 export { LegacyOptions } from "./legacy/legacyOptions";
 export { fromProfileStore, ProfileExtras } from "./legacy/fromProfileStore";

@@ -11,6 +11,7 @@ import { Profile } from "../session/profile";
 import { TransactionOutcome } from "../transaction/options";
 import { trade, TradeOptions } from "../transaction/trade";
 import { tradeError } from "../transaction/txErrors";
+import { standingFor } from "../util/gameLine";
 import { forward } from "./forward";
 import { ErrorType01, TradeResult } from "./types01";
 
@@ -128,7 +129,7 @@ export function trade01<T extends object>(
 		hasRun = true;
 		return forPair(mutate, first.context.store.platform)(dataA, dataB);
 	};
-	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? watched : mutate, named);
+	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? standingFor(mutate, watched) : mutate, named);
 	if (!result.success) return tradeError01(result.error, first, hasRun);
 	if (result.value === "cancelled") return ok({ outcome: "cancelled" });
 	const { id } = named;

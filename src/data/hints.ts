@@ -1,7 +1,8 @@
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
+import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
-import { removedDefaults } from "./migrations";
+import { Migration, removedDefaults } from "./migrations";
 
 /** Tells the developer of mistakes that would go unnoticed. Each is told once, but for failed loads. */
 export class Hints {
@@ -36,16 +37,26 @@ export class Hints {
 		}
 	}
 
-	/** Names what a change has removed and the next load will fill in again. Does not yield. */
-	public removed(data: unknown, before: unknown): void {
+	/** Names what the game's function `by` has removed and the next load will fill in again. Does not yield. */
+	public removed(data: unknown, before: unknown, by: Callback | undefined): void {
 		const paths = removedDefaults(data, before, this.options.defaults);
 		if (paths === undefined) return;
 		for (const path of paths) {
 			this.tellOnce(
-				`Baton: a change in store "${this.options.name}" has removed data${path}, which "defaults" brings back at ` +
-					`the next load. If players get it only once, move it to the option "starter"`,
+				`Baton: the change at ${gameLine(by)} has erased data${path} in store "${this.options.name}", and the next ` +
+					`load fills in its default. New data must keep the other fields. If players get it only once, move it to ` +
+					`the option "starter"`,
 			);
 		}
+	}
+
+	/** The same for a migration. Does not yield. */
+	public migrationErased({ name, migrate }: Migration, path: string): void {
+		this.tellOnce(
+			`Baton: the migration "${name}" at ${gameLine(migrate)} has erased data${path} in store "${this.options.name}", ` +
+				`and its default takes its place. Change the data that a migration gets, and return all of them. To reset a ` +
+				`field, assign its new value`,
+		);
 	}
 
 	/** Old data were imported, and the game has not said whether they need its migrations. Does not yield. */

@@ -57,6 +57,15 @@ export function checkMigrationNames(names: ReadonlyArray<string>): string | unde
 	return undefined;
 }
 
+/** Who runs migrations. */
+export interface MigrationWatch {
+	readonly defaults: object;
+	/** As in `noYield`. */
+	readonly cancel?: (thread: thread) => void;
+	/** Hears of a field that a migration has dropped, no later one has brought back, and `defaults` will fill in. */
+	readonly onErased: (migration: Migration, path: string) => void;
+}
+
 /**
  * Runs the migrations that `stored` does not name, in order, and gives the data they made. One that throws, yields or
  * returns nothing ends it with `migration_failed`, which names it. Call it only where {@link compareMigrations} says
@@ -66,12 +75,14 @@ export function runMigrations(
 	data: unknown,
 	stored: ReadonlyArray<string>,
 	migrations: ReadonlyArray<Migration>,
-	cancel?: (thread: thread) => void,
+	{ defaults, cancel, onErased }: MigrationWatch = { defaults: {}, onErased: () => {} },
 ): Result<unknown> {
 	let current = data;
+	const erased = new Array<{ readonly path: string; readonly by: Migration; readonly outline: unknown }>();
 	for (let index = ownMigrations(stored).size(); index < migrations.size(); index++) {
 		const { name, migrate } = migrations[index];
 		const before = current;
+		const outline = outlineOf(before, defaults);
 		const ran = noYield(() => migrate(before), cancel);
 		if (!ran.ok) {
 			const what = ran.yielded ? "yielded, but a migration must not yield" : `threw: ${ran.message}`;
@@ -83,8 +94,20 @@ export function runMigrations(
 			);
 		}
 		current = ran.value;
+		for (const path of removedDefaults(current, outline, defaults) ?? [])
+			erased.push({ path, by: migrations[index], outline });
 	}
+	for (const { path, by, outline } of erased)
+		if (removedDefaults(current, outline, defaults)?.includes(path) === true) onErased(by, path);
 	return ok(current);
+}
+
+/** A copy of as much of `value` as `defaults` reach: a migration may change it in place. */
+function outlineOf(value: unknown, defaults: unknown): unknown {
+	if (!isDictionary(value) || !isDictionary(defaults)) return value;
+	const outline = new Map<string, unknown>();
+	for (const [key, fallback] of pairs(defaults)) outline.set(key, outlineOf(value.get(key), fallback));
+	return outline;
 }
 
 function isDictionary(value: unknown): value is Map<string, unknown> {

@@ -249,6 +249,11 @@ export class Session implements Scanned {
 		return this.scannedPass === this.scanner.nextPass() - 1 && this.late.exist();
 	}
 
+	/** Of `Data`. It stays the same table while they do not change. */
+	public lastSnapshot(): object {
+		return this.snapshots.data;
+	}
+
 	/** As `Snapshots.losses`. */
 	public losses(): number {
 		return this.snapshots.losses();

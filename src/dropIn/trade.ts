@@ -1,4 +1,12 @@
-import { Checkpoint, perPlatform, signed, TableChange, tradeTables, valueOf } from "../frontEnd/entry";
+import {
+	Checkpoint,
+	perPlatform,
+	signed,
+	TableChange,
+	tradeTables,
+	valueOf,
+	warnOfBareCommit,
+} from "../frontEnd/entry";
 import { decide, refuseWhileDeciding } from "./deciding";
 import { Library } from "./library";
 import { hostOf, ProfileHost } from "./profileHost";
@@ -47,12 +55,14 @@ class Trade implements TableChange {
 		scannerOf(platform).runNow();
 		if (!hosts.every((host) => host.isActive())) return this.stop("ended");
 		const losses = this.losses();
+		const before = hosts.map(({ session }) => session!.lastSnapshot());
 		this.restore = this.checkpoint();
 		const ran = decide(platform, this.change);
 		this.warnOfUnlisted(ran.ok && ran.value !== false);
 		if (!ran.ok) this.undo();
 		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
 		if (!hosts.every(({ session }) => session!.scanOutcome())) return this.stop("too_large");
+		if (ran.ok && ran.value === undefined) this.warnIfHalf(before);
 		// A pet that is put where Roblox does not store it would be in neither record.
 		return this.losses() <= losses || this.stop("unstorable");
 	};
@@ -79,6 +89,13 @@ class Trade implements TableChange {
 					`in its list. That change is neither stored with the trade nor undone, so items can be copied. List that profile`,
 			);
 		}
+	}
+
+	/** A function that returns nothing, and has changed neither side or one, has probably left early. */
+	private warnIfHalf(before: ReadonlyArray<object>): void {
+		const all = this.hosts.size();
+		const changed = this.hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
+		if (changed < math.min(all, 2)) warnOfBareCommit(this.library.platform, this.change, changed, all);
 	}
 
 	private stop(problem: TradeProblem): false {

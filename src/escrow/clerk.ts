@@ -93,14 +93,18 @@ export class Clerk {
 		if (obstacle !== undefined) return err(gate.refusals.report(obstacle));
 		const id = newRequestId(store);
 		let taken: Result<Open | undefined> = ok(undefined);
-		const refused = payer.change(`"take" of "${kind.name}"`, (data) => {
-			const order = admitValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
-			if (!order.success) taken = err(gate.refusals.report(order.error));
-			if (!order.success || order.value === undefined) return undefined;
-			const request: StoredRequest = { ...target, Name: kind.name, Order: order.value };
-			taken = ok({ kind, payer, id, request });
-			return { ...others, [id]: request };
-		});
+		const refused = payer.change(
+			`"take" of "${kind.name}"`,
+			(data) => {
+				const order = admitValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
+				if (!order.success) taken = err(gate.refusals.report(order.error));
+				if (!order.success || order.value === undefined) return undefined;
+				const request: StoredRequest = { ...target, Name: kind.name, Order: order.value };
+				taken = ok({ kind, payer, id, request });
+				return { ...others, [id]: request };
+			},
+			kind.steps.take,
+		);
 		return refused !== undefined ? err(refused) : taken;
 	}
 
@@ -178,11 +182,16 @@ export class Clerk {
 		const { give, refund } = kind.steps;
 		const step = verdict.kind === "granted" ? "give" : "refund";
 		const [fine, problem] = pcall(() =>
-			payer.change(`"${step}" of "${kind.name}"`, (data) => {
-				if (verdict.kind === "granted") give?.(data, writableCopy(request.Order), writableCopy(verdict.answer));
-				else refund?.(data, writableCopy(request.Order));
-				return others;
-			}),
+			payer.change(
+				`"${step}" of "${kind.name}"`,
+				(data) => {
+					if (verdict.kind === "granted")
+						give?.(data, writableCopy(request.Order), writableCopy(verdict.answer));
+					else refund?.(data, writableCopy(request.Order));
+					return others;
+				},
+				kind.steps[step],
+			),
 		);
 		if (fine && problem === undefined) return true;
 		this.payers.parts.context.store.platform.warn(

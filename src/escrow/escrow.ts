@@ -3,6 +3,7 @@ import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
+import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { Clerk } from "./clerk";
@@ -143,7 +144,14 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	// An heir would ask another key than the origin has.
 	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
 	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
-	return new OpenEscrow(define(payers, kind), kind, parts) as Escrow<T, Input, Answer>;
+	const clerk = define(payers, kind);
+	if (steps.give === undefined && steps.refund === undefined) {
+		parts.context.store.platform.warn(
+			`Baton: the escrow "${name}" at ${gameLine()} has neither "give" nor "refund", so what "decide" hands out reaches ` +
+				`nobody. Add "give", or an empty one if players get nothing`,
+		);
+	}
+	return new OpenEscrow(clerk, kind, parts) as Escrow<T, Input, Answer>;
 }
 
 /**
@@ -163,5 +171,12 @@ export function stock<T extends object, Input, Order>(
 	const { count, shards = 1 } = definition;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
-	return new OpenStock(define(payers, kind), kind);
+	const clerk = define(payers, kind);
+	if (steps.give === undefined) {
+		payers.parts.context.store.platform.warn(
+			`Baton: the stock "${name}" at ${gameLine()} has no "give", so a buyer pays and uses up a serial, but gets ` +
+				`nothing. Add "give"`,
+		);
+	}
+	return new OpenStock(clerk, kind);
 }

@@ -1,32 +1,59 @@
+import { looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slips";
 import { Platform } from "../platform/platform";
-import { looksLikeNewData, warnOfIgnoredData } from "../session/ignoredData";
 import { Checkpoint } from "../util/checkpoint";
+import { gameLine, standingFor } from "../util/gameLine";
+import { warnOnce } from "../util/warnOnce";
 import { ignoredResult, missingRefund } from "./escrowErrors";
 import { Steps } from "./kind";
 
 /** A throw keeps the request open, so the player gets what is due once the function is mended. */
 function settling<Args extends Array<unknown>>(
+	platform: Platform,
+	[name, what]: readonly [name: string, what: "give" | "refund"],
 	step: (data: object, ...args: Args) => unknown,
 ): (data: object, ...args: Args) => void {
-	return (data, ...args) => {
+	return standingFor(step, (data: object, ...args: Args) => {
 		const before = new Checkpoint([data]);
-		if (looksLikeNewData(step(data, ...args), data) && before.isUnchanged()) error(ignoredResult(), 0);
-	};
+		const returned = step(data, ...args);
+		if (looksLikeNewData(returned, data) && before.isUnchanged()) error(ignoredResult(), 0);
+		// An empty refund keeps a fee.
+		const refuses = what === "give" ? seemsToRefuse(step, returned) : returned === false;
+		if (!refuses || !before.isUnchanged()) return;
+		const place = gameLine(step);
+		warnOnce(
+			platform,
+			`idle ${place}`,
+			`Baton: "${what}" of "${name}" at ${place} changed nothing, but it cannot refuse: the request is settled, and ` +
+				`the player gets nothing. Check in "take", or throw to keep the request open. If this is meant, return true`,
+		);
+	});
+}
+
+/** A `take` or `decide` has changed its draft and returned nothing. Does not yield. */
+export function warnOfBareDecline(platform: Platform, name: string, what: "take" | "decide", step: Callback): void {
+	const place = gameLine(step);
+	warnOnce(
+		platform,
+		`declines ${place}`,
+		`Baton: "${what}" of "${name}" at ${place} changed its data and returned nothing, which declines the request and ` +
+			`undoes that change. Return the order or the answer, or false to decline`,
+	);
 }
 
 /** The game's steps, which now throw or warn at the slips that would lose a payment or give goods for free. */
 export function guardedSteps(platform: Platform, name: string, { take, give, refund }: Steps): Steps {
 	return {
-		take: (data, input) => {
+		take: standingFor(take, (data: object, input: unknown) => {
 			const before = new Checkpoint([data]);
 			const order = take(data, input);
+			if (order === undefined && !before.isUnchanged()) warnOfBareDecline(platform, name, "take", take);
 			if (order === undefined || order === false) return order;
 			// An order may have the fields of small data by chance, so that is no error.
 			if (before.isUnchanged()) warnOfIgnoredData(platform, take, order, data);
 			else if (refund === undefined) error(missingRefund(name), 0);
 			return order;
-		},
-		give: give !== undefined ? settling(give) : undefined,
-		refund: refund !== undefined ? settling(refund) : undefined,
+		}),
+		give: give !== undefined ? settling(platform, [name, "give"], give) : undefined,
+		refund: refund !== undefined ? settling(platform, [name, "refund"], refund) : undefined,
 	};
 }

@@ -1,9 +1,10 @@
 import { writableCopy } from "../data/copies";
+import { warnOfIgnoredData } from "../data/slips";
 import { err, ok, Result } from "../result";
 import { edited } from "../session/editing";
-import { warnOfIgnoredData } from "../session/ignoredData";
 import { noYield } from "../util/noYield";
 import { failedDecide } from "./escrowErrors";
+import { warnOfBareDecline } from "./guardedSteps";
 import { admitValue, Kind, Steps } from "./kind";
 import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./turn";
@@ -25,10 +26,11 @@ export function keyKind(
 		const ran = noYield(() => edited({ change }, shown, undefined), platform.task.cancel);
 		if (!ran.ok) return err(failedDecide(at, name, ran.message));
 		if (ran.value === shown) warnOfIgnoredData(platform, decide, returned, shown);
+		else if (returned === undefined) warnOfBareDecline(platform, name, "decide", decide);
 		const answer = admitValue(platform, at, [name, "answer"], returned);
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);
-		const data = gate.admit(key, ran.value, before);
+		const data = gate.admit(key, ran.value, before, undefined, decide);
 		return data.success
 			? ok({ data: data.value, answer: answer.value })
 			: err(failedDecide(at, name, data.error.message));

@@ -18,8 +18,11 @@ export interface Payer {
 	readonly requests: () => OpenRequests;
 	/** Why it takes no change now; undefined if it does. */
 	readonly closedError: () => BatonError | undefined;
-	/** One change of the data and the requests, unless it is closed. Throws what `change` throws. Returns why it failed. */
-	readonly change: (what: string, change: PayerChange) => BatonError | undefined;
+	/**
+	 * One change of the data and the requests, unless it is closed. `by` is the game's function in it. Throws what `change`
+	 * throws. Returns why it failed.
+	 */
+	readonly change: (what: string, change: PayerChange, by?: Callback) => BatonError | undefined;
 	readonly startSave: () => void;
 }
 
@@ -38,7 +41,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 		session,
 		requests: () => gate.attachedTo(session.live.latest).CKEscrow ?? {},
 		closedError: () => session.editError(),
-		change: (what, change) => {
+		change: (what, change, by = change) => {
 			let CKEscrow: OpenRequests | undefined;
 			const changed = OpenProfile.updateWith(
 				session.profile,
@@ -48,6 +51,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 					return CKEscrow !== undefined ? after : data;
 				},
 				() => (CKEscrow !== undefined ? { CKEscrow } : undefined),
+				by,
 			);
 			return changed.success ? undefined : changed.error;
 		},

@@ -8,6 +8,7 @@ export { MAX_DEPTH } from "../data/check/sizeInfo";
 export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
 export { draftOf, Sources, tryFold } from "../data/fold";
 export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } from "../data/oddValues";
+export { warnOfBareCommit } from "../data/slips";
 export { BatonError, ErrorType, signed } from "../errors";
 export { BEAT_SECONDS } from "../handoff/presence";
 export { KeyInfo, Platform, Store, TransformReturn, VersionInfo, VersionPages } from "../platform/platform";

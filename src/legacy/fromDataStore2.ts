@@ -1,9 +1,16 @@
-import { NAME_BYTES } from "../backend/limits";
+import { checkName, NAME_BYTES } from "../backend/limits";
+import { checkOptions } from "../util/options";
 import { LegacyFormat } from "./importLegacy";
-import { LegacyOptions, purchaseReader } from "./legacyOptions";
+import { LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 
 /** How many of the newest backups are tried. */
 const BACKUPS = 5;
+
+/** Options of `fromDataStore2`. */
+export interface DataStore2Options extends LegacyOptions {
+	/** The `MigrationDataStoreScope` of Roblox's migration module for DataStore2, 1 to 50 bytes. Default: `global`. */
+	readonly scope?: string;
+}
 
 interface Save {
 	readonly value: unknown;
@@ -32,9 +39,9 @@ function newestBackup(place: string, dataStores: DataStoreService): Save | undef
 }
 
 /** The newest value under the old key, by either of the two ways in which DataStore2 saves. Yields; may throw. */
-function newest(mainKey: string, userId: number, dataStores: DataStoreService): unknown {
+function newest(mainKey: string, scope: string | undefined, userId: number, dataStores: DataStoreService): unknown {
 	const backup = newestBackup(`${mainKey}/${userId}`, dataStores);
-	const [fine, standard] = pcall(() => saveIn(dataStores.GetDataStore(mainKey), `${userId}`));
+	const [fine, standard] = pcall(() => saveIn(dataStores.GetDataStore(mainKey, scope), `${userId}`));
 	if (fine) return (standard === undefined || (backup?.time ?? 0) > standard.time ? backup : standard)?.value;
 	// A game with backups may have deleted the store of the other method.
 	return tostring(standard).find("DatastoreDeleted")[0] !== undefined ? backup?.value : error(standard, 0);
@@ -53,16 +60,19 @@ function newest(mainKey: string, userId: number, dataStores: DataStoreService): 
 export function fromDataStore2<T>(
 	mainKey: string,
 	convert: (value: unknown) => T | undefined,
-	options?: LegacyOptions,
+	options?: DataStore2Options,
 ): LegacyFormat<T> {
 	const purchasesIn = purchaseReader("fromDataStore2", options);
-	return {
+	const scope = options?.scope;
+	checkOptions("fromDataStore2", { scope }, { scope: (value) => checkName("the scope", value) }, 2);
+	const format: LegacyFormat<T> = {
 		library: "DataStore2",
 		read: (value) => {
 			const purchaseIds = purchasesIn(value, value);
 			const data = convert(value);
 			return data !== undefined ? { data, purchaseIds } : undefined;
 		},
-		find: (userId, dataStores) => newest(mainKey, userId, dataStores),
+		find: (userId, dataStores) => newest(mainKey, scope, userId, dataStores),
 	};
+	return noteUnknownOptions(format, "fromDataStore2", options, "scope");
 }

@@ -1,5 +1,5 @@
 import { LegacyFormat, LegacyKeyInfo, NO_KEY_INFO, WithKeepOut } from "./importLegacy";
-import { deadAfter, LegacyOptions, purchaseReader } from "./legacyOptions";
+import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 
 /** Its LOCK_EXPIRE: the age of a record's last write after which its own servers take a lock. */
 const LOCK_EXPIRE_SECONDS = 30 * 60;
@@ -35,7 +35,7 @@ export function fromLapis<T>(
 ): WithKeepOut<LegacyFormat<T>> {
 	const deadAfterSeconds = deadAfter("fromLapis", LOCK_EXPIRE_SECONDS, options);
 	const purchasesIn = purchaseReader("fromLapis", options);
-	return {
+	const format: WithKeepOut<LegacyFormat<T>> = {
 		library: "Lapis",
 		read: (value, key = NO_KEY_INFO) => {
 			if (!typeIs(value, "table")) return undefined;
@@ -52,4 +52,5 @@ export function fromLapis<T>(
 		},
 		keepOut: KEEPS_OUT_LAPIS,
 	};
+	return noteUnknownOptions(format, "fromLapis", options);
 }

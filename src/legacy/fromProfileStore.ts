@@ -1,6 +1,6 @@
 import { deepClone } from "../util/deepClone";
 import { LegacyFormat, LegacyLock, NO_KEY_INFO, WithKeepOut } from "./importLegacy";
-import { deadAfter, LegacyOptions, purchaseReader } from "./legacyOptions";
+import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 import { profilePurchases } from "./profilePurchases";
 
 /** Its ASSUME_DEAD: the age of a session's last write after which its own servers take the record. */
@@ -71,7 +71,7 @@ export function fromProfileStore<T>(
 ): WithKeepOut<LegacyFormat<T>> {
 	const deadAfterSeconds = deadAfter("fromProfileStore", ASSUME_DEAD_SECONDS, options);
 	const purchasesIn = purchaseReader("fromProfileStore", options);
-	return {
+	const format: WithKeepOut<LegacyFormat<T>> = {
 		library: "ProfileStore",
 		read: (value, key = NO_KEY_INFO) => {
 			if (!typeIs(value, "table")) return undefined;
@@ -105,4 +105,5 @@ export function fromProfileStore<T>(
 		},
 		keepOut: KEEPS_OUT_PROFILE_STORE,
 	};
+	return noteUnknownOptions(format, "fromProfileStore", options);
 }

@@ -1,3 +1,5 @@
+import { Platform } from "../platform/platform";
+import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber } from "../util/options";
 import { checkedIds } from "./importLegacy";
 
@@ -30,4 +32,39 @@ export function deadAfter(recipe: string, own: number, { deadAfterSeconds = own 
 	const rule = isNumber("a number of seconds, 1 or more", (value) => value >= 1);
 	checkOptions(recipe, { deadAfterSeconds }, { deadAfterSeconds: rule }, 3);
 	return deadAfterSeconds;
+}
+
+interface UnknownOptions {
+	readonly recipe: string;
+	readonly place: string;
+	readonly names: ReadonlyArray<string>;
+	readonly known: ReadonlyArray<string>;
+}
+
+/** By format. A recipe has no platform to warn on, so the driver that gets it does that. */
+const unknownOptions = new WeakMap<object, UnknownOptions>();
+
+/** Notes the options that `recipe` ignores. `own` are those that only it has. Returns `format`. */
+export function noteUnknownOptions<F extends object>(
+	format: F,
+	recipe: string,
+	options: LegacyOptions = {},
+	...own: Array<string>
+): F {
+	const known = ["deadAfterSeconds", "purchaseIds", ...own];
+	const names = [...(options as Map<string, unknown>)].map(([name]) => name).filter((name) => !known.includes(name));
+	unknownOptions.set(format, { recipe, place: gameLine(), names, known });
+	return format;
+}
+
+/** Warns of those, if a recipe has made this value of the option `importLegacy`. Does not yield. */
+export function warnOfUnknownOptions(platform: Pick<Platform, "warn">, importLegacy: unknown): void {
+	const noted = typeIs(importLegacy, "table") ? unknownOptions.get(importLegacy) : undefined;
+	if (noted === undefined) return;
+	for (const name of noted.names) {
+		platform.warn(
+			`Baton: ${noted.recipe} at ${noted.place} has no option "${name}", and ignores it. Check its spelling: it has ` +
+				noted.known.join(", "),
+		);
+	}
 }

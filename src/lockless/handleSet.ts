@@ -1,11 +1,12 @@
 import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
+import { DataField } from "../session/dataField";
 import { Signal, SignalConnection } from "../util/signal";
 
 /** What a lockless profile keeps up to date in each caller's handle. */
 export interface Handle<T extends object> {
 	active: boolean;
-	data?: DeepReadonly<T>;
+	readonly shown: DataField<DeepReadonly<T> | undefined>;
 	userIds?: ReadonlyArray<number>;
 	readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 	readonly onSaved: Signal<[]>;

@@ -1,9 +1,10 @@
-import { explainCapitalData } from "../session/capitalData";
+import { DataField, dataFieldOf } from "../session/dataField";
 import { Draft, EditPath, readEdit, updateFor } from "../session/editing";
 import { FieldChange } from "../session/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
+import { standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
 import { closedProfile } from "./locklessErrors";
@@ -15,7 +16,8 @@ import { Change } from "./updateQueue";
 export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public readonly key: string;
 	public active = true;
-	public data?: DeepReadonly<T>;
+	public readonly data?: DeepReadonly<T>;
+	public readonly shown: DataField<DeepReadonly<T> | undefined>;
 	public userIds?: ReadonlyArray<number>;
 	public readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 	public readonly onSaved: Signal<[]>;
@@ -27,7 +29,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	) {
 		const { platform } = shared.context.store;
 		this.key = shared.key;
-		this.data = shared.data;
+		this.shown = dataFieldOf(this, shared.data, platform);
 		const pin = (): void => shared.handles.pin(this);
 		this.onChanged = new PinningSignal(platform.task, pin);
 		this.onSaved = new PinningSignal(platform.task, pin);
@@ -47,7 +49,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.shared.context.gate.refusals.report(closed))
-			: this.shared.update(update, "profile.edit");
+			: this.shared.update(standingFor(change, update), "profile.edit");
 	}
 
 	public increment(field: string, amount: number): Result<undefined> {
@@ -95,5 +97,3 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		return change.refusal(gate, this.key, this.data ?? gate.forGame(gate.rules.defaults as object));
 	}
 }
-
-explainCapitalData(LocklessHandle, ({ shared }: LocklessHandle<object>) => shared.context.store.platform);

@@ -88,7 +88,7 @@ export class SharedData<T extends object> implements CommitView {
 		const closed = closedError();
 		const { gate } = this.context;
 		if (closed !== undefined) return err(gate.refusals.report(closed));
-		const admitted = gate.admit(this.key, changed, before);
+		const admitted = gate.admit(this.key, changed, before, undefined, change);
 		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		gate.noteUpdate(admitted.value, before);
 		// Also where it changed nothing: on a newer base it may.
@@ -131,7 +131,7 @@ export class SharedData<T extends object> implements CommitView {
 		this.isUpdating = true;
 		const ran = noYield(() => change(gate.forGame(data)), store.platform.task.cancel);
 		this.isUpdating = outer;
-		if (ran.ok) return ran.value === data ? ok(data) : gate.admit(this.key, ran.value, data);
+		if (ran.ok) return ran.value === data ? ok(data) : gate.admit(this.key, ran.value, data, undefined, change);
 		const what = ran.yielded ? "its function yielded, which it may not" : `its function threw: ${ran.message}`;
 		return err(new BatonError("invalid_data", what, { store: store.name, key: this.key }));
 	}
@@ -185,6 +185,6 @@ export class SharedData<T extends object> implements CommitView {
 		// What was read anew is another table, also where nothing has changed.
 		if (sameData(this.data, data)) return;
 		this.data = data;
-		for (const handle of this.handles.all) handle.data = data;
+		for (const handle of this.handles.all) handle.shown.data = data;
 	}
 }

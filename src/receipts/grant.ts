@@ -34,7 +34,7 @@ export function grant<T extends object>(
 		const after = whileDeciding(platform, [participant], what, () =>
 			change(profile.context.gate.forGame(profile.live.latest)),
 		);
-		const admitted = participant.admit(after);
+		const admitted = participant.admit(after, change);
 		if (!admitted.success) return admitted;
 		const tx = { id, retry: profile.context.retry };
 		// Stamped also where the data are the same: what this purchase gives has been decided.

@@ -4,14 +4,16 @@ import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError, signed } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { warnOfEmptyPurchase } from "../data/slips";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
+import { standingFor } from "../util/gameLine";
 import { inOwnThread } from "../util/ownThread";
 import { grant } from "./grant";
 
 /**
  * Gets the buyer's data and returns the new data, with what the buyer has paid for. Must not yield. Must do nothing
- * else, because it may run again for the same purchase.
+ * else, because it may run again for the same purchase. To refuse the purchase, it throws.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
@@ -106,11 +108,10 @@ function process<T extends object>(
 	profile.awaitFree();
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
-	return grant(profile, id, `the function of ${product}`, (data) =>
-		handler !== undefined
-			? forOne(handler, driver.platform)(data, receipt)
-			: error(`receipts has no function for ${product}`, 0),
-	);
+	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
+	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T =>
+		forOne(given, driver.platform, warnOfEmptyPurchase)(data, receipt);
+	return grant(profile, id, `the function of ${product}`, standingFor(given, change));
 }
 
 /** The profile of the user's newest Player instance. Yields until it is loaded. */

@@ -13,8 +13,16 @@ import { Hints } from "../data/hints";
 import { unescapeOdd } from "../data/oddValues";
 import { Refusals } from "../data/refusals";
 import { LegacyRules } from "../legacy/importLegacy";
+import { warnOfUnknownOptions } from "../legacy/legacyOptions";
 import { writableCopy } from "../data/copies";
-import { checkMigrationNames, compareMigrations, Migration, reconcile, runMigrations } from "../data/migrations";
+import {
+	checkMigrationNames,
+	compareMigrations,
+	Migration,
+	MigrationWatch,
+	reconcile,
+	runMigrations,
+} from "../data/migrations";
 import { Admission } from "../data/check/storable";
 import { Attachments, Codec } from "./payload";
 import { Payloads } from "./payloads";
@@ -63,6 +71,7 @@ export class DataGate<T extends object> {
 	public readonly refusals: Refusals;
 	private readonly admission: Admission;
 	private readonly payloads: Payloads;
+	private readonly watch: MigrationWatch;
 	/** Warnings that were given: none is given twice. */
 	private readonly warned = new Set<string>();
 
@@ -76,6 +85,11 @@ export class DataGate<T extends object> {
 		);
 		this.payloads = new Payloads(this.admission, options.codec);
 		this.hints = new Hints(options, platform);
+		this.watch = {
+			defaults: options.defaults,
+			cancel: platform.task.cancel,
+			onErased: (migration, path) => this.hints.migrationErased(migration, path),
+		};
 		this.refusals = new Refusals(options.name, platform);
 		this.migrationNames = options.migrations.map((migration) => migration.name);
 		const problem = checkMigrationNames(this.migrationNames);
@@ -90,6 +104,7 @@ export class DataGate<T extends object> {
 		if (typeIs(migrateImports, "string") && !this.migrationNames.includes(migrateImports)) {
 			error(`Baton: DataDriver option "migrateImports": no migration is named "${migrateImports}"`, 7);
 		}
+		warnOfUnknownOptions(platform, options.importLegacy);
 		const fresh = initial !== undefined ? (this.admission.copy(initial) as object) : this.defaults;
 		this.rules = {
 			defaults: this.payloads.packed(fresh),
@@ -106,13 +121,20 @@ export class DataGate<T extends object> {
 	/**
 	 * Checks and deep-freezes data that somebody has made of those in the payload `before`, which share most with them.
 	 * Returns their payload, with the attachments of `before` unless `attached` replaces them. It has copies of their buffers,
-	 * since the game can still write to its own. Errors: `invalid_data`. Does not yield.
+	 * since the game can still write to its own. Warnings name the game's function `by`, or else its call in this thread.
+	 * Errors: `invalid_data`. Does not yield.
 	 */
-	public admit(key: string, data: unknown, before: unknown, attached?: Attachments): Result<DeepReadonly<T>> {
+	public admit(
+		key: string,
+		data: unknown,
+		before: unknown,
+		attached?: Attachments,
+		by?: Callback,
+	): Result<DeepReadonly<T>> {
 		const was = this.payloads.dataOf(before);
 		const own = this.letIn(key, data, was);
 		if (!own.success) return own;
-		this.hints.removed(own.value, was);
+		this.hints.removed(own.value, was, by);
 		// Where buffers were copied, the data are new tables, even if nothing has changed.
 		const isSame = own.value !== data && sameData(own.value, was);
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
@@ -250,7 +272,7 @@ export class DataGate<T extends object> {
 		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "behind") return ok(found);
 		const copy = writableCopy(found);
 		if (found !== Data && this.options.codec !== undefined) this.admission.allowGaps(copy);
-		return runMigrations(copy, Meta.Migrations, this.options.migrations, this.platform.task.cancel);
+		return runMigrations(copy, Meta.Migrations, this.options.migrations, this.watch);
 	}
 
 	/** Imported data after the migrations that they still need. `fresh` fills those of a new user. Throws if one fails. */
@@ -263,12 +285,7 @@ export class DataGate<T extends object> {
 		if (typeIs(migrateImports, "string")) first = names.indexOf(migrateImports);
 		const needed = migrations.filter((_, index) => index >= first);
 		// A migration may change its data in place.
-		const migrated = runMigrations(
-			needed.isEmpty() ? data : deepClone(data),
-			[],
-			needed,
-			this.platform.task.cancel,
-		);
+		const migrated = runMigrations(needed.isEmpty() ? data : deepClone(data), [], needed, this.watch);
 		if (!migrated.success) error(migrated.error.message, 0);
 		return (fresh !== undefined ? reconcile(migrated.value, fresh) : migrated.value) as defined;
 	}

@@ -1,9 +1,10 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
+import { warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange } from "../data/slips";
 import { Platform } from "../platform/platform";
+import { standingFor } from "../util/gameLine";
 import { editTimeOf } from "./editTime";
-import { warnOfIgnoredData } from "./ignoredData";
 
 /** `T` with all its fields writable, also those of tables inside it: what the function of `edit` gets. */
 export type Draft<T> = T extends string | number | boolean | undefined | buffer
@@ -27,6 +28,9 @@ export interface Edit {
 	readonly change: (draft: object, second?: unknown) => unknown;
 	readonly keys?: ReadonlyArray<defined>;
 }
+
+/** Hears of a function that has changed nothing: what it has returned, and its second argument. */
+type OnIdle = (platform: Platform, change: Callback, returned: unknown, second: unknown) => void;
 
 /** Checks the arguments of the public call `what`. Throws at its caller. */
 export function readEdit(what: string, change: unknown, path: EditPath | undefined): Edit {
@@ -54,28 +58,39 @@ function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 }
 
 /** The data after an edit. What its function returns is ignored; `platform` warns if that is a slip. Throws what it throws. */
-export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, second?: unknown): D {
+export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, second?: unknown, onIdle?: OnIdle): D {
 	const sources: Sources = new Map();
 	const draft = draftFor(edit, data as object, sources);
 	const returned = edit.change(draft, second);
 	const changed = fold(draft, data as object, sources) as D;
-	if (changed === data && platform !== undefined) warnOfIgnoredData(platform, edit.change, returned, data as object);
+	if (platform === undefined) return changed;
+	if (changed !== data) {
+		if (returned === false) warnOfKeptChange(platform, edit.change, changed as object, data as object);
+	} else if (!warnOfIgnoredData(platform, edit.change, returned, data as object)) {
+		onIdle?.(platform, edit.change, returned, second);
+	}
 	return changed;
 }
 
-/** Several data after one edit, which `call` runs on their drafts; false if it returns false. */
+/**
+ * Several data after one edit, which `call` runs on their drafts; false if it returns false. If it returns nothing and
+ * changes fewer than `fewest`, it has probably left early, and `platform` warns.
+ */
 export function editedTogether(
 	edit: Edit,
 	all: ReadonlyArray<object>,
 	call: (drafts: Array<object>) => unknown,
 	platform: Platform,
+	fewest = 0,
 ): Array<object> | false {
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
 	const returned = call(drafts);
 	if (returned === false) return false;
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
-	if (typeIs(returned, "table") && changed.every((data, index) => data === all[index])) {
+	const count = changed.filter((data, index) => data !== all[index]).size();
+	if (returned === undefined && count < fewest) warnOfBareCommit(platform, edit.change, count, all.size());
+	if (typeIs(returned, "table") && count === 0) {
 		// The function of `ctx.edit` would return one profile's data, the others a list.
 		all.forEach((data, index) =>
 			warnOfIgnoredData(platform, edit.change, rawget(returned, index + 1) ?? returned, data),
@@ -101,29 +116,30 @@ export function editing<D, M = defined | void, R = D>(
 	const edit = readEdit("editing", change, path);
 	const update = (data: unknown, second: unknown): R => edited(edit, data, undefined, second) as R;
 	wrapped.set(update, edit);
-	return update;
+	return standingFor(change, update);
 }
 
 /** The function for a message or a receipt: one of {@link editing} warns on `platform`, any other is returned as it is. */
-export function forOne<F extends Callback>(change: F, platform: Platform): F {
+export function forOne<F extends Callback>(change: F, platform: Platform, onIdle: OnIdle): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((data: object, second: unknown) => edited(edit, data, platform, second)) as F;
+	return standingFor(change, (data: object, second: unknown) => edited(edit, data, platform, second, onIdle)) as F;
 }
 
 /** The function for a trade: one of {@link editing} gets two drafts, any other is returned as it is. */
 export function forPair<F extends Callback>(change: F, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((a: object, b: object) =>
-		editedTogether(edit, [a, b], (drafts) => edit.change(drafts[0], drafts[1]), platform)) as F;
+	return standingFor(change, (a: object, b: object) =>
+		editedTogether(edit, [a, b], (drafts) => edit.change(drafts[0], drafts[1]), platform, 2),
+	) as F;
 }
 
 /** The same for `driver.transaction`, whose function gets a list of drafts. */
 export function forList<F extends Callback>(change: F, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, edit.change, platform)) as F;
+	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, edit.change, platform, 1)) as F;
 }
 
 /** The function for `update` that makes a profile's edit, and counts its time. Call it right in the public method. */

@@ -5,9 +5,9 @@ import { Err, err, ok, Result } from "../result";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
-import { explainCapitalData } from "./capitalData";
 import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
+import { DataField, dataFieldOf } from "./dataField";
 import { Draft, EditPath, readEdit, updateFor } from "./editing";
 import { FieldChange } from "./fields";
 import { LiveData } from "./liveData";
@@ -30,7 +30,9 @@ export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" |
 export class OpenProfile<T extends object> implements Profile<T> {
 	public readonly key: string;
 	// Fields, since the game reads them. The session keeps them current.
-	public data: DeepReadonly<T>;
+	public readonly data!: DeepReadonly<T>;
+	/** Where the session writes `data`. */
+	public readonly shown: DataField<DeepReadonly<T>>;
 	public active = true;
 	public player?: Player;
 	public readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
@@ -66,15 +68,17 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	/**
-	 * As `update`, for the public call `what`. `attach` runs after `change`, and may return other attachments. Does not yield.
+	 * As `update`, for the public call `what`. `attach` runs after `change`, and may return other attachments. `by` is
+	 * the game's function, for warnings. Does not yield.
 	 */
 	public static updateWith<D extends object>(
 		profile: Profile<D>,
 		what: string,
 		change: (data: DeepReadonly<D>) => DeepReadonly<D>,
 		attach: () => Attachments | undefined,
+		by: Callback,
 	): Result<DeepReadonly<D>> {
-		return (profile as OpenProfile<D>).apply(what, change, attach);
+		return (profile as OpenProfile<D>).apply(what, change, by, attach);
 	}
 
 	public constructor(
@@ -84,7 +88,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const { gate, store } = session.context;
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
-		this.data = gate.forGame(session.live.latest);
+		this.shown = dataFieldOf(this, gate.forGame(session.live.latest), store.platform);
 		this.told = this.data;
 		this.onChanged = new Signal(taskLibrary);
 		this.onSaved = new Signal(taskLibrary);
@@ -97,6 +101,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		return this.apply(
 			"profile.edit",
 			updateFor(readEdit("profile.edit", change, path), this.session.context.store.platform),
+			change,
 		);
 	}
 
@@ -122,7 +127,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	public update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>> {
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 2);
-		return this.apply("profile.update", change);
+		return this.apply("profile.update", change, change);
 	}
 
 	public save(): Result<undefined> {
@@ -178,6 +183,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	private apply(
 		what: string,
 		change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
+		by: Callback,
 		attach?: () => Attachments | undefined,
 	): Result<DeepReadonly<T>> {
 		const { gate } = this.session.context;
@@ -195,7 +201,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 			const attached = attach?.();
 			return changed === before && attached === undefined
 				? ok(before)
-				: gate.admit(this.key, changed, before, attached);
+				: gate.admit(this.key, changed, before, attached, by);
 		}, this.session.context.store.platform.task.cancel);
 		this.isUpdating = false;
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
@@ -240,5 +246,3 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		}
 	}
 }
-
-explainCapitalData(OpenProfile, (profile: OpenProfile<object>) => profile["session"].context.store.platform);

@@ -1,5 +1,6 @@
 import { Draft, editedTogether, EditPath, readEdit } from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
+import { warnOfBareCommit } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
@@ -68,7 +69,10 @@ export class Staging implements TransactionContext {
 	private readonly staged = new Map<object, object>();
 	private isOver = false;
 
-	public constructor(private readonly participants: ReadonlyArray<Participant>) {}
+	public constructor(
+		private readonly participants: ReadonlyArray<Participant>,
+		private readonly process: Callback,
+	) {}
 
 	public get<T extends object>(profile: Transactable<T>): DeepReadonly<T> {
 		const participant = this.find(profile, "get");
@@ -102,7 +106,7 @@ export class Staging implements TransactionContext {
 	public set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void {
 		const participant = this.find(profile, "set");
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
-		const admitted = participant.admit(data);
+		const admitted = participant.admit(data, this.process);
 		if (!admitted.success) this.refused ??= admitted.error;
 		this.staged.set(participant.handle, admitted.success ? admitted.value : (data as object));
 	}
@@ -122,9 +126,13 @@ export class Staging implements TransactionContext {
 		else this.refused ??= envelope.error;
 	}
 
-	/** The function has returned. */
-	public finish(): void {
+	/** The function has ended. `isBare`: it has returned nothing, which commits. */
+	public finish(isBare: boolean): void {
 		this.isOver = true;
+		if (!isBare || this.isCancelled || this.refused !== undefined || !this.sends.isEmpty()) return;
+		const { participants } = this;
+		if (participants.every((each) => (this.staged.get(each.handle) ?? each.data()) === each.data()))
+			warnOfBareCommit(participants[0].context.store.platform, this.process, 0, participants.size());
 	}
 
 	/**

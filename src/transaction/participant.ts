@@ -41,7 +41,7 @@ export interface Participant extends Reservable {
 	/** How many messages its record keeps for others, once everything is locked. */
 	keptCount(): number;
 	/** Checks and freezes what the callback sets. Errors: `invalid_data`. */
-	admit(data: unknown): Result<object>;
+	admit(data: unknown, by?: Callback): Result<object>;
 	/** Whether its data are not known to be stored, so that it counts as changed. */
 	hasUnsaved(): boolean;
 	/** Seconds until its key's write quota has room for so many copies of a record with these data. */

@@ -4,7 +4,8 @@ import { LocklessHandle } from "../lockless/locklessHandle";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
 import { OpenProfile } from "../session/openProfile";
-import { Transactable } from "./context";
+import { standingFor } from "../util/gameLine";
+import { Transactable, TransactionContext } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
 
@@ -28,14 +29,15 @@ export function positional<T extends object>(
 	}
 	return transaction(
 		profiles,
-		(ctx) => {
+		standingFor(change, (ctx: TransactionContext) => {
 			const nexts = forList(change, store.platform)(profiles.map((profile) => ctx.get(profile)));
 			if (nexts === false) return false;
 			if (!typeIs(nexts, "table") || nexts.size() !== profiles.size()) {
 				error(`Baton: the function of driver.transaction returns ${profiles.size()} data, or false`, 0);
 			}
 			profiles.forEach((profile, index) => ctx.set(profile, nexts[index]));
-		},
+			return true;
+		}),
 		options,
 	);
 }

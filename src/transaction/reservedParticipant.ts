@@ -65,8 +65,8 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 		return this.profile.hasEnded();
 	}
 
-	public admit(data: unknown): Result<object> {
-		return this.context.gate.admit(this.key, data, this.data());
+	public admit(data: unknown, by?: Callback): Result<object> {
+		return this.context.gate.admit(this.key, data, this.data(), undefined, by);
 	}
 
 	public abstract data(): object;

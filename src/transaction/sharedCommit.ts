@@ -88,11 +88,11 @@ export class SharedCommit {
 			view.staged = share?.data;
 		}
 		member.hasRun = true;
-		const staging = new Staging(participants);
+		const staging = new Staging(participants, process);
 		const [fine, decided] = pcall(() =>
 			whileDeciding(this.platform, participants, "the function of a transaction", () => process(staging)),
 		);
-		staging.finish();
+		staging.finish(fine && decided === undefined);
 		if (!fine) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
 		// It has waited for the room of one write only, or saves have gone on while the locks were taken.

@@ -102,8 +102,8 @@ function tradeReserved<T extends object>(
 	const guid = http.GenerateGUID(false);
 	const pointer: StoredPointer = { Key: journalKey(guid), Token: http.GenerateGUID(false) };
 	const admitted = [
-		context.gate.admit(a.key, change[0], a.live.latest),
-		context.gate.admit(b.key, change[1], b.live.latest),
+		context.gate.admit(a.key, change[0], a.live.latest, undefined, mutate),
+		context.gate.admit(b.key, change[1], b.live.latest, undefined, mutate),
 	] as const;
 	for (const each of admitted) if (!each.success) return err(off([a, b], each.error));
 	const participants = [

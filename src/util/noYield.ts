@@ -16,6 +16,10 @@ export interface NotReturned {
 	readonly traceback: string;
 }
 
+/** The end of Luau's error for a write to a frozen table, which names no cure. */
+const READONLY = "attempt to modify a readonly table$";
+const READONLY_CURE = ". Baton's data are frozen: write to a draft of edit or editing(), within its path if it has one";
+
 /** What a thread of {@link noYield} yields when its callback has returned. */
 const DONE = {};
 /** The answer for all callbacks that return nothing. */
@@ -51,7 +55,10 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void)
 		thread = coroutine.create(runEach);
 		[fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
-	if (!fine) return { ok: false, yielded: false, message: tostring(sign), thrown: sign, traceback: traceOf(thread) };
+	if (!fine) {
+		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
+		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };
+	}
 	if (sign === DONE) {
 		idle.push(thread);
 		return value === undefined ? (NOTHING as Returned<T>) : { ok: true, value: value as T };

@@ -310,7 +310,7 @@ export class Admission {
 		}
 		// A walk for the exact size also meets stored lists that have passed before.
 		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.admitted.has(value)) {
-			const reason = `is an array with holes (${places} elements up to place ${last}); use strings as keys instead`;
+			const reason = `is an array with holes (${places} elements up to place ${last}); remove an element with table.remove, put false into an empty slot, or use strings as keys`;
 			return refuse(walk, reason);
 		}
 		const found = sizeInfo(bytes + (last - places) * GAP_BYTES, height + 1, walk.buffers > buffers);

@@ -2,7 +2,7 @@ import { fromDataStore2 } from "../../../src/legacy/fromDataStore2";
 import { placeholderOf } from "../../../src/record/inbox/sendTo";
 import { FaultEffect } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
-import { expectText, failureOf, same } from "../assertions";
+import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { Coins, Game, KEY, PlayOptions, playWith, STORE } from "../game";
 
 const OLD = "MainKey";
@@ -44,6 +44,23 @@ function playMoving(
 
 export = () => {
 	describe("moving over from DataStore2", () => {
+		it("the scope of Roblox's migration module is read, and an unknown option is named", () => {
+			const options = { scope: "moved", scop: "moved" };
+			const importLegacy = fromDataStore2(OLD, (value) => value as Coins, options);
+			playMoving(
+				[10],
+				(lobby, world) => {
+					world.wait(5);
+					world.store(OLD, "moved").set("7", { coins: 5000 });
+					same(lobby.join().profile.data.coins, 5000, "coins");
+					same(lobby.server.warnings.size(), 1, "warnings");
+					expectText(lobby.server.warnings[0], "fromDataStore2 at", "data-store-2.spec:", 'no option "scop"');
+				},
+				{ driver: { importLegacy } },
+			);
+			thrownBy(() => fromDataStore2(OLD, () => 1, { scope: "" }), 'option "scope"');
+		});
+
 		it("the newest ordered backup comes over at the first join, and never again", () => {
 			playMoving([5, 7, 30], (lobby, world) => {
 				const { player, profile } = lobby.join();

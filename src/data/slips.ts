@@ -1,0 +1,101 @@
+import { Platform } from "../platform/platform";
+import { gameLine } from "../util/gameLine";
+import { sameData } from "../util/sameData";
+import { warnOnce } from "../util/warnOnce";
+import { stepTo } from "./check/unstorable";
+import { MAX_DEPTH } from "./check/sizeInfo";
+
+// Warnings of a game's function whose return does not mean what it seems to. Each comes once for a place in the game's
+// source, since a closure is often made anew for each call. Nothing here yields.
+
+type Table = ReadonlyMap<defined, unknown>;
+
+/** If `change` has returned new data while its draft still equals `data`, it was written for `update`. Returns whether. */
+export function warnOfIgnoredData(platform: Platform, change: Callback, returned: unknown, data: object): boolean {
+	if (!looksLikeNewData(returned, data)) return false;
+	warnOnce(
+		platform,
+		`ignored ${gameLine(change)}`,
+		`Baton: the function at ${gameLine(change)} returned new data and left its draft alone, so nothing has changed. ` +
+			`Write to the draft; or, to return data, use update or ctx.set, or leave out editing()`,
+	);
+	return true;
+}
+
+/** Whether a function that was given `data` seems to have returned their successor. */
+export function looksLikeNewData(returned: unknown, data: object): boolean {
+	return typeIs(returned, "table") && hasFieldsOf(returned, data) && !sameData(returned, data);
+}
+
+/** An arrow function also returns tables by accident, as in `data.tags.add(tag)`. */
+function hasFieldsOf(value: object, data: object): boolean {
+	for (const [field] of data as Table) if (rawget(value, field) === undefined) return false;
+	return true;
+}
+
+/** The path to a value of `after` that differs from that of `before`, and is not `except`. Undefined if there is none. */
+export function changedPath(after: unknown, before: unknown, except?: false, depth = 0): string | undefined {
+	if (after === before || (except !== undefined && after === except)) return undefined;
+	if (!typeIs(after, "table") || !typeIs(before, "table")) return sameData(after, before) ? undefined : "";
+	// Such data have a cycle, and are refused.
+	if (depth > MAX_DEPTH) return "";
+	for (const [key, child] of after as Table) {
+		const rest = changedPath(child, (before as Table).get(key), except, depth + 1);
+		if (rest !== undefined) return stepTo(key) + rest;
+	}
+	for (const [key] of before as Table) if (!(after as Table).has(key)) return stepTo(key);
+	return undefined;
+}
+
+/** `change` has returned false, which cancels nothing, and has made `after` of `before`. */
+export function warnOfKeptChange(platform: Platform, change: Callback, after: object, before: object): void {
+	// `(data) => (data.music = false)` returns false by accident.
+	const path = changedPath(after, before, false);
+	if (path === undefined) return;
+	const place = gameLine(change);
+	warnOnce(
+		platform,
+		`kept ${place}`,
+		`Baton: the function at ${place} returned false, which cancels only trades and transactions: its change of ` +
+			`data${tostring(path)} is kept. Check before you write, or throw`,
+	);
+}
+
+/** Whether a function that has changed nothing seems to have refused. One without parameters is empty on purpose. */
+export function seemsToRefuse(change: Callback, returned: unknown): boolean {
+	return returned === false || (returned === undefined && debug.info(change, "a")[0] > 0);
+}
+
+/** The function of a product has changed nothing. */
+export function warnOfEmptyPurchase(platform: Platform, change: Callback, returned: unknown): void {
+	if (!seemsToRefuse(change, returned)) return;
+	warnOnce(
+		platform,
+		`unpaid ${gameLine(change)}`,
+		`Baton: the product's function at ${gameLine(change)} changed nothing, but the purchase is granted, so the player ` +
+			`has paid for nothing. To refuse a purchase, throw. If this is meant, return true`,
+	);
+}
+
+/** The function of a message that carried `value` has changed nothing. */
+export function warnOfEmptyMessage(platform: Platform, change: Callback, returned: unknown, value: unknown): void {
+	// A message without a value loses none, and often sets a flag to false.
+	if (returned !== false || value === undefined || value === false) return;
+	warnOnce(
+		platform,
+		`used up ${gameLine(change)}`,
+		`Baton: the message's function at ${gameLine(change)} returned false and changed nothing, but the message is used ` +
+			`up. To keep it for the next load, throw. If this is meant, return nothing`,
+	);
+}
+
+/** The function of a trade or transaction has returned nothing, and has changed fewer profiles than such a one does. */
+export function warnOfBareCommit(platform: Platform, change: Callback, changed: number, all: number): void {
+	const place = gameLine(change);
+	warnOnce(
+		platform,
+		`bare ${place}`,
+		`Baton: the function at ${place} returned nothing after changing ${changed} of ${all} profiles, and that commits ` +
+			`its trade or transaction. Return false to cancel, or true if this is meant`,
+	);
+}

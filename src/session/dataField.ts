@@ -1,0 +1,43 @@
+import { Platform } from "../platform/platform";
+import { gameLine } from "../util/gameLine";
+import { warnOnce } from "../util/warnOnce";
+
+/** Where Baton writes what the game reads as `profile.data`. */
+export interface DataField<D> {
+	data: D;
+}
+
+/**
+ * Gives a new profile its field `data`. That lies one table behind the profile, since Luau tells only of writes to a field
+ * that a table lacks. Such a write warns, and so does the first read of ProfileStore's `Data`. That stays nil, since
+ * `profile.Data or profile.data` is how a program serves both libraries.
+ */
+export function dataFieldOf<D>(profile: { readonly key: string }, data: D, platform: Platform): DataField<D> {
+	const ownClass = getmetatable(profile) as Record<string, unknown>;
+	const behind = table.clone(ownClass) as Record<string, unknown> & DataField<D>;
+	behind.data = data;
+	const missing = (_: object, name: unknown): undefined => {
+		if (name !== "Data") return;
+		warnOnce(
+			platform,
+			"profile.Data",
+			`Baton: profile.Data of "${profile.key}" is nil. Read profile.data, and write with ` +
+				`profile:edit(function(data) data.coins += 1 end)\n${debug.traceback(undefined, 2)}`,
+		);
+	};
+	const assign = (_: object, name: defined, value: unknown): void => {
+		rawset(name === "data" ? behind : profile, name, value);
+		if (name !== "data" && name !== "Data") return;
+		warnOnce(
+			platform,
+			`assigned ${gameLine()}`,
+			`Baton: what ${gameLine()} assigns to profile.${name} is not saved. Write with profile:edit, or return the new ` +
+				`data from the function of profile:update`,
+		);
+	};
+	setmetatable(behind, { __index: missing });
+	const own = { __index: behind, __newindex: assign, __tostring: ownClass.__tostring };
+	// `instanceof` looks for the class there.
+	setmetatable(profile, setmetatable(own, ownClass as never) as never);
+	return behind;
+}

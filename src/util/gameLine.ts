@@ -1,0 +1,30 @@
+/** What the names of Baton's own scripts begin with. */
+const OWN = debug.info(1, "s")[0].gsub("util.gameLine.*", "")[0];
+
+// The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
+const authors = setmetatable(new Map<Callback, Callback>(), { __mode: "kv" });
+
+/** Has warnings about `wrapper` name the game's function behind it. Returns `wrapper`. */
+export function standingFor<F extends Callback>(author: Callback, wrapper: F): F {
+	authors.set(wrapper, author);
+	return wrapper;
+}
+
+function gamesPlace(source: string, line: number): string | undefined {
+	return line >= 0 && source.sub(1, OWN.size()) !== OWN ? `${source}:${line}` : undefined;
+}
+
+/** `script:line` of a function of the game. Without one, that of the game's call in this thread. Does not yield. */
+export function gameLine(of?: Callback): string {
+	if (of !== undefined) {
+		const [source, line] = debug.info(of, "sl");
+		const author = authors.get(of);
+		return author !== undefined ? gameLine(author) : (gamesPlace(source, line) ?? gameLine());
+	}
+	let place: string | undefined;
+	for (let level = 2; place === undefined; level++) {
+		const [source, line] = debug.info(level, "sl");
+		place = source !== undefined ? gamesPlace(source, line) : "an unknown line";
+	}
+	return place;
+}
