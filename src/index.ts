@@ -23,6 +23,7 @@ export { Draft, editing, EditPath } from "./session/editing";
 export { FieldOf, NumberFieldOf } from "./session/fields";
 export { ErasureTemplate } from "./driver/erase";
 export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
+export { ProfileObserver } from "./driver/observers";
 export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./driver/options";
 export { Profile } from "./session/profile";
 export { SessionEndHandler, SessionEndReason } from "./driver/sessionEnd";

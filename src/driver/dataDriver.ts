@@ -22,6 +22,7 @@ import { Signal, Subscribable } from "../util/signal";
 import { DriverParts } from "./driverParts";
 import { Kernel } from "./kernel";
 import { DriverOptions, LoadOptions, PeekOptions, readLoadOptions, readOptions, readPeekOptions } from "./options";
+import { Observers, ProfileObserver } from "./observers";
 import { PlayerSessions } from "./playerSessions";
 import { haveSaved, peek } from "./peeking";
 import { OpenRequest } from "./profileOpener";
@@ -38,7 +39,7 @@ const VERSIONS = 100;
  * events, then `attach` it. A server has one driver for each name and scope.
  */
 export class DataDriver<T extends object> {
-	/** Fires when a player's profile is loaded. Connect before `attach`. Elsewhere, use `waitForProfile`. */
+	/** Fires when a player's profile is loaded. Connect before `attach`. Elsewhere, use `observe`. */
 	public readonly onReady: Subscribable<[player: Player, profile: Profile<T>]>;
 	/** Fires when a player's data could not be loaded. The player is kicked right after. */
 	public readonly onLoadFailed: Subscribable<[player: Player, cause: BatonError]>;
@@ -54,6 +55,7 @@ export class DataDriver<T extends object> {
 
 	private readonly readySignal: Signal<[player: Player, profile: Profile<T>]>;
 	private readonly failedSignal: Signal<[player: Player, cause: BatonError]>;
+	private readonly observers: Observers<T>;
 	private readonly server: ServerState;
 	private readonly parts: DriverParts<T>;
 	/** As in `ServerState.enter`. */
@@ -80,6 +82,7 @@ export class DataDriver<T extends object> {
 		}
 		this.readySignal = new Signal(taskLibrary);
 		this.failedSignal = new Signal(taskLibrary);
+		this.observers = new Observers(taskLibrary);
 		this.onReady = this.readySignal;
 		this.onLoadFailed = this.failedSignal;
 		const parts = new DriverParts(settings, platform, this.server, jobId, {
@@ -125,7 +128,7 @@ export class DataDriver<T extends object> {
 			this.begin();
 			if (!this.parts.context.isClosing) this.parts.link.start(kernel.scheduler);
 			heedRestarts(this.parts.context, this.parts.slots);
-			this.sessions = new PlayerSessions(this.parts, kernel, this.readySignal, this.failedSignal);
+			this.sessions = new PlayerSessions(this.parts, kernel, this.readySignal, this.failedSignal, this.observers);
 			this.sessions.start();
 		});
 	}
@@ -220,6 +223,18 @@ export class DataDriver<T extends object> {
 	/** The player's profile. Undefined while it is not loaded yet, or released. Does not yield. Throws before `attach`. */
 	public profileOf(player: Player): Profile<T> | undefined {
 		return this.attached("profileOf").profileOf(player);
+	}
+
+	/**
+	 * Calls `handler` once for each player whose profile is open, now or later, each in a thread of its own. A function that it
+	 * returns is called when that session ends: before the last save, unless the lock is lost. `reacquire` begins another
+	 * session. Returns a function that stops this, and calls the functions that are left. Works before and after `attach`.
+	 * Does not yield. Throws if `handler` is no function.
+	 */
+	public observe(handler: ProfileObserver<T>): () => void {
+		if (!typeIs(handler, "function"))
+			error("Baton: driver.observe needs a function that gets a player and the profile", 2);
+		return this.observers.add(handler);
 	}
 
 	/**

@@ -10,6 +10,7 @@ import { Session } from "../session/session";
 import { DriverParts } from "./driverParts";
 import { isHere } from "./isHere";
 import { Kernel } from "./kernel";
+import { Observers } from "./observers";
 import { loadFailedMessage, SESSION_END_MESSAGES, SessionEndReason } from "./sessionEnd";
 
 /** Seconds that a game has to get a profile back after a failed `reacquire`. */
@@ -48,6 +49,7 @@ export class PlayerSessions<T extends object> {
 		private readonly kernel: Kernel,
 		private readonly onReady: Signal<[player: Player, profile: Profile<T>]>,
 		private readonly onLoadFailed: Signal<[player: Player, cause: BatonError]>,
+		private readonly observers: Observers<T>,
 	) {
 		this.platform = parts.context.store.platform;
 		this.store = parts.context.store.name;
@@ -100,6 +102,7 @@ export class PlayerSessions<T extends object> {
 		const stay = session.profile.player !== undefined ? this.stays.get(session.profile.player) : undefined;
 		if (stay?.session !== session) return;
 		if (failure === undefined) stay.strandedBy = undefined;
+		if (failure === undefined && stay.present) this.observers.begin(stay.player, session.profile);
 		if (failure === undefined || stay.strandedBy !== undefined || !isStranded(session.state, failure)) return;
 		stay.strandedBy = failure;
 		this.platform.task.delay(STRANDED_SECONDS, () => {
@@ -222,6 +225,7 @@ export class PlayerSessions<T extends object> {
 		stay.session = session;
 		stay.loaded.resolve(loaded);
 		this.onReady.fire(player, session.profile);
+		this.observers.begin(player, session.profile);
 	}
 
 	private leave(player: Player): void {

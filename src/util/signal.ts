@@ -1,4 +1,5 @@
 import { TaskLibrary } from "../platform/platform";
+import { Waiter } from "./waiter";
 
 /** A handler's place on a {@link Signal}. */
 export interface SignalConnection {
@@ -6,6 +7,10 @@ export interface SignalConnection {
 	readonly connected: boolean;
 	/** No call starts after this. Calling it again does nothing. Does not yield. */
 	disconnect(): void;
+	/** As `connected`. */
+	readonly Connected: boolean;
+	/** As `disconnect`. */
+	Disconnect(): void;
 }
 
 /** The side of a {@link Signal} that listens. */
@@ -14,6 +19,12 @@ export interface Subscribable<T extends Array<unknown>> {
 	connect(callback: (...args: T) => void): SignalConnection;
 	/** Calls `callback` on the next event only. Does not yield. */
 	once(callback: (...args: T) => void): SignalConnection;
+	/** As `connect`. */
+	Connect(callback: (...args: T) => void): SignalConnection;
+	/** As `once`. */
+	Once(callback: (...args: T) => void): SignalConnection;
+	/** Yields until the next event, and returns its values. */
+	Wait(): LuaTuple<T>;
 }
 
 /**
@@ -35,6 +46,23 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 		return this.add(callback, true);
 	}
 
+	/** As `connect`. */
+	public Connect(callback: (...args: T) => void): SignalConnection {
+		return this.connect(callback);
+	}
+
+	/** As `once`. */
+	public Once(callback: (...args: T) => void): SignalConnection {
+		return this.once(callback);
+	}
+
+	/** Yields until the next `fire`, and returns its values. */
+	public Wait(): LuaTuple<T> {
+		const event = new Waiter<T>({ task: this.taskLibrary });
+		this.once((...args) => event.resolve(args));
+		return select(1, ...event.wait()!) as unknown as LuaTuple<T>;
+	}
+
 	/** Whether a `fire` would call anybody. Does not yield. */
 	public isHeard(): boolean {
 		return !this.listeners.isEmpty();
@@ -52,20 +80,23 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 
 	/** Disconnects every handler. Does not yield. */
 	public disconnectAll(): void {
-		for (const listener of this.listeners) listener.connected = false;
+		for (const listener of this.listeners) listener.connected = listener.Connected = false;
 		this.listeners = [];
 	}
 
 	private add(callback: (...args: T) => void, onlyOnce: boolean): SignalConnection {
+		const disconnect = (): void => {
+			if (!listener.connected) return;
+			listener.connected = listener.Connected = false;
+			this.listeners = this.listeners.filter((other) => other !== listener);
+		};
 		const listener: Listener<T> = {
 			callback,
 			onlyOnce,
 			connected: true,
-			disconnect: () => {
-				if (!listener.connected) return;
-				listener.connected = false;
-				this.listeners = this.listeners.filter((other) => other !== listener);
-			},
+			Connected: true,
+			disconnect,
+			Disconnect: disconnect,
 		};
 		this.listeners = [...this.listeners, listener];
 		return listener;
@@ -76,5 +107,7 @@ interface Listener<T extends Array<unknown>> {
 	readonly callback: (...args: T) => void;
 	readonly onlyOnce: boolean;
 	connected: boolean;
+	Connected: boolean;
 	readonly disconnect: () => void;
+	readonly Disconnect: () => void;
 }

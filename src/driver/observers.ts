@@ -1,0 +1,67 @@
+import { TaskLibrary } from "../platform/platform";
+import { Profile } from "../session/profile";
+import { Signal } from "../util/signal";
+
+/** Gets a player's open profile, and may return a function that is called when that session ends. May yield. */
+export type ProfileObserver<T extends object> = (player: Player, profile: Profile<T>) => (() => void) | void;
+
+/** One player's time with an open profile. */
+interface Visit<T extends object> {
+	readonly player: Player;
+	readonly onEnded: Signal<[]>;
+	readonly profile: Profile<T>;
+}
+
+/** The handlers of `driver.observe`. Nothing here yields. */
+export class Observers<T extends object> {
+	private readonly visits = new Map<Profile<T>, Visit<T>>();
+	private readonly onBegun: Signal<[Visit<T>]>;
+
+	public constructor(private readonly tasks: TaskLibrary) {
+		this.onBegun = new Signal(tasks);
+	}
+
+	/** The player's profile is loaded, or taken back. */
+	public begin(player: Player, profile: Profile<T>): void {
+		const before = this.visits.get(profile);
+		if (before?.player === player || !profile.active) return;
+		// A user who is quickly back gets the same profile, as another Player.
+		before?.onEnded.fire();
+		const visit: Visit<T> = { player, profile, onEnded: new Signal(this.tasks) };
+		this.visits.set(profile, visit);
+		const finish = (): void => visit.onEnded.fire();
+		const removeHandler = profile.onReleasing(finish);
+		const connections = [profile.onReleased.connect(finish), profile.onLockLost.connect(finish)];
+		visit.onEnded.once(() => {
+			this.visits.delete(profile);
+			removeHandler();
+			for (const connection of connections) connection.disconnect();
+		});
+		this.onBegun.fire(visit);
+	}
+
+	/** As `DataDriver.observe`. */
+	public add(handler: ProfileObserver<T>): () => void {
+		const endings = new Set<() => void>();
+		const follow = (visit: Visit<T>): void => {
+			if (!connection.connected || this.visits.get(visit.profile) !== visit) return;
+			// Nothing until the handler has returned.
+			let cleanup: unknown = undefined;
+			const finish = (): void => {
+				ended.disconnect();
+				if (endings.delete(finish) && typeIs(cleanup, "function")) this.tasks.spawn(cleanup);
+			};
+			const ended = visit.onEnded.once(finish);
+			endings.add(finish);
+			cleanup = handler(visit.player, visit.profile);
+			// The session has ended while the handler ran.
+			if (!endings.has(finish) && typeIs(cleanup, "function")) cleanup();
+		};
+		const connection = this.onBegun.connect(follow);
+		for (const [, visit] of table.clone(this.visits)) this.tasks.spawn(follow, visit);
+		return () => {
+			connection.disconnect();
+			for (const finish of [...endings]) finish();
+		};
+	}
+}
