@@ -129,9 +129,11 @@ export class Library {
 	/** Warns once of each odd path of a store, since the same mistake hits every player. `OnError` hears of each key. */
 	public reporter(store: string, key: string): Report {
 		const errors = new Set<string>();
-		return (path, problem, effect) => {
+		return (path, problem, effect, which) => {
 			const topic = `${store} ${path} ${problem}`;
-			const text = `Baton: ${path} of "${key}" in store "${store}" ${problem}${effect !== undefined ? `. ${EFFECTS[effect]}` : ""}`;
+			const keys = which !== undefined ? ` (${tostring(which)})` : "";
+			const rest = effect !== undefined ? `. ${EFFECTS[effect]}` : keys;
+			const text = `Baton: ${path} of "${key}" in store "${store}" ${problem}${rest}`;
 			if (this.reports < (effect !== undefined ? 2 : 1) * MOST_REPORTS && this.warnOnce(text, topic))
 				this.reports += 1;
 			if (effect === undefined || errors.has(topic) || errors.size() >= MOST_REPORTS) return;

@@ -194,6 +194,7 @@ export class Loads {
 		sessions.set(key, session);
 		const host = caller.makeHost(session);
 		session.begin(host);
+		driver.hearLeavesFirst();
 		caller.answer.resolve(() => host);
 	}
 

@@ -51,8 +51,23 @@ export function storedCopy(data: object, report: Report): object {
 	return unescapeOdd(copyOf(normalize(data, undefined, { root: "Data", report }))) as object;
 }
 
-function tell({ root, path, report }: Walk, problem: string, effect?: Parameters<Report>[2]): undefined {
-	report(root + path.map((key) => stepTo(key)).join(""), problem, effect);
+/** So many keys are named in a warning. */
+const MOST_NAMED = 5;
+
+function listed(keys: ReadonlyArray<defined>): string {
+	const names = keys
+		.filter((_, index) => index < MOST_NAMED)
+		.map((key) => (typeIs(key, "string") ? stepTo(key) : `[${typeIs(key, "number") ? key : typeOf(key)}]`));
+	return names.join(", ") + (keys.size() > MOST_NAMED ? ` and ${keys.size() - MOST_NAMED} more` : "");
+}
+
+function tell(
+	{ root, path, report }: Walk,
+	problem: string,
+	effect?: Parameters<Report>[2],
+	keys?: Array<defined>,
+): undefined {
+	report(root + path.map((key) => stepTo(key)).join(""), problem, effect, keys && listed(keys));
 	return undefined;
 }
 
@@ -80,7 +95,8 @@ function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): u
 /** `others`: the table as it is to be stored, so far. */
 function nameOf(key: defined, others: Table, walk: Walk): string | undefined {
 	if (typeIs(key, "number")) return string.format("%d", key);
-	if (!typeIs(key, "string")) return tell(walk, "has a key that is neither a number nor a string", "skipped");
+	if (!typeIs(key, "string"))
+		return tell(walk, `has a key that is neither a number nor a string, but a ${typeOf(key)}`, "skipped");
 	if (isUtf8(key)) return key;
 	tell(walk, "has a key that is not valid UTF-8", "repaired");
 	let name = repairedUtf8(key);
@@ -106,19 +122,23 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 	walk.open.add(value);
 	const { trusted } = walk;
 	let elements = 0;
-	let hasNumberKeys = false;
+	let numberKeys: Array<defined> | undefined;
+	let otherKeys: Array<defined> | undefined;
 	for (const [key, child] of pairs(value)) {
 		let name: defined | undefined = key;
 		if (length === 0) name = nameOf(key, copy ?? value, walk);
 		else if (typeIs(key, "number") && key >= 1 && key <= length && key % 1 === 0) elements += 1;
-		else name = tell(walk, "is a list, so its other keys are not stored");
+		else {
+			name = undefined;
+			(otherKeys ??= []).push(key);
+		}
 		if (name === key && trusted?.has(child as object) === true) continue;
 		if (name !== key) (copy ??= plainCopy(value)).delete(key);
 		if (name === undefined) {
 			walk.onLoss?.();
 			continue;
 		}
-		if (name !== key && typeIs(key, "number")) hasNumberKeys = true;
+		if (name !== key && typeIs(key, "number")) (numberKeys ??= []).push(key);
 		const was = length > 0 ? walk.lastOf?.(child as object) : before?.get(name);
 		const normal = trusted?.has(child as object) === true ? child : normalChild(key, child, was, walk);
 		if (normal === undefined) walk.onLoss?.();
@@ -126,11 +146,14 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 		if (name !== key || !rawequal(made, child)) (copy ??= plainCopy(value)).set(name, made);
 	}
 	walk.open.delete(value);
-	if (hasNumberKeys) tell(walk, "has number keys, which load as strings");
+	if (otherKeys !== undefined) tell(walk, "is a list, so its other keys are not stored", undefined, otherKeys);
+	if (numberKeys !== undefined) tell(walk, "has number keys, which load as strings", undefined, numberKeys);
 	if (elements < length) {
-		tell(walk, "is a list with gaps");
+		const gaps = new Array<number>();
 		copy ??= plainCopy(value);
-		for (let index = 1; index <= length; index++) if (!copy.has(index)) copy.set(index, GAP);
+		for (let index = 1; index <= length; index++) if (!copy.has(index)) gaps.push(index);
+		for (const index of gaps) copy.set(index, GAP);
+		tell(walk, "is a list with gaps", undefined, gaps);
 	}
 	if (copy !== undefined) walk.onCopied?.(value, copy);
 	return copy ?? value;

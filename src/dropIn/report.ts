@@ -6,5 +6,6 @@ export const EFFECTS = {
 
 export const TOO_LARGE = "is larger than a record's 4 MB";
 
-/** Hears of a value that is not stored as it is. Without `effect`, it is stored as Roblox would store it. */
-export type Report = (path: string, problem: string, effect?: keyof typeof EFFECTS) => void;
+/** Hears of a value that is not stored as it is. Without `effect`, it is stored as Roblox would store it. `which`
+ * names the keys, which differ from player to player. */
+export type Report = (path: string, problem: string, effect?: keyof typeof EFFECTS, which?: string) => void;

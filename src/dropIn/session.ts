@@ -10,7 +10,7 @@ import {
 	withWholeLists,
 } from "../frontEnd/entry";
 import { decide, refuseWhileDeciding } from "./deciding";
-import { LateFields } from "./lateFields";
+import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
 import { Saves } from "./saves";
@@ -75,6 +75,7 @@ export class Session implements Scanned {
 	private phase: Phase = "active";
 	private readonly scanner: Scanner;
 	private readonly snapshots: Snapshots;
+	private readonly changes: SessionChanges;
 	private readonly saves: Saves;
 	private readonly late: LateChanges;
 	private readonly closed: Waiter<true>;
@@ -84,7 +85,6 @@ export class Session implements Scanned {
 	private savePass = 0;
 	/** The last pass that has read the game's tables. */
 	private scannedPass = 0;
-	private hasScannedPlay = false;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
@@ -97,6 +97,7 @@ export class Session implements Scanned {
 		this.scanner = scannerOf(platform);
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
+		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
 			tell: () => this.host.afterSave(),
@@ -147,9 +148,24 @@ export class Session implements Scanned {
 		if (name === "ProfileStore" || constants.SCAN_BETWEEN_SAVES !== 0) this.save();
 	}
 
+	/** A player leaves, and the game has not heard of it yet. Does not yield. */
+	public beforeLeave({ UserId }: Player): void {
+		const { host } = this;
+		const isInKey = this.core.profile.key.match(`%f[%d]${math.abs(UserId)}%f[%D]`)[0] !== undefined;
+		const { UserIds } = host.fields();
+		const isOwn = isInKey || (typeIs(UserIds, "table") && UserIds.includes(UserId));
+		if (isOwn && this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(host), false);
+	}
+
+	private awaitsLeave(): boolean {
+		return this.phase === "active" && !this.changes.isLeaving() && !this.isScannedAtSaves();
+	}
+
 	/** Ends the session for the game at once, and starts the last save. Does not yield. */
 	public finish(reason: LastSaveReason): void {
 		if (this.phase !== "active") return;
+		// The game may have filled `Data` for its own call.
+		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
 		this.phase = "parting";
 		this.host.beforeSave(reason);
 		this.phase = "ended";
@@ -194,7 +210,7 @@ export class Session implements Scanned {
 
 	public scan(pass: number): void {
 		const { host, snapshots } = this;
-		const { library, lateFields } = this.context;
+		const { library } = this.context;
 		if (!this.core.takesChanges()) return;
 		if (pass > this.savePass) {
 			if (this.phase === "releasing" || library.constants.SCAN_BETWEEN_SAVES === 0) return;
@@ -205,13 +221,12 @@ export class Session implements Scanned {
 			if (this.phase === "active" && !host.isFilling()) host.beforeSave();
 			if (host.isFilling()) return;
 		}
-		const before = snapshots.data;
 		snapshots.take(host);
 		this.scannedPass = pass;
 		if (this.isScannedAtSaves()) return;
-		if (this.isActive()) lateFields.notePlay(before, snapshots.data);
-		else if (this.hasScannedPlay) lateFields.noteEnd(before, snapshots.data, host.listens("last"));
-		this.hasScannedPlay = this.isActive();
+		if (this.isActive()) this.changes.scanned(snapshots.data);
+		// A listener of each save copies the last actions only now.
+		else if (this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
 	}
 
 	public commit(): void {

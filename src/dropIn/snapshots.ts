@@ -80,6 +80,11 @@ export class Snapshots {
 		this.isOutdated = true;
 	}
 
+	/** The snapshot of `Data` that {@link take} would make now. */
+	public peek(tables: Tables): object {
+		return this.mirror.scan(tables.data());
+	}
+
 	/** Whether {@link take} would find anything. */
 	public isBehind(tables: Tables): boolean {
 		const data = this.mirror.scan(tables.data());

@@ -1,5 +1,6 @@
 import { checkKey, FrontStore, Store } from "../frontEnd/entry";
 import { LateFields } from "./lateFields";
+import { beforeLeaves } from "./leaves";
 import { Library } from "./library";
 import { RawStore, StoreId } from "./rawStore";
 import { Session } from "./session";
@@ -16,6 +17,8 @@ export class StoreDriver {
 	public readonly raw: RawStore;
 	public readonly watches: Watches;
 	public readonly lateFields: LateFields;
+	/** To be called when a session begins. */
+	public readonly hearLeavesFirst: () => void;
 	/** From the load until the release is stored. */
 	public readonly sessions = new Map<string, Session>();
 
@@ -28,6 +31,9 @@ export class StoreDriver {
 		this.raw = new RawStore(library, id);
 		this.watches = new Watches(library, name);
 		this.lateFields = new LateFields(library, name);
+		this.hearLeavesFirst = beforeLeaves(library.platform, (player) => {
+			for (const [, session] of this.sessions) session.beforeLeave(player);
+		});
 		this.core = new FrontStore(library.platform, {
 			name,
 			scope,

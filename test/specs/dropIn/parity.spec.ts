@@ -695,12 +695,11 @@ export = () => {
 				expectText(lobby.server.warnings[0], "Data.odd", "SCAN_BETWEEN_SAVES");
 			}));
 
-		it("is not seen in the time of a leave, or in a last purchase", () =>
+		it("is not seen in a last purchase before the game ends a session by itself", () =>
 			play((lobby, world) => {
 				for (const key of ["a", "b"]) {
 					const profile = lobby.start(key);
 					world.wait(10);
-					profile.Data.odd = lobby.server.platform.time();
 					if (key === "a") profile.Data.coins = 1;
 					leave(lobby, profile);
 				}
