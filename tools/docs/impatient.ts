@@ -85,7 +85,11 @@ export async function checkImpatientPlayer(packed: Packed, progress: (text: stri
 		for (const example of spendingExamples(language)) {
 			const file = `${language}/${example.name}.${language}`;
 			if (example.hasNoScene !== true) sources[file] = inScene(example);
-			if (example.exports !== undefined) sources[`whole/${file}`] = whole(example.code, example.exports);
+			if (example.exports === undefined) continue;
+			// A cooldown would keep most clicks from the code behind it, so each gets a module of its own.
+			const eager = example.code.replace(/\bCOOLDOWN = \d+/, "COOLDOWN = 0");
+			sources[`whole/${file}`] = whole(eager, example.exports);
+			if (eager !== example.code) sources[`paced/${file}`] = whole(example.code, example.exports);
 		}
 		for (const { name, code, exported } of migrationSamples(language)) {
 			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);

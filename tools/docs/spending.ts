@@ -53,7 +53,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		page: ESCROW,
 		has: /function listItem/,
 		call: 'listItem(player, "only", 30)',
-		exports: ["playerData", "listItem", "buyItem", "collectCoins"],
+		exports: ["playerData", "listItem", "buyItem", "unlistItem", "collectCoins"],
 	},
 	counter: { page: ESCROW, has: /function countDragon/, exports: ["countDragon", "allDragons"], hasNoScene: true },
 	dropInBank: { page: ESCROW, has: /ProfileStore\.New/, exports: ["store", "donate"], hasNoScene: true },

@@ -23,6 +23,7 @@ interface Market {
 	readonly playerData: DataDriver<{ coins: number; items: Array<Item> }>;
 	readonly listItem: (player: Player, id: unknown, price: unknown) => string;
 	readonly buyItem: (player: Player, sellerId: unknown, id: unknown, price: unknown) => string;
+	readonly unlistItem: (player: Player, id: unknown) => string;
 	readonly collectCoins: (player: Player) => string;
 }
 
@@ -127,6 +128,31 @@ export = () => {
 				expect(collect(1)).to.equal("refused");
 				const players = crowd.finish<Data>().map(({ coins, items }) => `${coins}/${items.size()}`);
 				expect(players.join()).to.equal("130/0, 70/2");
+			});
+
+			it("a seller takes a lot back whatever its price, and nobody else does", () => {
+				const crowd = new Crowd<Market>(module, 2, owned);
+				const unlist = (userId: number, id: unknown): string =>
+					crowd.ask(userId, ({ unlistItem }, player) => unlistItem(player, id));
+				expect(crowd.ask(1, ({ listItem }, player) => listItem(player, "sword1", 1e6))).to.equal("committed");
+				const answers = [unlist(1, {}), unlist(2, "sword1"), unlist(1, "sword1"), unlist(1, "sword1")];
+				expect(answers.join()).to.equal("invalid, refused, committed, refused");
+				const players = crowd.finish<Data>().map(({ coins, items }) => `${coins}/${items.size()}`);
+				expect(players.join()).to.equal("100/1, 100/1");
+			});
+
+			it("free requests of the market and the bank have a cooldown", () => {
+				const paced = `ServerScriptService/Game/paced/${language}`;
+				const market = new Crowd<Market>(`${paced}/market`, 1, owned);
+				const bank = new Crowd<Bank>(`${paced}/guildBank`, 1, () => ({ coins: 0 }));
+				for (const [{ cloud }, ask] of [
+					[market, () => market.ask(1, ({ collectCoins }, player) => collectCoins(player))],
+					[bank, () => bank.ask(1, ({ useBank }, player) => useBank(player, GUILD, "withdraw", 1))],
+				] as const) {
+					expect([ask(), ask()].join()).to.equal("refused, too fast");
+					cloud.wait(5);
+					expect(ask()).to.equal("refused");
+				}
 			});
 
 			it("the market keeps every coin, and each item in one place, wherever a server crashes", () => {
