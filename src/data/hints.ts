@@ -59,6 +59,31 @@ export class Hints {
 		);
 	}
 
+	/** Migrations have run on a player's data, but not on the orders of these open requests. Does not yield. */
+	public requestsMigrated(requests: Readonly<Record<string, { readonly Name: string }>> | undefined): void {
+		for (const [, { Name }] of pairs(requests ?? {})) {
+			this.tellOnce(
+				`Baton: a request of "${Name}" in store "${this.options.name}" was open during a migration, so its order and ` +
+					`answer keep their old format. Let "give" and "refund" take both formats, or mend their items with "fill"`,
+			);
+		}
+	}
+
+	/** In Studio, tries whether the check would refuse the data of a later version, which has a field more. Does not yield. */
+	public probeCheck(): void {
+		const { name, defaults, check } = this.options;
+		if (!this.platform.isStudio || check === undefined) return;
+		// A value of the game's own passes the check of a map, too.
+		const [field, value] = next(defaults as Map<unknown, unknown>);
+		if (!typeIs(field, "string")) return;
+		const ran = noYield(() => check({ ...defaults, fieldOfLaterVersion: value }));
+		if (ran.ok && ran.value) return;
+		this.platform.warn(
+			`Baton: the "check" of store "${name}" at ${gameLine()} refuses unknown fields. If you add one and revert that ` +
+				`update, everybody who has played it is locked out. Let them pass, as t.interface does`,
+		);
+	}
+
 	/** Old data were imported, and the game has not said whether they need its migrations. Does not yield. */
 	public importedUnmigrated(): void {
 		this.tellOnce(

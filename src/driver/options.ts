@@ -6,6 +6,7 @@ import { checkName } from "../backend/limits";
 import { Codec, SHARED_CODEC } from "../record/payload";
 import { MARKER_STORE } from "../recovery/markerStore";
 import { Migration } from "../data/migrations";
+import { Draft } from "../session/editing";
 import { MetricHandler } from "../util/metrics";
 import { checkOptions, isA, mustBe, oneOf, positiveInteger, Rule, Rules, seconds } from "../util/options";
 import { DEFAULT_RETRY, Retry } from "../util/retry";
@@ -46,6 +47,13 @@ export interface DriverOptions<T extends object> {
 	 * the end, and never remove, rename or reorder one.
 	 */
 	readonly migrations?: ReadonlyArray<Migration>;
+	/**
+	 * Adds or mends values that `defaults` cannot reach, such as a new field of each pet. It changes a draft at every load,
+	 * after migrations and defaults and before `check`, and after each message and each step of an escrow. So it must leave
+	 * its own result alone. Nothing marks the record, so the update can be reverted. Must not yield. If it fails, a load
+	 * answers `migration_failed`.
+	 */
+	readonly fill?: (data: Draft<NoInfer<T>>) => void;
 	/**
 	 * Turns a stored value that Baton has not written into data, or returns undefined to refuse that value. A refused value
 	 * stays as it is. The function may run more than once, so it must not yield or change anything else. To move over
@@ -198,6 +206,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	starter: isA("table"),
 	check: isA("function"),
 	migrations: migrationList,
+	fill: isA("function"),
 	importLegacy: legacyRule,
 	migrateImports: (value) =>
 		typeIs(value, "boolean") || typeIs(value, "string")

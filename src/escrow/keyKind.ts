@@ -30,7 +30,8 @@ export function keyKind(
 		const answer = admitValue(platform, at, [name, "answer"], returned);
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);
-		const data = gate.admit(key, ran.value, before, undefined, decide);
+		const filled = gate.filled(ran.value);
+		const data = filled.success ? gate.admit(key, filled.value, before, undefined, decide) : filled;
 		return data.success
 			? ok({ data: data.value, answer: answer.value })
 			: err(failedDecide(at, name, data.error.message));

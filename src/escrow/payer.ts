@@ -48,7 +48,10 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 				what,
 				(data) => {
 					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, undefined);
-					return CKEscrow !== undefined ? after : data;
+					if (CKEscrow === undefined) return data;
+					// An older version of the game may have made the order or the answer.
+					const filled = gate.filled(after);
+					return filled.success ? (filled.value as object) : error(filled.error.message, 0);
 				},
 				() => (CKEscrow !== undefined ? { CKEscrow } : undefined),
 				by,

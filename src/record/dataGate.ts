@@ -8,6 +8,7 @@ import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { DeepReadonly } from "../data/deepReadonly";
 import { LoadProblem, RecordRules } from "./entry";
+import { Fill, filled } from "../data/fill";
 import { withFiniteNumbers } from "../data/finite";
 import { Hints } from "../data/hints";
 import { unescapeOdd } from "../data/oddValues";
@@ -40,6 +41,7 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly migrateImports?: boolean | string;
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
+	readonly fill?: Fill;
 }
 
 /** Two of these fit into a record, as trades and transactions need it. So it does not matter how rough a size up to it is. */
@@ -78,7 +80,7 @@ export class DataGate<T extends object> {
 	/** Throws where defaults, their check or the migrations' names are no good. Freezes the defaults. */
 	public constructor(
 		private readonly options: GateOptions,
-		private readonly platform: Pick<Platform, "task" | "warn" | "isStudio" | "http">,
+		private readonly platform: Platform,
 	) {
 		this.admission = new Admission(options.maxDataBytes, (value) =>
 			storedSize(platform.http, options.codec !== undefined ? unescapeOdd(value) : value),
@@ -105,6 +107,7 @@ export class DataGate<T extends object> {
 			error(`Baton: DataDriver option "migrateImports": no migration is named "${migrateImports}"`, 7);
 		}
 		warnOfUnknownOptions(platform, options.importLegacy);
+		this.hints.probeCheck();
 		const fresh = initial !== undefined ? (this.admission.copy(initial) as object) : this.defaults;
 		this.rules = {
 			defaults: this.payloads.packed(fresh),
@@ -112,8 +115,12 @@ export class DataGate<T extends object> {
 			importLegacy: options.importLegacy,
 			upgradeImported: (data, isNew) => this.upgraded(data, isNew ? fresh : undefined),
 			packImported: (data) => (typeIs(data, "table") ? this.payloads.packed(data) : data),
-			checkImported: (data, value) =>
-				this.problemWith(this.mended(reconcile(data, this.defaults), value, []), "data")?.text,
+			checkImported: (data, value) => {
+				const whole = this.completed(data);
+				return whole.success
+					? this.problemWith(this.mended(whole.value, value, []), "data")?.text
+					: whole.error.message;
+			},
 			problemOf: (record) => this.problemOf(record),
 		};
 	}
@@ -226,7 +233,7 @@ export class DataGate<T extends object> {
 		const found = this.payloads.dataOf(payload);
 		const store = this.options.name;
 		const { Migrations } = record.Meta;
-		const migrated = this.migrated(found, record);
+		const migrated = this.current(found, record);
 		if (!migrated.success) {
 			const { type: kind, message } = migrated.error;
 			const text = `Baton: "${key}" in store "${store}" was left as stored: ${message}`;
@@ -234,16 +241,19 @@ export class DataGate<T extends object> {
 		}
 		this.receive({ Data: found, Meta: record.Meta });
 		const attached = this.payloads.attachedTo(payload);
-		let filled = reconcile(migrated.value, this.defaults);
-		let admitted = this.letIn(key, filled, found);
+		let whole = migrated.value;
+		let admitted = this.letIn(key, whole, found);
 		if (!admitted.success) {
 			const notes = new Array<string>();
-			filled = this.mended(filled, found, notes);
-			if (!notes.isEmpty()) admitted = this.letIn(key, filled, found);
+			whole = this.mended(whole, found, notes);
+			if (!notes.isEmpty()) admitted = this.letIn(key, whole, found);
 			if (!admitted.success) {
-				const data = mend?.(filled, (better) =>
-					this.packed(key, this.letIn(key, better, undefined), undefined, attached),
-				);
+				const data = mend?.(whole, (better) => {
+					const made = this.filled(better);
+					return made.success
+						? this.packed(key, this.letIn(key, made.value, undefined), undefined, attached)
+						: made;
+				});
 				return data !== undefined ? ok({ data }) : admitted;
 			}
 			const warning =
@@ -254,14 +264,38 @@ export class DataGate<T extends object> {
 			this.warned.add(warning);
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
+		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);
 		// Migrated data share no table with the stored payload.
 		const packed = isSameFormat
 			? this.packed(key, admitted, payload)
 			: this.packed(key, admitted, undefined, attached);
 		if (!packed.success) return packed;
 		// Data with buffers were copied, and nothing has changed by that.
-		const stored = filled === found ? packed.value : (payload as object);
+		const stored = whole === found ? packed.value : (payload as object);
 		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
+	}
+
+	/**
+	 * `data` after the option `fill`. An older version of the game may have made them, or what a message or an escrow has just
+	 * put into them. Errors: `migration_failed`. Does not yield.
+	 */
+	public filled(data: unknown): Result<unknown> {
+		const { fill, codec } = this.options;
+		if (fill === undefined || !typeIs(data, "table")) return ok(data);
+		const made = filled(fill, data, this.platform);
+		if (made.success && made.value !== data && codec !== undefined) this.admission.allowGaps(made.value, data);
+		return made;
+	}
+
+	/** `data` with the defaults that they lack, and filled. */
+	private completed(data: unknown): Result<unknown> {
+		return this.filled(reconcile(data, this.defaults));
+	}
+
+	/** The game's data of `record` as this version of the game expects them. */
+	private current(found: unknown, record: StoredRecord): Result<unknown> {
+		const migrated = this.migrated(found, record);
+		return migrated.success ? this.completed(migrated.value) : migrated;
 	}
 
 	/**
@@ -296,9 +330,9 @@ export class DataGate<T extends object> {
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
 		if (format === "outdated" || format === "mismatch") return undefined;
 		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
-		const migrated = this.migrated(Data, record);
+		const migrated = this.current(Data, record);
 		if (!migrated.success) return { text: migrated.error.message };
-		return this.problemWith(this.mended(reconcile(migrated.value, this.defaults), Data, []), "data", Data);
+		return this.problemWith(this.mended(migrated.value, Data, []), "data", Data);
 	}
 
 	/**

@@ -74,7 +74,7 @@ export function foreignFormat(
 				"outdated",
 				store,
 				key,
-				`was written by a newer version of the game (${names}); this server needs that version, too`,
+				`was written by a newer version of the game (${names}); this server needs that version, too. To take it back, see "Revert an update" in the manual`,
 			)
 		: untouched(
 				"migration_mismatch",

@@ -152,7 +152,8 @@ export class MessageRules<T extends object> {
 		if (kind === undefined) return undefined;
 		const ran = this.run(kind, data, Value);
 		if (!ran.ok) return this.refuse(key, Name, `its function ${ran.yielded ? "yielded" : `threw: ${ran.message}`}`);
-		const admitted = this.gate.admit(key, ran.value, data, undefined, kind);
+		const filled = this.gate.filled(ran.value);
+		const admitted = filled.success ? this.gate.admit(key, filled.value, data, undefined, kind) : filled;
 		return admitted.success ? admitted.value : this.refuse(key, Name, admitted.error.message);
 	}
 
