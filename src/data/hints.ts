@@ -43,7 +43,7 @@ export class Hints {
 		if (paths === undefined) return;
 		for (const path of paths) {
 			this.tellOnce(
-				`Baton: the change at ${gameLine(by)} has erased data${path} in store "${this.options.name}", and the next ` +
+				`Baton: the change at ${gameLine(by)} in store "${this.options.name}" has erased data${path}, and the next ` +
 					`load fills in its default. New data must keep the other fields. If players get it only once, move it to ` +
 					`the option "starter"`,
 			);

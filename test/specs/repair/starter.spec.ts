@@ -20,7 +20,7 @@ export = () => {
 					const own = lobby.load();
 					const gift = () =>
 						transaction([own, friend], (ctx) => {
-							if (ctx.get(own).weapons.stick === undefined) return;
+							if (ctx.get(own).weapons.stick === undefined) return false;
 							ctx.set(own, disarm(ctx.get(own)));
 							ctx.set(friend, { ...ctx.get(friend), coins: ctx.get(friend).coins + 1 });
 						});
