@@ -1,5 +1,6 @@
 import {
 	BatonError,
+	COMMIT,
 	err,
 	gameDataIn,
 	holderWroteAt,
@@ -8,7 +9,6 @@ import {
 	isShared,
 	JournalState,
 	KeyMemory,
-	LOCK_TTL_SECONDS,
 	lookAt,
 	ok,
 	ONE_TRY,
@@ -101,7 +101,7 @@ export function holderOf(lock: StoredLock, wroteAt: number): Holder {
 			isForTransaction,
 		};
 	}
-	const ttl = isForTransaction ? (lock.Expires ?? LOCK_TTL_SECONDS) : staleAfter(lock, LOCK_AGE);
+	const ttl = isForTransaction ? (lock.Expires ?? COMMIT.lease) : staleAfter(lock, LOCK_AGE);
 	return { server: lock.JobId, wroteAt, deadAt: wroteAt + ttl, isForTransaction };
 }
 

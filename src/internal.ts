@@ -36,7 +36,6 @@ export { isAnyJournal, isSettled, Journal, JournalState } from "./recovery/journ
 export { MARKER_STORE, MarkerStore } from "./recovery/markerStore";
 export { lookAt, readThrough } from "./recovery/reading";
 export { isPointer, Recovery } from "./recovery/recovery";
-export { LOCK_TTL_SECONDS } from "./recovery/txLock";
 export { erase, EraseContext, listJournals, slotsOf } from "./repair/erase";
 export { listVersions } from "./repair/history";
 export { purchaseIdsOf, withTagsOf } from "./repair/metaTags";
@@ -52,4 +51,5 @@ export { eraseFromSpill } from "./tails/spill";
 export { Changes } from "./util/changes";
 export { DEFAULT_RETRY, ONE_TRY, pausesOf, retried, TRY_SECONDS } from "./util/retry";
 export { SharedCall } from "./util/sharedCall";
+export { COMMIT } from "./util/timing";
 export { isUtf8 } from "./util/utf8";

@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
-import { jsonBytes, READ_BYTES, WINDOW_SECONDS } from "./throughput";
+import { WINDOW_SECONDS } from "../util/timing";
+import { jsonBytes, READ_BYTES } from "./throughput";
 
 /** A token bucket for each key. Its burst and a minute's refill make a quarter of the key's read quota. */
 const BYTES_A_SECOND = READ_BYTES / 6 / WINDOW_SECONDS;

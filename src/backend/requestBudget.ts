@@ -1,13 +1,11 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
+import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 
 /** Requests set aside while commits run: a base, so many for each session, and less than an empty server's 60 in all. */
 const RESERVE = { base: 4, each: 2, most: 50 };
 /** Others leave a little more, or they would take each request before a waiting commit sees it. */
 const LEAD = 2;
-const POLL_SECONDS = 0.25;
-/** How long a request gives way at most, in seconds: as long as a closing server waits for its commits. */
-const GIVE_WAY_SECONDS = 20;
 
 /** Not part of {@link Platform}: a game's own may lack it. */
 interface BudgetService {
@@ -54,7 +52,7 @@ export class RequestBudget {
 
 	/** Yields while commits need what is left, and `goesOn` agrees. Returns false if they still do. */
 	public giveWay(goesOn?: () => boolean): boolean {
-		const deadline = this.platform.clock() + GIVE_WAY_SECONDS;
+		const deadline = this.platform.clock() + SHUTDOWN.commits;
 		while (this.isShort()) {
 			if (this.platform.clock() >= deadline || goesOn?.() === false) return false;
 			this.platform.task.wait(POLL_SECONDS);

@@ -3,7 +3,6 @@ import { Platform } from "../platform/platform";
 
 // Roblox's limits for one key, over all servers and a rolling minute ("Throughput limits" of data stores).
 
-export const WINDOW_SECONDS = 60;
 export const WRITE_BYTES = 4 * 1024 * 1024;
 export const READ_BYTES = 25 * 1024 * 1024;
 /** A value of this size can be written only four times a minute. */

@@ -19,6 +19,7 @@ import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
 import { inOwnThread } from "../util/ownThread";
 import { Signal, Subscribable } from "../util/signal";
+import { SHUTDOWN } from "../util/timing";
 import { DriverParts } from "./driverParts";
 import { Kernel } from "./kernel";
 import { DriverOptions, LoadOptions, PeekOptions, readLoadOptions, readOptions, readPeekOptions } from "./options";
@@ -29,7 +30,7 @@ import { OpenRequest } from "./profileOpener";
 import { ErasureTemplate, eraseUser, templateOf } from "./erase";
 import { heedRestarts } from "./restartNotice";
 import { saveAll } from "./saveAll";
-import { ServerState, serverState, SHUTDOWN_SECONDS } from "./serverState";
+import { ServerState, serverState } from "./serverState";
 import { checkMoment, peekAt, restoreAt } from "./versions";
 
 /** How many versions `listVersions` gives where it is not told. */
@@ -367,7 +368,7 @@ export class DataDriver<T extends object> {
 	 */
 	public close(): Result<undefined> {
 		return inOwnThread(this.platform, () => {
-			const closed = this.parts.closeBy(this.platform.clock() + SHUTDOWN_SECONDS);
+			const closed = this.parts.closeBy(this.platform.clock() + SHUTDOWN.drivers);
 			if (closed.success) this.server.leave(this.closeBy, this.parts.context.trades.mayLand());
 			return closed;
 		});

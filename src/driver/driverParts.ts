@@ -16,6 +16,7 @@ import { Session } from "../session/session";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
+import { SHUTDOWN } from "../util/timing";
 import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
 import { DriverSettings } from "./options";
@@ -24,12 +25,6 @@ import { OpenerParts, ProfileOpener } from "./profileOpener";
 import { ServerState } from "./serverState";
 import { SharingLink } from "./sharingLink";
 import { storePlace } from "./storePlace";
-
-/**
- * Seconds before the end of a shutdown from which it waits no longer for trades: time for a release to be answered,
- * with three more tries after the pauses of 1, 2 and 4 s. What is left, 20 s, is ten times what a trade commonly takes.
- */
-const CUT_SECONDS = 8;
 
 /** What the parts of a driver tell it. */
 export interface PartsListener<T extends object> {
@@ -210,8 +205,8 @@ export class DriverParts<T extends object> {
 			platform.task.spawn(() => session.profile.release());
 			session.writes.queue.close();
 		}
-		this.slots.waitUntilEmpty(deadline - CUT_SECONDS);
-		this.lockless.waitUntilEmpty(deadline - CUT_SECONDS);
+		this.slots.waitUntilEmpty(deadline - SHUTDOWN.release);
+		this.lockless.waitUntilEmpty(deadline - SHUTDOWN.release);
 		for (const session of this.slots.sessions()) session.cut();
 		this.lockless.cut();
 		this.slots.waitUntilEmpty(deadline);

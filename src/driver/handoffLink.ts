@@ -6,15 +6,11 @@ import { Handoff } from "../handoff/handoff";
 import { finishRecord } from "../recovery/finishing";
 import { Acquirer } from "../session/acquirer";
 import { KeySlots } from "../session/keySlots";
+import { HEARTBEAT } from "../util/timing";
 import { MessageLink } from "./messageLink";
 import { DriverSettings } from "./options";
 import { ReleaseRequests } from "./releaseRequests";
 import { ServerState } from "./serverState";
-
-/** Seconds over which a server that cannot beat rewrites its locks: 4, less what the last one takes to land. */
-const WITHDRAW_SECONDS = 3.5;
-/** Seconds over which it rewrites them once it beats again. Without that they would not say so until the next save. */
-const RETURN_SECONDS = 10;
 
 /** What a driver's link to handoff needs. */
 export interface LinkParts<T extends object> {
@@ -93,13 +89,13 @@ export class HandoffLink<T extends object> {
 			onMessages: (key, token, requester) => this.parts.messages.receive(key, token, requester),
 			onSilent: () =>
 				this.spread(
-					WITHDRAW_SECONDS,
+					HEARTBEAT.withdrawal,
 					(session) => session.lock.isFlaggedWrongly(),
 					(session) => session.lock.correctPresence(),
 				),
 			onBack: () =>
 				this.spread(
-					RETURN_SECONDS,
+					HEARTBEAT.restoration,
 					({ lock }) => !lock.maySayPresent() && used.flag(),
 					(session) => session.writes.queue.keepUp(),
 				),

@@ -1,9 +1,8 @@
 import { Platform } from "../platform/platform";
+import { SHUTDOWN } from "../util/timing";
 
 /** Seconds without a leave after which no more are expected: a shutdown need not fire `PlayerRemoving` at all. */
 const QUIET_SECONDS = 1;
-/** The rest of the shutdown belongs to the saves. */
-const MOST_SECONDS = 3;
 const POLL_SECONDS = 0.05;
 
 /** The profile of a player. */
@@ -16,7 +15,7 @@ export interface Playing {
  * profiles. Each leave releases its own at once.
  */
 export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<Playing>): void {
-	const latest = platform.clock() + MOST_SECONDS;
+	const latest = platform.clock() + SHUTDOWN.leavers;
 	let quietAt = platform.clock() + QUIET_SECONDS;
 	let open = profiles;
 	while (!open.isEmpty() && platform.clock() < math.min(quietAt, latest)) {

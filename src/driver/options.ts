@@ -10,6 +10,7 @@ import { Draft } from "../session/editing";
 import { MetricHandler } from "../util/metrics";
 import { checkOptions, isA, mustBe, oneOf, positiveInteger, Rule, Rules, seconds } from "../util/options";
 import { DEFAULT_RETRY, Retry } from "../util/retry";
+import { DEFAULTS } from "../util/timing";
 import { SessionEndHandler } from "./sessionEnd";
 
 /**
@@ -133,12 +134,6 @@ export interface DriverOptions<T extends object> {
 	readonly platform?: Platform;
 }
 
-/** How long a queued update of a shared key may wait: few enough writes for many servers, little to lose in a crash. */
-const FLUSH_SECONDS = 30;
-const LOCK_WAIT_SECONDS = 15;
-const LOCK_TTL_SECONDS = 180;
-const LOCK_SKEW_SECONDS = 60;
-const AUTOSAVE_SECONDS = 60;
 /**
  * While MemoryStore keeps a profile's changes, the profile is saved once its lock is this many times as old as a lock
  * without presence may become: 400 s. A lock whose holder beats may become 600 s old, so two tries may fail.
@@ -322,24 +317,24 @@ export function readOptions<T extends object>(options: DriverOptions<T>): Driver
 			4,
 		);
 	}
-	const lockTtlSeconds = options.lockTtlSeconds ?? LOCK_TTL_SECONDS;
-	const lockSkewSeconds = options.lockSkewSeconds ?? LOCK_SKEW_SECONDS;
+	const lockTtlSeconds = options.lockTtlSeconds ?? DEFAULTS.lockTtl;
+	const lockSkewSeconds = options.lockSkewSeconds ?? DEFAULTS.lockSkew;
 	return {
 		...options,
 		migrations: options.migrations ?? [],
 		backend: options.backend ?? "DataStore",
 		studio: options.studio ?? "separate",
 		markers: options.markers ?? options.backend ?? "DataStore",
-		autosaveSeconds: options.autosaveSeconds ?? AUTOSAVE_SECONDS,
+		autosaveSeconds: options.autosaveSeconds ?? DEFAULTS.autosave,
 		coveredSeconds:
 			options.autosaveSeconds === undefined ? (lockTtlSeconds + lockSkewSeconds) * COVERED_SHARE : undefined,
 		codec: options.shareWith !== undefined ? SHARED_CODEC : undefined,
-		flushSeconds: options.flushSeconds ?? FLUSH_SECONDS,
+		flushSeconds: options.flushSeconds ?? DEFAULTS.flush,
 		retry: {
 			attempts: options.retryAttempts ?? DEFAULT_RETRY.attempts,
 			base: options.retryBase ?? DEFAULT_RETRY.base,
 		},
-		lockWaitSeconds: options.lockWaitSeconds ?? LOCK_WAIT_SECONDS,
+		lockWaitSeconds: options.lockWaitSeconds ?? DEFAULTS.lockWait,
 		lockTtlSeconds,
 		lockSkewSeconds,
 	};

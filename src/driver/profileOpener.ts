@@ -12,12 +12,10 @@ import { Loaded, Session, SessionOwner } from "../session/session";
 import { SessionCore } from "../session/sessionCore";
 import { frameShare } from "../util/frameShare";
 import { inOwnThread } from "../util/ownThread";
+import { HEARTBEAT } from "../util/timing";
 import { HandoffLink } from "./handoffLink";
 import { isHere } from "./isHere";
 import { keyError } from "./keys";
-
-/** Seconds that a server's first loads wait for its first beat. Without it, silence proves nothing for their locks. */
-const FIRST_BEAT_SECONDS = 1;
 
 /** The parts of a driver that opening a profile brings together. */
 export interface OpenerParts<T extends object> {
@@ -77,7 +75,7 @@ export class ProfileOpener<T extends object> {
 		const slot = slots.reserve(key);
 
 		// Take the lock: from its holder if need be, with that one's tail, and after any unfinished trade.
-		context.handoff?.awaitFirstBeat(FIRST_BEAT_SECONDS);
+		context.handoff?.awaitFirstBeat(HEARTBEAT.first);
 		const acquired = acquirer.acquire(
 			this.requestOf(slot, request, started + math.max(request.localSeconds, lockWaitSeconds)),
 		);

@@ -2,6 +2,7 @@ import { Handoff } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
+import { SHUTDOWN } from "../util/timing";
 import { Kernel, plainKernel } from "./kernel";
 import { awaitLeaving, Playing } from "./lastPlayers";
 
@@ -19,11 +20,6 @@ interface Entry {
 	/** The profiles of its players. */
 	readonly playing: () => ReadonlyArray<Playing>;
 }
-
-/** Seconds that the shutdown may take: Roblox waits 30 s (DataModel:BindToClose), and the last answers need some. */
-export const SHUTDOWN_SECONDS = 28;
-/** Seconds that the server waits for its drivers: longer than each of them, so that each can say what it leaves. */
-const PATIENCE_SECONDS = 29;
 
 /** Roblox says "BindToClose failed because the model is already being closed." The others allow for a rewording. */
 const CLOSING = ["closed", "closing", "shutting down"];
@@ -118,7 +114,7 @@ export class ServerState {
 
 	private closeAll(): void {
 		const began = this.platform.clock();
-		const deadline = began + SHUTDOWN_SECONDS;
+		const deadline = began + SHUTDOWN.drivers;
 		this.deadline = deadline;
 		for (const handler of this.closingHandlers) handler();
 		// All stores stay open meanwhile, or a gift between a player and a shared key would lose one half.
@@ -132,7 +128,7 @@ export class ServerState {
 			drivers.map(({ closeBy }) => () => {
 				if (closeBy(deadline)) closed += 1;
 			}),
-			began + PATIENCE_SECONDS - this.platform.clock(),
+			began + SHUTDOWN.server - this.platform.clock(),
 		);
 		// Presence protects what may still land, so its key goes last, and by itself where anything is unanswered.
 		for (const handoff of this.handoffs) handoff.close(!this.mayLand && closed === drivers.size());

@@ -1,4 +1,4 @@
-import { BEAT_SECONDS, Changes, collectsOf, perPlatform, Platform } from "../frontEnd/entry";
+import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform } from "../frontEnd/entry";
 
 /** The share of the server's time that passes may take. Tails get more, so that a save's pass costs no heartbeat its own. */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
@@ -90,7 +90,7 @@ export class Scanner {
 	/** The tails are about to be collected. Does not yield. */
 	public onCollect(): void {
 		const { task: taskLibrary, clock } = this.platform;
-		const nextBeat = clock() + BEAT_SECONDS;
+		const nextBeat = clock() + HEARTBEAT.period;
 		const fitsFrame = this.last.cost <= this.frameSeconds;
 		if (fitsFrame && this.pause(TIME_SHARE.tails) <= 0) this.begin();
 		// One long frame is better than tails that lack the last 3 s.

@@ -2,9 +2,7 @@ import { serverState } from "../driver/serverState";
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
-
-/** How long a closing server waits for its requests, in seconds. The players' next servers settle what is left. */
-const CLOSE_SECONDS = 10;
+import { SHUTDOWN } from "../util/timing";
 
 /** The threads of a server's escrows. */
 export class Work {
@@ -18,7 +16,7 @@ export class Work {
 		serverState(platform).enter(undefined, (deadline) => {
 			this.isClosing = true;
 			for (const { wake } of table.clone(this.running)) wake?.();
-			this.ended.until(() => this.running.isEmpty(), math.min(deadline, platform.clock() + CLOSE_SECONDS));
+			this.ended.until(() => this.running.isEmpty(), math.min(deadline, platform.clock() + SHUTDOWN.escrows));
 			// No lock rests on these writes.
 			return true;
 		});

@@ -17,6 +17,7 @@ import { RawRecord, recordOf, withFields, withWholeLists } from "../sharing/rawR
 import { EndlessRetry } from "../util/backOff";
 import { DEFAULT_RETRY, ONE_TRY, WRITE_SECONDS } from "../util/retry";
 import { Subscribable } from "../util/signal";
+import { DAY_SECONDS } from "../util/timing";
 import { collectsOf } from "./frontServer";
 import { FrontSession } from "./frontSession";
 
@@ -61,8 +62,6 @@ const MOST_DATA_BYTES = VALUE_BYTES - 1024;
 /** The originals pause for 20 s at most, and a receipt must not wait longer for the end of an outage. */
 const RETRY: EndlessRetry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
 
-const STUDIO_AUTOSAVE_SECONDS = 86_400;
-
 /** An overwrite may bring open requests back, or end them. */
 function fenced(record: RawRecord): RawRecord {
 	return record.Meta !== undefined ? withRequestFence(record as SharedRecord) : record;
@@ -99,7 +98,7 @@ export class FrontStore {
 			handoff: !isLocal,
 			lockWaitSeconds: options.lockWaitSeconds,
 			// A play test has no tails, and each further autosave would be one more chance to part a gift.
-			autosaveSeconds: platform.isStudio ? STUDIO_AUTOSAVE_SECONDS : undefined,
+			autosaveSeconds: platform.isStudio ? DAY_SECONDS : undefined,
 		});
 		// All play tests are one server, so that a hard Stop locks nobody out.
 		const jobId = platform.isStudio ? "Studio" : server.jobId;

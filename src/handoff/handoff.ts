@@ -4,9 +4,10 @@ import { PeerTails } from "../tails/peerTails";
 import { Finisher, Sweep } from "../tails/sweep";
 import { perPlatform } from "../util/perPlatform";
 import { JobPriority, SchedulerLike } from "../util/scheduler";
+import { HEARTBEAT } from "../util/timing";
 import { HandoffDriver } from "./drivers";
 import { LifeWatch } from "./lifeWatch";
-import { BEAT_SECONDS, Presence, PRESENCE_TTL_SECONDS, PresenceReading } from "./presence";
+import { Presence, PresenceReading } from "./presence";
 import { RequestBox } from "./requestBox";
 import { HandoffOptions, ServerParts } from "./serverParts";
 
@@ -18,9 +19,9 @@ const sharedHandoffs = perPlatform(() => new Map<string, Handoff>());
  */
 export class Handoff {
 	/** Seconds between two beats of presence. */
-	public static readonly beatSeconds = BEAT_SECONDS;
+	public static readonly beatSeconds = HEARTBEAT.period;
 	/** Seconds after which a beat expires. */
-	public static readonly presenceTtlSeconds = PRESENCE_TTL_SECONDS;
+	public static readonly presenceTtlSeconds = HEARTBEAT.lifetime;
 
 	/** The one handoff of a server that attached drivers use. Does not yield. */
 	public static shared(platform: Platform, jobId: string): Handoff {

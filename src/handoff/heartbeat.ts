@@ -1,8 +1,9 @@
 import { Platform } from "../platform/platform";
 import { Tails } from "../tails/tails";
 import { Job, JobPriority, SchedulerLike } from "../util/scheduler";
+import { HEARTBEAT } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { BEAT_SECONDS, Presence } from "./presence";
+import { Presence } from "./presence";
 
 /** A server's pulse: every 3 s it writes its presence, and then its tails. `Handoff` documents the calls. */
 export class Heartbeat {
@@ -24,7 +25,7 @@ export class Heartbeat {
 		if (this.job !== undefined || this.isStopped) return;
 		this.onStarting?.(true);
 		const name = "Baton presence";
-		this.job = scheduler.schedule({ name, periodSeconds: BEAT_SECONDS, priority }, () => this.beat());
+		this.job = scheduler.schedule({ name, periodSeconds: HEARTBEAT.period, priority }, () => this.beat());
 		this.platform.task.spawn(() => this.beat());
 	}
 

@@ -5,16 +5,7 @@ import { StoredLock } from "../record/types";
 import { Handoff } from "./handoff";
 import { isFresh, LifeWatch, tailsOf } from "./lifeWatch";
 import { tailFor, tailIn } from "../tails/generation";
-
-/** Seconds between two requests of one waiting load. */
-const REQUEST_SECONDS = 4;
-
-/**
- * A lock that changed hands while this load waited is asked for only while so many seconds of the wait are left. The
- * request, the release and the reply take up to 5 s. Later, the holder would send its player away for a load that has
- * given up by then, and nobody would play.
- */
-const HANDOVER_SECONDS = 6;
+import { HANDOFF } from "../util/timing";
 
 /** Whose lock a load waits for, and how. */
 export interface WatchRequest {
@@ -63,7 +54,7 @@ export class HolderWatch {
 		this.lock = lock;
 		if (before?.JobId !== lock.JobId || before.Token !== lock.Token) {
 			this.stopAsking();
-			this.asksUntil = before === undefined ? math.huge : this.request.deadline - HANDOVER_SECONDS;
+			this.asksUntil = before === undefined ? math.huge : this.request.deadline - HANDOFF.handover;
 			this.ask(lock);
 		}
 		const life = lock.Presence === true && lock.Tx !== true ? this.handoff.lifeOf(lock.JobId) : undefined;
@@ -107,7 +98,7 @@ export class HolderWatch {
 		if (this.stopped || lock.Tx === true || !request.isWanted()) return;
 		const { task: taskLibrary, clock } = this.platform;
 		if (clock() > this.asksUntil) return;
-		this.repeat = taskLibrary.delay(REQUEST_SECONDS, () => this.ask(lock, true));
+		this.repeat = taskLibrary.delay(HANDOFF.request, () => this.ask(lock, true));
 		const { driverName, key, isForNobody } = request;
 		taskLibrary.spawn(() => this.handoff.request(driverName, key, lock.JobId, lock.Token, isForNobody));
 		// Only when the first request had no effect, so that a usual handoff costs no second message.

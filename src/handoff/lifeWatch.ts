@@ -6,26 +6,11 @@ import { EntryRead } from "../tails/entry";
 import { FoundTails, Generation } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
 import { servedAt } from "../util/pace";
+import { MOMENT_SECONDS, PROOF } from "../util/timing";
 
-/** Seconds between two looks at a server that others wait for. */
-const LOOK_SECONDS = 0.5;
-/** A server without a new beat for this many seconds has missed one: the time between two beats, and a call's. */
-const MISSED_SECONDS = 3.5;
-/** A beat lives for 10 s. A living server whose beats fail has withdrawn the flags of its locks one second later. */
-const WITHDRAWN_SECONDS = 1;
-
-/** A proof counts for this many seconds after the last look. */
-const FRESH_SECONDS = 3;
 /** So many looks span more than the longest silence that a proof needs. */
 const MOST_LOOKS = 64;
 
-/** Keeps a pause from ending a moment too early. */
-const MOMENT_SECONDS = 0.01;
-/** By so much the lag of a slow service commonly grows before a look is judged. */
-const JITTER_SECONDS = 0.15;
-
-/** Seconds in which a missed beat is found out, the reads included. */
-const VERDICT_SECONDS = 5;
 /** The calls that a proof takes, one after another. */
 const PROOF_READS = 7;
 
@@ -42,7 +27,7 @@ export interface Death extends Omit<FoundTails, "entry"> {
 
 /** Whether a proof still counts. While MemoryStore is slow, two looks of two reads each lie between confirmations. Pure. */
 export function isFresh(death: Death | undefined, now: number): death is Death {
-	return death !== undefined && now - death.at <= FRESH_SECONDS + 4 * (death.lag ?? 0);
+	return death !== undefined && now - death.at <= PROOF.fresh + 4 * (death.lag ?? 0);
 }
 
 /** The closed tails of a server that has stopped. Pure. */
@@ -103,13 +88,13 @@ export class LifeWatch {
 	 * Whether the server beats. Yields until that is known, `seconds` at most. Undefined if this server cannot tell, and has
 	 * found no beat in that time.
 	 */
-	public verdict(seconds = VERDICT_SECONDS): Death | "alive" | undefined {
+	public verdict(seconds = PROOF.verdict): Death | "alive" | undefined {
 		const { clock, task: taskLibrary } = this.platform;
 		const stop = this.wait(() => {});
 		const deadline = clock() + seconds;
 		const isLate = (): boolean => clock() >= deadline + PROOF_READS * this.presence.pace.lag();
 		while (this.death === undefined && !this.isBeating() && !isLate()) {
-			taskLibrary.wait(LOOK_SECONDS);
+			taskLibrary.wait(PROOF.poll);
 		}
 		stop();
 		return this.isBeating() ? "alive" : this.death;
@@ -121,7 +106,7 @@ export class LifeWatch {
 	 */
 	public tailsByAge(deadline: number): Result<FoundTails | "alive"> {
 		const { platform, presence, peers, jobId } = this;
-		for (let seconds = VERDICT_SECONDS; ; seconds = math.min(VERDICT_SECONDS, deadline - platform.clock())) {
+		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const life = this.verdict(seconds);
 			if (life !== undefined) return ok(life === "alive" ? life : tailsOf(life));
 			const entry = this.readEntry();
@@ -159,7 +144,7 @@ export class LifeWatch {
 
 	/** Its beats may be as late as this server's calls. */
 	private missedSeconds(): number {
-		return MISSED_SECONDS + this.presence.pace.lag();
+		return PROOF.missed + this.presence.pace.lag();
 	}
 
 	/** Whether the looks since that moment alone make a silence as long as a proof without an entry needs. Does not yield. */
@@ -197,13 +182,13 @@ export class LifeWatch {
 	private pauseSeconds(): number {
 		const { beat, gone } = this.findings;
 		// A new beat lives for 10 s. The next look has to tell only whether the server has missed one.
-		if (gone === undefined) return beat?.isNew === true && beat.first === beat.last ? MISSED_SECONDS : LOOK_SECONDS;
+		if (gone === undefined) return beat?.isNew === true && beat.first === beat.last ? PROOF.missed : PROOF.poll;
 		// The beat was not there at the first of two looks. Nothing is proved before the second one.
 		// A slow look that comes too early for a proof holds up the one that would make it.
 		const needsSilence = this.death === undefined && this.presence.pace.lag() > 0 && !this.hasStalled();
-		const span = needsSilence ? this.missedSeconds() + JITTER_SECONDS : WITHDRAWN_SECONDS;
+		const span = needsSilence ? this.missedSeconds() + PROOF.jitter : PROOF.withdrawn;
 		const left = gone.at + span - this.platform.clock();
-		return left > 0 ? left + MOMENT_SECONDS : LOOK_SECONDS;
+		return left > 0 ? left + MOMENT_SECONDS : PROOF.poll;
 	}
 
 	private look(): void {
@@ -264,7 +249,7 @@ export class LifeWatch {
 			return isProved ? this.proved(entry, since, at) : undefined;
 		}
 		const hasMissed = silent >= this.missedSeconds() || this.hasStalled();
-		if (silent < WITHDRAWN_SECONDS || !hasMissed) return undefined;
+		if (silent < PROOF.withdrawn || !hasMissed) return undefined;
 		const closed = peers.closeEntry(this.jobId, entry);
 		// That server's last write may have landed only now: look for one more second.
 		if (closed === undefined) this.findings = { beat };

@@ -3,31 +3,11 @@ import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
 import { Pace } from "../util/pace";
+import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
 /** The map of all servers' presence keys. */
 export const PRESENCE_MAP = "CKPresence";
-/** Seconds between beats (the same source). */
-export const BEAT_SECONDS = 3;
-/** Seconds until a beat expires (the same source). */
-export const PRESENCE_TTL_SECONDS = 10;
-/** A lock may say that its holder beats while the last answered beat is younger than this, in seconds. */
-const FLAG_SECONDS = 6;
-/** Seconds after which a beat that failed, its own retries included, is made once more. */
-const RETRY_SECONDS = 1;
-/** Seconds by which a beat is late at most while MemoryStore is slow. */
-const FOLLOW_SECONDS = 0.2;
-/** Seconds of good beats after which a server counts as beating again, and may judge others: a lifetime and a beat. */
-const TRUST_SECONDS = PRESENCE_TTL_SECONDS + BEAT_SECONDS;
-/** Seconds of silence that prove a stop: a beat and its latency. */
-const SILENCE_SECONDS = BEAT_SECONDS + 0.5;
-/**
- * The same where nothing tells that the map was lost: long enough for every living server whose key was lost to have
- * beaten again or withdrawn its flag, which it does within 10 s of its last answered beat.
- */
-const UNTOLD_SILENCE_SECONDS = PRESENCE_TTL_SECONDS + 1.5;
-/** Seconds after the loss of the map in which silence proves nothing. */
-const LOST_SECONDS = 30;
 
 /** Beats count from here, so that none takes more of a full MemoryStore than the last. Older releases count from 1. */
 const FIRST_NUMBER = 100_000_000;
@@ -99,7 +79,7 @@ export class Presence {
 		const sent = this.platform.clock();
 		this.sentNumber += 1;
 		const number = this.sentNumber;
-		const [fine, answer] = pcall(() => this.store.set(this.jobId, number, PRESENCE_TTL_SECONDS));
+		const [fine, answer] = pcall(() => this.store.set(this.jobId, number, HEARTBEAT.lifetime));
 		this.beating = undefined;
 		this.mayLand = !fine || !answer.success;
 		if (!this.mayLand) this.answeredNumber = number;
@@ -120,7 +100,7 @@ export class Presence {
 	/** A slow beat may have stood in for a regular one, and the next would be answered after the flags have lapsed. */
 	private followUp(sent: number, number: number): void {
 		const { task: taskLibrary, clock } = this.platform;
-		taskLibrary.delay(math.max(0, sent + BEAT_SECONDS + FOLLOW_SECONDS - clock()), () => {
+		taskLibrary.delay(math.max(0, sent + HEARTBEAT.period + HEARTBEAT.follow - clock()), () => {
 			if (this.sentNumber === number) this.beat();
 		});
 	}
@@ -137,14 +117,14 @@ export class Presence {
 			}
 			this.isFailing = true;
 			// The next regular beat is answered a moment after the flag has lapsed, and that would cost a write of every lock.
-			if (this.isBeating()) this.platform.task.delay(RETRY_SECONDS, () => this.beat());
+			if (this.isBeating()) this.platform.task.delay(HEARTBEAT.retry, () => this.beat());
 			return;
 		}
 		this.isFailing = false;
 		// A key that was there moments ago and had to be made anew was not expired: the map lost it, and others' keys too.
 		if (answer.value === "created") {
 			this.tellsCreation = true;
-			if (this.beatAt !== undefined && sent - this.beatAt < PRESENCE_TTL_SECONDS) this.markLost();
+			if (this.beatAt !== undefined && sent - this.beatAt < HEARTBEAT.lifetime) this.markLost();
 			else this.markBad();
 		} else if (answer.value === "unsure") {
 			// It may have made its key anew, so nothing may be concluded for a while.
@@ -168,7 +148,7 @@ export class Presence {
 	/** What a lock that is written now may say about this server. Does not yield. */
 	public flag(): boolean {
 		if (this.stopped || !this.isBeating()) return false;
-		if (this.withdrawn && this.platform.clock() - this.badAt >= TRUST_SECONDS) this.withdrawn = false;
+		if (this.withdrawn && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.withdrawn = false;
 		return !this.withdrawn;
 	}
 
@@ -207,18 +187,18 @@ export class Presence {
 			return typeIs(own, "number") && own < FIRST_NUMBER;
 		};
 		if (isRivals()) return true;
-		this.platform.task.wait(BEAT_SECONDS / 2);
+		this.platform.task.wait(HEARTBEAT.period / 2);
 		return !this.stopped && isRivals();
 	}
 
 	/** Whether this server would have noticed that the map was lost. Does not yield. */
 	public canJudge(): boolean {
-		return this.isBeating() && this.platform.clock() - this.badAt >= TRUST_SECONDS && !this.isLost();
+		return this.isBeating() && this.platform.clock() - this.badAt >= HEARTBEAT.trust && !this.isLost();
 	}
 
 	/** Seconds between two empty reads that prove a stop. */
 	public silenceSeconds(): number {
-		return this.tellsCreation ? SILENCE_SECONDS + this.pace.lag() : UNTOLD_SILENCE_SECONDS;
+		return this.tellsCreation ? PROOF.missed + this.pace.lag() : PROOF.untold;
 	}
 
 	/** No beat starts after this, and no lock says that this server beats. Does not yield. */
@@ -234,7 +214,7 @@ export class Presence {
 	}
 
 	private isBeating(): boolean {
-		return this.beatAt !== undefined && this.platform.clock() - this.beatAt < FLAG_SECONDS;
+		return this.beatAt !== undefined && this.platform.clock() - this.beatAt < HEARTBEAT.flag;
 	}
 
 	/** Whether the map was lost a short time ago, so that it says nothing about anybody yet. Does not yield. */
@@ -248,14 +228,14 @@ export class Presence {
 	}
 
 	private markLost(): void {
-		this.lostUntil = this.platform.clock() + LOST_SECONDS;
+		this.lostUntil = this.platform.clock() + HEARTBEAT.lost;
 		this.markBad();
 	}
 
 	private watch(sent: number): void {
 		const { task: taskLibrary, clock } = this.platform;
 		if (this.watchdog !== undefined) taskLibrary.cancel(this.watchdog);
-		this.watchdog = taskLibrary.delay(math.max(0, sent + FLAG_SECONDS - clock()), () => {
+		this.watchdog = taskLibrary.delay(math.max(0, sent + HEARTBEAT.flag - clock()), () => {
 			this.watchdog = undefined;
 			if (this.stopped) return;
 			this.withdrawn = true;

@@ -1,12 +1,12 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
+import { WINDOW_SECONDS } from "../util/timing";
 
 /** `PublishAsync` calls a server may make in a minute: 600, and 240 for each of its players (MessagingService docs). */
 const BASE_PER_MINUTE = 600;
 const PLAYER_PER_MINUTE = 240;
 /** What the rest of the game may publish is unknown, and so is where Roblox's minute begins. */
 const SHARE = 0.8;
-const WINDOW_SECONDS = 60;
 
 /** The times of a server's publications, those still to come included: a queue without the queue. */
 class PublishPace {

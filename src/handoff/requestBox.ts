@@ -1,12 +1,10 @@
 import { Platform } from "../platform/platform";
+import { HANDOFF } from "../util/timing";
 import { MemoryDriver } from "./memoryDriver";
 import { isRequest, RequestMessage } from "./wire";
 
 /** The MemoryStore map of requests. Keys are the holders' JobIds. */
 const REQUESTS_MAP = "CKRequests";
-/** Seconds between two looks of a holder, and for which a box lasts after its last request. */
-const LOOK_SECONDS = 20;
-export const BOX_SECONDS = 30;
 /** The newest so many requests stay in a box: about 10 KB. */
 const MOST_REQUESTS = 50;
 
@@ -24,7 +22,7 @@ export class RequestBox {
 		private readonly jobId: string,
 		private readonly onRequest: (request: RequestMessage) => void,
 	) {
-		this.boxes = new MemoryDriver(platform, REQUESTS_MAP, { ttlSeconds: BOX_SECONDS, retries: 0 });
+		this.boxes = new MemoryDriver(platform, REQUESTS_MAP, { ttlSeconds: HANDOFF.box, retries: 0 });
 	}
 
 	/** Leaves a request for `holder`, in the background. One that fails is left again by its load. Does not yield. */
@@ -50,7 +48,7 @@ export class RequestBox {
 	private keepLooking(): void {
 		let seen = new Set<string>();
 		for (;;) {
-			this.platform.task.wait(LOOK_SECONDS);
+			this.platform.task.wait(HANDOFF.boxPoll);
 			if (this.isStopped) return;
 			const box = this.holders.some((holdsLocks) => holdsLocks()) ? this.boxes.get(this.jobId) : undefined;
 			const requests = requestsIn(box?.status === "found" ? box.value : undefined);

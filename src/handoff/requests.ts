@@ -1,5 +1,6 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
+import { HANDOFF } from "../util/timing";
 import { Drivers } from "./drivers";
 import { HintSender } from "./hintSender";
 import { MessageDriver, Subscription } from "./messageDriver";
@@ -15,9 +16,6 @@ import {
 	topicOf,
 } from "./wire";
 import { RequestBox } from "./requestBox";
-
-/** Seconds until a subscription that failed is tried again. */
-const RESUBSCRIBE_SECONDS = 10;
 
 /** Sends a server's requests, replies and hints, and routes those of others to its drivers. `Handoff` documents the calls. */
 export class Requests {
@@ -116,7 +114,7 @@ export class Requests {
 					"rejoin there; Baton keeps trying";
 				this.platform.warn(signed(`${what}: ${subscribed.error.message}`));
 			}
-			this.platform.task.wait(RESUBSCRIBE_SECONDS);
+			this.platform.task.wait(HANDOFF.resubscribe);
 		}
 	}
 

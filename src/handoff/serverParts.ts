@@ -9,13 +9,14 @@ import { Roster } from "../tails/roster";
 import { Sweep } from "../tails/sweep";
 import { TailsContext } from "../tails/tails";
 import { Pace } from "../util/pace";
+import { HEARTBEAT, PROOF, TAILS } from "../util/timing";
 import { Drivers } from "./drivers";
 import { Heartbeat } from "./heartbeat";
 import { tailsOf } from "./lifeWatch";
 import { Lives } from "./lives";
 import { MemoryDriver, MemoryDriverOptions } from "./memoryDriver";
 import { MessageDriver } from "./messageDriver";
-import { Presence, PRESENCE_MAP, PRESENCE_TTL_SECONDS, PresenceStore } from "./presence";
+import { Presence, PRESENCE_MAP, PresenceStore } from "./presence";
 import { Requests } from "./requests";
 
 /** How a `Handoff` reaches other servers; the defaults are Roblox's services. */
@@ -32,11 +33,6 @@ export interface HandoffOptions {
 
 const MESSAGE_RETRY = { retries: 1, retrySeconds: 0.5 };
 const MEMORY_RETRY: MemoryDriverOptions = { retries: 1, retrySeconds: 0.25, timeoutSeconds: 1.2 };
-/** Seconds for a call while MemoryStore is slow. A beat has to end within its period; an update takes two round trips. */
-const MOST_BEAT_SECONDS = 2.9;
-const MOST_ENTRY_SECONDS = 6;
-/** Seconds for which a sweep waits for the proof of a stop. Nobody waits for a sweep. */
-const SWEEP_PROOF_SECONDS = 20;
 
 /** What all drivers of a server share to reach other servers, wired together, and how it ends. */
 export class ServerParts {
@@ -60,12 +56,12 @@ export class ServerParts {
 			new MemoryDriver<number>(
 				platform,
 				PRESENCE_MAP,
-				{ ...MEMORY_RETRY, ttlSeconds: PRESENCE_TTL_SECONDS },
-				{ pace, mostSeconds: MOST_BEAT_SECONDS },
+				{ ...MEMORY_RETRY, ttlSeconds: HEARTBEAT.lifetime },
+				{ pace, mostSeconds: HEARTBEAT.call },
 			);
 		const entries =
 			options.tails ??
-			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, mostSeconds: MOST_ENTRY_SECONDS });
+			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, mostSeconds: TAILS.entryCall });
 		const backend = dataStoreBackend({ platform, store: TAILS_NAME });
 		const spills = new Store(TAILS_NAME, platform, backend, new StoreClock(platform.clock));
 		const roster = new Roster(spills, jobId);
@@ -108,7 +104,7 @@ export class ServerParts {
 			},
 			isSilent: (other) => lives.isAlive(other) === false,
 			prove: (other) => {
-				const death = lives.watchOf(other).verdict(SWEEP_PROOF_SECONDS);
+				const death = lives.watchOf(other).verdict(PROOF.sweep);
 				return typeIs(death, "table") ? tailsOf(death) : undefined;
 			},
 		});

@@ -14,14 +14,13 @@ import { ReservedPhase, WriteKind } from "../session/state";
 import { Changes } from "../util/changes";
 import { pausesOf, retried, Retry, TRY_SECONDS } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
+import { COMMIT } from "../util/timing";
 import { FIRST_PENDING_PAUSE, FlushAnswer, Flusher, FlushOrder, LAST_PENDING_PAUSE } from "./flusher";
 import { answerFor, asFinal, isDefinite, LockOptions } from "./lockOptions";
 import { closedProfile, keptBusy, undecidedOutcome, unflushed } from "./locklessErrors";
 import { SharedData } from "./sharedData";
 import { Change } from "./updateQueue";
 
-/** Seconds that a flush or fetch waits for transactions of other servers: longer than any one of them lasts. */
-const WAIT_SECONDS = 120;
 /** How often a fetch reads anew since a flush was answered meanwhile. */
 const LOOKS = 5;
 /** How often the store may refuse what is queued before it is given up. */
@@ -278,7 +277,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 				return { kind: "failed", error: undecidedOutcome(store.name, this.key), isDefinite: true };
 			}
 			store.budget?.giveWay(() => this.reserved === undefined);
-			const deadline = store.platform.clock() + WAIT_SECONDS;
+			const deadline = store.platform.clock() + COMMIT.flushWait;
 			const flushed = this.flush({ waits: true, deadline }, () => this.reserved === undefined);
 			if (!flushed.success) {
 				// It gives way to a transaction of this server.
@@ -349,7 +348,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	private fetchOnce(): Result<DeepReadonly<T>> {
 		const { context, key, memory } = this;
-		const deadline = context.store.platform.clock() + WAIT_SECONDS;
+		const deadline = context.store.platform.clock() + COMMIT.flushWait;
 		let length = FIRST_PENDING_PAUSE;
 		// This server's own commit may be retried for longer than a reader waits before it aborts one.
 		const awaitOwnCommit = (): boolean =>

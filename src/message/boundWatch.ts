@@ -1,13 +1,13 @@
 import { StoredMessage, StoredRecord } from "../record/types";
-import { TX_TTL_SECONDS } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
 import { lookAt } from "../recovery/reading";
 import { runAll } from "../util/parallel";
+import { COMMIT } from "../util/timing";
 
 /** Seconds between two looks at one record, at least. Commonly a sender has seen to its message by the first. */
 const LOOK_SECONDS = 3;
 /** So many of those pass before each look for a message. At the last, its transaction is aborted if it is undecided. */
-const ROUNDS = [1, 3, 7, math.ceil(TX_TTL_SECONDS / LOOK_SECONDS) - 11];
+const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / LOOK_SECONDS) - 11];
 
 /** What a watch does with what it finds. */
 export interface Findings {

@@ -7,12 +7,10 @@ import { ClearingContext } from "../recovery/context";
 import { lookAt } from "../recovery/reading";
 import { err, ok, Result } from "../result";
 import { withinSeconds } from "../util/timeLimit";
+import { HANDOFF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { BoundWatch, isWaiting } from "./boundWatch";
 import { Outbox, Sent, Step } from "./outbox";
-
-/** Seconds in which a hint commonly arrives, and its holder saves. */
-const UNHEARD_SECONDS = 4;
 
 /** What messages need of a driver's other parts. */
 export interface Reach {
@@ -145,7 +143,7 @@ export class Messenger<T extends object> {
 		this.awaited.set(key, saved);
 		store.platform.task.spawn(() => handoff.hint(store.place, key, JobId, Token, true));
 		// With handoff off, this driver hears no reply.
-		saved.wait(this.context.handoff !== undefined ? seconds : math.min(seconds, UNHEARD_SECONDS));
+		saved.wait(this.context.handoff !== undefined ? seconds : math.min(seconds, HANDOFF.hint));
 		if (this.awaited.get(key) === saved) this.awaited.delete(key);
 	}
 

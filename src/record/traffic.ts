@@ -1,4 +1,5 @@
-import { WINDOW_SECONDS, WRITE_BYTES } from "../backend/throughput";
+import { WRITE_BYTES } from "../backend/throughput";
+import { WINDOW_SECONDS } from "../util/timing";
 import { StoredRecord, StoredTraffic } from "./types";
 
 // A large record counts its own writes, so that every server knows how much of the key's quota is left for a commit.

@@ -2,10 +2,8 @@ import { withInbox } from "../record/inbox/inbox";
 import { StoredRecord } from "../record/types";
 import { runAll } from "../util/parallel";
 import { withinSeconds } from "../util/timeLimit";
+import { COMMIT } from "../util/timing";
 import { MarkerStore } from "./markerStore";
-
-/** How long a load waits for markers, in seconds. After that the messages arrive during play. */
-const MARKER_SECONDS = 3;
 
 /**
  * The record as if the senders of its committed messages had freed them, which a crash may have prevented. Writes
@@ -24,7 +22,7 @@ export function withCommittedMessages(markers: MarkerStore, record: StoredRecord
 			const outcome = markers.read(id);
 			if (outcome.success && outcome.value === "committed") committed.add(id);
 		});
-	withinSeconds(platform, MARKER_SECONDS, () => {
+	withinSeconds(platform, COMMIT.markers, () => {
 		runAll(platform, reads);
 		return true;
 	});

@@ -19,24 +19,17 @@ import { FoundTails, tailFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { ONE_TRY, pausesOf, retried } from "../util/retry";
 import { Sighting } from "../util/sighting";
+import { COMMIT, PROOF, TAILS } from "../util/timing";
 import { claimOf, ClearingContext } from "./context";
 import { Decisions } from "./decisions";
 import { findElsewhere } from "./elsewhere";
 import { entryOf, isJournal, isSettled } from "./journal";
 import { readRecord } from "./journalStore";
 import { isPointer, Recovery } from "./recovery";
-import { LOCK_TTL_SECONDS, txTokens } from "./txLock";
+import { txTokens } from "./txLock";
 
-/** Seconds that lockless readers give a transaction's coordinator to finish. */
-export const TX_TTL_SECONDS = 60;
-/** The same on a closing server: longer than a commit takes behind a full backlog, and in time for its own last flush. */
-const CLOSING_TTL_SECONDS = 12;
 /** The most tries of one request, so that it ends in any case. Two minutes with the usual pauses need fewer. */
 const MOST_TRIES = 300;
-/** Seconds for which a request without a deadline tries to read the tail of a stale lock. */
-const TAIL_SECONDS = 15;
-/** Seconds for which a tail that this version of the game refuses waits for a server that accepts it. */
-const REFUSED_SECONDS = 600;
 
 /**
  * Why somebody enters a record, which decides what may be done about a trade or transaction on it:
@@ -202,7 +195,7 @@ export class Clearing<T extends object> {
 		const claim: Claim = {
 			...claimOf(this.context, request.token),
 			otherTokens: new Set([...txTokens(store.platform)]),
-			txTtlSeconds: LOCK_TTL_SECONDS,
+			txTtlSeconds: COMMIT.lease,
 			asksPresence: observer !== undefined,
 			silentToken,
 			expiredTxTurn,
@@ -263,7 +256,7 @@ export class Clearing<T extends object> {
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
 		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
 		if (needsPresence) {
-			const tails = watch!.tailsByAge(request.deadline?.() ?? context.store.platform.clock() + TAIL_SECONDS);
+			const tails = watch!.tailsByAge(request.deadline?.() ?? context.store.platform.clock() + PROOF.whole);
 			if (!tails.success) return { again: tails.error, atOnce: false };
 			if (tails.value !== "alive") {
 				this.takeByAge(lock, tails.value);
@@ -274,7 +267,7 @@ export class Clearing<T extends object> {
 			const hint = (): void => observer!.hint(store.place, request.key, lock.JobId, lock.Token, false);
 			if (request.meet === undefined) store.platform.task.spawn(hint);
 		}
-		if (lock.Tx === true && request.memory.locks.secondsOf(lock.Turn) >= (lock.Expires ?? LOCK_TTL_SECONDS)) {
+		if (lock.Tx === true && request.memory.locks.secondsOf(lock.Turn) >= (lock.Expires ?? COMMIT.lease)) {
 			const isNew = this.expiredTxTurn !== lock.Turn;
 			this.expiredTxTurn = lock.Turn;
 			if (isNew) return { again, atOnce: true };
@@ -289,7 +282,7 @@ export class Clearing<T extends object> {
 		const { key } = this.request;
 		const noted = noteRefusal(observer!.peers.spills, JobId, { driver: store.place, key, token: Token });
 		if (!noted.success) return { again: noted.error, atOnce: false };
-		const left = REFUSED_SECONDS - (noted.value ?? math.huge);
+		const left = TAILS.refused - (noted.value ?? math.huge);
 		const why = refusedTail(store.name, key, reason, math.max(0, left));
 		this.sparesTail = left > 0;
 		if (!this.sparesTail) return { again: why, atOnce: true };
@@ -343,7 +336,7 @@ export class Clearing<T extends object> {
 			const read = reads();
 			return read.success ? ok(read.value ?? "aborted") : read;
 		}
-		const ttl = math.min(pending.Expires ?? TX_TTL_SECONDS, context.isClosing ? CLOSING_TTL_SECONDS : math.huge);
+		const ttl = math.min(pending.Expires ?? COMMIT.coordinator, context.isClosing ? COMMIT.closing : math.huge);
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
 		// An abort tears nothing, since the marker keeps the first decision. But it drops the edits on top of the commit.

@@ -2,14 +2,10 @@ import { ReadRecord } from "../backend/backend";
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
 import { DEFAULT_RETRY, pausesOf, retried, TRY_SECONDS } from "../util/retry";
+import { COMMIT, DAY_SECONDS } from "../util/timing";
 import { isAnyJournal, Journal, JournalDecision } from "./journal";
 import { changeJournal } from "./journalStore";
 import { Recovery } from "./recovery";
-
-/** No trade lasts so long, in seconds: a journal of that age was left behind by a crash. */
-const DAY_SECONDS = 86_400;
-/** How long one step is tried, in seconds. */
-const STEP_SECONDS = 10;
 
 /**
  * A journal without what it holds of one participant: data, ids of trades, and user id. That participant counts as done,
@@ -54,7 +50,9 @@ export function eraseCopies(
 	const named = keys.filter((key) => journal.Entries[key] !== undefined);
 	const copies = named.filter((key) => !isBlank(journal, key));
 	for (const key of copies) {
-		const erased = changeJournal(store, journalKey, STEP_SECONDS, (value) => eraseFromJournal(value, key, userId));
+		const erased = changeJournal(store, journalKey, COMMIT.recovery, (value) =>
+			eraseFromJournal(value, key, userId),
+		);
 		if (!erased.success) return erased;
 	}
 	if (!named.isEmpty() && isDayOld(found.value!, store.now())) {

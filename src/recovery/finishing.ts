@@ -6,12 +6,10 @@ import { StoredRecord } from "../record/types";
 import { ok } from "../result";
 import { FoundTails } from "../tails/generation";
 import { TRY_SECONDS } from "../util/retry";
+import { SWEEP } from "../util/timing";
 import { Clearing, KeyMemory, Known } from "./clearing";
 import { ClearingContext } from "./context";
 import { lookAt } from "./reading";
-
-/** Seconds between two records: a small server may be finishing a large one, on its own request budget. */
-const PACE_SECONDS = 1;
 
 type Decision =
 	| { readonly write: StoredRecord; readonly entered: Entered }
@@ -30,7 +28,7 @@ export function finishRecord<T extends object>(
 	isWanted = false,
 ): boolean {
 	const { store, gate } = context;
-	store.platform.task.wait(PACE_SECONDS);
+	store.platform.task.wait(SWEEP.record);
 	const shape = context.isClosing ? undefined : lookAt(store, key);
 	if (shape === undefined) return false;
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;

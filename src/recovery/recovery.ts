@@ -9,7 +9,8 @@ import { StoredTail } from "../record/tail";
 import { StoredPointer } from "../record/types";
 import { isPointerTo } from "../record/write";
 import { err, ok, Result } from "../result";
-import { quickFor, retried } from "../util/retry";
+import { quickFor, retried, TRY_SECONDS } from "../util/retry";
+import { COMMIT, DEFAULTS } from "../util/timing";
 import {
 	decideJournal,
 	entryOf,
@@ -23,12 +24,8 @@ import {
 import { changeJournal, readRecord, removeJournal } from "./journalStore";
 import { fencePeer, recoverParticipant } from "./participant";
 
-/** How long one step is tried, in seconds. */
-const STEP_SECONDS = 10;
 /** How often a peer is looked at whose holder writes it meanwhile. */
 const LOOKS = 5;
-/** As the driver's option `lockTtlSeconds`. */
-const DEFAULT_TTL_SECONDS = 180;
 
 /** Why a trade cannot be finished. */
 export type RecoveryReason =
@@ -56,7 +53,7 @@ export class Recovery {
 	private readonly ttlSeconds: number;
 
 	/** @param ttlSeconds If `resolve` gets no `claim`, it takes no lock that is younger than this. */
-	public constructor(context: Store | JournalContext, ttlSeconds = DEFAULT_TTL_SECONDS) {
+	public constructor(context: Store | JournalContext, ttlSeconds = DEFAULTS.lockTtl) {
 		if (context instanceof Store) {
 			this.store = context;
 			this.ttlSeconds = ttlSeconds;
@@ -119,7 +116,7 @@ export class Recovery {
 			// The journal and earlier tries may have taken seconds, in which the holder has come back.
 			const now = isProved?.() === false ? unproved : request;
 			const transform = asTransform((value, updatedTime) => recoverParticipant(value, updatedTime, now));
-			return this.store.update(key, STEP_SECONDS, transform);
+			return this.store.update(key, TRY_SECONDS, transform);
 		});
 		if (!settled.success) return settled;
 		const { report } = settled.value;
@@ -179,7 +176,7 @@ export class Recovery {
 			const fenced = this.tried(() =>
 				this.store.update(
 					peer,
-					STEP_SECONDS,
+					TRY_SECONDS,
 					asTransform((value) => fencePeer(value, pointer, before)),
 				),
 			);
@@ -192,11 +189,11 @@ export class Recovery {
 	}
 
 	private tried<R>(step: () => Result<R>): Result<R> {
-		return retried(this.store.platform, quickFor(STEP_SECONDS), step);
+		return retried(this.store.platform, quickFor(COMMIT.recovery), step);
 	}
 
 	private journal(key: string, decide: (value: unknown) => JournalDecision): Result<JournalDecision> {
-		return changeJournal(this.store, key, STEP_SECONDS, decide);
+		return changeJournal(this.store, key, COMMIT.recovery, decide);
 	}
 
 	/** A journal that is gone may have been finished meanwhile: only the same pointer, still there, is a failure. */

@@ -15,6 +15,7 @@ import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { BackOff } from "../util/backOff";
 import { Changes } from "../util/changes";
 import { WRITE_SECONDS } from "../util/retry";
+import { PROOF } from "../util/timing";
 import { FallbackWait } from "./fallbackWait";
 import { reserveHttpPoll } from "./httpPolls";
 import { LoadPace } from "./loadPace";
@@ -28,8 +29,6 @@ const LAST_SPACING = 2;
  * try. So tries then start at this period, or right after one another.
  */
 const BRISK = { from: 1.5, to: 4, period: 0.5 };
-/** While the lock's holder is silent, a load waits for this many seconds more than its own time. */
-const PROOF_SECONDS = 15;
 /** What a try gets at least, in seconds, before it counts as unanswered, be the load's deadline near or past. */
 export const LAST_TRY_SECONDS = 5;
 /** The first try of a drop-in's load. The originals wait for any answer, so tries that are given up would make it slower. */
@@ -361,7 +360,7 @@ export class Acquirer<T extends object> {
 		}
 		// A proof that began in time is finished. One try is made with it, and none before.
 		const { clock } = this.context.store.platform;
-		while (watch?.isNear() === true && watch.prove() === undefined && clock() < deadline + PROOF_SECONDS) {
+		while (watch?.isNear() === true && watch.prove() === undefined && clock() < deadline + PROOF.whole) {
 			park(FIRST_SPACING);
 		}
 		return watch?.prove() === undefined ? why : undefined;

@@ -1,10 +1,8 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
+import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
-
-/** Seconds that changes wait for a commit at most. Without a bound, one failing key would stop all saves. */
-const HOLD_SECONDS = 5;
 
 /** A profile's data after so many changes. */
 export interface Snapshot<D extends object = object> {
@@ -186,7 +184,7 @@ export class Backlog {
 		if (this.timed === batch) return;
 		this.timed = batch;
 		batch.isLate = true;
-		this.platform.task.delay(batch.since + HOLD_SECONDS - this.platform.clock(), () => {
+		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
 			if (this.timed === batch) this.timed = undefined;
 			// Its commit may have ended in this very frame.
 			this.drain();

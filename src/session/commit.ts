@@ -1,10 +1,8 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, Result } from "../result";
+import { COMMIT } from "../util/timing";
 import { backlogOf, QueuedCommit } from "./backlog";
-
-/** Seconds between two rounds of tries of a step that is past its time limit. */
-const RETRY_SECONDS = 3;
 
 /** The data that the game sees of one participant. Nothing here yields. */
 export interface CommitView {
@@ -79,7 +77,7 @@ export class Commit implements QueuedCommit {
 			if (answer.success) return answer;
 			if (answer.error.retryable === false) return unanswered ?? answer;
 			unanswered = answer;
-			if (isNeeded()) this.pause(RETRY_SECONDS, answer.error);
+			if (isNeeded()) this.pause(COMMIT.round, answer.error);
 		} while (isNeeded());
 		return unanswered;
 	}
@@ -90,8 +88,8 @@ export class Commit implements QueuedCommit {
 		if (this.hasEditsOnTop()) for (const view of this.showing()) view.reportStuck?.(cause);
 		let left = seconds;
 		do {
-			this.platform.task.wait(math.min(left, RETRY_SECONDS));
-			left -= RETRY_SECONDS;
+			this.platform.task.wait(math.min(left, COMMIT.round));
+			left -= COMMIT.round;
 		} while (left > 0 && !this.hasEditsOnTop());
 	}
 

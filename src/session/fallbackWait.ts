@@ -1,13 +1,10 @@
 import { HolderProof } from "../handoff/holderWatch";
-import { BOX_SECONDS } from "../handoff/requestBox";
 import { StoredLock, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
 import { tailFor } from "../tails/generation";
-
-/** Seconds in which heartbeats commonly prove a stop. Until then, the fallback takes nothing. */
-const PROOF_SECONDS = 15;
+import { HANDOFF, PROOF } from "../util/timing";
 
 /**
  * One load's wait for a server on Baton whose heartbeats tell nothing: between Studio and live servers, or while MemoryStore
@@ -43,14 +40,14 @@ export class FallbackWait {
 		if (this.met?.token !== lock.Token) this.met = { token: lock.Token, at: now };
 		const { at } = this.met;
 		if (handoff !== undefined && lock.Presence !== undefined) {
-			if (now - at < PROOF_SECONDS) {
+			if (now - at < PROOF.whole) {
 				asking.claim(record!);
 				return 0;
 			}
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
 				// It lives, so it keeps its lock, but no message seems to reach it. An older release reads only the record.
-				if (now - this.boxedAt >= BOX_SECONDS / 3) {
+				if (now - this.boxedAt >= HANDOFF.box / 3) {
 					this.boxedAt = now;
 					handoff.requestBox.leave(lock.JobId, { D: this.foreign.store.place, K: this.key, L: lock.Token });
 				}
@@ -59,7 +56,7 @@ export class FallbackWait {
 			}
 		}
 		// One read that fails must not cost a living server its lock.
-		const isSilent = now - this.aliveAt >= PROOF_SECONDS;
+		const isSilent = now - this.aliveAt >= PROOF.whole;
 		return asking.ask(record!, at, () => (this.proof = isSilent ? this.overdue(lock) : undefined));
 	}
 

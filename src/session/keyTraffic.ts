@@ -1,8 +1,9 @@
 import { Store } from "../backend/store";
-import { jsonBytes, LARGE_BYTES, WINDOW_SECONDS } from "../backend/throughput";
+import { jsonBytes, LARGE_BYTES } from "../backend/throughput";
 import { DataGate } from "../record/dataGate";
 import { COUNTED_BYTES, roomFor, secondsUntilFree, Writes, writesOf } from "../record/traffic";
 import { StoredMeta, StoredRecord } from "../record/types";
+import { WINDOW_SECONDS } from "../util/timing";
 
 /** What a write is taken to cost beside the game's data, in bytes. */
 const OVERHEAD_BYTES = 2048;

@@ -1,17 +1,16 @@
 import { Answer, Transform } from "../backend/backend";
 import { Store } from "../backend/store";
-import { isKeyThrottled, LARGE_BYTES, READ_BYTES, WINDOW_SECONDS } from "../backend/throughput";
+import { isKeyThrottled, LARGE_BYTES, READ_BYTES } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { shapeOf } from "../record/shape";
 import { Result } from "../result";
+import { POLL_SECONDS, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
 /** A record is measured after so many failed tries. An ordinary handoff is over by then. */
 const MEASURES_AFTER = 3;
 /** The share of a key's read throughput that one waiting load may use. */
 const READ_SHARE = 0.5;
-/** Seconds between two looks at an empty budget. */
-const POLL_SECONDS = 0.25;
 
 /** Lets one load wait out the throughput limit of its key, and its server's empty request budget. */
 export class LoadPace {

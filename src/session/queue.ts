@@ -6,11 +6,9 @@ import { err, ok, Result } from "../result";
 import { BackOff } from "../util/backOff";
 import { Changes } from "../util/changes";
 import { Retry, WRITE_SECONDS } from "../util/retry";
+import { MOMENT_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { WriteKind } from "./state";
-
-/** A timer may end so much too early. */
-const MOMENT_SECONDS = 0.001;
 
 /** Whether a write gives up the lock. */
 export function isRelease(kind: WriteKind): boolean {

@@ -1,13 +1,11 @@
 import { StoredLock } from "../record/types";
 import { Changes } from "../util/changes";
+import { HANDOFF } from "../util/timing";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { ProfileName } from "./profileErrors";
 import { isWrittenByTrade, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
-
-/** If a release takes longer than this, in seconds, the lock is given up through MemoryStore as well. */
-const RELEASE_SECONDS = 1;
 
 /** What a {@link SessionLock} asks of its session. Nothing here yields. */
 export interface LockHost {
@@ -79,7 +77,7 @@ export class SessionLock {
 		if (host.state.kind !== "leaving") return false;
 		host.live.awaitStable();
 		// Ends early if the try under way has ended.
-		host.changes.wait(RELEASE_SECONDS);
+		host.changes.wait(HANDOFF.mark);
 		const { lastLook } = host.writes;
 		lastLook.hurry();
 		host.changes.until(() => !lastLook.isPending() || host.state.kind !== "leaving");

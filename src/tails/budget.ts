@@ -1,3 +1,4 @@
+import { TAILS } from "../util/timing";
 import { TailSlot } from "./slots";
 
 // Nothing here is needed for safety: these rules decide only cost, and the age of what comes back after a crash.
@@ -28,8 +29,6 @@ const CATCH_UP_WRITES = 8;
 const HTTP_WRITES = 120;
 /** A generation of this size takes 4 s to earn. */
 const BEHIND_BYTES = 4 * SPILL_BYTES_A_SECOND;
-/** Seconds between the writes for a lone player: fewer than 15 a minute. */
-const LONE_SECONDS = 4.2;
 /** Bytes a minute that these saves write to one record. */
 const RECORD_BYTES = 1024 * 1024;
 
@@ -58,7 +57,7 @@ export class WriteBudget {
 	/** Seconds until a server of one player may write again; 0 or less if it may now. */
 	public loneDelay(): number {
 		const { writes } = this;
-		return writes.isEmpty() ? 0 : writes[writes.size() - 1].at + LONE_SECONDS - this.clock();
+		return writes.isEmpty() ? 0 : writes[writes.size() - 1].at + TAILS.lone - this.clock();
 	}
 
 	/** A generation of so many bytes goes to the spill now. */

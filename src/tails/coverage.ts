@@ -1,11 +1,7 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { Metric } from "../util/metrics";
-
-/** Seconds for which generations may be missing before profiles count as not covered, and are saved every minute. */
-const GRACE_SECONDS = 10;
-/** Seconds between two warnings of one cause. */
-const WARNING_SECONDS = 300;
+import { TAILS } from "../util/timing";
 
 const UNKEPT = "what players have done since their last save cannot be kept";
 const LOSS = "so a crash may cost them up to a minute of play";
@@ -34,7 +30,7 @@ export class Coverage {
 	) {}
 
 	public isCovered(): boolean {
-		return this.behindSince === undefined || this.platform.clock() - this.behindSince < GRACE_SECONDS;
+		return this.behindSince === undefined || this.platform.clock() - this.behindSince < TAILS.grace;
 	}
 
 	public isBehind(): boolean {
@@ -54,7 +50,7 @@ export class Coverage {
 	public report(cause: GapCause, detail = ""): void {
 		const now = this.platform.clock();
 		this.metric("tails.uncovered", 1, { cause });
-		if (cause === "heartbeat" || now - (this.warnedAt.get(cause) ?? -math.huge) < WARNING_SECONDS) return;
+		if (cause === "heartbeat" || now - (this.warnedAt.get(cause) ?? -math.huge) < TAILS.warning) return;
 		this.warnedAt.set(cause, now);
 		this.platform.warn(signed(`${WARNINGS[cause]}: ${detail}`));
 	}

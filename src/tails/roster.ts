@@ -2,19 +2,12 @@ import { Store } from "../backend/store";
 import { OrderedStore } from "../platform/platform";
 import { ok } from "../result";
 import { TRY_SECONDS } from "../util/retry";
+import { SWEEP, TAILS } from "../util/timing";
 
 /** The ordered data store of the roster. Keys are JobIds; values are the Unix seconds from which a visit is due. */
 export const ROSTER_NAME = "CKServers";
-/** Seconds until a server's first check-in, between two, and between the tries of one that fails. */
+/** Seconds until a server's first check-in. */
 const FIRST_SECONDS = 2;
-const CHECK_IN_SECONDS = 300;
-const RETRY_SECONDS = 30;
-/** A server is overdue so many seconds after it has missed a check-in. */
-const SLACK_SECONDS = 60;
-/** Each sweep passes over those that are overdue by less than a random part of this, so that few find the same one. */
-const SPREAD_SECONDS = 120;
-/** Seconds for which a claim keeps other sweeps away. */
-const CLAIM_SECONDS = 120;
 const PAGE_SIZE = 100;
 
 /**
@@ -42,8 +35,8 @@ export class Roster {
 			taskLibrary.wait(FIRST_SECONDS);
 			while (this.state === "running") {
 				this.mayBeListed = true;
-				const isIn = this.setDue(this.jobId, CHECK_IN_SECONDS + SLACK_SECONDS);
-				taskLibrary.wait(isIn ? CHECK_IN_SECONDS : RETRY_SECONDS);
+				const isIn = this.setDue(this.jobId, SWEEP.period + SWEEP.slack);
+				taskLibrary.wait(isIn ? SWEEP.period : TAILS.avoid);
 			}
 		});
 	}
@@ -60,7 +53,7 @@ export class Roster {
 
 	/** The servers that have been overdue longest, and whether the fleet fills a page. None if the call fails. */
 	public look(): { readonly overdue: Array<string>; readonly isLarge: boolean } {
-		const latest = this.timeIn(-SPREAD_SECONDS * this.spills.platform.random());
+		const latest = this.timeIn(-SWEEP.spread * this.spills.platform.random());
 		const page = this.call("", (roster) => roster.GetSortedAsync(true, PAGE_SIZE).GetCurrentPage()) ?? [];
 		return {
 			overdue: page.mapFiltered(({ key, value }) => (value <= latest ? key : undefined)),
@@ -70,7 +63,7 @@ export class Roster {
 
 	/** Returns whether this server is the one to visit an overdue one. */
 	public claim(jobId: string): boolean {
-		const [now, dueAt] = [this.timeIn(0), this.timeIn(CLAIM_SECONDS)];
+		const [now, dueAt] = [this.timeIn(0), this.timeIn(SWEEP.claim)];
 		const isClaimed = this.call(jobId, (roster) => {
 			let isDue = true;
 			if (roster.UpdateAsync === undefined) roster.SetAsync(jobId, dueAt);
@@ -96,7 +89,7 @@ export class Roster {
 
 	/** Every sweep is to find a server from so many seconds on. */
 	public show(jobId: string, seconds = 0): void {
-		this.setDue(jobId, seconds - SPREAD_SECONDS);
+		this.setDue(jobId, seconds - SWEEP.spread);
 	}
 
 	/** A sweep removes what this fails to. */

@@ -3,6 +3,7 @@ import { Store } from "../backend/store";
 import { shortToken } from "../record/tail";
 import { Err, ok, Result } from "../result";
 import { TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
+import { TAILS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
@@ -15,8 +16,6 @@ const READ_SECONDS = 4;
 const OPEN_SECONDS = TRY_SECONDS;
 /** Calls that hang share Roblox's request queue with the saves. */
 const MOST_HANGING = 2;
-/** Seconds between two tries to open a spill that no generation needs yet. */
-const REOPEN_SECONDS = 30;
 
 /** A spill that no write of its holder can change any more. */
 export interface ClosedSpill {
@@ -96,7 +95,7 @@ export class OwnSpill {
 		const O = this.lastOpening + 1;
 		this.opened = opened;
 		this.lastOpening = O;
-		this.reopenAt = platform.clock() + REOPEN_SECONDS;
+		this.reopenAt = platform.clock() + TAILS.avoid;
 		platform.task.spawn(() => {
 			const isOpen = this.update(this.store.patient(OPEN_SECONDS), (stored) => {
 				// What is there may be the last answered generation.

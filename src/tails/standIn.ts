@@ -1,11 +1,7 @@
 import { Platform } from "../platform/platform";
+import { TAILS } from "../util/timing";
 import { Coverage } from "./coverage";
 import { TailSlot } from "./slots";
-
-/** Seconds after which such a save is overdue. A data store commonly answers within 0.6 s. */
-const ANSWER_SECONDS = 0.75;
-/** Seconds without such saves after an overdue one: a slow store would get two writes for each generation. */
-const DISTRUST_SECONDS = 30;
 
 /** Watches the save that a lone player gets in place of a generation. It covers nothing until it is answered. No yields. */
 export class StandIn {
@@ -26,7 +22,7 @@ export class StandIn {
 	public watch(slot: TailSlot): void {
 		const watched: StandIn["watched"] = { slot, answered: answeredOf(slot), wasLate: this.coverage.isBehind() };
 		this.watched = watched;
-		this.platform.task.delay(ANSWER_SECONDS, () => {
+		this.platform.task.delay(TAILS.standIn, () => {
 			if (this.watched !== watched) return;
 			if (slot.source.canSave()) return this.end();
 			watched.isDue = true;
@@ -49,7 +45,7 @@ export class StandIn {
 			return false;
 		}
 		this.watched = undefined;
-		this.distrustedUntil = this.platform.clock() + DISTRUST_SECONDS;
+		this.distrustedUntil = this.platform.clock() + TAILS.avoid;
 		// After a save that began with the heartbeat, the generation is still in time.
 		if (wasLate) this.coverage.report("save", `"${slot.key}" in store "${slot.driver}"`);
 		return true;

@@ -1,24 +1,18 @@
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
 import { TRY_SECONDS } from "../util/retry";
+import { SWEEP } from "../util/timing";
 import { FoundTails, profilesIn, TailKey, TAILS_NAME } from "./generation";
 import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
 import { closeSpill } from "./spill";
 
-/** A server sweeps at a random moment of its first minute, and then about this often. */
-const FIRST_SECONDS = 60;
-const PERIOD_SECONDS = 300;
 /** Servers that one sweep visits of each list, and the spills that it lists to choose them from. */
 const MOST_SERVERS = 20;
 const PAGE_SIZE = 100;
 /** The shortest prefix to list by in a large fleet, whose servers must not all visit the same ones, and the longest. */
 const LARGE_DIGITS = 2;
 const MOST_DIGITS = 6;
-/** Seconds for which a spill stays closed before its locks are taken: its server may live, cut off from both services. */
-const GRACE_SECONDS = 600;
-/** Seconds after which tails that no server could apply are given up. */
-const ABANDON_SECONDS = 30 * 24 * 3600;
 /** Tails that are left stay hidden from other sweeps for this share of their time since the grace, up to so many seconds. */
 const REVISIT = { share: 0.05, most: 3600 };
 /** A proof reads MemoryStore four times a second. Resting so many times as long leaves the quota to joins and the game. */
@@ -74,7 +68,7 @@ export class Sweep {
 		if (this.state !== "new") return;
 		this.state = "running";
 		this.roster.start();
-		this.sweepIn(FIRST_SECONDS * this.platform.random());
+		this.sweepIn(SWEEP.first * this.platform.random());
 	}
 
 	public stop(): void {
@@ -83,7 +77,7 @@ export class Sweep {
 	}
 
 	/** Visits a server that may have stopped, in so many seconds. Does not yield. */
-	public plan(jobId: string, seconds = FIRST_SECONDS * this.platform.random(), needsClaim = false): void {
+	public plan(jobId: string, seconds = SWEEP.first * this.platform.random(), needsClaim = false): void {
 		if (this.state !== "running" || this.planned.has(jobId)) return;
 		this.planned.add(jobId);
 		this.platform.task.delay(seconds, () => {
@@ -108,7 +102,7 @@ export class Sweep {
 			this.planned.delete(jobId);
 			if (!fine) platform.warn(`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`);
 			// All servers that took in its players come back, and the first one does the work.
-			else if (again !== undefined) this.plan(jobId, again + 1 + FIRST_SECONDS * platform.random());
+			else if (again !== undefined) this.plan(jobId, again + 1 + SWEEP.first * platform.random());
 			platform.task.wait(1 + this.proofSeconds * REST_FACTOR);
 			due.shift();
 		}
@@ -118,7 +112,7 @@ export class Sweep {
 		const { task: taskLibrary, random } = this.platform;
 		taskLibrary.delay(seconds, () => {
 			if (this.state !== "running") return;
-			this.sweepIn(PERIOD_SECONDS + FIRST_SECONDS * (random() - 0.5));
+			this.sweepIn(SWEEP.period + SWEEP.first * (random() - 0.5));
 			const { overdue, isLarge } = this.roster.look();
 			this.planSome(overdue, true);
 			if (isLarge) this.digits = math.max(this.digits, LARGE_DIGITS);
@@ -180,18 +174,18 @@ export class Sweep {
 			}
 			return left;
 		};
-		if (age < GRACE_SECONDS) {
+		if (age < SWEEP.grace) {
 			const wanted = spill.W?.map(([driver, key]) => ({ driver, key })) ?? [];
 			const isUrgent = finishAll(wanted, true)?.isEmpty() === false;
 			if (isUrgent) roster.show(jobId);
-			else roster.setDue(jobId, GRACE_SECONDS - age + FIRST_SECONDS);
-			return GRACE_SECONDS - age;
+			else roster.setDue(jobId, SWEEP.grace - age + SWEEP.first);
+			return SWEEP.grace - age;
 		}
 		const left = finishAll(profilesIn(tails), false);
 		if (left === undefined || !isSilent()) return undefined;
-		if (!left.isEmpty() && age < ABANDON_SECONDS) {
+		if (!left.isEmpty() && age < SWEEP.abandon) {
 			if (tails.entry !== undefined) peers.renew(jobId, tails.entry);
-			roster.show(jobId, math.min((age - GRACE_SECONDS) * REVISIT.share, REVISIT.most));
+			roster.show(jobId, math.min((age - SWEEP.grace) * REVISIT.share, REVISIT.most));
 			if (profilesIn(tails).every(({ driver }) => !this.finishers.has(driver))) this.passOver(jobId);
 			return undefined;
 		}

@@ -4,6 +4,7 @@ import { Changes } from "../util/changes";
 import { frameShare } from "../util/frameShare";
 import { Metric } from "../util/metrics";
 import { Signal } from "../util/signal";
+import { MOMENT_SECONDS, TAILS } from "../util/timing";
 import { MOST_SPILL_BYTES, roomFor, STEADY_SPILL_BYTES, WriteBudget } from "./budget";
 import { Coverage, GapCause } from "./coverage";
 import { EntryContext, OwnEntry, TailStore } from "./entry";
@@ -13,11 +14,8 @@ import { Batch, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
 import { StandIn } from "./standIn";
 
-/** Seconds for which each place may hold up a save. After so many unanswered generations in a row, neither does. */
-const HOLD_SECONDS = { entry: 1.2, spill: 5 };
+/** After so many unanswered generations in a row, no place holds up a save. */
 const MOST_FAILURES = 2;
-/** A generation that has failed is reported once no other has been stored for so many seconds since it began. */
-const LASTING_SECONDS = 6.5;
 /** Seconds between the generations that saves ask for: a generation costs more with each player. */
 const PAUSE_A_PLAYER = 0.001;
 const MOST_PAUSE_SECONDS = 0.5;
@@ -25,14 +23,10 @@ const MOST_PAUSE_SECONDS = 0.5;
 const PREPARE_SECONDS = 0.15;
 /** Seconds after which a generation that the spill did not take is made again, once. */
 const RETRY_SECONDS = 1;
-/** Seconds for which a place is avoided after it failed. */
-const AVOID_SECONDS = 30;
 /** Seconds after which a spill that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;
 /** Seconds that a closing server waits for the roster. */
 const CHECK_OUT_SECONDS = 2;
-/** A timer may wake this much early. */
-const MOMENT_SECONDS = 0.01;
 
 type Place = "entry" | "spill";
 
@@ -183,15 +177,15 @@ export class Tails {
 		const { clock } = this.platform;
 		const began = clock();
 		const wanted = needsNew ? this.round.number + 1 : 0;
-		let hold = HOLD_SECONDS.entry;
+		let hold = TAILS.hold.entry;
 		while (!(this.isSettled() && (this.confirmedRound >= wanted || this.isCurrent(slot)))) {
 			if (this.isStopped || this.failures >= MOST_FAILURES) return false;
 			// Locks must withdraw their presence in time, so nothing waits for the spill while heartbeats fail.
-			if (!this.context.isBeating()) hold = HOLD_SECONDS.entry;
+			if (!this.context.isBeating()) hold = TAILS.hold.entry;
 			// The generation under way, and then the next.
 			else if (this.made.place === "spill")
-				hold = math.max(HOLD_SECONDS.spill, this.hurried > 0 ? 0 : 2 * this.spill.putSeconds());
-			else hold = math.max(hold, math.min(HOLD_SECONDS.entry + 2.5 * this.context.lag(), HOLD_SECONDS.spill));
+				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * this.spill.putSeconds());
+			else hold = math.max(hold, math.min(TAILS.hold.entry + 2.5 * this.context.lag(), TAILS.hold.spill));
 			const left = began + hold - clock();
 			if (left <= 0) {
 				this.coverage.report(
@@ -254,7 +248,7 @@ export class Tails {
 
 	/** Yields until the entry has the mark of a profile, 5 s at most. Returns whether it has. */
 	public writeMark(slot: TailSlot): boolean {
-		const deadline = this.platform.clock() + HOLD_SECONDS.spill;
+		const deadline = this.platform.clock() + TAILS.hold.spill;
 		const wanted = this.round.number + 1;
 		this.request();
 		return this.changes.until(() => slot.isMarkStored && this.round.number >= wanted, deadline);
@@ -368,7 +362,7 @@ export class Tails {
 			if (outcome.kind !== "failed" || !this.context.isBeating() || entry.hasRival) return outcome;
 			// A passing error is no reason to leave the form that older releases read.
 			if (isSpillDown || !(entry.announcesSpill || entry.isFull())) return outcome;
-			avoidedUntil.entry = round.at + AVOID_SECONDS;
+			avoidedUntil.entry = round.at + TAILS.avoid;
 		}
 		this.made = { place: "spill", bytes: batch.bytes, players };
 		slots.keepsForm1 &&= !entry.announcesSpill;
@@ -430,7 +424,7 @@ export class Tails {
 		if (put === "stored") return { kind: "stored", place: "spill", G };
 		// The entry may be closed as well, or be a stub in form 1.
 		if (put === "closed") entry.announcesSpill = false;
-		else this.avoidedUntil.spill = platform.clock() + AVOID_SECONDS;
+		else this.avoidedUntil.spill = platform.clock() + TAILS.avoid;
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 
@@ -464,7 +458,7 @@ export class Tails {
 	/** The next generation may hang, and its failure would then warn too late. Does not yield. */
 	private reportIfLasting({ cause, detail }: Extract<Outcome, { readonly kind: "failed" }>): void {
 		const { platform, confirmedRound } = this;
-		platform.task.delay(math.max(0, this.round.at + LASTING_SECONDS - platform.clock()), () => {
+		platform.task.delay(math.max(0, this.round.at + TAILS.lasting - platform.clock()), () => {
 			const isUntold = this.confirmedRound === confirmedRound && this.failures < MOST_FAILURES;
 			if (isUntold && !this.isStopped) this.coverage.report(cause, detail);
 		});

@@ -6,6 +6,7 @@ import { Commit } from "../session/commit";
 import { BackOff } from "../util/backOff";
 import { runAll } from "../util/parallel";
 import { ONE_TRY } from "../util/retry";
+import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { BoundMessages } from "./boundMessages";
 import { Cleanup } from "./cleanup";
@@ -17,9 +18,6 @@ import { aborted, undecided } from "./txErrors";
 
 /** The room for an outcome that is written alone, beside the data from before, or once more with a kept message. */
 const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
-
-/** Seconds between two questions about an undecided transaction. Until the answer, edits may come that an abort would drop. */
-const UNDECIDED_SECONDS = 8;
 
 /** What one record gets: its data, and the game's ids of the transactions that have made them. */
 export type Share = Staged & Pick<Tx, "names">;
@@ -219,7 +217,7 @@ export class Coordinator {
 
 	/** Asks in the background, until the answer is there, or every profile is closed and no message waits for it. */
 	private retry(cause: BatonError, ask: () => BatonError | undefined): void {
-		const backOff = new BackOff({ ...this.tx.retry, backgroundSeconds: UNDECIDED_SECONDS });
+		const backOff = new BackOff({ ...this.tx.retry, backgroundSeconds: COMMIT.undecided });
 		this.platform.task.spawn(() => {
 			for (;;) {
 				this.commit.pause(backOff.seconds(), cause);

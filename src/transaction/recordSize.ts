@@ -1,23 +1,17 @@
 import { ENVELOPE_BYTES, VALUE_BYTES } from "../backend/limits";
 import { Store } from "../backend/store";
-import { WINDOW_SECONDS } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { backlogOf } from "../session/backlog";
 import { storedBytes } from "../session/keyTraffic";
 import { CommitSide } from "../session/commitSide";
+import { COMMIT, POLL_SECONDS } from "../util/timing";
 import { Staged } from "./context";
 import { firstClosed } from "./whileReserved";
 
 /** Room for the game's data in one value, and as much in a key's writes of one minute. */
 const ROOM_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
-/** How often a wait for room checks that its profiles are open, in seconds. */
-const WATCH_SECONDS = 0.25;
-/** Seconds for which a commit waits for a key's quota: a little more than a write counts against it. */
-const QUOTA_SECONDS = WINDOW_SECONDS + 6;
-/** The same for the server's requests. Then it goes ahead: Baton's own have given way, so the game uses them up. */
-const BUDGET_SECONDS = 30;
 
 /**
  * Why changed participants are too large to take part; undefined if none is. A record that `prepares` holds the data from
@@ -64,10 +58,10 @@ export function awaitRoom<T extends object>(
 		const longest = math.max(0, ...waits);
 		const over = clock() + longest;
 		const hasRequests = profiles.every(({ context }) => context.store.budget?.hasRoom() !== false);
-		if (longest === 0 && (hasRequests || over > began + BUDGET_SECONDS)) return undefined;
-		if (over > began + QUOTA_SECONDS) return fullKey(profiles[waits.indexOf(longest)]);
+		if (longest === 0 && (hasRequests || over > began + COMMIT.budget)) return undefined;
+		if (over > began + COMMIT.keyQuota) return fullKey(profiles[waits.indexOf(longest)]);
 		do {
-			taskLibrary.wait(WATCH_SECONDS);
+			taskLibrary.wait(POLL_SECONDS);
 			const closed = firstClosed(profiles);
 			if (closed !== undefined) return closed;
 		} while (clock() < over);

@@ -7,12 +7,10 @@ import { changeJournal, readRecord, removeJournal } from "../recovery/journalSto
 import { err, ok, Result } from "../result";
 import { Commit } from "../session/commit";
 import { SessionContext } from "../session/context";
+import { COMMIT } from "../util/timing";
 import { tradeError } from "./txErrors";
-import { TradeParticipant, WRITE_BOUND_SECONDS } from "./tradeParticipant";
+import { TradeParticipant } from "./tradeParticipant";
 import { DecisionRecord } from "./twoPhase";
-
-/** How long the decision is tried, in seconds, before it counts as unknown. */
-const DECISION_BOUND_SECONDS = 30;
 
 /** One trade while it runs. */
 export interface Trading<T extends object> {
@@ -36,7 +34,7 @@ function open<T extends object>(trading: Trading<T>): BatonError | undefined {
 	const { context, pointer, participants } = trading;
 	const journal = journalOf(trading);
 	const created = trading.commit.insist(() =>
-		changeJournal(context.store, pointer.Key, WRITE_BOUND_SECONDS, (value) => createJournal(value, journal)),
+		changeJournal(context.store, pointer.Key, COMMIT.write, (value) => createJournal(value, journal)),
 	);
 	if (!created.success) {
 		// Nothing points at it, whether it landed or not.
@@ -54,7 +52,7 @@ function open<T extends object>(trading: Trading<T>): BatonError | undefined {
 function commit<T extends object>(trading: Trading<T>): Result<Outcome> {
 	const { context, pointer, participants } = trading;
 	const decided = trading.commit.insist(() =>
-		changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
+		changeJournal(context.store, pointer.Key, COMMIT.decision, (value) =>
 			decideJournal(value, pointer.Token, "Committed"),
 		),
 	);
@@ -73,7 +71,7 @@ function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
 	const { context, pointer } = trading;
 	const decided = trading.commit.insist(
 		() =>
-			changeJournal(context.store, pointer.Key, DECISION_BOUND_SECONDS, (value) =>
+			changeJournal(context.store, pointer.Key, COMMIT.decision, (value) =>
 				decideJournal(value, pointer.Token, "Aborted"),
 			),
 		() => trading.commit.hasEditsOnTop(),

@@ -8,9 +8,7 @@ import { err, ok, Result } from "../result";
 import { CommitSide } from "../session/commitSide";
 import { SessionWrite } from "../session/sender";
 import { quickFor } from "../util/retry";
-
-/** How long a participant's write is tried, in seconds; the bound of every wait for a trade is a few of these. */
-export const WRITE_BOUND_SECONDS = 15;
+import { COMMIT } from "../util/timing";
 
 /** How a participant's write ended: answered as written, or answered as refused. */
 export type ParticipantAnswer = { readonly kind: "written" } | { readonly kind: "refused"; readonly error: BatonError };
@@ -62,7 +60,7 @@ export class TradeParticipant<T extends object> {
 
 	private write(write: SessionWrite, isLast = false): Result<ParticipantAnswer> {
 		const { profile } = this;
-		const answer = profile.step(write, quickFor(WRITE_BOUND_SECONDS), isLast);
+		const answer = profile.step(write, quickFor(COMMIT.write), isLast);
 		if (!answer.success) return answer;
 		const decision = answer.value;
 		if (decision.write !== undefined || decision.keep === "mine") return ok({ kind: "written" });

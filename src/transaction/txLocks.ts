@@ -3,17 +3,14 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { LocklessParticipant, WaitBound } from "./locklessParticipant";
 import { Participant, Tx } from "./participant";
-import { TX_TTL_SECONDS } from "../recovery/clearing";
-import { LOCK_TTL_SECONDS } from "../recovery/txLock";
+import { COMMIT } from "../util/timing";
 
 /** How often locks are taken anew that took so long that the first of them might expire. */
 const LOCK_ROUNDS = 5;
-/** What all waits for other transactions get in all beyond the bounds of one of them, in seconds. */
-const MARGIN_SECONDS = 30;
 
 /** How long a transaction waits for its lockless keys, in seconds. Pure. */
-export function waitSecondsOf({ lockTtlSeconds = LOCK_TTL_SECONDS }: Pick<Tx, "lockTtlSeconds">): number {
-	return lockTtlSeconds + TX_TTL_SECONDS + MARGIN_SECONDS;
+export function waitSecondsOf({ lockTtlSeconds = COMMIT.lease }: Pick<Tx, "lockTtlSeconds">): number {
+	return lockTtlSeconds + COMMIT.lockWait;
 }
 
 /**
@@ -30,7 +27,7 @@ export function takeLocks(
 	goesOn: () => boolean,
 ): BatonError | undefined {
 	const ordered = inOrder(participants);
-	const ttl = tx.lockTtlSeconds ?? LOCK_TTL_SECONDS;
+	const ttl = tx.lockTtlSeconds ?? COMMIT.lease;
 	const bound: WaitBound = { deadline: platform.clock() + waitSecondsOf(tx), goesOn };
 	for (let round = 1; round <= LOCK_ROUNDS; round++) {
 		const problem = takeInOrder(platform, tx, ordered, bound);

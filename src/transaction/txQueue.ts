@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { perPlatform } from "../util/perPlatform";
+import { POLL_SECONDS } from "../util/timing";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
 import { awaitRoom } from "./recordSize";
@@ -12,8 +13,6 @@ import { takeLocks, waitSecondsOf } from "./txLocks";
 
 /** The most transactions in one commit. Their ids take at most 5 KB of a record. */
 const MOST_SHARING = 50;
-/** How often a waiting transaction checks that its profiles are open, in seconds: a release waits for it. */
-const WATCH_SECONDS = 0.25;
 
 /**
  * The transactions of one server. Those that need the same lockless key run in the order of their calls. The first one
@@ -66,7 +65,7 @@ class TxQueue {
 	/** Ends the wait of a request when a profile of it closes, or its time is up. Yields. */
 	private watch(request: TxRequest): void {
 		const deadline = this.platform.clock() + waitSecondsOf(request.settings.timing);
-		while (request.reply.wait(WATCH_SECONDS) === undefined) {
+		while (request.reply.wait(POLL_SECONDS) === undefined) {
 			if (request.isRunning) continue;
 			const isLate = this.platform.clock() >= deadline;
 			const problem = request.closedError() ?? (isLate ? busy(request.lockless[0]) : undefined);

@@ -1,9 +1,8 @@
 import { DEFAULT_RETRY, pausesOf, Retry } from "./retry";
+import { SHUTDOWN } from "./timing";
 
 /** The pause in seconds after the quick tries, and after an error that a quick retry cannot mend. */
 const BACKGROUND_SECONDS = 30;
-/** The longest pause in seconds while the server closes: the server has 30 s in all. */
-const CLOSING_SECONDS = 4;
 
 /** Quick tries, and the pause in seconds after them where that is not the usual one. */
 export interface EndlessRetry extends Retry {
@@ -38,7 +37,7 @@ export class BackOff {
 	/** How long to pause now, in seconds. */
 	public seconds(): number {
 		const pause = this.pauses[math.max(this.failures, 1) - 1] ?? this.retry.backgroundSeconds ?? BACKGROUND_SECONDS;
-		return this.closing ? math.min(pause, CLOSING_SECONDS) : pause;
+		return this.closing ? math.min(pause, SHUTDOWN.pause) : pause;
 	}
 
 	/** From now on no pause is longer than a closing server can afford. */

@@ -1,9 +1,10 @@
+import { USUAL_SECONDS } from "./timing";
+
 /** So many answers are remembered. */
 const ANSWERS = 8;
 /** A slow service gets so many times as long as it has lately needed. */
 const MARGIN = 1.5;
-/** The time limits of handoff allow for answers of so many seconds, and stretch by no more than the second figure. */
-const USUAL_SECONDS = 0.5;
+/** The times of handoff stretch by no more seconds than this. */
 const MOST_LAG_SECONDS = 4;
 
 /** How long a service has lately taken to answer, also where nobody waited any more. Slow is not dead. No yields. */

@@ -1,10 +1,11 @@
 import { topicOf } from "../../src/handoff/wire";
-import { PRESENCE_MAP, PRESENCE_TTL_SECONDS } from "../../src/handoff/presence";
+import { PRESENCE_MAP } from "../../src/handoff/presence";
 import { TAILS_NAME } from "../../src/tails/generation";
 import { unpackStored } from "../../kit/cloud/datastore/json-copy";
 import { encodeJson } from "../../kit/cloud/json";
 import { TraceCall, TraceEvent } from "../../kit/cloud/trace";
 import { World } from "../../kit/cloud/world";
+import { HEARTBEAT } from "../../src/util/timing";
 
 /** What a key of a data store came to hold, at a virtual second. */
 export interface StoredChange {
@@ -82,7 +83,7 @@ export class Recorder {
 			calls: trace.calls,
 			events: trace.events,
 			changes: this.changes,
-			presence: { map: PRESENCE_MAP, ttlSeconds: PRESENCE_TTL_SECONDS },
+			presence: { map: PRESENCE_MAP, ttlSeconds: HEARTBEAT.lifetime },
 			tails: { map: TAILS_NAME, changes: this.tails },
 			endsAt: this.world.now(),
 		};

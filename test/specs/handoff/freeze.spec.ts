@@ -1,6 +1,6 @@
 import { LatencyProfileName } from "../../../kit/cloud/latency";
 import { simulate } from "../../../kit/cloud/simulate";
-import { BEAT_SECONDS } from "../../../src/handoff/presence";
+import { HEARTBEAT } from "../../../src/util/timing";
 import { must, same } from "../assertions";
 import { awaitBeat, PROFILES, settledPair } from "./servers";
 
@@ -16,7 +16,7 @@ function doubledGifts(profile: LatencyProfileName, frozenSeconds: number): numbe
 			const [giver, friend] = [host.join(7).profile, host.join(8).profile];
 			host.set(giver, 10);
 			host.save(giver).unwrap();
-			world.wait(awaitBeat(host.server) + BEAT_SECONDS - 0.03 - world.now());
+			world.wait(awaitBeat(host.server) + HEARTBEAT.period - 0.03 - world.now());
 			host.run(() => {
 				giver.increment("coins", -10).unwrap();
 				friend.increment("coins", 10).unwrap();
