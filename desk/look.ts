@@ -23,7 +23,6 @@ import {
 	StoredMessage,
 	StoredRecord,
 	TIMES,
-	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore, LOCK_AGE } from "./deskStore";
 import { sentIds, waitingUpdates } from "./globalUpdates";
@@ -161,7 +160,7 @@ function unfinishedOf(desk: DeskStore, { Pending, Meta }: StoredRecord): Unfinis
 	const pointer = Meta.PendingTransaction as unknown;
 	if (pointer === undefined) return undefined;
 	if (!isPointer(pointer)) return { kind: "trade", id: "", outcome: "unknown" };
-	const found = desk.store.read(pointer.Key, TRY_SECONDS);
+	const found = desk.store.read(pointer.Key, "caller");
 	const journal = found.success ? found.value?.value : undefined;
 	if (!isAnyJournal(journal) || journal.Token !== pointer.Token) {
 		return { kind: "trade", id: pointer.Token, outcome: "unknown" };

@@ -4,12 +4,12 @@ import {
 	Change,
 	DEFAULT_RETRY,
 	err,
-	pausesOf,
+	Operation,
 	Result,
 	retried,
 	Store,
 	Transform,
-	TRY_SECONDS,
+	Waiting,
 } from "../src/internal";
 
 /** In place of a game server's time limits, in seconds. Requests wait for their quota; the transport ends one that hangs. */
@@ -27,28 +27,34 @@ export class PatientStore extends Store {
 	/** Why the last update failed that did. */
 	public lastError?: BatonError;
 
-	public override update<R>(key: string, _seconds: number, transform: Transform<R>): Result<Answer<R>> {
+	public override update<R>(
+		key: string,
+		waiting: Waiting,
+		transform: Transform<R>,
+		operation?: Operation,
+	): Result<Answer<R>> {
 		let forbidden: BatonError | undefined;
-		const answer = super.update<R>(key, PATIENT_SECONDS, (value, info) => {
+		const guarded: Transform<R> = (value, info) => {
 			const change = transform(value, info);
 			forbidden = this.guard?.(key, value, change);
 			return forbidden === undefined ? change : { report: change.report };
-		});
+		};
+		const answer = super.update(key, waiting, guarded, operation);
 		if (!answer.success) this.lastError = answer.error;
 		return forbidden !== undefined ? err(forbidden) : answer;
 	}
 
-	public override within<R>(what: string, key: string, _seconds: number, call: () => Result<R>): Result<R> {
-		return super.within(what, key, PATIENT_SECONDS, call);
+	public override timeout(): number {
+		return PATIENT_SECONDS;
 	}
 
 	/** Makes a call of the store, and tries again where that may help. Yields. */
 	public retried<T>(call: () => Result<T>): Result<T> {
-		return retried(this.platform, { pauses: pausesOf(DEFAULT_RETRY) }, call);
+		return retried(this.platform, DEFAULT_RETRY, call);
 	}
 
 	/** Reads a key in that way. Yields. */
 	public readRetried(key: string): ReturnType<Store["read"]> {
-		return this.retried(() => this.read(key, TRY_SECONDS));
+		return this.retried(() => this.read(key, "caller"));
 	}
 }

@@ -8,7 +8,6 @@ import {
 	recordIn,
 	Result,
 	StoredRecord,
-	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { reopenedPlaceholder } from "./globalUpdates";
@@ -32,7 +31,7 @@ function reopenPlaceholder({ raw }: DeskStore, key: string): Result<Reopened> {
 	// A try whose answer was lost may have done it.
 	let movedMessages: number | undefined;
 	const answer = raw.retried(() =>
-		raw.update(key, TRY_SECONDS, (value, info) => {
+		raw.update(key, "caller", (value, info) => {
 			const write = reopenedPlaceholder(value);
 			if (write === undefined) return { report: undefined };
 			movedMessages = (value as StoredRecord).Meta.Inbox?.size() ?? 0;
@@ -72,7 +71,7 @@ export function reopen(desk: DeskStore, key: string, toHandler: boolean): Result
 				write: { ...entry.record, Lock: undefined, Meta: { ...entry.record.Meta, ReleasedToken: undefined } },
 			};
 		};
-		const answer = desk.store.update(key, TRY_SECONDS, asTransform(decide));
+		const answer = desk.store.update(key, "caller", asTransform(decide));
 		if (!answer.success) return answer;
 		const { obstacle } = answer.value.report;
 		return ok(obstacle !== undefined ? { obstacle } : { through: { key, state: "reopened" } });

@@ -16,7 +16,6 @@ import {
 	StoredMessage,
 	StoredRecord,
 	TIMES,
-	TRY_SECONDS,
 	updatesOf,
 	withWholeLists,
 } from "../src/internal";
@@ -105,7 +104,7 @@ export function sendToHandler(desk: DeskStore, key: string, request: SendRequest
 	const userId = desk.keys.userOf(key);
 	let hasWritten = false as boolean;
 	const attempt = () =>
-		raw.update<Result<[Sent, RawRecord]>>(key, TRY_SECONDS, (value, info) => {
+		raw.update<Result<[Sent, RawRecord]>>(key, "caller", (value, info) => {
 			const { write, knownAs, refusal } = decide(value, message);
 			if (refusal !== undefined) {
 				const text = `Baton: nothing was sent to "${key}" in store "${raw.name}": ${refusal[1]}`;

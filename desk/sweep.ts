@@ -13,10 +13,9 @@ import {
 	RESERVED_PREFIX,
 	Result,
 	shapeOf,
-	TRY_SECONDS,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { PATIENT_SECONDS, PatientStore } from "./patientStore";
+import { PatientStore } from "./patientStore";
 import { isCopy, isCopyKey } from "./undo";
 
 const DAY_SECONDS = 86_400;
@@ -47,7 +46,7 @@ function keysOf(store: PatientStore, prefix: string): Result<ReadonlyArray<strin
 		const message = `Baton: the ${backend.name} backend of store "${name}" cannot list and remove keys`;
 		return err(new BatonError("unsupported", message, { store: name }));
 	}
-	const list = () => store.within("the list of keys", prefix, PATIENT_SECONDS, () => backend.listKeys!(prefix));
+	const list = () => store.within("the list of keys", prefix, "nobody", () => backend.listKeys!(prefix));
 	return store.retried(list);
 }
 
@@ -80,7 +79,7 @@ function needsOf(
 /** Takes the data of a record that is done out of a journal that stays: its user may have been erased. Yields. */
 function dropCopy({ store, keys }: DeskStore, key: string, token: string, participant: string): Result<unknown> {
 	new Recovery(store).acknowledgeAll(key, token, []);
-	const found = store.read(key, TRY_SECONDS);
+	const found = store.read(key, "caller");
 	const journal = found.success ? found.value?.value : undefined;
 	if (!isAnyJournal(journal) || !isSettled(journal, participant)) return found;
 	return eraseCopies(store, key, [participant], keys.userOf(participant, journal.Meta.UserIds));
@@ -107,7 +106,7 @@ function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean,
 		}
 		if (isDry) return ok("removed");
 		new Recovery(store).acknowledgeAll(key, journal.Token, []);
-		const left = store.read(key, TRY_SECONDS);
+		const left = store.read(key, "caller");
 		if (!left.success) return left;
 		return ok(left.value === undefined ? "removed" : "kept");
 	});
@@ -125,9 +124,7 @@ function sweepMarker(store: PatientStore, key: string, now: number, isDry: boole
 }
 
 function remove(store: PatientStore, key: string): Result<Fate> {
-	const removed = store.retried(() =>
-		store.within("the removal", key, TRY_SECONDS, () => store.backend.remove!(key)),
-	);
+	const removed = store.retried(() => store.within("the removal", key, "caller", () => store.backend.remove!(key)));
 	return removed.success ? ok("removed") : removed;
 }
 

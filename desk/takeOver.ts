@@ -18,17 +18,19 @@ export function takeOver(
 	const since = platform.clock();
 	let askedAt = -math.huge;
 	const context = { ...patient };
+	const ask = (lock: StoredLock): void => {
+		if (lock.Tx === true || platform.clock() - askedAt < REPEAT_SECONDS) return;
+		askedAt = platform.clock();
+		platform.task.spawn(() => handoff.request(store.place, key, lock.JobId, lock.Token, true));
+	};
 	return new Clearing<object>(context, {
 		key,
 		purpose: "load",
 		memory: new KeyMemory(context),
 		token: platform.http.GenerateGUID(false),
-		meet: (lock: StoredLock) => {
-			if (lock.Tx === true || platform.clock() - askedAt < REPEAT_SECONDS) return;
-			askedAt = platform.clock();
-			platform.task.spawn(() => handoff.request(store.place, key, lock.JobId, lock.Token, true));
-		},
-		goesOn: (why, { obstacle, atOnce }) => {
+		asksHolder: true,
+		pause: (why, { obstacle, atOnce }) => {
+			if (obstacle?.keep === "held" && !atOnce) ask(obstacle.lock);
 			const seconds = platform.clock() - since;
 			if (obstacle === undefined && (why.retryable === false || seconds > PATIENCE_SECONDS)) return why;
 			if (seconds > 2 * PATIENCE_SECONDS) return why;

@@ -1,4 +1,4 @@
-import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot, TRY_SECONDS } from "../src/internal";
+import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { EscrowEffects } from "./escrowEffects";
 
@@ -79,7 +79,7 @@ export function keepCopy(
 	const userId = desk.keys.userOf(key, tags);
 	const write: UndoCopy = { Kind: KIND, Key: key, Id: id, Record: replaced, Result: result };
 	const change = { write, userIds: userId !== undefined ? [userId] : tags, metadata: {}, report: undefined };
-	return desk.store.update(copyKey(key, id), TRY_SECONDS, () => change);
+	return desk.store.update(copyKey(key, id), "caller", () => change);
 }
 
 /** What takes back restore `wanted`, or else the last one. Yields. Errors: `not_found`, `roblox`. */

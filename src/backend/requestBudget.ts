@@ -50,11 +50,11 @@ export class RequestBudget {
 		return (this.claims > 0 || !this.isCounted) && !this.hasRoom(LEAD);
 	}
 
-	/** Yields while commits need what is left, and `goesOn` agrees. Returns false if they still do. */
-	public giveWay(goesOn?: () => boolean): boolean {
+	/** Yields while commits need what is left, unless it `isCancelled`. Returns false if they still do. */
+	public giveWay(isCancelled?: () => boolean): boolean {
 		const deadline = this.platform.clock() + SHUTDOWN.commits;
 		while (this.isShort()) {
-			if (this.platform.clock() >= deadline || goesOn?.() === false) return false;
+			if (this.platform.clock() >= deadline || isCancelled?.() === true) return false;
 			this.platform.task.wait(POLL_SECONDS);
 		}
 		return true;

@@ -1,27 +1,22 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
+import { Operation, retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
 import { Pace } from "../util/pace";
 import { perPlatform } from "../util/perPlatform";
-import { quickFor, retried, TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
+import { quickFor } from "../util/retry";
 import { answerWithin } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
 import { Answer, Backend, BackendTraits, ReadRecord, Transform } from "./backend";
 import { CLOCK_KEY, clockKeyOf, DEFAULT_SCOPE } from "./limits";
 import { ReadShare } from "./readShare";
 import { RequestBudget, requestBudgetOf } from "./requestBudget";
+import { timeoutOf, Tries, Waiting } from "./timeouts";
 import { traitsOf } from "./traits";
 
-/** How long the write may go unanswered that tells the store's time, in seconds. */
-const CLOCK_SECONDS = 5;
-/**
- * How long an update may go without an answer, in seconds, before another one of the same key overtakes it: ten times
- * what Roblox commonly takes, and little enough for a player who waits on another server for 15 s.
- */
-export const OVERTAKE_SECONDS = 5;
-/** How long a removal that failed is tried again in the background, in seconds. */
-const REMOVAL_SECONDS = 300;
+/** A removal that has failed is tried again in the background. */
+const REMOVALS = quickFor(300);
 
 /** All of a server's data stores are one service. */
 const dataStorePaceOf = perPlatform(() => new Pace());
@@ -45,8 +40,8 @@ export class Store {
 	/** The update of each key that is at the store. */
 	private readonly sending = new Map<string, { readonly at: number; ended?: Waiter<true> }>();
 
-	/** Of the answered updates. */
-	private readonly pace = new Pace();
+	/** Of the answered updates of its service. */
+	private readonly pace: Pace;
 	/** Resolved when the write is answered that tells the time. */
 	private learning?: Waiter<true>;
 
@@ -59,28 +54,31 @@ export class Store {
 	) {
 		this.place = placeOf(name, scope);
 		this.traits = traitsOf(backend);
+		this.pace = this.traits.isDataStore ? dataStorePaceOf(platform) : new Pace();
 		if (!this.traits.isDataStore) return;
 		this.budget = requestBudgetOf(platform);
 		this.reads = new ReadShare(platform);
 	}
 
 	/**
-	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Counts as failed without an answer
-	 * within `seconds` (more while the store is slow), or before somebody resolves `ended`.
+	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Counts as failed after the timeout for
+	 * who is `waiting`, or once somebody resolves `ended`. It may still land then, since a slow store needs late writes. But
+	 * its transform no longer runs once its `operation` is over.
 	 *
-	 * This server sends one update of a key at a time, whichever part of the code asks for it. The next one waits for
-	 * the answer, but only until the update is {@link OVERTAKE_SECONDS} old.
+	 * This server sends one update of a key at a time, whichever part of the code asks for it. The next one waits for the
+	 * answer, but only as long as for a save.
 	 */
 	public update<R>(
 		key: string,
-		seconds: number,
+		waiting: Waiting,
 		transform: Transform<R>,
+		operation?: Operation,
 		ended?: Waiter<Result<Answer<R>> | undefined>,
 	): Result<Answer<R>> {
 		const { sending, platform } = this;
 		const began = platform.clock();
 		for (let other = sending.get(key); other !== undefined; other = sending.get(key)) {
-			const left = other.at + OVERTAKE_SECONDS - platform.clock();
+			const left = other.at + timeoutOf("save") - platform.clock();
 			if (left <= 0) break;
 			other.ended ??= new Waiter<true>(platform);
 			other.ended.wait(left);
@@ -88,30 +86,33 @@ export class Store {
 		if (ended?.resolved === true) return this.unanswered("the update", key, began);
 		const mine: { readonly at: number; ended?: Waiter<true> } = { at: platform.clock() };
 		sending.set(key, mine);
+		// Nobody hears what a late run reports.
+		const armed: Transform<R> = (value, info) =>
+			operation?.isOver === true ? { report: undefined as R } : transform(value, info);
 		const call = (): Result<Answer<R>> => {
-			const answer = this.caught("the update", key, () => this.backend.update(key, transform));
-			// Before anything else can yield: the store's time is this one plus the server's own time since.
-			if (answer.success) this.clock.observe(answer.value.updatedTime);
-			if (answer.success) this.noteAnswer(platform.clock() - mine.at);
+			const answer = this.caught("the update", key, () => this.backend.update(key, armed));
+			if (answer.success) this.noteAnswer(answer.value, mine.at);
 			if (sending.get(key) === mine) sending.delete(key);
 			this.onWrite?.(key, answer.success);
 			mine.ended?.resolve(true);
 			return answer;
 		};
-		const heard = answerWithin(this.platform, this.stretched(seconds), call, ended);
-		if (heard === undefined) this.onWrite?.(key, false);
-		return heard ?? this.unanswered("the update", key, began);
+		const heard = answerWithin(platform, this.timeout(waiting, operation), call, ended);
+		if (heard !== undefined) return heard;
+		if (operation !== undefined) operation.timeouts += 1;
+		this.onWrite?.(key, false);
+		return this.unanswered("the update", key, began);
 	}
 
 	/** The record as it is stored now, past every cache. Yields as long as {@link update}; does not throw. */
-	public read(key: string, seconds: number): Result<ReadRecord | undefined> {
-		return this.within("the read", key, this.stretched(seconds), () => this.backend.read(key, true));
+	public read(key: string, waiting: Waiting): Result<ReadRecord | undefined> {
+		return this.within("the read", key, waiting, () => this.backend.read(key, true));
 	}
 
 	/** As {@link read}, for the reads that players can ask for at will: see {@link sparing}. */
-	public readSparing(key: string, seconds: number): Result<ReadRecord | undefined> {
-		return this.sparing(key, seconds, (onValue) => {
-			const found = this.read(key, seconds);
+	public readSparing(key: string, waiting: Waiting): Result<ReadRecord | undefined> {
+		return this.sparing(key, waiting, (onValue) => {
+			const found = this.read(key, waiting);
 			if (found.success) onValue(found.value?.value);
 			return found;
 		});
@@ -119,11 +120,11 @@ export class Store {
 
 	/**
 	 * Makes a call so that commits keep their part of the key's reads, and of the server's requests unless it `isStep` of one.
-	 * `call` reports the value that it finds. Yields; counts as throttled if it would have to wait over `seconds`.
+	 * `call` reports the value that it finds. Yields; counts as throttled if it would have to wait beyond its timeout.
 	 */
 	public sparing<R>(
 		key: string,
-		seconds: number,
+		waiting: Waiting,
 		call: (onValue: (value: unknown) => void) => Result<R>,
 		isStep = false,
 	): Result<R> {
@@ -131,7 +132,7 @@ export class Store {
 		if (reads === undefined) return call(() => {});
 		return (
 			inOwnThread(this.platform, () =>
-				reads.run(key, isStep ? 0 : seconds, (onValue) =>
+				reads.run(key, isStep ? 0 : timeoutOf(waiting), (onValue) =>
 					isStep || budget!.giveWay() ? call(onValue) : undefined,
 				),
 			) ?? this.throttled(key)
@@ -149,21 +150,21 @@ export class Store {
 
 	/**
 	 * Removes a record that nobody can need, where the backend can. Makes one try; where that fails, more follow in the
-	 * background. A removal that lands late or twice finds nothing. Yields for `seconds` at most.
+	 * background. A removal that lands late or twice finds nothing. Yields for the first.
 	 */
-	public remove(key: string, seconds: number): void {
+	public remove(key: string, waiting: Waiting): void {
 		const { platform, backend } = this;
 		if (backend.remove === undefined) return;
-		const attempt = (): Result<undefined> => this.within("the removal", key, seconds, () => backend.remove!(key));
+		const attempt = (): Result<undefined> => this.within("the removal", key, waiting, () => backend.remove!(key));
 		const removed = attempt();
 		if (removed.success || removed.error.retryable === false) return;
-		platform.task.spawn(() => retried(platform, quickFor(REMOVAL_SECONDS), attempt));
+		platform.task.spawn(() => retried(platform, REMOVALS, attempt));
 	}
 
-	/** Any other call of the backend; `what` names it in errors, as in `the read`. Yields for `seconds` at most. */
-	public within<R>(what: string, key: string, seconds: number, call: () => Result<R>): Result<R> {
+	/** Any other call of the backend; `what` names it in errors, as in `the read`. Yields until its timeout at most. */
+	public within<R>(what: string, key: string, waiting: Waiting, call: () => Result<R>): Result<R> {
 		const began = this.platform.clock();
-		const answer = answerWithin(this.platform, seconds, () => this.caught(what, key, call));
+		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
 		return answer ?? this.unanswered(what, key, began);
 	}
 
@@ -186,33 +187,24 @@ export class Store {
 		this.learning = learning;
 		const write = { write: { Kind: CLOCK_KEY }, userIds: [], metadata: {}, report: undefined };
 		inOwnThread(this.platform, () => {
-			this.update(clockKeyOf(this.platform.jobId), this.patient(CLOCK_SECONDS), () => write);
+			this.update(clockKeyOf(this.platform.jobId), "player", () => write);
 			this.learning = undefined;
 			learning.resolve(true);
 		});
 		return this.now() !== undefined;
 	}
 
-	/** An update was answered after so many seconds. Does not yield. */
-	public noteAnswer(seconds: number): void {
-		this.pace.note(seconds);
-		if (this.traits.isDataStore) dataStorePaceOf(this.platform).note(seconds);
+	/** An update is answered that was sent at `sentAt` on the platform's clock. Call it before anything else can yield. */
+	public noteAnswer({ updatedTime }: Answer<unknown>, sentAt: number): void {
+		this.clock.observe(updatedTime);
+		this.pace.note(this.platform.clock() - sentAt);
 	}
 
-	/** A time limit of so many seconds, or more while the store steadily needs more. Does not yield. */
-	public patient(seconds: number): number {
-		const shared = this.traits.isDataStore ? dataStorePaceOf(this.platform).steadyLimit() : 0;
-		return math.max(seconds, math.min(math.max(shared, this.pace.steadyLimit()), WRITE_SECONDS));
-	}
-
-	/** A time limit in seconds that its last answered update would have met. Does not yield. */
-	public lastLimit(): number {
-		return math.min(this.pace.lastLimit(), WRITE_SECONDS);
-	}
-
-	/** The time limit of a try. Short ones are kept, for callers with a deadline. */
-	private stretched(seconds: number): number {
-		return seconds < TRY_SECONDS ? seconds : this.patient(seconds);
+	/** Seconds after which a request counts as unanswered now: more while the store is steadily slow. Does not yield. */
+	public timeout(waiting: Waiting, tries?: Tries): number {
+		const { pace } = this;
+		// After a timeout, one slow answer is enough to tell that the store is slow.
+		return timeoutOf(waiting, (tries?.timeouts ?? 0) > 0 ? pace.lastLimit() : pace.steadyLimit(), tries);
 	}
 
 	/** Makes a call of the backend. A game's own may throw, although it must not. */

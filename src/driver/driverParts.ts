@@ -8,11 +8,13 @@ import { requestsIn } from "../record/openRequests";
 import { undefinedEscrow } from "../record/recordErrors";
 import { OpenTrades } from "../recovery/openTrades";
 import { err, Result } from "../result";
-import { Acquirer, LockContext } from "../session/acquirer";
+import { Acquirer } from "../session/acquirer";
 import { Autosave } from "../session/autosave";
 import { SessionContext } from "../session/context";
 import { KeySlots } from "../session/keySlots";
+import { LockContext } from "../session/lockWait";
 import { Session } from "../session/session";
+import { ForeignWait } from "../sharing/foreignWait";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
@@ -97,6 +99,7 @@ export class DriverParts<T extends object> {
 			});
 		}
 		const store = this.sharing?.store ?? raw;
+		const foreign = this.sharing?.foreign;
 		const gate = new DataGate<T>(settings, platform);
 		this.keys = new Keys(platform, settings, platform.players);
 		this.onSaved = new Signal(platform.task);
@@ -111,7 +114,8 @@ export class DriverParts<T extends object> {
 			skewSeconds: settings.lockSkewSeconds,
 			takesAnyLock,
 			hasOldPeers: settings.tails === false,
-			foreign: this.sharing?.foreign,
+			foreign,
+			waiterOf: foreign && ((key) => new ForeignWait(foreign, key)),
 			trades: new OpenTrades(platform),
 			metric: metricOf(platform, store.place, settings.onMetric),
 			isClosing: false,
@@ -199,7 +203,7 @@ export class DriverParts<T extends object> {
 		this.follower?.close();
 		this.lockless.startClosing();
 		for (const slot of this.slots.all()) {
-			slot.unpark();
+			slot.load?.wake();
 			const { session } = slot;
 			if (session === undefined) continue;
 			platform.task.spawn(() => session.profile.release());

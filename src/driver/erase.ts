@@ -3,8 +3,8 @@ import { formatOf } from "../legacy/importLegacy";
 import { UserLike } from "../platform/user";
 import { erase, EraseContext } from "../repair/erase";
 import { ok, Result } from "../result";
+import { retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
-import { pausesOf, retried } from "../util/retry";
 import { DriverParts } from "./driverParts";
 
 /** What to fill in on the Creator Hub, so that Roblox erases a user's data by itself. */
@@ -37,7 +37,7 @@ export function eraseUser<T extends object>(
 			if (Lock?.Presence === undefined) return ok(undefined);
 			const eraseTail = (): Result<undefined> =>
 				context.observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
-			return retried(platform, { pauses: pausesOf(retry) }, eraseTail);
+			return retried(platform, retry, eraseTail);
 		},
 		onRemoved: (key, record) => {
 			const userId = keys.userOf(key, typeIs(who, "number") ? [who] : undefined);

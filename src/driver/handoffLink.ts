@@ -83,7 +83,7 @@ export class HandoffLink<T extends object> {
 			metric: context.metric,
 			onRequest: (...request) => this.requests?.receive(...request),
 			onReply: (key) => {
-				slots.get(key)?.unpark();
+				slots.get(key)?.load?.wake();
 				this.parts.messages.messenger.saved(key);
 			},
 			onMessages: (key, token, requester) => this.parts.messages.receive(key, token, requester),

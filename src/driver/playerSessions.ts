@@ -244,7 +244,7 @@ export class PlayerSessions<T extends object> {
 		if (this.stays.get(player) !== stay) return;
 		this.forget(stay);
 		stay.loaded.resolve(err(this.leftError(player)));
-		if (session === undefined) this.parts.slots.get(stay.key)?.unpark();
+		if (session === undefined) this.parts.slots.get(stay.key)?.load?.wake();
 		// After a rejoin the profile is the new instance's.
 		if (session !== undefined && session.profile.player === player) session.profile.release();
 	}
@@ -253,7 +253,7 @@ export class PlayerSessions<T extends object> {
 	private supersede(stay: Stay<T>): void {
 		stay.present = false;
 		stay.loaded.resolve(err(this.leftError(stay.player)));
-		if (stay.session === undefined) this.parts.slots.get(stay.key)?.unpark();
+		if (stay.session === undefined) this.parts.slots.get(stay.key)?.load?.wake();
 	}
 
 	private finish(stay: Stay<T>, reason: SessionEndReason, message = SESSION_END_MESSAGES[reason]): void {

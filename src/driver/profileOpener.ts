@@ -1,16 +1,19 @@
+import { timeoutOf } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { LocklessProfiles } from "../lockless/locklessProfiles";
 import { withCommittedMessages } from "../recovery/boundMessages";
 import { ClearingContext } from "../recovery/context";
 import { requestsIn } from "../record/openRequests";
 import { err, ok, Result } from "../result";
-import { Acquirer, LockRequest, LAST_TRY_SECONDS } from "../session/acquirer";
+import { Acquirer } from "../session/acquirer";
 import { Autosave } from "../session/autosave";
 import { SessionContext } from "../session/context";
 import { KeySlots, Slot } from "../session/keySlots";
+import { LockRequest } from "../session/lockWait";
 import { Loaded, Session, SessionOwner } from "../session/session";
 import { SessionCore } from "../session/sessionCore";
 import { frameShare } from "../util/frameShare";
+import { Operation } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
 import { HEARTBEAT } from "../util/timing";
 import { HandoffLink } from "./handoffLink";
@@ -137,7 +140,7 @@ export class ProfileOpener<T extends object> {
 			);
 			slots.free(request.key, slot);
 			link.requests?.settled(request.key);
-			return result;
+			return result.success ? result : err(this.unwanted(request) ?? result.error);
 		});
 	}
 
@@ -182,7 +185,8 @@ export class ProfileOpener<T extends object> {
 			const { session } = slot;
 			if (session !== undefined && session.isRetained() && session !== retaken) {
 				retaken = session;
-				if (session.adopt(math.max(deadline - clock(), LAST_TRY_SECONDS))) return this.back(session, request);
+				if (session.adopt(math.max(deadline - clock(), timeoutOf("player"))))
+					return this.back(session, request);
 				continue;
 			}
 			if (session !== undefined && session !== hurried && session.state.kind === "leaving") {
@@ -218,17 +222,10 @@ export class ProfileOpener<T extends object> {
 
 	private requestOf(slot: Slot<T>, request: OpenRequest, deadline: number): LockRequest {
 		const { key, userIds, waitsForLock, abandons } = request;
-		return {
-			key,
-			userIds,
-			waitsForLock,
-			isForNobody: request.player === undefined,
-			deadline,
-			unwanted: () => this.unwanted(request),
-			abandons,
-			park: (seconds) => slot.park(seconds),
-			wake: () => slot.unpark(),
-		};
+		const isCancelled = (): boolean => this.unwanted(request) !== undefined;
+		const operation = new Operation(this.parts.context.store.platform, { deadline, isCancelled });
+		slot.load = operation;
+		return { key, userIds, waitsForLock, isForNobody: request.player === undefined, abandons, operation };
 	}
 
 	private start(first: Slot<T>, loaded: Loaded<T>): Session<T> {

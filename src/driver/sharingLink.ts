@@ -60,7 +60,7 @@ export class SharingLink<T extends object> {
 		});
 		this.store = new Store(name, platform, backend, clock, scope);
 		const requestEnd = (record: SharedRecord): void => this.nudge(record, true);
-		this.foreign = { store: this.store, times, tag: [placeId, parts.jobId], fallsBack: parts.isDropIn, requestEnd };
+		this.foreign = { store: this.store, times, tag: [placeId, parts.jobId], requestEnd };
 	}
 
 	/** Tells the holder of a stored record of new `GlobalUpdates`, or asks it to end its session. Does not yield. */

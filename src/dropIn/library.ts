@@ -27,7 +27,7 @@ export class Library {
 	public access: DataStoreState = "NotReady";
 	public isCritical = false;
 	public isClosing = false;
-	private readonly changes: Changes;
+	public readonly changes: Changes;
 	private readonly told = new Set<string>();
 	private reports = 0;
 	private writes = 0;

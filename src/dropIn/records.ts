@@ -1,14 +1,20 @@
 import {
+	BatonError,
+	doubling,
+	err,
 	GlobalUpdates,
 	hasCommit,
 	inOwnThread,
 	isClosed,
+	ok,
 	RawRecord,
 	recordOf,
 	Result,
+	retried,
 	Rewritten,
 	signed,
 	updatesOf,
+	Waiting,
 	withId,
 	withoutSession,
 } from "../frontEnd/entry";
@@ -16,7 +22,8 @@ import { copyOf } from "./copy";
 import { Stored } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
 
-const LONGEST_PAUSE_SECONDS = 20;
+/** As the originals pause. */
+const RETRY = doubling(1, 20);
 /** A session that an overwrite finds within so many seconds of its call counts as one from before, unless its view is as new. */
 const PROMPT_SECONDS = 0.75;
 /** Enough to tell the last posts to one key apart. */
@@ -57,7 +64,7 @@ export class Records {
 		const id = library.platform.http.GenerateGUID(false).sub(1, ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;
 		return this.retrying(key, () => {
-			const answer = this.write(key, undefined, (record) =>
+			const answer = this.write(key, "nobody", (record) =>
 				hasLanded(record) || (isClosed(record) && record.MetaData === undefined)
 					? undefined
 					: { ...record, GlobalUpdates: change(updatesOf(record)), CKPosted: withId(record.CKPosted, id) },
@@ -83,8 +90,7 @@ export class Records {
 		const { platform } = library;
 		// Fenced by the count, so that a write that lands late cannot end a later session.
 		const attempt = (known: number | undefined): Result<Rewritten> =>
-			// No time limit: an unanswered overwrite can be neither repeated nor called failed.
-			this.write(key, math.huge, (record) =>
+			this.write(key, "forever", (record) =>
 				needsLoad(record) || (record.MetaData?.SessionLoadCount ?? 0) !== (known ?? 0)
 					? undefined
 					: withoutSession(change(record)),
@@ -154,20 +160,20 @@ export class Records {
 		return viewed.value !== undefined ? { ...copyOf(viewed.value), info } : stored;
 	}
 
-	/** One try, within `seconds` or the usual limit. */
+	/** Makes one try. */
 	private write(
 		key: string,
-		seconds: number | undefined,
+		waiting: Waiting,
 		change: (record: RawRecord) => RawRecord | undefined,
 	): Result<Rewritten> {
 		const { library, core } = this.driver;
-		const answer = library.track(() => core.rewrite(key, change, seconds));
+		const answer = library.track(() => core.rewrite(key, change, waiting));
 		if (!answer.success && answer.error.retryable === false) library.platform.warn(signed(answer.error.message));
 		return answer;
 	}
 
 	private awaitOwnRelease(key: string): void {
-		while (this.driver.sessions.get(key)?.awaitRelease(LONGEST_PAUSE_SECONDS) === false);
+		while (this.driver.sessions.get(key)?.awaitRelease(RETRY.longest!) === false);
 	}
 
 	private tellHolder(key: string, record: RawRecord): void {
@@ -179,14 +185,13 @@ export class Records {
 	/** Tries once, and again until the server closes. */
 	private retrying<R>(key: string, attempt: () => R | "again"): R | undefined {
 		const { library } = this.driver;
-		return inOwnThread(library.platform, () => {
-			for (let pause = 1; pause === 1 || !library.isClosing; pause = math.min(2 * pause, LONGEST_PAUSE_SECONDS)) {
-				this.awaitOwnRelease(key);
-				const result = attempt();
-				if (result !== "again") return result;
-				library.pause(pause);
-			}
-			return undefined;
-		});
+		const tryOnce = (): Result<R> => {
+			this.awaitOwnRelease(key);
+			const result = attempt();
+			return result !== "again" ? ok(result) : err(new BatonError("roblox", "Baton: the store has not answered"));
+		};
+		const terms = { isCancelled: () => library.isClosing, changes: library.changes };
+		const answer = inOwnThread(library.platform, () => retried(library.platform, RETRY, tryOnce, terms));
+		return answer.success ? answer.value : undefined;
 	}
 }

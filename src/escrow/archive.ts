@@ -1,7 +1,6 @@
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
 import { runAll } from "../util/parallel";
-import { TRY_SECONDS } from "../util/retry";
 
 export const ARCHIVE_STORE = "CKAnswers";
 /** How many answers are written side by side. */
@@ -32,7 +31,7 @@ export class Archive {
 
 	/** A request's answer, past any cache; undefined if it has none. Yields. Errors: `roblox`. */
 	public find(id: string): Result<defined | undefined> {
-		const found = this.store.read(id, TRY_SECONDS);
+		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
 		const value = found.value?.value;
 		return ok(typeIs(value, "table") ? (value as Archived).Answer : undefined);
@@ -42,6 +41,6 @@ export class Archive {
 		const { store } = this;
 		// The next sweep takes what is left.
 		if (store.budget?.hasPlenty() === false) return false;
-		return store.update(id, TRY_SECONDS, () => ({ write, userIds: [], metadata: {}, report: undefined })).success;
+		return store.update(id, "caller", () => ({ write, userIds: [], metadata: {}, report: undefined })).success;
 	}
 }

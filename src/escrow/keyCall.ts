@@ -7,7 +7,7 @@ import { StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
 import { ok, Result } from "../result";
-import { TRY_SECONDS } from "../util/retry";
+import { Operation } from "../util/operation";
 import { loadedKey } from "./escrowErrors";
 import { Ask, Turn, turn, TurnRequest, turnWithoutRecord } from "./turn";
 
@@ -63,7 +63,7 @@ export class KeyCall<A extends TrackedAsk> {
 			purpose: "flush",
 			memory: this.memory,
 			token: "",
-			goesOn: (why, { obstacle, atOnce }) => {
+			pause: (why, { obstacle, atOnce }) => {
 				if (atOnce) return undefined;
 				const lock = obstacle !== undefined && "lock" in obstacle ? obstacle.lock : undefined;
 				setback =
@@ -85,18 +85,18 @@ export class KeyCall<A extends TrackedAsk> {
 		const batch = nextBatch();
 		const knowledge = isLoadedHere() ? { ...known, takeOrphan: undefined } : known;
 		const now = store.now() ?? store.platform.time();
-		let [runs, isOver] = [0, false];
+		let runs = 0;
 		const transform = asTransform((value, heldTime, keyInfo): Run<A> => {
-			// Its requests may be settled and forgotten by now, and would be granted again.
-			if (isOver) return {};
 			const run = this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now);
 			if (run.write !== undefined && ++runs > batch.mostRuns) return { done: run.done, isCancelled: true };
 			for (const ask of run.done?.granted ?? [])
 				ask.grantedOn = math.max(ask.grantedOn ?? 0, run.done!.found.Seq);
 			return run;
 		});
-		const answer = store.update(key, TRY_SECONDS, transform);
-		isOver = true;
+		// In a late run its requests may be settled and forgotten, and would be granted again.
+		const answer = new Operation(store.platform).run((operation) =>
+			store.update(key, "caller", transform, operation),
+		);
 		if (!answer.success) return answer;
 		const { write, done, entry, isCancelled = false } = answer.value.report;
 		if (write !== undefined && entry!.keep === undefined) {

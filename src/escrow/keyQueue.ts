@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { ClearingContext } from "../recovery/context";
 import { Changes } from "../util/changes";
+import { BackOff, doubling, pauseAfter } from "../util/retry";
 import { Waiter } from "../util/waiter";
 import { Archive } from "./archive";
 import { crowdedOut } from "./escrowErrors";
@@ -129,11 +130,12 @@ export class KeyQueue {
 		const { context, archive } = this.parts;
 		const closed: FinalVerdict = { kind: "closed", cause: asked.cause };
 		if (asked.deadline !== undefined && asked.grantedOn === undefined) return closed;
-		for (let pause = PAUSE.first; asked.isWanted(); pause = math.min(2 * pause, PAUSE.slow)) {
+		const backOff = new BackOff(doubling(PAUSE.first, PAUSE.slow));
+		while (asked.isWanted()) {
 			const found = archive.find(asked.id);
 			if (found.success) return found.value !== undefined ? { kind: "granted", answer: found.value } : closed;
 			asked.onSetback?.(found.error);
-			context.store.platform.task.wait(pause);
+			context.store.platform.task.wait(backOff.next());
 		}
 		return undefined;
 	}
@@ -193,7 +195,7 @@ export class KeyQueue {
 			this.archived.clear();
 		}
 		const isUrgent = this.asks.some(({ since }) => clock() - since < PAUSE.slow);
-		const longest = math.min(PAUSE.first * 2 ** (this.losses - 1), isUrgent ? PAUSE.last : PAUSE.slow);
+		const longest = pauseAfter(doubling(PAUSE.first, isUrgent ? PAUSE.last : PAUSE.slow), this.losses);
 		this.retryAt = clock() + longest * random();
 	}
 

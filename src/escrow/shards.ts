@@ -4,7 +4,6 @@ import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { err, ok, Result } from "../result";
 import { runAll } from "../util/parallel";
-import { TRY_SECONDS } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
@@ -113,7 +112,7 @@ export class Shards {
 			const write = { ...record, Data: { ...data, Shards: this.size.shards } };
 			return { write, value: write };
 		});
-		const answer = store.update(shardKey(this.name, 1), TRY_SECONDS, transform);
+		const answer = store.update(shardKey(this.name, 1), "caller", transform);
 		const seen = answer.success ? this.see(1, answer.value.report.value) : answer;
 		if (!seen.success) return seen;
 		return this.mismatch !== undefined ? err(this.mismatch) : seen;
@@ -123,7 +122,7 @@ export class Shards {
 		const { store } = this.keys.context;
 		let result: Result<undefined> = ok(undefined);
 		const read = (shard: number): void => {
-			const found = store.readSparing(shardKey(this.name, shard), TRY_SECONDS);
+			const found = store.readSparing(shardKey(this.name, shard), "caller");
 			const seen = found.success ? this.see(shard, found.value?.value) : found;
 			if (!seen.success) result = seen;
 		};

@@ -1,7 +1,8 @@
 import { StoredRequest } from "../record/openRequests";
 import { ok, Result } from "../result";
+import { retried } from "../util/operation";
 import { runAll } from "../util/parallel";
-import { quickFor, retried } from "../util/retry";
+import { quickFor } from "../util/retry";
 import { FinalVerdict } from "./keyQueue";
 import { Asker, Found, Kind, Steps } from "./kind";
 import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";

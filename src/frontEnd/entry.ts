@@ -4,6 +4,7 @@ export { UpdateAnswer } from "../backend/dataStore";
 export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../backend/limits";
 export { robloxErrorKind } from "../backend/robloxErrors";
 export { jsonBytes, LARGE_BYTES } from "../backend/throughput";
+export { Waiting } from "../backend/timeouts";
 export { MAX_DEPTH } from "../data/check/sizeInfo";
 export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
 export { draftOf, Sources, tryFold } from "../data/fold";
@@ -15,7 +16,7 @@ export { gameDataIn, OpenRequests, requestsIn, withRequests } from "../record/op
 export { Carried } from "../record/payload";
 export { withId } from "../record/transactionIds";
 export { MARKER_STORE } from "../recovery/markerStore";
-export { Result } from "../result";
+export { err, ok, Result } from "../result";
 export { LateChanges } from "../session/lastLook";
 export { GlobalUpdate, GlobalUpdates, SessionTag, TIMES } from "../sharing/format";
 export {
@@ -35,8 +36,10 @@ export {
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
 export { noYield, valueOf } from "../util/noYield";
+export { retried } from "../util/operation";
 export { inOwnThread } from "../util/ownThread";
 export { perPlatform } from "../util/perPlatform";
+export { doubling } from "../util/retry";
 export { sameData } from "../util/sameData";
 export { Signal, SignalConnection } from "../util/signal";
 export { DAY_SECONDS, HEARTBEAT, WINDOW_SECONDS } from "../util/timing";

@@ -1,6 +1,7 @@
 import { Change } from "../backend/backend";
 import { dataStoreBackend, DataStoreHooks } from "../backend/dataStore";
 import { VALUE_BYTES } from "../backend/limits";
+import { Waiting } from "../backend/timeouts";
 import { DriverParts } from "../driver/driverParts";
 import { readOptions } from "../driver/options";
 import { serverState } from "../driver/serverState";
@@ -14,10 +15,10 @@ import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { RawRecord, recordOf, withFields, withWholeLists } from "../sharing/rawRecord";
-import { EndlessRetry } from "../util/backOff";
-import { DEFAULT_RETRY, ONE_TRY, WRITE_SECONDS } from "../util/retry";
+import { DEFAULT_RETRY, ONE_TRY, Retry } from "../util/retry";
 import { Subscribable } from "../util/signal";
 import { DAY_SECONDS } from "../util/timing";
+import { DropInWait } from "./dropInWait";
 import { collectsOf } from "./frontServer";
 import { FrontSession } from "./frontSession";
 
@@ -60,7 +61,7 @@ export interface Viewed {
 const MOST_DATA_BYTES = VALUE_BYTES - 1024;
 
 /** The originals pause for 20 s at most, and a receipt must not wait longer for the end of an outage. */
-const RETRY: EndlessRetry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
+const RETRY: Retry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
 
 /** An overwrite may bring open requests back, or end them. */
 function fenced(record: RawRecord): RawRecord {
@@ -123,9 +124,13 @@ export class FrontStore {
 			},
 		);
 		this.sharing = this.parts.sharing!;
+		const { context } = this.parts;
+		context.waiterOf = (key) => new DropInWait(context, this.sharing.foreign, key);
+		// The originals wait for any answer, so tries that are given up would make a load slower than theirs.
+		context.loadsWait = "nobody";
 		this.times = this.sharing.times;
 		this.onNudge = this.sharing.onNudge;
-		const { place } = this.parts.context.store;
+		const { place } = context.store;
 		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline))) {
 			error(
 				`Baton: this server uses the store "${place}" through another API already; use one for each store`,
@@ -203,9 +208,9 @@ export class FrontStore {
 	public rewrite(
 		key: string,
 		change: (record: RawRecord) => RawRecord | undefined,
-		seconds = WRITE_SECONDS,
+		waiting: Waiting = "nobody",
 	): Result<Rewritten> {
-		const answer = this.sharing.raw.update(key, seconds, (value, info): Change<Rewritten> => {
+		const answer = this.sharing.raw.update(key, waiting, (value, info): Change<Rewritten> => {
 			const before = recordOf(value);
 			const after = change(before);
 			if (after === undefined) return { report: { before, writtenAt: info?.updatedTime } };

@@ -1,36 +1,36 @@
+import { requestBudgetOf } from "../backend/requestBudget";
+import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
-import { StoppedProof } from "../record/ownership";
-import { isMarkOf, StoredTail } from "../record/tail";
+import { isMarkOf } from "../record/tail";
+import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock } from "../record/types";
 import { Handoff } from "./handoff";
 import { isFresh, LifeWatch, tailsOf } from "./lifeWatch";
 import { tailFor, tailIn } from "../tails/generation";
-import { HANDOFF } from "../util/timing";
+import { Operation } from "../util/operation";
+import { HANDOFF, PROOF } from "../util/timing";
+import { reserveHttpPoll } from "./httpPolls";
 
-/** Whose lock a load waits for, and how. */
+/**
+ * A holder that is asked commonly releases in this span of seconds after the first try, and its reply takes longer than a
+ * try. So tries then start at this period, or right after one another.
+ */
+const BRISK = { from: 1.5, to: 4, period: 0.5 };
+
+/** Which load waits. */
 export interface WatchRequest {
-	readonly driverName: string;
 	readonly key: string;
 	/** Whether the load is for no player, as a support tool's is. */
 	readonly isForNobody?: boolean;
-	/** Whether the load is still wanted: nobody is asked to end a session for a player who has left meanwhile. */
-	readonly isWanted: () => boolean;
-	/** When the load gives up, on the platform's clock. */
-	readonly deadline: number;
-	/** Cuts the load's pause short. */
-	readonly wake: () => void;
+	readonly operation: Operation;
 }
 
-/** The proof that a lock's holder has stopped or has given the lock up, and what its profile had not saved. */
-export interface HolderProof {
-	readonly proof: StoppedProof;
-	readonly tail?: StoredTail;
-	/** Why a newer tail may be missing. */
-	readonly gap?: string;
-}
-
-/** What a waiting load does about another server's lock: it asks the holder for it, and watches if the holder lives. */
+/** One load's wait by Baton's handoff: it asks the holder for its lock, and watches whether the holder lives. */
 export class HolderWatch {
+	private readonly platform: Platform;
+	/** When it began to ask, and when the load's last pause ended, on the platform's clock. */
+	private readonly since: number;
+	private triedAt = 0;
 	private lock?: StoredLock;
 	/** When this very lock was first met. */
 	private metAt = 0;
@@ -42,26 +42,31 @@ export class HolderWatch {
 	private stopped = false;
 
 	public constructor(
-		private readonly platform: Platform,
+		private readonly store: Pick<Store, "platform" | "place" | "traits">,
 		private readonly handoff: Handoff,
 		private readonly request: WatchRequest,
-	) {}
+	) {
+		this.platform = store.platform;
+		this.since = store.platform.clock();
+	}
 
 	/** The last attempt met this lock: asks for it, every 4 s, and watches over its holder's life. Does not yield. */
 	public meet(lock: StoredLock): void {
 		const { lock: before, platform } = this;
+		const { operation } = this.request;
 		if (before === undefined || !isSameLock(before, lock)) this.metAt = platform.clock();
 		this.lock = lock;
 		if (before?.JobId !== lock.JobId || before.Token !== lock.Token) {
 			this.stopAsking();
-			this.asksUntil = before === undefined ? math.huge : this.request.deadline - HANDOFF.handover;
+			// Later, a new holder would send its player away for a load that has given up by then, and nobody would play.
+			this.asksUntil = before === undefined ? math.huge : operation.deadline - HANDOFF.handover;
 			this.ask(lock);
 		}
 		const life = lock.Presence === true && lock.Tx !== true ? this.handoff.lifeOf(lock.JobId) : undefined;
 		if (life === this.life || this.stopped) return;
 		this.stopWaiting?.();
 		this.life = life;
-		this.stopWaiting = life?.wait(this.request.wake);
+		this.stopWaiting = life?.wait(() => operation.wake());
 	}
 
 	/** The load waits no more: nothing is asked for from now on. Does not yield. */
@@ -71,35 +76,58 @@ export class HolderWatch {
 		this.stopWaiting?.();
 	}
 
-	/** Whether the holder is silent: then a proof may be near, and the load waits on after its time. Does not yield. */
-	public isNear(): boolean {
-		return this.life?.isSilent() === true;
+	/** What lets the next try take the lock; undefined while nothing does. Does not yield. */
+	public takeover(): Takeover | undefined {
+		const { lock, life } = this;
+		if (lock === undefined) return undefined;
+		const profile = { driver: this.store.place, key: this.request.key };
+		const left = tailIn(this.handoff.lifeOf(lock.JobId).entry, profile);
+		// Rule T4a.3: a mark is final.
+		if (isMarkOf(left, lock.Token))
+			return { proof: { ...proofOf(lock), isGivenUp: true }, tail: left, holds: () => true };
+		const death = life?.death;
+		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
+		// Without an entry, only the silence since this very lock was met counts: a write shows that the holder lives.
+		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
+		const tail = tailFor(tailsOf(death), profile, lock.Token);
+		return { proof: proofOf(lock), tail, gap: death.gap, holds: life.confirms(death) };
 	}
 
-	/** The proof that the lock may be taken; undefined while there is none. Does not yield. */
-	public prove(): HolderProof | undefined {
-		const { lock, life, request } = this;
-		if (lock === undefined) return undefined;
-		const { JobId, Token, Turn, Seq, Time } = lock;
-		const proof: StoppedProof = { jobId: JobId, token: Token, turn: Turn, seq: Seq, time: Time };
-		const profile = { driver: request.driverName, key: request.key };
-		const left = tailIn(this.handoff.lifeOf(JobId).entry, profile);
-		if (isMarkOf(left, Token)) return { proof: { ...proof, isGivenUp: true }, tail: left };
-		const death = life?.death;
-		if (!isFresh(death, this.platform.clock())) return undefined;
-		// Without an entry, only the silence since this very lock was met counts: a write shows that the holder lives.
-		if (death.tails === undefined && this.metAt > death.since && !life!.isSilentSince(this.metAt)) return undefined;
-		return { proof, tail: tailFor(tailsOf(death), profile, Token), gap: death.gap };
+	/** The pause in seconds after a try that has met the lock, in place of the `usual` one. Does not yield. */
+	public pauseSeconds(usual: number): number {
+		const { platform, since } = this;
+		// The holder's reply or the proof of its stop ends the pause, so a crowd need not poll.
+		if (this.store.traits.usesHttp)
+			return math.max(usual, this.takeover() === undefined ? reserveHttpPoll(platform) : 0);
+		// A lock that claims no heartbeat is of a server that hears no request, or is in trouble.
+		const mayAnswer = this.lock?.Presence === true && !this.isSilent();
+		const now = platform.clock();
+		if (!mayAnswer || now > since + BRISK.to || !requestBudgetOf(platform).hasPlenty()) return usual;
+		this.triedAt = math.clamp(math.max(since + BRISK.from, this.triedAt + BRISK.period), now, now + usual);
+		return this.triedAt - now;
+	}
+
+	/** The load's time is up. Yields until a proof that began in time is finished. Returns whether a try follows with it. */
+	public awaitProof(): boolean {
+		const { operation } = this.request;
+		while (this.isSilent() && this.takeover() === undefined && operation.left() > -PROOF.whole) {
+			if (!operation.pause(PROOF.poll)) return false;
+		}
+		return this.takeover() !== undefined;
+	}
+
+	private isSilent(): boolean {
+		return this.life?.isSilent() === true;
 	}
 
 	/** Asks now and every 4 s, on its own time: neither a slow store nor a slow message keeps the other waiting. */
 	private ask(lock: StoredLock, isRepeat = false): void {
 		const { request } = this;
-		if (this.stopped || lock.Tx === true || !request.isWanted()) return;
+		if (this.stopped || lock.Tx === true || request.operation.isCancelled()) return;
 		const { task: taskLibrary, clock } = this.platform;
 		if (clock() > this.asksUntil) return;
 		this.repeat = taskLibrary.delay(HANDOFF.request, () => this.ask(lock, true));
-		const { driverName, key, isForNobody } = request;
+		const [driverName, { key, isForNobody }] = [this.store.place, request];
 		taskLibrary.spawn(() => this.handoff.request(driverName, key, lock.JobId, lock.Token, isForNobody));
 		// Only when the first request had no effect, so that a usual handoff costs no second message.
 		if (!isRepeat) return;

@@ -64,6 +64,8 @@ export class LifeWatch {
 	private waiting: ReadonlyArray<() => void> = [];
 	/** Whether somebody waits for it. */
 	public isLooking = false;
+	/** How many polls have found a heartbeat. */
+	private beatsSeen = 0;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -117,6 +119,17 @@ export class LifeWatch {
 			const closed = entry !== "failed" && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
 			if (closed !== undefined || platform.clock() >= deadline) return peers.closeSpill(jobId, closed ?? entry);
 		}
+	}
+
+	/** Returns whether this very proof still counts, whenever that is asked. It lapses once nobody waits. No yield. */
+	public confirms({ since }: Death): () => boolean {
+		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
+	}
+
+	/** Returns whether no poll has found a heartbeat since now, whenever that is asked. Does not yield. */
+	public staysSilent(): () => boolean {
+		const { beatsSeen } = this;
+		return () => this.beatsSeen === beatsSeen;
 	}
 
 	/** Reads its entry of tails. Yields. */
@@ -200,6 +213,7 @@ export class LifeWatch {
 		this.isEmpty = beat === "none";
 		if (typeIs(beat, "number")) {
 			const { beat: before } = findings;
+			this.beatsSeen += 1;
 			this.death = undefined;
 			this.failure = undefined;
 			this.findings = {

@@ -1,8 +1,7 @@
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { attempt, Attempted, RetryOptions } from "./attempt";
-import { attemptPatiently, Patience } from "./patientCall";
+import { Attempted, callService, Patience, RetryOptions } from "./serviceCall";
 
 /** What came of one run of an update's function. */
 interface TransformRun<T> {
@@ -155,10 +154,7 @@ export class MemoryDriver<T extends defined> {
 
 	private call<R>(body: (map: HashMap) => R): Attempted<R> {
 		const { platform, retry, patience } = this;
-		const call = (): R => body(this.open());
-		return patience !== undefined
-			? attemptPatiently(platform, retry, patience, call, isRetryableMemoryError)
-			: attempt(platform, retry, call, { isRetryable: isRetryableMemoryError });
+		return callService(platform, retry, () => body(this.open()), { isRetryable: isRetryableMemoryError, patience });
 	}
 
 	/** At first use, since `GetHashMap` throws in an unpublished place. */

@@ -2,8 +2,8 @@ import { BatonError } from "../errors";
 import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
 import { inOwnThread } from "../util/ownThread";
-import { attempt, RetryOptions } from "./attempt";
 import { awaitPublishTurn } from "./publishPace";
+import { callService, RetryOptions } from "./serviceCall";
 
 /** A topic is at most 80 characters (MessagingService docs). */
 const MAX_TOPIC_BYTES = 80;
@@ -65,9 +65,14 @@ export class MessageDriver {
 				new BatonError("invalid_data", `Baton: a message to topic "${topic}" was not sent: ${problem}.`),
 			);
 		}
-		const answer = attempt(this.platform, this.retry, () => this.platform.messaging.PublishAsync(topic, message), {
-			before: () => this.awaitTurn(),
-		});
+		const answer = callService(
+			this.platform,
+			this.retry,
+			() => this.platform.messaging.PublishAsync(topic, message),
+			{
+				before: () => this.awaitTurn(),
+			},
+		);
 		return answer.success ? ok(undefined) : err(failure(`a publication to topic "${topic}"`, answer));
 	}
 
@@ -85,14 +90,12 @@ export class MessageDriver {
 
 	private open(topic: string, callback: (data: unknown, sent: number) => void): Result<Subscription> {
 		const subscription = new OpenSubscription(topic, (message) => this.deliver(topic, callback, message));
-		const answer = attempt(
-			this.platform,
-			this.retry,
-			() => this.platform.messaging.SubscribeAsync(topic, (message) => subscription.receive(message)),
-			// An attempt given up on can still register: without this, one message would be heard twice.
-			{ onLate: (connection) => subscription.adopt(connection) },
+		// An attempt that was given up can still subscribe, so each hands over its connection.
+		const answer = callService(this.platform, this.retry, () =>
+			subscription.adopt(
+				this.platform.messaging.SubscribeAsync(topic, (message) => subscription.receive(message)),
+			),
 		);
-		if (answer.success) subscription.adopt(answer.value);
 		if (!subscription.connected()) {
 			subscription.disconnect();
 			const reason = answer.success ? "disconnected" : answer.reason;

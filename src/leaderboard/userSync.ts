@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { BackOff } from "../util/backOff";
 import { runAll } from "../util/parallel";
+import { BackOff } from "../util/retry";
 import { UserEntries } from "./userEntries";
 
 /** Seconds after a failed write from which it is taken not to land any more. */

@@ -11,17 +11,15 @@ import { ClearingContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { KeyTraffic, storedBytes } from "../session/keyTraffic";
 import { WriteQueue } from "../session/queue";
-import { WRITE_SECONDS } from "../util/retry";
+import { Operation } from "../util/operation";
+import { BackOff, doubling } from "../util/retry";
+import { MOMENT_SECONDS } from "../util/timing";
 import { keptBusy, locklessLocked, lockGivenBack, tooLargeToLock, unknownStoreTime } from "./locklessErrors";
 import { Turnstile } from "./turnstile";
 import { Queued, UpdateQueue } from "./updateQueue";
 
-/** Pauses in seconds while another transaction holds the lock: doubling from the first to the last. */
-const FIRST_LOCK_PAUSE = 0.25;
-const LAST_LOCK_PAUSE = 1;
-/** The same while another server's transaction is undecided. */
-export const FIRST_PENDING_PAUSE = 0.5;
-export const LAST_PENDING_PAUSE = 2;
+/** The pauses while another server's transaction holds the lock, and while it is undecided. */
+export const POLLS = { lock: doubling(0.25, 1), pending: doubling(0.5, 2) };
 
 /** One request to write. */
 export interface FlushOrder {
@@ -33,10 +31,8 @@ export interface FlushOrder {
 	readonly waits: boolean;
 	/** See `LockOptions`. */
 	readonly skipsLine?: boolean;
-	/** On the platform's clock: no pause for others goes past it. */
-	readonly deadline: number;
-	/** Pauses for up to `seconds`; false where the request is to be dropped. Yields. */
-	readonly park: (seconds: number) => boolean;
+	/** No pause for others goes past its deadline. */
+	readonly operation: Operation;
 }
 
 /** What an answered flush tells. */
@@ -85,14 +81,14 @@ export class Flusher<T extends object> {
 		if (store.backend.hasStoreTime && !updates.list().isEmpty() && !store.learnTime()) {
 			return err(unknownStoreTime(store.name, key));
 		}
-		const pauses = { lock: FIRST_LOCK_PAUSE, pending: FIRST_PENDING_PAUSE };
+		const pauses = { lock: new BackOff(POLLS.lock), pending: new BackOff(POLLS.pending) };
 		const clearing: Clearing<T> = new Clearing(context, {
 			key,
 			userIds,
 			purpose: "flush",
 			memory,
 			token: request.lock?.token ?? "",
-			goesOn: (why, following) => this.rest(request, why, following, pauses),
+			pause: (why, following) => this.rest(request, why, following, pauses),
 		});
 		const { turnstile } = this;
 		const isBehind = request.lock !== undefined && this.queues(request) && turnstile.hasWaiters();
@@ -116,17 +112,17 @@ export class Flusher<T extends object> {
 	/** Yields until it is this server's turn to poll, or the server closes. False if the request is to be dropped. */
 	private standInLine(request: FlushOrder): boolean {
 		const isFirst = this.turnstile.wait((seconds) => this.sleep(request, seconds));
-		return (isFirst || this.parts.context.isClosing) && request.park(0);
+		return (isFirst || this.parts.context.isClosing) && !request.operation.isCancelled();
 	}
 
 	/** Yields for `seconds`. False as soon as the request is to be dropped, or the server closes. */
-	private sleep({ park, deadline }: FlushOrder, seconds: number): boolean {
+	private sleep({ operation }: FlushOrder, seconds: number): boolean {
 		const { context } = this.parts;
 		const { clock } = context.store.platform;
 		const over = clock() + seconds;
-		while (clock() < over) {
-			if (!park(math.min(over - clock(), LAST_LOCK_PAUSE)) || context.isClosing || clock() >= deadline)
-				return false;
+		while (over - clock() >= MOMENT_SECONDS) {
+			const isWanted = operation.pause(math.min(over - clock(), POLLS.lock.longest!));
+			if (!isWanted || context.isClosing || operation.left() <= 0) return false;
 		}
 		return true;
 	}
@@ -136,13 +132,13 @@ export class Flusher<T extends object> {
 		request: FlushOrder,
 		why: BatonError,
 		{ obstacle, atOnce }: NextTry,
-		pauses: { lock: number; pending: number },
+		pauses: Record<keyof typeof POLLS, BackOff>,
 	): BatonError | undefined {
 		const { key, context } = this.parts;
-		const { name, platform } = context.store;
+		const { name } = context.store;
 		// The profile's queue tries again.
 		if (obstacle === undefined) return why;
-		const left = request.deadline - platform.clock();
+		const left = request.operation.left();
 		if (left <= 0) return keptBusy(name, key);
 		if (atOnce) return undefined;
 		if (obstacle.keep === "held" && obstacle.lock.Tx !== true) return locklessLocked(name, key, obstacle.lock);
@@ -151,14 +147,8 @@ export class Flusher<T extends object> {
 		this.turnstile.noteContended();
 		if (!request.waits) return keptBusy(name, key);
 		if (this.queues(request)) return this.standInLine(request) ? undefined : keptBusy(name, key);
-		let pause = pauses.pending;
-		if (obstacle.keep === "held") {
-			pause = pauses.lock;
-			pauses.lock = math.min(pause * 2, LAST_LOCK_PAUSE);
-		} else {
-			pauses.pending = math.min(pause * 2, LAST_PENDING_PAUSE);
-		}
-		return request.park(math.min(pause, left)) ? undefined : keptBusy(name, key);
+		const pause = pauses[obstacle.keep === "held" ? "lock" : "pending"].next();
+		return request.operation.pause(math.min(pause, left)) ? undefined : keptBusy(name, key);
 	}
 
 	private attempt(
@@ -202,7 +192,7 @@ export class Flusher<T extends object> {
 		const transform = asTransform(decide, userIds, (record) =>
 			this.traffic.recordBytes(record, record.Data as object),
 		);
-		const answer = queue.send<FlushDecision | number>(store, key, WRITE_SECONDS, (value, info) => {
+		const answer = queue.send<FlushDecision | number>(store, key, "nobody", (value, info) => {
 			const change = transform(value, info);
 			if (request.lock === undefined || change.write === undefined) return change;
 			// A throttled prepare would outlast the lease, with the outcome shown already.
@@ -213,8 +203,7 @@ export class Flusher<T extends object> {
 		const { report } = answer.value;
 		if (typeIs(report, "number")) {
 			if (answer.value.mayHaveWritten !== true) updates.answered(sent);
-			const hasWaited =
-				request.waits && platform.clock() + report < request.deadline && this.sleep(request, report);
+			const hasWaited = request.waits && report < request.operation.left() && this.sleep(request, report);
 			return hasWaited
 				? this.attempt(request, clearing, known, userIds)
 				: ok({ failed: keptBusy(store.name, key) });

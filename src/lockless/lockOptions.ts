@@ -1,10 +1,11 @@
 import { BatonError } from "../errors";
 import { err, Result } from "../result";
+import { Terms } from "../util/operation";
 import { Retry } from "../util/retry";
 import { Queued } from "./updateQueue";
 
 /** How a transaction wants a profile's lock. */
-export interface LockOptions {
+export interface LockOptions extends Pick<Terms, "deadline" | "isCancelled"> {
 	/** Seconds after which others may take it; left out where it is the usual time. */
 	readonly expires?: number;
 	readonly retry: Retry;
@@ -12,10 +13,6 @@ export interface LockOptions {
 	readonly waits: boolean;
 	/** Whether to poll at once, ahead of the servers that wait in line. */
 	readonly skipsLine?: boolean;
-	/** On the platform's clock: nobody is waited for any longer. */
-	readonly deadline: number;
-	/** Asked after every pause: whether the lock is still wanted. Does not yield. */
-	readonly goesOn: () => boolean;
 }
 
 /** Whether no quick try can change it. */

@@ -12,10 +12,11 @@ import { err, ok, Result } from "../result";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { Changes } from "../util/changes";
-import { pausesOf, retried, Retry, TRY_SECONDS } from "../util/retry";
+import { Operation, retried } from "../util/operation";
+import { BackOff, Retry } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { COMMIT } from "../util/timing";
-import { FIRST_PENDING_PAUSE, FlushAnswer, Flusher, FlushOrder, LAST_PENDING_PAUSE } from "./flusher";
+import { FlushAnswer, Flusher, FlushOrder, POLLS } from "./flusher";
 import { answerFor, asFinal, isDefinite, LockOptions } from "./lockOptions";
 import { closedProfile, keptBusy, undecidedOutcome, unflushed } from "./locklessErrors";
 import { SharedData } from "./sharedData";
@@ -204,13 +205,16 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	 * back after an error, too: a try may have landed, or may land yet. Errors: those of `save`; `busy` where another
 	 * transaction has the lock and `waits` is false.
 	 */
-	public lock(token: string, { expires, retry, waits, skipsLine, deadline, goesOn }: LockOptions): Result<"taken"> {
+	public lock(
+		token: string,
+		{ expires, retry, waits, skipsLine, deadline, isCancelled }: LockOptions,
+	): Result<"taken"> {
 		const { platform, name } = this.context.store;
 		txTokens(platform).add(token);
-		const request = { lock: { token, expires }, waits, skipsLine, deadline };
+		const request = { lock: { token, expires }, waits, skipsLine };
 		return this.queue.take(() => {
-			const attempt = () => asFinal(this.flush(request, goesOn));
-			const locked = retried(platform, { pauses: pausesOf(retry) }, attempt, { goesOn });
+			const attempt = (operation: Operation) => asFinal(this.flush({ ...request, operation }));
+			const locked = retried(platform, retry, attempt, { deadline, isCancelled, changes: this.changes });
 			if (!locked.success) return locked;
 			const { record, data } = locked.value;
 			if (record === undefined) return err(keptBusy(name, this.key));
@@ -233,11 +237,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		const bytesOf = (record: StoredRecord): number =>
 			this.flusher.traffic.recordBytes(record, this.snapshot, this.data);
 		const attempt = (): Result<Answer<D>> =>
-			this.queue.send(store, this.key, TRY_SECONDS, asTransform(decide, this.userIds, bytesOf));
-		const pause = (seconds: number): boolean =>
-			this.changes.until(() => this.isCut, store.platform.clock() + seconds);
-		const tries = (): Result<Answer<D>> =>
-			retried(store.platform, { pauses: pausesOf(retry) }, attempt, { goesOn: () => !this.isCut, pause });
+			this.queue.send(store, this.key, "caller", asTransform(decide, this.userIds, bytesOf));
+		const terms = { isCancelled: () => this.isCut, changes: this.changes };
+		const tries = (): Result<Answer<D>> => retried(store.platform, retry, attempt, terms);
 		return this.queue.take(() => {
 			const { commit } = this;
 			const answer = commit?.insist(tries, () => !this.isCut && commit.mustCommit()) ?? tries();
@@ -276,9 +278,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			if (this.isUndecided) {
 				return { kind: "failed", error: undecidedOutcome(store.name, this.key), isDefinite: true };
 			}
-			store.budget?.giveWay(() => this.reserved === undefined);
-			const deadline = store.platform.clock() + COMMIT.flushWait;
-			const flushed = this.flush({ waits: true, deadline }, () => this.reserved === undefined);
+			const isCancelled = (): boolean => this.reserved !== undefined;
+			store.budget?.giveWay(isCancelled);
+			const flushed = this.flush({ waits: true, operation: this.waitForOthers(isCancelled) });
 			if (!flushed.success) {
 				// It gives way to a transaction of this server.
 				if (this.reserved !== undefined) return { kind: "interrupted" };
@@ -323,14 +325,16 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		if (this.isDeciding()) error(`Baton: ${what} was called inside a transaction's function`, 4);
 	}
 
-	private flush(request: Omit<FlushOrder, "park">, goesOn: () => boolean): Result<FlushAnswer<T>> {
+	private waitForOthers(isCancelled?: () => boolean): Operation {
+		const { platform } = this.context.store;
+		const deadline = platform.clock() + COMMIT.flushWait;
+		return new Operation(platform, { deadline, isCancelled, changes: this.changes });
+	}
+
+	private flush(request: FlushOrder): Result<FlushAnswer<T>> {
 		this.expire();
-		const park = (seconds: number): boolean => {
-			if (goesOn()) this.changes.wait(seconds);
-			return goesOn();
-		};
 		const [oldest] = this.updates.list();
-		const flushed = this.flusher.run({ ...request, park }, this.userIds);
+		const flushed = this.flusher.run(request, this.userIds);
 		if (!flushed.success) return flushed;
 		this.rebase(flushed.value.data);
 		// An earlier try may have written.
@@ -342,23 +346,20 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	private removeEntry(): void {
 		if (!this.hasEntry || this.isUndecided) return;
 		// One that stays is removed by whoever writes the record a day later.
-		const deadline = this.context.store.platform.clock();
-		this.flusher.run({ closes: true, waits: false, deadline, park: () => false }, this.userIds);
+		const { platform } = this.context.store;
+		const operation = new Operation(platform, { deadline: platform.clock() });
+		this.flusher.run({ closes: true, waits: false, operation }, this.userIds);
 	}
 
 	private fetchOnce(): Result<DeepReadonly<T>> {
 		const { context, key, memory } = this;
-		const deadline = context.store.platform.clock() + COMMIT.flushWait;
-		let length = FIRST_PENDING_PAUSE;
+		const operation = this.waitForOthers();
+		const polls = new BackOff(POLLS.pending);
 		// This server's own commit may be retried for longer than a reader waits before it aborts one.
 		const awaitOwnCommit = (): boolean =>
-			this.changes.until(() => this.commit === undefined && !this.isUndecided, deadline);
-		const pause = (why: BatonError): BatonError | undefined => {
-			if (context.store.platform.clock() >= deadline) return why;
-			this.changes.wait(length);
-			length = math.min(length * 2, LAST_PENDING_PAUSE);
-			if (!awaitOwnCommit()) return why;
-		};
+			this.changes.until(() => this.commit === undefined && !this.isUndecided, operation.deadline);
+		const pause = (why: BatonError): BatonError | undefined =>
+			operation.left() > 0 && operation.pause(polls.next()) && awaitOwnCommit() ? undefined : why;
 		for (let look = 0; look < LOOKS; look++) {
 			if (!awaitOwnCommit()) return err(unresolvedTransaction(context.store.name, key));
 			const before = this.bases;

@@ -1,4 +1,4 @@
-import { attempt, RetryOptions } from "../handoff/attempt";
+import { callService, RetryOptions } from "../handoff/serviceCall";
 import { HashMap, Platform } from "../platform/platform";
 import { Sighting } from "../util/sighting";
 import { crowdedKey, MANY_WRITERS } from "./locklessErrors";
@@ -129,7 +129,7 @@ export class Turnstile {
 	/** A call that fails counts as an empty line. */
 	private call(request: (map: HashMap) => unknown): Line {
 		const { platform } = this;
-		const answer = attempt(platform, ONE_CALL, () => request(platform.memoryStores.GetHashMap(LINES_MAP)));
+		const answer = callService(platform, ONE_CALL, () => request(platform.memoryStores.GetHashMap(LINES_MAP)));
 		return lineOf(answer.success ? answer.value : undefined);
 	}
 }

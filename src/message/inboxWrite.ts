@@ -5,7 +5,7 @@ import { asTransform } from "../record/shape";
 import { COPIES, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
-import { TRY_SECONDS } from "../util/retry";
+import { Operation } from "../util/operation";
 
 /** One try to change the inbox of a record that anybody may have. */
 export interface InboxWrite<D> {
@@ -15,6 +15,7 @@ export interface InboxWrite<D> {
 	readonly userId?: number;
 	/** Whether a commit waits for it. */
 	readonly isStep?: boolean;
+	readonly operation?: Operation;
 	/** Hears each decision that is handed to the store to be written. */
 	readonly onProposed?: (decision: D) => void;
 }
@@ -22,23 +23,29 @@ export interface InboxWrite<D> {
 /** Makes the try. It counts as throttled if it would take quota that a commit needs. Yields. Errors: `roblox`. */
 export function writeInbox<D extends { readonly write?: StoredRecord }>(
 	store: Store,
-	{ key, decide, userId, isStep, onProposed }: InboxWrite<D>,
+	{ key, decide, userId, isStep, operation, onProposed }: InboxWrite<D>,
 ): Result<D> {
 	const { http, time } = store.platform;
 	const bytesOf = store.traits.isDataStore ? (record: StoredRecord) => jsonBytes(http, record) : undefined;
 	const update = (onValue: (value: unknown) => void): Result<Answer<D | undefined>> => {
 		const now = store.now() ?? time();
-		return store.update<D | undefined>(key, TRY_SECONDS, (value, info) => {
-			onValue(value);
-			const userIds = info === undefined && userId !== undefined ? [userId] : undefined;
-			const change = asTransform(decide, userIds, bytesOf)(value, info);
-			if (change.write === undefined) return change;
-			if (secondsUntilWritable(change.write as StoredRecord, now, COPIES.spare) > 0) return { report: undefined };
-			onProposed?.(change.report);
-			return change;
-		});
+		return store.update<D | undefined>(
+			key,
+			"caller",
+			(value, info) => {
+				onValue(value);
+				const userIds = info === undefined && userId !== undefined ? [userId] : undefined;
+				const change = asTransform(decide, userIds, bytesOf)(value, info);
+				if (change.write === undefined) return change;
+				if (secondsUntilWritable(change.write as StoredRecord, now, COPIES.spare) > 0)
+					return { report: undefined };
+				onProposed?.(change.report);
+				return change;
+			},
+			operation,
+		);
 	};
-	const answer = store.sparing(key, TRY_SECONDS, update, isStep);
+	const answer = store.sparing(key, "caller", update, isStep);
 	if (!answer.success) return answer;
 	const { report } = answer.value;
 	return report !== undefined ? ok(report) : store.throttled(key);

@@ -5,8 +5,8 @@ import { invalidRecord } from "../record/recordErrors";
 import { asTransform } from "../record/shape";
 import { StoredMessage } from "../record/types";
 import { err, ok, Result } from "../result";
+import { retried } from "../util/operation";
 import { perPlatform } from "../util/perPlatform";
-import { pausesOf, retried, TRY_SECONDS } from "../util/retry";
 import { Envelope, Messenger } from "./messenger";
 
 /** Seconds before the first try to forward a message, and between two tries. */
@@ -54,13 +54,9 @@ export class Keeper {
 	/** Stores wrapped messages in the record of `key`, in one write. Yields. Errors: `roblox`, `invalid_record`. */
 	public keep(key: string, messages: ReadonlyArray<StoredMessage>): Result<undefined> {
 		const { store, retry } = this.messenger.context;
-		let isOver = false;
+		const transform = asTransform((value) => keep(value, messages));
 		// A late run must not bring back what has been forwarded since.
-		const transform = asTransform((value): ReturnType<typeof keep> => (isOver ? {} : keep(value, messages)));
-		const answer = retried(store.platform, { pauses: pausesOf(retry) }, () =>
-			store.update(key, TRY_SECONDS, transform),
-		);
-		isOver = true;
+		const answer = retried(store.platform, retry, (operation) => store.update(key, "caller", transform, operation));
 		if (!answer.success) return answer;
 		if (answer.value.report.isLost !== true) return ok(undefined);
 		const { type: kind, message } = invalidRecord(store.name, key, "it was removed or replaced");

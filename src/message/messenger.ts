@@ -6,6 +6,7 @@ import { StoredLock, StoredMessage, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { lookAt } from "../recovery/reading";
 import { err, ok, Result } from "../result";
+import { pauseAfter } from "../util/retry";
 import { withinSeconds } from "../util/timeLimit";
 import { HANDOFF } from "../util/timing";
 import { Waiter } from "../util/waiter";
@@ -204,7 +205,8 @@ export class Messenger<T extends object> {
 			return "queued";
 		}
 		const deadline = platform.clock() + waitSeconds;
-		for (let pause = 1; ; pause *= 2) {
+		for (let looks = 1; ; looks++) {
+			const pause = pauseAfter({ base: 1 }, looks);
 			this.haveSaved(key, Lock, deadline - platform.clock());
 			const shape = lookAt(store, key);
 			if (shape?.kind === "record" && !isWaiting(shape.record, id)) return "applied";

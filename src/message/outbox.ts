@@ -11,7 +11,7 @@ import { claimOf, ClearingContext } from "../recovery/context";
 import { findElsewhere } from "../recovery/elsewhere";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
-import { pausesOf, retried } from "../util/retry";
+import { Operation, retried } from "../util/operation";
 import { Waiter } from "../util/waiter";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
@@ -105,7 +105,7 @@ export class Outbox<T extends object> {
 	/** Changes or removes messages that wait in a record. Yields. Errors: `roblox`. */
 	public amend<D extends { readonly write?: StoredRecord }>(key: string, decide: (value: unknown) => D): Result<D> {
 		const { store, retry } = this.context;
-		return retried(store.platform, { pauses: pausesOf(retry) }, () => writeInbox(store, { key, decide }));
+		return retried(store.platform, retry, () => writeInbox(store, { key, decide }));
 	}
 
 	private work(key: string): void {
@@ -129,7 +129,7 @@ export class Outbox<T extends object> {
 	 */
 	private sendAll(key: string, sendings: ReadonlyArray<Sending>, isLast = false): void {
 		const { store, retry } = this.context;
-		const { clock, time } = store.platform;
+		const { time } = store.platform;
 		// Asked here, in the line: whoever asked for it before would be overtaken by whoever waits for the same answer.
 		if (store.backend.hasStoreTime && !store.learnTime()) {
 			const message = `Baton: a message to "${key}" in store "${store.name}" was not sent: the store does not answer`;
@@ -141,27 +141,22 @@ export class Outbox<T extends object> {
 		sendings = sendings.filter(({ reply }) => !reply.resolved);
 		let messages = sendings.map(({ write }) => write(sentAt));
 		const userId = sendings.mapFiltered((each) => each.userId)[0] as number | undefined;
-		const since = clock();
-		let isOver = false;
 		let mayLand = false;
 		let elsewhere: FoundElsewhere | undefined;
-		const attempt = (): Result<SendDecision | typeof STALE> => {
+		const attempt = (operation: Operation): Result<SendDecision | typeof STALE> => {
 			messages = messages.filter((_, place) => !sendings[place].reply.resolved);
 			sendings = sendings.filter(({ reply }) => !reply.resolved);
 			if (sendings.isEmpty()) return ok(STALE);
 			const decide = this.decision(key, messages, !isLast, elsewhere);
-			const tried = this.tryOnce(key, sendings, messages, decide, () => isOver);
+			const tried = this.tryOnce(key, sendings, messages, decide, operation);
 			if (!tried.success && tried.error.retryable !== false) mayLand = true;
 			if (!tried.success || tried.value.keep !== "elsewhere") return tried;
 			const found = findElsewhere(this.context, key, userId !== undefined ? [userId] : undefined);
 			if (!found.success) return found;
 			elsewhere = found.value;
-			return attempt();
+			return attempt(operation);
 		};
-		const answer = retried(store.platform, { pauses: pausesOf(retry) }, attempt, {
-			goesOn: () => clock() - since < LAST_TRY_SECONDS,
-		});
-		isOver = true;
+		const answer = retried(store.platform, { ...retry, seconds: LAST_TRY_SECONDS }, attempt);
 		if (!answer.success) {
 			for (const { reply } of sendings)
 				reply.resolve(err(mayLand ? this.unanswered(key, answer.error) : answer.error));
@@ -194,7 +189,7 @@ export class Outbox<T extends object> {
 		sendings: ReadonlyArray<Sending>,
 		messages: ReadonlyArray<SentMessage>,
 		decide: InboxWrite<SendDecision>["decide"],
-		isOver: () => boolean,
+		operation: Operation,
 	): Result<SendDecision | typeof STALE> {
 		let proposed: ReadonlyArray<Step> = [];
 		/** When the version was written that the last run has found. */
@@ -207,10 +202,11 @@ export class Outbox<T extends object> {
 		const tried = writeInbox<SendDecision | typeof STALE>(this.context.store, {
 			key,
 			userId: sendings.mapFiltered(({ userId }) => userId)[0],
+			operation,
 			isStep: sendings.some(({ step }) => step !== undefined),
 			decide: (value, heldTime, keyInfo) => {
-				// A late run must not put a message behind what its sender has sent since, or store one that is kept by now.
-				const isLate = isOver() || sendings.some(({ reply }) => reply.resolved);
+				// A late run must not store a message that its sender keeps by now.
+				const isLate = sendings.some(({ reply }) => reply.resolved);
 				// A newer version without the messages: the last run has lost its race, and its write can land no more.
 				if (!isLate && (keyInfo?.updatedTime ?? 0) > foundAt && !holdsAny(value, messages)) takeBack();
 				proposed = [];

@@ -295,8 +295,6 @@ export interface AcquireRequest extends Knowledge, RecordRules {
 	readonly time: number;
 	/** Whether this server provably beats; undefined where it does not beat at all. */
 	readonly presence?: boolean;
-	/** Whether another try under this token has got the lock already. */
-	readonly isTaken?: boolean;
 }
 
 /** The lock was written. */
@@ -315,15 +313,13 @@ const FIRST_SEQ = 0;
  * stored: migrations run in memory, and the first save writes their result.
  *
  * Harmless when it crashes, runs again or lands late, since its token is used only once. A second run finds the token
- * in the lock and writes nothing. A run after the release finds it in `ReleasedToken`. A late run of a load that has
+ * in the lock and writes nothing. A run after the release finds it in `ReleasedToken`. A write that lands after its load has
  * failed opens a new turn, in which no older write can land. This server then clears the unused lock.
  */
 export function acquire(value: unknown, updatedTime: number | undefined, request: AcquireRequest): AcquireDecision {
 	const { claim, time, presence } = request;
 	const entry = entryOf(value, updatedTime, request, request);
 	if (entry.keep !== undefined) return entry;
-	// Nobody would use this lock. On a record that was erased, it would let the old session's late writes in.
-	if (request.isTaken === true) return { keep: "released" };
 	const { record } = entry;
 	const turn = record.Meta.Turn + 1;
 	const lock = { JobId: claim.jobId, Token: claim.token, Turn: turn, Seq: FIRST_SEQ, Time: time, Presence: presence };

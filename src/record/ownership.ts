@@ -12,11 +12,11 @@ export interface StoppedProof {
 	readonly time: number;
 	/** Whether its server has given the lock up. Then `seq` and `time` may differ, and the lock needs no `Presence`. */
 	readonly isGivenUp?: boolean;
-	/** Whether the drop-in has asked for it in vain, and heartbeats tell nothing. The same fields may differ then. */
+	/** Whether it was asked for in vain by another library's protocol, and heartbeats tell nothing. The same fields may differ then. */
 	readonly isOverdue?: boolean;
 }
 
-/** What the asking server knows. All of it is fixed before the transform runs, so that a re-run decides alike. */
+/** What the asking server knows. All of it is fixed before the transform runs, but evidence can lapse. */
 export interface Claim {
 	/** The asking server. */
 	readonly jobId: string;
@@ -40,6 +40,8 @@ export interface Claim {
 	readonly silentToken?: string;
 	/** Proof that a lock's holder has stopped or has given it up. A stop counts only for a lock with `Presence`. */
 	readonly stoppedProof?: StoppedProof;
+	/** Whether those two still count (rule 3.3). Each run of a transform asks, since it may come long after it was sent. */
+	readonly holds?: () => boolean;
 	/**
 	 * Turn of a transaction's lock that this server has seen for as long as such locks last. Not its token: a lock that
 	 * was lost and is taken anew by a late try of the same acquisition has its whole time before it.
@@ -122,7 +124,8 @@ export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | 
 	if (lock.Tx === true) return txOwnership(lock, updatedTime, claim);
 	if (isOwned) return { verdict: "held", lock };
 	if (claim.anyLock === true) return { verdict: "stale", lock };
-	const proved = provedBy(claim.stoppedProof, lock);
+	const { stoppedProof, silentToken }: Partial<Claim> = claim.holds?.() === false ? {} : claim;
+	const proved = provedBy(stoppedProof, lock);
 	if (proved !== undefined) return { verdict: proved, lock };
 	const age = ageOf(lock, updatedTime, claim);
 	// Without the store's time nothing is taken by age: two servers' wall clocks are never compared.
@@ -130,7 +133,7 @@ export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | 
 	if (age <= staleAfter(lock, claim)) return { verdict: "held", lock };
 	// A live holder whose saves stall keeps its lock, however old, also one that withdrew its flag meanwhile; one that
 	// cannot be told about does not.
-	if (claim.asksPresence === true && lock.Presence !== undefined && claim.silentToken !== lock.Token) {
+	if (claim.asksPresence === true && lock.Presence !== undefined && silentToken !== lock.Token) {
 		return { verdict: "held", lock, needsPresence: true };
 	}
 	return { verdict: "stale", lock };

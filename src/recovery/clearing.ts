@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/entry";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
-import { Claim, staleAfter, StoppedProof } from "../record/ownership";
+import { Claim, staleAfter } from "../record/ownership";
 import {
 	foreignFormat,
 	invalidRecord,
@@ -12,12 +12,13 @@ import {
 	unresolvedTransaction,
 } from "../record/recordErrors";
 import { Outcome } from "../record/shape";
-import { StoredTail } from "../record/tail";
+import { Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
 import { err, ok, Result } from "../result";
 import { FoundTails, tailFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
-import { ONE_TRY, pausesOf, retried } from "../util/retry";
+import { Operation, retried } from "../util/operation";
+import { ONE_TRY } from "../util/retry";
 import { Sighting } from "../util/sighting";
 import { COMMIT, PROOF, TAILS } from "../util/timing";
 import { claimOf, ClearingContext } from "./context";
@@ -73,14 +74,14 @@ export interface ClearingRequest {
 	readonly token: string;
 	/** Token of a trade's pointer, or id of a transaction, that an operator gives up. */
 	readonly abandons?: string;
-	/** Until when it tries to read the tail of a stale lock, on the platform's clock. */
-	readonly deadline?: () => number;
-	/** Deals with another server's session lock. Does not yield. */
-	readonly meet?: (lock: StoredLock) => void;
-	/** Whether {@link Clearing.proof} has not lapsed since it was set. Does not yield. */
-	readonly isProved?: () => boolean;
-	/** Asked before every further try. May pause, unless the next try is to be `atOnce`. Returns the error to end with. */
-	readonly goesOn: (why: BatonError, next: NextTry) => BatonError | undefined;
+	/** It tries to read the tail of a stale lock until this one's deadline. */
+	readonly operation?: Operation;
+	/** Whether its caller asks the holders of session locks for them. */
+	readonly asksHolder?: boolean;
+	/** What its caller knows that lets the next try take another server's lock. Does not yield. */
+	readonly takeover?: () => Takeover | undefined;
+	/** Asked before every further try. May yield, unless that is to come `atOnce`. Returns the error to end with. */
+	readonly pause: (why: BatonError, next: NextTry) => BatonError | undefined;
 }
 
 /** How a request goes on after an obstacle: over, or with another try, `atOnce` where something was learned or cleared. */
@@ -96,17 +97,14 @@ export type Tried<R> = { readonly through: R } | { readonly obstacle: Obstacle }
 export class Clearing<T extends object> {
 	/** Token of a lock of this server that nothing here owns: the next try may take it. */
 	public orphan?: string;
-	/** The lock that the next try may take, since its holder stopped. */
-	public proof?: StoppedProof;
-	/** What the holder had not saved, if its lock may be taken. */
-	public tail?: StoredTail;
-	/** Why a newer tail may be missing. */
-	public gap?: string;
 	/** What the old library has left elsewhere, once it was looked for. */
 	public elsewhere?: FoundElsewhere;
 	private claim?: Claim;
-	/** Token of the stale lock whose holder was asked for in vain. */
-	private silentToken?: string;
+	/** What the last try went by, and the last that had any: its answer may have been lost. */
+	private takeover?: Takeover;
+	private lastTakeover?: Takeover;
+	/** A stale lock whose holder does not beat, and what ends the watch over that. */
+	private byAge?: { readonly takeover: Takeover; readonly stop: () => void };
 	/** Turn of a transaction's lock that has expired: this server has seen it for as long as it lasts. */
 	private expiredTxTurn?: number;
 	private isTimeAsked = false;
@@ -122,10 +120,16 @@ export class Clearing<T extends object> {
 	) {}
 
 	/**
-	 * Makes tries until one gets through. Yields. Errors: those that `attempt` gives and `goesOn` does not wait for, and
+	 * Makes tries until one gets through. Yields. Errors: those that `attempt` gives and `pause` does not wait for, and
 	 * those of the record.
 	 */
 	public run<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
+		const result = this.tries(attempt);
+		this.forgetAge();
+		return result;
+	}
+
+	private tries<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		for (let tries = 1; ; tries++) {
 			const tried = attempt(this.knowledge());
 			if (tried.success && "through" in tried.value) return ok(tried.value.through);
@@ -133,16 +137,40 @@ export class Clearing<T extends object> {
 			const step = this.after(tried, obstacle);
 			if ("failed" in step) return err(step.failed);
 			if (tries >= MOST_TRIES) return err(step.again);
-			const ended = this.request.goesOn(step.again, { obstacle, atOnce: step.atOnce });
+			const ended = this.request.pause(step.again, { obstacle, atOnce: step.atOnce });
 			if (ended !== undefined) return err(ended);
 		}
 	}
 
-	/** The next try may take this lock if it is stale: its holder does not beat, and has left `tails`. Does not yield. */
-	public takeByAge({ Token }: StoredLock, tails: FoundTails): void {
-		this.silentToken = Token;
-		this.tail = tailFor(tails, { driver: this.context.store.place, key: this.request.key }, Token);
-		this.gap = tails.gap;
+	/**
+	 * The next tries may take this lock if it is stale: its holder has left `tails`, and does not beat. That counts until it
+	 * is seen to beat again (rule 2.3). Does not yield.
+	 */
+	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
+		const { store, observer } = this.context;
+		const { task: tasks } = store.platform;
+		let holds = (): boolean => true;
+		let stopWatching: (() => void) | undefined;
+		// Commonly the write has landed before this watch would begin.
+		const timer = tasks.delay(PROOF.withdrawn, () => {
+			const life = observer!.lifeOf(JobId);
+			holds = life.staysSilent();
+			stopWatching = life.wait(() => {});
+		});
+		const stop = (): void => {
+			if (stopWatching !== undefined) stopWatching();
+			else tasks.cancel(timer);
+			holds = () => false;
+		};
+		const tail = tailFor(tails, { driver: store.place, key: this.request.key }, Token);
+		const takeover = { silentToken: Token, tail, gap: tails.gap, holds: () => holds() };
+		this.forgetAge();
+		this.byAge = { takeover, stop };
+	}
+
+	private forgetAge(): void {
+		this.byAge?.stop();
+		this.byAge = undefined;
 	}
 
 	/** Says whose lock a write has taken away, where a player may have lost something by it. Does not yield. */
@@ -160,7 +188,8 @@ export class Clearing<T extends object> {
 
 	private report({ lock, verdict, refusedTail: refusal, recovered }: TakenLock): void {
 		const { store, metric, observer } = this.context;
-		const { tail, gap, request } = this;
+		const { request } = this;
+		const { tail, gap, proof }: Partial<Takeover> = this.lastTakeover ?? {};
 		metric("lock.taken", 1, { verdict });
 		if (tail !== undefined)
 			observer?.peers.discard(lock.JobId, { driver: store.place, key: request.key, token: lock.Token });
@@ -176,7 +205,7 @@ export class Clearing<T extends object> {
 		// Nobody has lost anything by these: an own lock, one that was given up, and an expired one of a transaction.
 		if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
 		const staleBy =
-			this.proof?.isOverdue === true
+			proof?.isOverdue === true
 				? "which has not answered, and whose heartbeats cannot be read"
 				: `which has not written it for over ${staleAfter(lock, this.context)} s`;
 		const why = verdict === "stopped" ? "which has stopped" : staleBy;
@@ -190,7 +219,10 @@ export class Clearing<T extends object> {
 
 	/** What this server knows of time, of its own locks and of what was met, for a try that begins now. Does not yield. */
 	private knowledge(): Known {
-		const { request, silentToken, proof, expiredTxTurn, trade, orphan, abandons, tail, elsewhere } = this;
+		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere } = this;
+		this.takeover = this.byAge?.takeover ?? request.takeover?.();
+		this.lastTakeover = this.takeover ?? this.lastTakeover;
+		const { silentToken, proof, tail, holds }: Partial<Takeover> = this.takeover ?? {};
 		const { store, observer } = this.context;
 		const claim: Claim = {
 			...claimOf(this.context, request.token),
@@ -200,6 +232,7 @@ export class Clearing<T extends object> {
 			silentToken,
 			expiredTxTurn,
 			stoppedProof: proof,
+			holds,
 		};
 		this.claim = claim;
 		const decided = request.memory.decisions.noted;
@@ -254,9 +287,12 @@ export class Clearing<T extends object> {
 		const { context, request } = this;
 		const again = lockedElsewhere(context.store.name, request.key, lock);
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
+		this.forgetAge();
 		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
 		if (needsPresence) {
-			const tails = watch!.tailsByAge(request.deadline?.() ?? context.store.platform.clock() + PROOF.whole);
+			const tails = watch!.tailsByAge(
+				request.operation?.deadline ?? context.store.platform.clock() + PROOF.whole,
+			);
 			if (!tails.success) return { again: tails.error, atOnce: false };
 			if (tails.value !== "alive") {
 				this.takeByAge(lock, tails.value);
@@ -265,14 +301,13 @@ export class Clearing<T extends object> {
 			// Nobody asks for this lock, and it may be an orphan. A hint has its holder clear an orphan, and kicks nobody.
 			const { store, observer } = context;
 			const hint = (): void => observer!.hint(store.place, request.key, lock.JobId, lock.Token, false);
-			if (request.meet === undefined) store.platform.task.spawn(hint);
+			if (request.asksHolder !== true) store.platform.task.spawn(hint);
 		}
 		if (lock.Tx === true && request.memory.locks.secondsOf(lock.Turn) >= (lock.Expires ?? COMMIT.lease)) {
 			const isNew = this.expiredTxTurn !== lock.Turn;
 			this.expiredTxTurn = lock.Turn;
 			if (isNew) return { again, atOnce: true };
 		}
-		request.meet?.(lock);
 		return { again: watch?.failure ?? again, atOnce: false };
 	}
 
@@ -295,7 +330,7 @@ export class Clearing<T extends object> {
 	private learnsTime(): boolean {
 		if (this.isTimeAsked) return false;
 		const { store } = this.context;
-		if (this.request.meet === undefined) {
+		if (this.request.asksHolder !== true) {
 			this.isTimeAsked = store.learnTime();
 			return this.isTimeAsked;
 		}
@@ -344,7 +379,7 @@ export class Clearing<T extends object> {
 		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld || isAbandoned) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}
-		return retried(store.platform, { pauses: pausesOf(retry) }, reads);
+		return retried(store.platform, retry, reads);
 	}
 
 	/** A trade is on the record: its journal decides, before anyone sees the data. */
@@ -354,17 +389,12 @@ export class Clearing<T extends object> {
 		if (request.purpose === "fetch" || request.purpose === "peek") return this.readJournal(pointer, again);
 		const { problemOf } = context.gate.rules;
 		const recovery = new Recovery(context.store, context.ttlSeconds);
-		let hasLapsed = false as boolean;
-		const isProved = (): boolean => {
-			hasLapsed = this.proof !== undefined && request.isProved?.() === false;
-			return !hasLapsed;
-		};
-		const resolved = recovery.resolve(request.key, pointer, this.claim, this.tail, problemOf, isProved);
+		const resolved = recovery.resolve(request.key, pointer, this.claim, this.takeover?.tail, problemOf);
 		if (resolved.success) {
 			if (resolved.value !== undefined) this.report(resolved.value);
 			return { again, atOnce: true };
 		}
-		if (hasLapsed) return { again, atOnce: true };
+		if (this.takeover?.holds() === false) return { again, atOnce: true };
 		const token = typeIs(pointer, "table") ? (pointer as { Token?: unknown }).Token : undefined;
 		const isAbandoned = request.abandons !== undefined && request.abandons === token && this.abandons === undefined;
 		if (resolved.error.type !== "recovery_failed" || !isAbandoned) return { failed: resolved.error };

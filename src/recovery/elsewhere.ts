@@ -3,7 +3,6 @@ import { Store } from "../backend/store";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { unreadElsewhere } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
-import { TRY_SECONDS } from "../util/retry";
 import { withinSeconds } from "../util/timeLimit";
 import { ClearingContext } from "./context";
 
@@ -13,7 +12,7 @@ const ERASED_PREFIX = "CKErased_";
 /** From now on {@link findElsewhere} finds nothing of the user. Yields. Errors: `roblox`. */
 export function forbidImport(store: Store, userId: number): Result<unknown> {
 	const change = { write: { Kind: "CKErased" }, userIds: [], metadata: {}, report: undefined };
-	return store.update(`${ERASED_PREFIX}${userId}`, TRY_SECONDS, () => change);
+	return store.update(`${ERASED_PREFIX}${userId}`, "caller", () => change);
 }
 
 /**
@@ -31,13 +30,13 @@ export function findElsewhere<T extends object>(
 	if (userId === undefined) return ok({});
 	const dataStores = platform.dataStores as unknown as DataStoreService;
 	const [fine, found] = pcall(() =>
-		withinSeconds(platform, TRY_SECONDS, (): FoundElsewhere => ({ value: find!(userId, dataStores) })),
+		withinSeconds(platform, store.timeout("caller"), (): FoundElsewhere => ({ value: find!(userId, dataStores) })),
 	);
 	if (fine && found !== undefined && found.value === undefined) return ok(found);
-	const erased = store.read(`${ERASED_PREFIX}${userId}`, TRY_SECONDS);
+	const erased = store.read(`${ERASED_PREFIX}${userId}`, "caller");
 	if (erased.success && erased.value !== undefined) return ok({});
 	if (fine && found !== undefined) return erased.success ? ok(found) : erased;
-	const reason = fine ? `there was no answer within ${TRY_SECONDS} s` : tostring(found);
+	const reason = fine ? `there was no answer within ${store.timeout("caller")} s` : tostring(found);
 	const isErased = reason.find("DatastoreDeleted", 1, true)[0] !== undefined;
 	// In Studio without access to the data stores, the driver's own records are kept in memory, too.
 	const isOutOfReach = platform.isStudio && robloxErrorKind(reason, true) === "noAccess";

@@ -1,7 +1,8 @@
 import { ReadRecord } from "../backend/backend";
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
-import { DEFAULT_RETRY, pausesOf, retried, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { DEFAULT_RETRY } from "../util/retry";
 import { COMMIT, DAY_SECONDS } from "../util/timing";
 import { isAnyJournal, Journal, JournalDecision } from "./journal";
 import { changeJournal } from "./journalStore";
@@ -42,8 +43,8 @@ export function eraseCopies(
 	keys: ReadonlyArray<string>,
 	userId: number | undefined,
 ): Result<number> {
-	const read = () => store.read(journalKey, TRY_SECONDS);
-	const found = retried(store.platform, { pauses: pausesOf(DEFAULT_RETRY) }, read);
+	const read = () => store.read(journalKey, "caller");
+	const found = retried(store.platform, DEFAULT_RETRY, read);
 	if (!found.success) return found;
 	const journal = found.value?.value;
 	if (!isAnyJournal(journal)) return ok(0);

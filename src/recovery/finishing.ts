@@ -1,11 +1,10 @@
-import { isFresh } from "../handoff/lifeWatch";
 import { Entered, entryOf, Obstacle } from "../record/entry";
 import { asTransform, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
+import { proofOf } from "../record/takeover";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
-import { FoundTails } from "../tails/generation";
-import { TRY_SECONDS } from "../util/retry";
+import { FoundTails, tailFor } from "../tails/generation";
 import { SWEEP } from "../util/timing";
 import { Clearing, KeyMemory, Known } from "./clearing";
 import { ClearingContext } from "./context";
@@ -45,25 +44,28 @@ export function finishRecord<T extends object>(
 			? { obstacle: entry }
 			: { write: { ...entry.record, Lock: undefined }, entered: entry };
 	};
+	const tail = tailFor(tails, { driver: store.place, key }, lock.Token);
 	// A holder that is back renews its locks, which ends the range of their tails.
-	const life = isWanted && tails.entry?.X !== undefined ? context.observer!.lifeOf(jobId) : undefined;
-	const isProved = (): boolean => life === undefined || isFresh(life.death, store.platform.clock());
+	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(tail, lock);
+	const life = isUrgent ? context.observer!.lifeOf(jobId) : undefined;
+	const stopWatching = life?.wait(() => {});
+	// The sweep's own proof is seconds old by now.
+	const death = life?.verdict();
+	const proved = typeIs(death, "table")
+		? { proof: proofOf(lock), silentToken: lock.Token, tail, gap: tails.gap, holds: life!.confirms(death) }
+		: undefined;
 	const clearing = new Clearing(context, {
 		key,
 		purpose: "load",
 		memory: new KeyMemory(context),
 		token: "",
-		isProved,
-		goesOn: (why, { atOnce }) => (atOnce && !context.isClosing && isProved() ? undefined : why),
+		takeover: () => proved,
+		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});
-	clearing.takeByAge(lock, tails);
-	// The sweep's own proof is seconds old by now.
-	const stopWatching = life?.wait(() => {});
-	if (countsFor(clearing.tail, lock) && typeIs(life?.verdict(), "table"))
-		clearing.proof = { jobId, token: lock.Token, turn: lock.Turn, seq: lock.Seq, time: lock.Time };
+	if (life === undefined) clearing.takeByAge(lock, tails);
 	const freed = clearing.run<Decision>((known) => {
 		const transform = asTransform((value, heldTime) => decide(value, heldTime, known));
-		const answer = store.update(key, TRY_SECONDS, transform);
+		const answer = store.update(key, "caller", transform);
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		const obstacle = report.write === undefined ? report.obstacle : undefined;

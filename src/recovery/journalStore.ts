@@ -1,7 +1,8 @@
 import { ReadRecord } from "../backend/backend";
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
-import { quickFor, retried, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { quickFor } from "../util/retry";
 import { JournalDecision } from "./journal";
 
 /**
@@ -15,7 +16,7 @@ export function changeJournal(
 	decide: (value: unknown) => JournalDecision,
 ): Result<JournalDecision> {
 	const answer = retried(store.platform, quickFor(seconds), () =>
-		store.update<JournalDecision>(key, TRY_SECONDS, (value) => {
+		store.update<JournalDecision>(key, "caller", (value) => {
 			const decision = decide(value);
 			if (decision.write === undefined) return { report: decision };
 			return { write: decision.write, userIds: decision.write.Meta.UserIds, metadata: {}, report: decision };
@@ -26,10 +27,10 @@ export function changeJournal(
 
 /** Removes a journal that nobody can need. Yields. */
 export function removeJournal(store: Store, key: string): void {
-	store.remove(key, TRY_SECONDS);
+	store.remove(key, "caller");
 }
 
 /** A record of the journal's store as it is stored now. Yields. */
 export function readRecord(store: Store, key: string): Result<ReadRecord | undefined> {
-	return store.read(key, TRY_SECONDS);
+	return store.read(key, "caller");
 }

@@ -2,7 +2,8 @@ import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { Outcome } from "../record/shape";
 import { err, ok, Result } from "../result";
-import { DEFAULT_RETRY, pausesOf, retried, Retry, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { DEFAULT_RETRY, Retry } from "../util/retry";
 
 /** What is stored under a transaction's id: its outcome, and nothing before it is decided. */
 export type MarkerDecision =
@@ -40,8 +41,8 @@ export class MarkerStore {
 	 * Errors: `roblox` where it is not known, `tx_marker_invalid`.
 	 */
 	public decide(id: string, outcome: Outcome, retry: Retry = DEFAULT_RETRY): Result<Outcome> {
-		const answer = retried(this.store.platform, { pauses: pausesOf(retry) }, () =>
-			this.store.update<MarkerDecision>(id, TRY_SECONDS, (value) => {
+		const answer = retried(this.store.platform, retry, () =>
+			this.store.update<MarkerDecision>(id, "caller", (value) => {
 				const decision = decideMarker(value, outcome);
 				if (decision.write === undefined) return { report: decision };
 				return { write: decision.write, userIds: [], metadata: {}, report: decision };
@@ -55,7 +56,7 @@ export class MarkerStore {
 
 	/** The outcome as stored now, past any cache; undefined if there is none. Yields. Errors: those of {@link decide}. */
 	public read(id: string): Result<Outcome | undefined> {
-		const found = this.store.read(id, TRY_SECONDS);
+		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
 		if (found.value === undefined) return ok(undefined);
 		const { value } = found.value;
@@ -64,7 +65,7 @@ export class MarkerStore {
 
 	/** Removes the marker, where the backend can; for its own coordinator, once no record can need it. Yields. */
 	public remove(id: string): void {
-		this.store.remove(id, TRY_SECONDS);
+		this.store.remove(id, "caller");
 	}
 
 	private invalid(id: string): BatonError {

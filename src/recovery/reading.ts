@@ -6,13 +6,11 @@ import { Entered, entryOf, withTaken } from "../record/entry";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
 import { tailFor } from "../tails/generation";
-import { pausesOf, retried, Retry, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { Retry } from "../util/retry";
 import { withCommittedMessages } from "./boundMessages";
 import { Clearing, KeyMemory } from "./clearing";
 import { ClearingContext } from "./context";
-
-/** A peek makes one try, so it waits this many seconds for a slow answer. */
-const PEEK_SECONDS = 30;
 
 /** What was found stored. */
 export interface Found<T extends object> {
@@ -25,7 +23,7 @@ export interface Found<T extends object> {
 
 /** What is stored under a key now; undefined if the store does not answer. Yields. */
 export function lookAt(store: Store, key: string): Shape | undefined {
-	const found = store.readSparing(key, TRY_SECONDS);
+	const found = store.readSparing(key, "caller");
 	return found.success ? shapeOf(found.value?.value) : undefined;
 }
 
@@ -52,20 +50,21 @@ export interface Look {
 export function readThrough<T extends object>(context: ClearingContext<T>, key: string, look: Look): Result<Found<T>> {
 	const { store, gate } = context;
 	const { purpose, memory, retry, pause, withTail = purpose === "peek" } = look;
-	const seconds = purpose === "peek" ? PEEK_SECONDS : TRY_SECONDS;
+	// A peek is not repeated.
+	const waiting = purpose === "peek" ? "nobody" : "caller";
 	const clearing = new Clearing(context, {
 		key,
 		purpose,
 		memory,
 		token: "",
-		goesOn: (why, { obstacle, atOnce }) => {
+		pause: (why, { obstacle, atOnce }) => {
 			if (obstacle === undefined) return why;
 			return atOnce ? undefined : pause(why);
 		},
 	});
 	const enter = (): Result<Entered> =>
 		clearing.run<Entered>(({ decided, trade, elsewhere }) => {
-			const read = retried(store.platform, { pauses: pausesOf(retry) }, () => store.readSparing(key, seconds));
+			const read = retried(store.platform, retry, () => store.readSparing(key, waiting));
 			if (!read.success) return read;
 			const value = read.value?.value;
 			const heldTime = heldTimeOf(value, read.value?.info.updatedTime);

@@ -9,7 +9,8 @@ import { StoredTail } from "../record/tail";
 import { StoredPointer } from "../record/types";
 import { isPointerTo } from "../record/write";
 import { err, ok, Result } from "../result";
-import { quickFor, retried, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { quickFor } from "../util/retry";
 import { COMMIT, DEFAULTS } from "../util/timing";
 import {
 	decideJournal,
@@ -89,7 +90,7 @@ export class Recovery {
 	/**
 	 * Finishes the trade that `pending` names, for the record `key`. `claim` tells which locks may be taken. `tail` is
 	 * what the lock's server had not saved, and `problemOf` tells whether a load works with that. `isProved` tells
-	 * whether the claim's proof still counts. Returns the lock that was taken, if there was one. Yields.
+	 * whether the claim's proof still counts, in place of its own `holds`. Returns the lock that was taken, if there was one. Yields.
 	 * Errors: `recovery_failed`, with a {@link RecoveryReason} in its message; `roblox`.
 	 */
 	public resolve(
@@ -110,14 +111,10 @@ export class Recovery {
 		const entry = entryOf(journal, key);
 		if (entry === undefined) return err(this.failure(key, "transaction participant is missing or invalid"));
 		const applies = journal.State === "Committed" && !isSettled(journal, key);
-		const request = { claim: claim ?? this.byAge(), pointer, entry: applies ? entry : undefined, tail, problemOf };
-		const unproved = { ...request, claim: { ...request.claim, stoppedProof: undefined } };
-		const settled = this.tried(() => {
-			// The journal and earlier tries may have taken seconds, in which the holder has come back.
-			const now = isProved?.() === false ? unproved : request;
-			const transform = asTransform((value, updatedTime) => recoverParticipant(value, updatedTime, now));
-			return this.store.update(key, TRY_SECONDS, transform);
-		});
+		const asked = { ...(claim ?? this.byAge()), holds: isProved ?? claim?.holds };
+		const request = { claim: asked, pointer, entry: applies ? entry : undefined, tail, problemOf };
+		const transform = asTransform((value, updatedTime) => recoverParticipant(value, updatedTime, request));
+		const settled = this.tried(() => this.store.update(key, "caller", transform));
 		if (!settled.success) return settled;
 		const { report } = settled.value;
 		if (report.write === undefined && report.keep === "owned") {
@@ -176,7 +173,7 @@ export class Recovery {
 			const fenced = this.tried(() =>
 				this.store.update(
 					peer,
-					TRY_SECONDS,
+					"caller",
 					asTransform((value) => fencePeer(value, pointer, before)),
 				),
 			);

@@ -9,10 +9,8 @@ import { forbidImport } from "../recovery/elsewhere";
 import { eraseCopies } from "../recovery/erasure";
 import { isPointer } from "../recovery/recovery";
 import { err, ok, Result } from "../result";
-import { pausesOf, retried, Retry, TRY_SECONDS } from "../util/retry";
-
-/** How long a list of keys may go unanswered, in seconds. */
-const LIST_SECONDS = 30;
+import { retried } from "../util/operation";
+import { Retry } from "../util/retry";
 
 /** What an erasure needs. */
 export interface EraseContext {
@@ -88,7 +86,7 @@ export function listJournals(store: Store): Result<KeyPage> {
 	const { backend } = store;
 	if (backend.listFirstKeys !== undefined) {
 		const list = () => backend.listFirstKeys!(RESERVED_PREFIX);
-		return store.within("the list of trades", RESERVED_PREFIX, LIST_SECONDS, list);
+		return store.within("the list of trades", RESERVED_PREFIX, "nobody", list);
 	}
 	const listed = listKeys(store, RESERVED_PREFIX);
 	return listed.success ? ok({ keys: listed.value, isAll: true }) : listed;
@@ -101,7 +99,7 @@ function listKeys(store: Store, prefix: string): Result<ReadonlyArray<string>> {
 			"list keys. The record is removed, but save slots and copies that crashed trades have left may stay";
 		return unsupported(store, prefix, what);
 	}
-	return store.within("the list of keys", prefix, LIST_SECONDS, () => backend.listKeys!(prefix));
+	return store.within("the list of keys", prefix, "nobody", () => backend.listKeys!(prefix));
 }
 
 function unsupported({ backend, name }: Store, key: string, what: string): Result<never> {
@@ -181,7 +179,7 @@ class Erasure implements Erased {
 		const prepared = record !== undefined ? beforeRemoval?.(key, record) : undefined;
 		if (prepared?.success === false) return prepared;
 		const removed = this.retried(() => {
-			const answer = store.within("the removal", key, TRY_SECONDS, () => store.backend.remove!(key));
+			const answer = store.within("the removal", key, "caller", () => store.backend.remove!(key));
 			store.onWrite?.(key, answer.success);
 			return answer;
 		});
@@ -202,11 +200,11 @@ class Erasure implements Erased {
 	}
 
 	private read(key: string): Result<ReadRecord | undefined> {
-		return this.retried(() => this.context.store.read(key, TRY_SECONDS));
+		return this.retried(() => this.context.store.read(key, "caller"));
 	}
 
 	private retried<R>(call: () => Result<R>): Result<R> {
 		const { store, retry } = this.context;
-		return retried(store.platform, { pauses: pausesOf(retry) }, call);
+		return retried(store.platform, retry, call);
 	}
 }

@@ -2,10 +2,9 @@ import { ReadRecord, RecordVersion } from "../backend/backend";
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
-import { quickFor, retried } from "../util/retry";
+import { retried } from "../util/operation";
+import { quickFor } from "../util/retry";
 
-/** How long a read may go unanswered, in seconds. */
-const READ_SECONDS = 30;
 /** A read that fails quickly is repeated. */
 const PATIENCE = quickFor(10);
 /** More versions than a journal or a marker gets. */
@@ -17,7 +16,7 @@ const ROUNDING_SECONDS = 0.0005;
 export function listVersions(store: Store, key: string, limit: number): Result<ReadonlyArray<RecordVersion>> {
 	const { backend } = store;
 	if (backend.listVersions === undefined) return err(noVersions(store));
-	return store.within("the list of versions", key, READ_SECONDS, () => backend.listVersions!(key, limit));
+	return store.within("the list of versions", key, "nobody", () => backend.listVersions!(key, limit));
 }
 
 /** The newest kept version from before `unixSeconds`. Yields. Errors: `unsupported`, `roblox`. */
@@ -25,7 +24,7 @@ export function readAt(store: Store, key: string, unixSeconds: number): Result<R
 	const { backend } = store;
 	if (backend.readAt === undefined) return err(noVersions(store));
 	return retried(store.platform, PATIENCE, () =>
-		store.within("the read of an old version", key, READ_SECONDS, () => backend.readAt!(key, unixSeconds)),
+		store.within("the read of an old version", key, "nobody", () => backend.readAt!(key, unixSeconds)),
 	);
 }
 

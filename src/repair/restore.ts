@@ -7,7 +7,7 @@ import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { Known, Tried } from "../recovery/clearing";
 import { ok, Result } from "../result";
-import { TRY_SECONDS } from "../util/retry";
+import { Operation } from "../util/operation";
 import { withTagsOf } from "./metaTags";
 import { RepairContext, Snapshot } from "./snapshot";
 
@@ -110,11 +110,8 @@ function decide(
 export function restore({ store, gate }: RepairContext, request: RestoreRequest): Result<Restored> {
 	const { key, snapshot, userIds, whenFree } = request;
 	const written = new LandedRun<Restored>();
-	let isOver = false;
-	const result = whenFree((known) => {
-		const transform: Transform<Decision | undefined> = (value, info) => {
-			// The caller has its answer. A late run must not take back what was played since.
-			if (isOver) return { report: undefined };
+	const attempt = (known: Known, operation: Operation): Result<Tried<Restored>> => {
+		const transform: Transform<Decision> = (value, info) => {
 			// Whatever has replaced the record has replaced its user ids and metadata, too.
 			const tags = shapeOf(value).kind === "record" ? info : { ...snapshot.info, updatedTime: info?.updatedTime };
 			const change = asTransform(
@@ -124,12 +121,12 @@ export function restore({ store, gate }: RepairContext, request: RestoreRequest)
 			if (change.report.write !== undefined) written.note(change.report.restored, info);
 			return change;
 		};
-		const answer = store.update(key, TRY_SECONDS, transform);
+		const answer = store.update(key, "caller", transform, operation);
 		if (!answer.success) return answer;
-		const report = answer.value.report!;
+		const { report } = answer.value;
 		if (report.keep !== undefined) return ok({ obstacle: report });
 		return ok({ through: report.restored.isRepeated ? (written.decided ?? report.restored) : report.restored });
-	});
-	isOver = true;
-	return result;
+	};
+	// A late run must not take back what was played since.
+	return new Operation(store.platform).run((operation) => whenFree((known) => attempt(known, operation)));
 }

@@ -1,8 +1,8 @@
+import { timeoutOf } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { inOwnThread } from "../util/ownThread";
-import { WRITE_SECONDS } from "../util/retry";
 import { Waiter } from "../util/waiter";
 import { SessionContext } from "./context";
 import { calledOffRelease, ProfileName, releasedProfile } from "./profileErrors";
@@ -95,7 +95,7 @@ export class Adoption {
 				const unwanted = this.isTakenOver ? releasedProfile(session.name) : hooks.unwanted();
 				if (unwanted !== undefined) return err(unwanted);
 				if (this.isRetained()) {
-					if (this.adopt(WRITE_SECONDS) || state.isMarked !== true) continue;
+					if (this.adopt(timeoutOf("nobody")) || state.isMarked !== true) continue;
 					// Another server may have the record, and the store has not answered.
 					return err(session.closedError() ?? releasedProfile(session.name));
 				}

@@ -1,6 +1,8 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { Err, Result } from "../result";
+import { Result } from "../result";
+import { retried } from "../util/operation";
+import { doubling } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { backlogOf, QueuedCommit } from "./backlog";
 
@@ -71,26 +73,23 @@ export class Commit implements QueuedCommit {
 	 * as in `retried`, that of a try that may still land goes first.
 	 */
 	public insist<R>(step: () => Result<R>, isNeeded: () => boolean = () => this.mustCommit()): Result<R> {
-		let unanswered: Err | undefined;
-		do {
-			const answer = step();
-			if (answer.success) return answer;
-			if (answer.error.retryable === false) return unanswered ?? answer;
-			unanswered = answer;
-			if (isNeeded()) this.pause(COMMIT.round, answer.error);
-		} while (isNeeded());
-		return unanswered;
+		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
+		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), step, terms);
 	}
 
 	/** Waits `seconds` before the next try of an overdue step, or less once edits are on top. Yields. */
 	public pause(seconds: number, cause: BatonError): void {
-		this.isOverdue = true;
-		if (this.hasEditsOnTop()) for (const view of this.showing()) view.reportStuck?.(cause);
+		this.reportOverdue(cause);
 		let left = seconds;
 		do {
 			this.platform.task.wait(math.min(left, COMMIT.round));
 			left -= COMMIT.round;
 		} while (left > 0 && !this.hasEditsOnTop());
+	}
+
+	private reportOverdue(cause: BatonError): void {
+		this.isOverdue = true;
+		if (this.hasEditsOnTop()) for (const view of this.showing()) view.reportStuck?.(cause);
 	}
 
 	private showing(): Array<CommitView> {

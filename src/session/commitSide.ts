@@ -5,7 +5,8 @@ import { Decided } from "../record/shape";
 import { DataPart, Lost, standingOf, WriteDecision } from "../record/write";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
-import { Patience, retried, TRY_SECONDS } from "../util/retry";
+import { retried } from "../util/operation";
+import { Retry } from "../util/retry";
 import { Signal } from "../util/signal";
 import { Commit } from "./commit";
 import { SessionContext } from "./context";
@@ -145,10 +146,10 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * A write of the commit, tried as `patience` says, and on for as long as edits need it. `isLast`: it is needed after an
+	 * A write of the commit, tried as `retry` says, and on for as long as edits need it. `isLast`: it is needed after an
 	 * abort too. Yields. Errors: that of a try that may have landed, or may yet; `profile_closed` or `lock_lost` if the session is over.
 	 */
-	public step(write: SessionWrite, patience: Patience, isLast = false): Result<WriteDecision> {
+	public step(write: SessionWrite, retry: Retry, isLast = false): Result<WriteDecision> {
 		const { session, live } = this;
 		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {
@@ -160,7 +161,7 @@ export class CommitSide<T extends object> {
 			}
 			if (!isHeld(session.state)) return err(this.whyLeft());
 			session.dispatch({ kind: "send" });
-			const answer = this.insist(patience, isLast, () => this.send(write));
+			const answer = this.insist(retry, isLast, () => this.send(write));
 			// Otherwise one trade after another could keep a save waiting.
 			if (answer.success && answer.value.write !== undefined && write.part !== undefined) this.answerSaves();
 			return answer;
@@ -168,8 +169,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/** Reads whether the lock is still its own. Yields. Returns why that is not so, or not known. */
-	public confirmLock(patience: Patience): BatonError | undefined {
-		const found = this.insist(patience, false, () => this.context.store.read(this.key, TRY_SECONDS));
+	public confirmLock(retry: Retry): BatonError | undefined {
+		const found = this.insist(retry, false, () => this.context.store.read(this.key, "caller"));
 		// Then a lock that is gone may be this server's own doing.
 		if (!isHeld(this.session.state)) return this.whyLeft();
 		if (!found.success) return found.error;
@@ -288,18 +289,16 @@ export class CommitSide<T extends object> {
 		return this.session.writes.sender.send(
 			write,
 			{ current: this.live.stable, userIds: this.session.profile.userIds },
-			TRY_SECONDS,
+			"caller",
 		);
 	}
 
-	private insist<R>(patience: Patience, isLast: boolean, call: () => Result<R>): Result<R> {
+	private insist<R>(retry: Retry, isLast: boolean, call: () => Result<R>): Result<R> {
 		const { session } = this;
 		const { platform } = this.context.store;
 		const { commit } = this.live;
-		const pause = (seconds: number): boolean =>
-			session.changes.until(() => !isHeld(session.state), platform.clock() + seconds);
-		const tries = (): Result<R> =>
-			retried(platform, patience, call, { goesOn: () => isHeld(session.state), pause });
+		const terms = { isCancelled: () => !isHeld(session.state), changes: session.changes };
+		const tries = (): Result<R> => retried(platform, retry, call, terms);
 		if (commit === undefined) return tries();
 		return commit.insist(
 			tries,

@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
-import { Waiter } from "../util/waiter";
+import { Operation } from "../util/operation";
 import { Session } from "./session";
 
 /** What this server does with one key: it loads it, or has it open. */
@@ -9,32 +9,14 @@ export class Slot<T extends object> {
 	public session?: Session<T>;
 	/** Wakes the threads that wait for this key's state to change. */
 	public readonly changes: Changes;
-	private parked?: Waiter<true>;
-	private woken = false;
+	/** Its load, whose pause news of the key may end. */
+	public load?: Operation;
 
 	public constructor(
-		private readonly platform: Pick<Platform, "task" | "clock">,
+		platform: Pick<Platform, "task" | "clock">,
 		public readonly key: string,
 	) {
 		this.changes = new Changes(platform);
-	}
-
-	/** The load of this key pauses here between two attempts. */
-	public park(seconds: number): void {
-		if (this.woken) {
-			this.woken = false;
-			return;
-		}
-		const parked = new Waiter<true>(this.platform);
-		this.parked = parked;
-		parked.wait(seconds);
-		this.parked = undefined;
-	}
-
-	/** Ends the load's pause, or the next one: the news may be newer than what an attempt under way has seen. */
-	public unpark(): void {
-		if (this.parked === undefined) this.woken = true;
-		else this.parked.resolve(true);
 	}
 }
 

@@ -1,9 +1,11 @@
 import { Answer, Transform } from "../backend/backend";
 import { Store } from "../backend/store";
-import { isKeyThrottled, LARGE_BYTES, READ_BYTES } from "../backend/throughput";
+import { isKeyThrottled, jsonBytes, LARGE_BYTES, READ_BYTES } from "../backend/throughput";
+import { Waiting } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { shapeOf } from "../record/shape";
 import { Result } from "../result";
+import { Operation } from "../util/operation";
 import { POLL_SECONDS, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
@@ -35,31 +37,28 @@ export class LoadPace {
 	}
 
 	/**
-	 * As `Store.update`. While the budget is empty and the load is wanted, the `seconds` stand still: the update is in Roblox's
+	 * As `Store.update`. While the budget is empty and the load is wanted, its timeout stands still: the update is in Roblox's
 	 * queue, where a second one would only line up behind it.
 	 */
-	public update<R>(
-		key: string,
-		seconds: number,
-		transform: Transform<R>,
-		isWanted: () => boolean,
-	): Result<Answer<R>> {
+	public update<R>(key: string, waiting: Waiting, transform: Transform<R>, operation: Operation): Result<Answer<R>> {
 		const { store } = this;
 		const { budget, platform } = store;
 		const spare = WINDOW_SECONDS - this.queuedSeconds;
-		if (budget?.isEmpty() !== true || spare <= 0) return store.update(key, seconds, transform);
+		if (budget?.isEmpty() !== true || spare <= 0) return store.update(key, waiting, transform, operation);
 		const ended = new Waiter<undefined>(platform);
 		platform.task.spawn(() => {
-			const due = platform.clock() + seconds;
+			const [began, seconds] = [platform.clock(), store.timeout(waiting, operation)];
 			let queued = 0;
-			while (!ended.resolved && platform.clock() < due + (isWanted() ? queued : 0)) {
+			const limit = (): number =>
+				math.min(seconds + (operation.isCancelled() ? 0 : queued), math.max(seconds, spare));
+			while (!ended.resolved && platform.clock() < began + limit()) {
 				const since = platform.clock();
 				ended.wait(POLL_SECONDS);
 				if (budget.isEmpty()) queued += platform.clock() - since;
 			}
 			ended.resolve(undefined);
 		});
-		return store.update(key, math.max(seconds, spare), transform, ended);
+		return store.update(key, "forever", transform, operation, ended);
 	}
 
 	public failed(why: BatonError): void {
@@ -69,8 +68,7 @@ export class LoadPace {
 		const value = this.found?.value;
 		if (this.bytes !== undefined || value === undefined || this.failures < MEASURES_AFTER) return;
 		if (!traits.isDataStore) return;
-		const [fine, text] = pcall(() => platform.http.JSONEncode(value));
-		this.bytes = fine ? text.size() : 0;
+		this.bytes = jsonBytes(platform.http, value);
 	}
 
 	/** Seconds that the load waits beyond its deadline. */

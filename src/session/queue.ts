@@ -1,11 +1,11 @@
 import { Answer, Transform } from "../backend/backend";
-import { OVERTAKE_SECONDS, Store } from "../backend/store";
+import { Store } from "../backend/store";
+import { timeoutOf, Waiting } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { BackOff } from "../util/backOff";
 import { Changes } from "../util/changes";
-import { Retry, WRITE_SECONDS } from "../util/retry";
+import { BackOff, Retry } from "../util/retry";
 import { MOMENT_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { WriteKind } from "./state";
@@ -83,13 +83,8 @@ export class WriteQueue {
 	private isClosing = false;
 	/** While the write of a trade or transaction is made: those have a time limit of their own. */
 	private isStepping = false;
-	/**
-	 * Seconds without an answer after which a write is overtaken if somebody waits. More each time: the store may be
-	 * slow.
-	 */
-	private patience = OVERTAKE_SECONDS;
-	/** What the store has steadily needed of late. */
-	private slowSeconds = 0;
+	/** How many writes in a row were slow. The next is overtaken later, since the store may be slow. */
+	private timeouts = 0;
 	/** On the platform's clock: no further try before it, unless somebody asks. */
 	private dueAt = 0;
 
@@ -205,20 +200,19 @@ export class WriteQueue {
 		return ended.wait()!();
 	}
 
-	/** Makes one update of the store. Yields until it is answered, overtaken, or `seconds` old. */
-	public send<R>(store: Store, key: string, seconds: number, transform: Transform<R>): Result<Answer<R>> {
+	/** Makes one update of the store. Yields until it is answered, overtaken or timed out. */
+	public send<R>(store: Store, key: string, waiting: Waiting, transform: Transform<R>): Result<Answer<R>> {
 		if (this.sending !== undefined) error("Baton: two writes of one profile were about to overlap");
-		const { platform, patience } = this;
-		this.slowSeconds = store.patient(0);
+		const { platform } = this;
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { store, at, ended };
 		// Those who wait already have asked before this write was sent, and nobody may ask again.
 		if (!this.isStepping && (this.isClosing || !this.asked.isEmpty())) this.overtakeIfLate();
-		const answer = store.update(key, seconds, transform, ended);
+		const answer = store.update(key, waiting, transform, undefined, ended);
 		this.sending = undefined;
-		const isSlow = platform.clock() - at >= patience;
-		this.patience = isSlow ? math.min(patience * 1.25, WRITE_SECONDS) : OVERTAKE_SECONDS;
+		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
+		this.timeouts = isSlow ? this.timeouts + 1 : 0;
 		return answer;
 	}
 
@@ -234,19 +228,14 @@ export class WriteQueue {
 		const { store, at, ended } = sending;
 		platform.task.spawn(() => {
 			while (!ended.resolved) {
-				const left = at + this.limit(store) - platform.clock();
+				const left =
+					at +
+					store.timeout(this.isClosing ? "closing" : "save", { timeouts: this.timeouts }) -
+					platform.clock();
 				if (left < MOMENT_SECONDS) ended.resolve(undefined);
 				else ended.wait(left);
 			}
 		});
-	}
-
-	/** Seconds after which a write is overtaken now. A closing server cannot wait to see whether the store is still slow. */
-	private limit(store: Store): number {
-		const { patience } = this;
-		if (this.isClosing) return patience;
-		// The second slow write in a row is likely to take as long as the last answer did.
-		return math.max(patience, this.slowSeconds, patience > OVERTAKE_SECONDS ? store.lastLimit() : 0);
 	}
 
 	private ask(isRelease: boolean, begin?: () => void): Result<undefined> {
@@ -309,7 +298,7 @@ export class WriteQueue {
 		// Each caller has its own count. Otherwise every new call would delay the answers to earlier ones.
 		const isTried = (each: Asked) => each.after < this.begun && (!each.isRelease || isRelease(kind));
 		for (const each of this.asked) if (isTried(each)) each.tries += 1;
-		const isAnswered = (each: Asked) => isTried(each) && (isOver || each.tries >= this.backOff.tries);
+		const isAnswered = (each: Asked) => isTried(each) && (isOver || each.tries >= this.backOff.retry.attempts);
 		const isLasting = !this.isReported && (isOver || this.asked.some(isAnswered));
 		if (isLasting) this.isReported = true;
 		this.host.onFailed(kind, cause, isLasting);

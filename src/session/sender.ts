@@ -1,4 +1,5 @@
 import { Answer, Transform } from "../backend/backend";
+import { Waiting } from "../backend/timeouts";
 import { asTransform } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { Body, DataPart, WriteDecision, writeUnderLock } from "../record/write";
@@ -23,8 +24,8 @@ export interface SessionWrite {
 
 /** What a {@link Sender} needs of its session. Only `update` yields. */
 export interface SenderContext {
-	/** One update of the record, within so many seconds. */
-	readonly update: (seconds: number, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
+	/** One update of the record. */
+	readonly update: (waiting: Waiting, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
 	/** What a lock may say of this server's heartbeat now. */
 	readonly presence: () => boolean | undefined;
 	/** The size of a record with these data, for its key's quota. */
@@ -60,7 +61,7 @@ export class Sender {
 	public send(
 		write: SessionWrite,
 		{ current, userIds }: { readonly current: object; readonly userIds?: ReadonlyArray<number> },
-		seconds: number,
+		waiting: Waiting,
 	): Result<WriteDecision> {
 		const { ledger, context, unanswered } = this;
 		const { body, part, releases, keepsLock } = write;
@@ -74,7 +75,7 @@ export class Sender {
 			userIds,
 			(record) => context.bytesOf?.(record, part?.data ?? current) ?? 0,
 		);
-		const answer = context.update(seconds, transform);
+		const answer = context.update(waiting, transform);
 		if (!answer.success) {
 			if (answer.error.retryable === false) ledger.refused(sent);
 			else if (write.isSave === true) this.unanswered = { write, sent };

@@ -2,7 +2,6 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { Lost, standingOf } from "../record/write";
-import { TRY_SECONDS } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { SessionContext } from "./context";
 import { Ledger } from "./ledger";
@@ -45,7 +44,7 @@ export class SessionInbox<T extends object> {
 		this.reads ??= new SharedCall<true>(store.platform, () => {
 			// From before the read: a save that is answered meanwhile may have come after it.
 			const id = this.ledger.nextId();
-			const found = store.readSparing(host.profile.key, TRY_SECONDS);
+			const found = store.readSparing(host.profile.key, "caller");
 			if (!found.success || hasEnded(host.state)) return true;
 			const standing = standingOf(found.value?.value, id);
 			// The messages in a record that another server has are for that server.

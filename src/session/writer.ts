@@ -4,7 +4,6 @@ import { StoredMessage, StoredRecord } from "../record/types";
 import { DataPart, Kept, Lost, saving, WriteDecision } from "../record/write";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
-import { WRITE_SECONDS } from "../util/retry";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { Autosaved } from "./autosave";
@@ -111,10 +110,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			presence: () => context.handoff?.presence.flag(),
 			bytesOf: (record, written) => this.traffic.recordBytes(record, written, live.latest),
 			onStored: (part, written) => this.onStored(part, written),
-			update: (seconds, transform) => {
+			update: (waiting, transform) => {
 				// The tail names the writes that were sent and answered.
 				this.tail.touch();
-				const answer = this.queue.send(context.store, key, seconds, transform);
+				const answer = this.queue.send(context.store, key, waiting, transform);
 				this.tail.touch();
 				return answer;
 			},
@@ -209,7 +208,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const hasData = kind === "save" || kind === "release";
 		const releases = isRelease(kind);
 		const { budget } = context.store;
-		const hadRoom = hasData && budget?.giveWay(() => this.due(true) === kind) === true;
+		const hadRoom = hasData && budget?.giveWay(() => this.due(true) !== kind) === true;
 		const repeated = kind === "save" ? this.sender.toRepeat() : undefined;
 		const part =
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
@@ -226,14 +225,14 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const answer = this.sender.send(
 			repeated ?? { body, part, releases, keepsLock, isSave: kind === "save" },
 			{ current: this.live.stable, userIds: this.host.profile.userIds },
-			WRITE_SECONDS,
+			"nobody",
 		);
 		if (hasEnded(this.host.state)) return { kind: "over" };
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
 		// The store answers again, so the data of now can follow.
 		if (repeated !== undefined && this.isDirty()) return { kind: "interrupted" };
-		// The debt may be that of an overtaken write, which this one has paid.
+		// A write that timed out may have missed late changes. Write again only if this one lacks them too.
 		const isOwed = this.lastLook.takeDebt() && (this.lastLook.isTaking() || this.isDirty());
 		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });

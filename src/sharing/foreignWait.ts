@@ -3,7 +3,7 @@ import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { SessionTag, SharedRecord, SharingTimes, timesOf } from "./format";
 
-/** In seconds: the time limit of one write, and the pause between two requests or two late looks. */
+/** Seconds between two requests or two late looks. */
 const STEP_SECONDS = 5;
 /** Seconds that a holder has for its answer at least, however long the load has waited before it asked. */
 const ANSWER_SECONDS = 20;
@@ -15,21 +15,18 @@ export interface ForeignContext {
 	readonly times: SharingTimes;
 	/** This server. */
 	readonly tag: SessionTag;
-	/** Whether loads also take locks of Baton by that protocol, where heartbeats tell nothing. */
-	readonly fallsBack: boolean;
 	/** Publishes a request to end the record's session. Does not yield. */
 	readonly requestEnd: (record: SharedRecord) => void;
 }
 
 /** One load's wait for a server on ProfileStore or ProfileService, by their protocol: ask, wait, then take the record. */
 export class ForeignWait {
-	/** Until when the load goes on at least, on the platform's clock. */
-	public deadline = 0;
 	/** Whether another server has asked for the record since this load has. */
 	public isSuperseded = false;
 	private asked?: { readonly token: string; readonly at: number };
 	/** Whose name its first try to ask has found in the record. */
 	private replaces?: { readonly token: string; readonly asker?: string };
+	private waitsUntil = 0;
 	private publishedAt = -math.huge;
 
 	public constructor(
@@ -37,10 +34,16 @@ export class ForeignWait {
 		private readonly key: string,
 	) {}
 
-	/** The last try has met the record under a foreign lock. Yields. Returns the least pause before the next, in seconds. */
-	public meet(found: StoredRecord): number {
+	/** Until when the load goes on at least, on the platform's clock. */
+	public deadline(): number {
+		return this.waitsUntil;
+	}
+
+	/** A try has ended, and has found this record locked, if any. Yields. Returns the least pause before the next, in seconds. */
+	public meet(found: StoredRecord | undefined): number {
+		if (found?.Lock?.Foreign !== true) return 0;
 		const { store } = this.context;
-		const { Token, JobId } = found.Lock!;
+		const { Token, JobId } = found.Lock;
 		return this.ask(found, undefined, (seconds) => {
 			if (!this.change(Token, (now) => (this.isAsking(now) ? { ...now, Lock: undefined } : undefined))) return;
 			store.platform.warn(
@@ -74,7 +77,7 @@ export class ForeignWait {
 			this.publishedAt = clock();
 			requestEnd(record);
 		}
-		// A short rest would cost a whole pause of the load.
+		// If little time is left, wait for all of it now, which saves one poll.
 		return waited < STEP_SECONDS ? 0 : left < 1.5 * STEP_SECONDS ? left : STEP_SECONDS;
 	}
 
@@ -99,7 +102,7 @@ export class ForeignWait {
 			};
 			if (this.change(token, naming)) {
 				this.asked = { token, at: store.platform.clock() };
-				this.deadline = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
+				this.waitsUntil = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
 			}
 			return !isLate || this.giveWay();
 		}
@@ -119,7 +122,7 @@ export class ForeignWait {
 
 	/** The newest caller wins: the player has moved on. */
 	private giveWay(): false {
-		this.deadline = 0;
+		this.waitsUntil = 0;
 		this.isSuperseded = true;
 		return false;
 	}
@@ -145,7 +148,7 @@ export class ForeignWait {
 			return { write: changed !== "done" ? changed : undefined, isMade: changed !== undefined };
 		});
 		const { store } = this.context;
-		const answer = store.update(this.key, store.patient(STEP_SECONDS), transform);
+		const answer = store.update(this.key, "player", transform);
 		return answer.success && answer.value.report.isMade;
 	}
 }

@@ -1,7 +1,7 @@
 import { Store } from "../backend/store";
+import { Waiting } from "../backend/timeouts";
 import { OrderedStore } from "../platform/platform";
 import { ok } from "../result";
-import { TRY_SECONDS } from "../util/retry";
 import { SWEEP, TAILS } from "../util/timing";
 
 /** The ordered data store of the roster. Keys are JobIds; values are the Unix seconds from which a visit is due. */
@@ -47,8 +47,8 @@ export class Roster {
 	}
 
 	/** Takes this server off, if it ever checked in. */
-	public checkOut(seconds: number): void {
-		if (this.mayBeListed) this.remove(this.jobId, seconds);
+	public checkOut(): void {
+		if (this.mayBeListed) this.remove(this.jobId, "tails");
 	}
 
 	/** The servers that have been overdue longest, and whether the fleet fills a page. None if the call fails. */
@@ -93,8 +93,8 @@ export class Roster {
 	}
 
 	/** A sweep removes what this fails to. */
-	public remove(jobId: string, seconds = TRY_SECONDS): void {
-		this.call(jobId, (roster) => roster.RemoveAsync(jobId), seconds);
+	public remove(jobId: string, waiting: Waiting = "caller"): void {
+		this.call(jobId, (roster) => roster.RemoveAsync(jobId), waiting);
 	}
 
 	private timeIn(seconds: number): number {
@@ -103,9 +103,9 @@ export class Roster {
 	}
 
 	/** Undefined if it fails, also on a game's own platform that has no ordered stores. */
-	private call<R>(key: string, body: (roster: OrderedStore) => R, seconds = TRY_SECONDS): R | undefined {
+	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
-		const answer = spills.within("the roster's call", key, seconds, () =>
+		const answer = spills.within("the roster's call", key, waiting, () =>
 			ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME))),
 		);
 		return answer.success ? answer.value : undefined;

@@ -1,19 +1,12 @@
 import { Change } from "../backend/backend";
 import { Store } from "../backend/store";
+import { timeoutOf, Waiting } from "../backend/timeouts";
 import { shortToken } from "../record/tail";
 import { Err, ok, Result } from "../result";
-import { TRY_SECONDS, WRITE_SECONDS } from "../util/retry";
 import { TAILS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
-/** Seconds after which a write of the holder counts as unanswered, and the most while the store is steadily slow. */
-const PUT_SECONDS = 2;
-const MOST_PUT_SECONDS = 7;
-/** The same for a reader, behind whom players wait. */
-const READ_SECONDS = 4;
-/** The same for an opening, which is a server's first call, so that nothing is known of the store's pace. */
-const OPEN_SECONDS = TRY_SECONDS;
 /** Calls that hang share Roblox's request queue with the saves. */
 const MOST_HANGING = 2;
 
@@ -48,7 +41,7 @@ export class OwnSpill {
 
 	/** Seconds after which a write would count as unanswered now. */
 	public putSeconds(): number {
-		return math.min(this.store.patient(PUT_SECONDS), MOST_PUT_SECONDS);
+		return this.store.timeout("tails");
 	}
 
 	/** Opens the spill in the background, unless it is open or a try failed a short time ago. Does not yield. */
@@ -67,7 +60,7 @@ export class OwnSpill {
 		this.open()?.wait(this.putSeconds());
 		const { opening: O, answeredG } = this;
 		if (O === undefined) return "failed";
-		const isOpen = this.update(this.putSeconds(), (stored) => {
+		const isOpen = this.update("tails", (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
 			if (stored.G >= value.G) return { report: true };
 			// Not for good: the erasure may fail, and its player play on.
@@ -83,8 +76,8 @@ export class OwnSpill {
 
 	/** Removes the key, if this server ever tried to make it. A sweep removes what this leaves. Yields. */
 	public remove(): void {
-		this.opened?.wait(PUT_SECONDS);
-		if (this.lastOpening > 0) this.store.remove(this.jobId, PUT_SECONDS);
+		this.opened?.wait(timeoutOf("tails"));
+		if (this.lastOpening > 0) this.store.remove(this.jobId, "tails");
 	}
 
 	/** Returns the try that is under way, if the spill is not open. */
@@ -97,7 +90,8 @@ export class OwnSpill {
 		this.lastOpening = O;
 		this.reopenAt = platform.clock() + TAILS.avoid;
 		platform.task.spawn(() => {
-			const isOpen = this.update(this.store.patient(OPEN_SECONDS), (stored) => {
+			// It is a server's first call, so nothing is known of the store's latency.
+			const isOpen = this.update("caller", (stored) => {
 				// What is there may be the last answered generation.
 				const kept: Generation = isGeneration(stored) ? stored : emptySpill();
 				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined, C: undefined }, true);
@@ -111,19 +105,16 @@ export class OwnSpill {
 	}
 
 	/** Returns what `transform` reported; undefined without an answer. */
-	private update(seconds: number, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
+	private update(waiting: Waiting, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
-		this.calls = this.calls.filter(({ at }) => call.at - at < WRITE_SECONDS);
+		this.calls = this.calls.filter(({ at }) => call.at - at < timeoutOf("nobody"));
 		if (this.calls.size() >= MOST_HANGING) return undefined;
 		this.calls.push(call);
 		// Not `store.update`, which would queue behind a call that hangs for longer than a heartbeat.
-		const answer = store.within("the update", jobId, seconds, () => {
+		const answer = store.within("the update", jobId, waiting, () => {
 			const updated = store.backend.update(jobId, transform);
-			if (updated.success) {
-				store.clock.observe(updated.value.updatedTime);
-				store.noteAnswer(store.platform.clock() - call.at);
-			}
+			if (updated.success) store.noteAnswer(updated.value, call.at);
 			this.calls = this.calls.filter((other) => other !== call);
 			return updated;
 		});
@@ -135,7 +126,7 @@ export class OwnSpill {
 
 /** Reads a server's spill; undefined if it has none. Yields. Errors: `roblox`. */
 export function readSpill(store: Store, jobId: string): Result<Generation | undefined> {
-	const read = store.read(jobId, store.patient(READ_SECONDS));
+	const read = store.read(jobId, "player");
 	if (!read.success) return missingWithoutAccess(store, read);
 	const value = read.value?.value;
 	return ok(isGeneration(value) ? value : undefined);
@@ -152,16 +143,12 @@ export function closeSpill(
 	makes = false,
 ): Result<ClosedSpill | undefined> {
 	const now = store.now();
-	const answer = store.update<ClosedSpill | "foreign" | undefined>(
-		jobId,
-		store.patient(READ_SECONDS),
-		(stored, info) => {
-			const value = stored ?? (makes ? emptySpill() : undefined);
-			if (!isGeneration(value)) return { report: value !== undefined ? "foreign" : undefined };
-			if (value.X === undefined) return writing({ ...value, X: closer }, { value, age: 0 });
-			return { report: { value, age: now !== undefined ? now - (value.C ?? info?.updatedTime ?? now) : 0 } };
-		},
-	);
+	const answer = store.update<ClosedSpill | "foreign" | undefined>(jobId, "player", (stored, info) => {
+		const value = stored ?? (makes ? emptySpill() : undefined);
+		if (!isGeneration(value)) return { report: value !== undefined ? "foreign" : undefined };
+		if (value.X === undefined) return writing({ ...value, X: closer }, { value, age: 0 });
+		return { report: { value, age: now !== undefined ? now - (value.C ?? info?.updatedTime ?? now) : 0 } };
+	});
 	if (!answer.success) return missingWithoutAccess(store, answer);
 	const { report } = answer.value;
 	if (report !== "foreign") return ok(report);
@@ -179,7 +166,7 @@ export function closeSpill(
 export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Result<number | undefined> {
 	const now = math.floor(store.now() ?? store.platform.time());
 	const token = shortToken(profile.token);
-	const answer = store.update(jobId, store.patient(READ_SECONDS), (stored, info): Change<number | undefined> => {
+	const answer = store.update(jobId, "player", (stored, info): Change<number | undefined> => {
 		const value = stored ?? emptySpill();
 		if (!isGeneration(value)) return { report: undefined };
 		const { W = [] } = value;
@@ -196,7 +183,7 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
  * older release has to be closed, which costs a living holder one generation. Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
-	const answer = store.update(jobId, TRY_SECONDS, (value): Change<undefined> => {
+	const answer = store.update(jobId, "caller", (value): Change<undefined> => {
 		if (!isGeneration(value)) return { report: undefined };
 		const W = value.W?.filter(([driver, key]) => driver !== profile.driver || key !== profile.key);
 		const rest = withoutTail(W?.size() === value.W?.size() ? value : { ...value, W }, profile);

@@ -1,6 +1,5 @@
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
-import { TRY_SECONDS } from "../util/retry";
 import { SWEEP } from "../util/timing";
 import { FoundTails, profilesIn, TailKey, TAILS_NAME } from "./generation";
 import { PeerTails } from "./peerTails";
@@ -140,7 +139,7 @@ export class Sweep {
 		const { platform, peers } = this;
 		if (this.state !== "running") return [];
 		const prefix = string.format("%06x", math.floor(platform.random() * 0xffffff)).sub(1, this.digits);
-		const pages = peers.spills.within("the list of keys", prefix, TRY_SECONDS, () =>
+		const pages = peers.spills.within("the list of keys", prefix, "caller", () =>
 			ok(platform.dataStores.GetDataStore(TAILS_NAME).ListKeysAsync(prefix, PAGE_SIZE, "", true)),
 		);
 		if (!pages.success) return [];
@@ -200,9 +199,7 @@ export class Sweep {
 		if (tails.gap !== undefined)
 			this.platform.warn(`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`);
 		// One try: a retry in the background could hit a spill that its living holder has opened again.
-		const removed = peers.spills.within("the removal", jobId, TRY_SECONDS, () =>
-			peers.spills.backend.remove!(jobId),
-		);
+		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));
 		if (removed.success) roster.remove(jobId);
 		return undefined;
 	}

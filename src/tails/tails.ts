@@ -25,8 +25,6 @@ const PREPARE_SECONDS = 0.15;
 const RETRY_SECONDS = 1;
 /** Seconds after which a spill that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;
-/** Seconds that a closing server waits for the roster. */
-const CHECK_OUT_SECONDS = 2;
 
 type Place = "entry" | "spill";
 
@@ -284,7 +282,7 @@ export class Tails {
 		this.changes.until(() => this.phase === "idle");
 		if (this.entry.hasRival || (this.G > 0 && !this.entry.remove())) return;
 		this.spill.remove();
-		this.context.roster.checkOut(CHECK_OUT_SECONDS);
+		this.context.roster.checkOut();
 	}
 
 	/** A copy of an older release runs on this server, and cannot tell that this one keeps it out of the entry. Yields. */

@@ -22,7 +22,7 @@ import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
 
 /** How long a transaction waits for others' locks. */
-export type WaitBound = Pick<LockOptions, "deadline" | "goesOn" | "skipsLine">;
+export type WaitBound = Pick<LockOptions, "deadline" | "isCancelled" | "skipsLine">;
 
 /** A lockless profile in a transaction, under a short lock of its own. */
 export class LocklessParticipant<T extends object> extends ReservedParticipant<OpenLockless<T>> implements Participant {

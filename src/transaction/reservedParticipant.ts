@@ -4,7 +4,6 @@ import { packPending } from "../record/sharedPending";
 import { StoredPending } from "../record/types";
 import { Result } from "../result";
 import { ReservedPhase } from "../session/state";
-import { WRITE_SECONDS } from "../util/retry";
 import { Cleanup } from "./cleanup";
 import { Participant, AloneAnswer, Tx } from "./participant";
 import { Reservable } from "./whileReserved";
@@ -95,7 +94,7 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 	 */
 	protected look(tx: Tx, cleanup: Cleanup, token?: string): void {
 		// Nobody waits for it, and it may stand in Roblox's queue.
-		const found = this.context.store.read(this.key, WRITE_SECONDS);
+		const found = this.context.store.read(this.key, "nobody");
 		if (!found.success) return;
 		const shape = shapeOf(found.value?.value);
 		const record = shape.kind === "record" ? shape.record : undefined;

@@ -5,7 +5,6 @@ import { hasId, withAllIds } from "../record/transactionIds";
 import { preparing, savingOnce, WriteDecision } from "../record/write";
 import { Commit, CommitView } from "../session/commit";
 import { CommitSide } from "../session/commitSide";
-import { pausesOf } from "../util/retry";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
@@ -43,12 +42,12 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		this.isPrepared = true;
 		const part = this.profile.partOf(this.profile.live.stable);
 		const body = preparing(this.pendingOf(tx, outcome), part);
-		const answer = this.profile.step({ body, part }, { pauses: pausesOf(tx.retry) });
+		const answer = this.profile.step({ body, part }, tx.retry);
 		return answer.success ? this.refusal(answer.value) : answer.error;
 	}
 
 	public confirm(tx: Tx): BatonError | undefined {
-		return this.profile.confirmLock({ pauses: pausesOf(tx.retry) });
+		return this.profile.confirmLock(tx.retry);
 	}
 
 	public writeAlone(tx: Tx, outcome: object): AloneAnswer {
@@ -56,7 +55,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		const data = outcome as DeepReadonly<T>;
 		const part = profile.partOf(data);
 		const body = savingOnce(tx.id, part, tx.names?.[0]);
-		const answer = profile.step({ body, part }, { pauses: pausesOf(tx.retry) });
+		const answer = profile.step({ body, part }, tx.retry);
 		if (!answer.success) return this.notWritten(answer.error, answer.error.type === "profile_closed");
 		const decision = answer.value;
 		const isStamped =

@@ -17,18 +17,19 @@ export function waitSecondsOf({ lockTtlSeconds = COMMIT.lease }: Pick<Tx, "lockT
  * Takes the locks of all lockless participants: all at once, in one round, where nobody else has one. Where somebody
  * has, those that come after it in the order (store with scope, key) are given back, and it is waited for: whoever waits
  * holds only locks that come before, so that transactions over the same keys never wait for each other in a ring.
- * Yields. Returns the problem, with every lock given back, or undefined where all are held. `goesOn` is asked after
+ * Yields. Returns the problem, with every lock given back, or undefined where all are held. `isWanted` is asked after
  * every pause.
  */
 export function takeLocks(
 	platform: Platform,
 	tx: Tx,
 	participants: ReadonlyArray<LocklessParticipant<object>>,
-	goesOn: () => boolean,
+	isWanted: () => boolean,
 ): BatonError | undefined {
 	const ordered = inOrder(participants);
 	const ttl = tx.lockTtlSeconds ?? COMMIT.lease;
-	const bound: WaitBound = { deadline: platform.clock() + waitSecondsOf(tx), goesOn };
+	const deadline = platform.clock() + waitSecondsOf(tx);
+	const bound: WaitBound = { deadline, isCancelled: () => !isWanted() };
 	for (let round = 1; round <= LOCK_ROUNDS; round++) {
 		const problem = takeInOrder(platform, tx, ordered, bound);
 		const since = ordered.map(({ heldSince }) => platform.clock() - heldSince);
@@ -37,7 +38,7 @@ export function takeLocks(
 		// The first of them may expire before the transaction is through: they are taken anew.
 		giveAllBack(platform, tx, ordered);
 		if (problem !== undefined) return problem;
-		if (platform.clock() >= bound.deadline || !goesOn()) break;
+		if (platform.clock() >= deadline || !isWanted()) break;
 	}
 	const [{ context, key }] = ordered;
 	const { name: store } = context.store;

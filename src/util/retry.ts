@@ -1,12 +1,16 @@
-import { Platform } from "../platform/platform";
-import { Err, Result } from "../result";
+import { SHUTDOWN } from "./timing";
 
-/** How often a call is tried, and how long the pauses between the tries are. */
+/** When a call that has failed is tried again. */
 export interface Retry {
 	/** Tries in all, 1 or more. */
 	readonly attempts: number;
-	/** Pause in seconds after the first try; it doubles with every further one. */
+	/** The pause in seconds after the first try. It doubles with every further one, up to `longest`. */
 	readonly base: number;
+	readonly longest?: number;
+	/** No try begins later than so many seconds after the first. */
+	readonly seconds?: number;
+	/** For a write that has to land: the pause once its `attempts` are used up. Default: 30. */
+	readonly backgroundSeconds?: number;
 }
 
 /** Five tries in 15 s: enough for a short failure of the data store. */
@@ -15,63 +19,56 @@ export const DEFAULT_RETRY: Retry = { attempts: 5, base: 1 };
 /** For callers that make their own pauses between tries. */
 export const ONE_TRY: Retry = { attempts: 1, base: 0 };
 
-/** How long one try of a call may go unanswered, in seconds, while somebody waits for the answer. */
-export const TRY_SECONDS = 10;
-/** How long one write may go unanswered, in seconds, before it is sent again, where nobody waits for it. */
-export const WRITE_SECONDS = 30;
-
-/** When a call is tried again. */
-export interface Patience {
-	/** Pauses in seconds between the tries. */
-	readonly pauses: ReadonlyArray<number>;
-	/** With this, the last pause repeats until so many seconds have passed. */
-	readonly seconds?: number;
-}
-
-/** The pauses in seconds between the tries. */
-export function pausesOf({ attempts, base }: Retry): ReadonlyArray<number> {
-	const pauses = new Array<number>();
-	for (let tried = 1; tried < attempts; tried++) pauses.push(base * 2 ** (tried - 1));
-	return pauses;
+/** Tries without end. */
+export function doubling(base: number, longest?: number): Retry {
+	return { attempts: math.huge, base, longest };
 }
 
 /** Quick tries for so many seconds: for steps that others wait for. */
-export function quickFor(seconds: number): Patience {
-	return { pauses: [0.25, 0.5, 1, 2], seconds };
+export function quickFor(seconds: number): Retry {
+	return { ...doubling(0.25, 2), seconds };
 }
 
-/** Lets the caller of {@link retried} end it early. */
-export interface Steering {
-	/** Asked after every pause: whether another try is wanted. */
-	readonly goesOn?: () => boolean;
-	/** Pauses in place of `task.wait`, so that the pause can be cut short. */
-	readonly pause?: (seconds: number) => void;
+/** The pause in seconds after so many failures in a row. Pure. */
+export function pauseAfter({ base, longest = math.huge }: Pick<Retry, "base" | "longest">, failures: number): number {
+	return math.min(base * 2 ** (failures - 1), longest);
 }
 
-/**
- * Repeats a call that can recognize its own earlier try, until it is answered, or until no further try is wanted.
- * Yields.
- *
- * An error that is not `retryable` says that this try has not landed. An earlier try may still land, so its error is
- * returned then.
- */
-export function retried<T>(
-	{ clock, task: taskLibrary }: Pick<Platform, "clock" | "task">,
-	{ pauses, seconds }: Patience,
-	call: () => Result<T>,
-	{ goesOn, pause = (length) => taskLibrary.wait(length) }: Steering = {},
-): Result<T> {
-	const deadline = seconds !== undefined ? clock() + seconds : undefined;
-	let unanswered: Err | undefined;
-	for (let tries = 0; ; tries++) {
-		const answer = call();
-		if (answer.success) return answer;
-		if (answer.error.retryable === false) return unanswered ?? answer;
-		unanswered = answer;
-		const place = deadline !== undefined ? math.min(tries, pauses.size() - 1) : tries;
-		const length = pauses[place] as number | undefined;
-		if (length === undefined || (deadline !== undefined && clock() + length >= deadline)) return answer;
-		pause(length);
-		if (goesOn?.() === false) return answer;
+/** Counts the failures of something that is repeated until it works: some quick tries first, then a slow rate. */
+export class BackOff {
+	private failures = 0;
+	private longest = math.huge;
+
+	public constructor(public readonly retry: Retry = DEFAULT_RETRY) {}
+
+	/** Counts a failed try. Returns whether the quick tries are over. An error that is not `retryable` ends them. */
+	public failed(retryable: boolean): boolean {
+		const { attempts } = this.retry;
+		this.failures = retryable ? this.failures + 1 : math.max(this.failures + 1, attempts);
+		return this.failures >= attempts;
+	}
+
+	/** The quick tries begin anew. */
+	public reset(): void {
+		this.failures = 0;
+	}
+
+	/** How long to pause now, in seconds. */
+	public seconds(): number {
+		const { retry } = this;
+		const failures = math.max(this.failures, 1);
+		const pause = failures < retry.attempts ? pauseAfter(retry, failures) : (retry.backgroundSeconds ?? 30);
+		return math.min(pause, this.longest);
+	}
+
+	/** Counts a try that may be repeated, and returns the pause after it. */
+	public next(): number {
+		this.failed(true);
+		return this.seconds();
+	}
+
+	/** From now on no pause is longer than a closing server can afford. */
+	public close(): void {
+		this.longest = SHUTDOWN.pause;
 	}
 }

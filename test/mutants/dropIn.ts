@@ -1,9 +1,9 @@
 import { Scanner } from "../../src/dropIn/scanner";
 import { Session } from "../../src/dropIn/session";
+import { DropInWait } from "../../src/frontEnd/dropInWait";
 import { FrontStore } from "../../src/frontEnd/frontStore";
 import { Handoff } from "../../src/handoff/handoff";
 import { RequestBox } from "../../src/handoff/requestBox";
-import { FallbackWait } from "../../src/session/fallbackWait";
 import { LastLook } from "../../src/session/lastLook";
 import { SessionCore } from "../../src/session/sessionCore";
 import { ForeignWait } from "../../src/sharing/foreignWait";
@@ -57,7 +57,11 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "the drop-in never falls back",
 		rules: ["S27"],
 		breaks: (load) =>
-			replace(classOf<FallbackWait>(load, "src/session/fallbackWait", "FallbackWait"), "meet", () => () => 0),
+			replace(
+				classOf<DropInWait>(load, "src/frontEnd/dropInWait", "DropInWait"),
+				"takeover",
+				() => () => undefined,
+			),
 	},
 	{
 		name: "the drop-in takes a lock from a server that beats",
@@ -100,8 +104,8 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 			replace(
 				classOf<FrontStore>(load, "src/frontEnd/frontStore", "FrontStore"),
 				"rewrite",
-				(rewrite) => (store, key, change, seconds) =>
-					rewrite(store, key, (record) => change({ ...record, CKPosted: undefined }), seconds),
+				(rewrite) => (store, key, change, waiting) =>
+					rewrite(store, key, (record) => change({ ...record, CKPosted: undefined }), waiting),
 			),
 	},
 	{

@@ -1,9 +1,12 @@
+import { LifeWatch } from "../../src/handoff/lifeWatch";
 import { Pace } from "../../src/util/pace";
-import { RuleMutant } from "./mutant";
+import { Load, RuleMutant } from "./mutant";
 import { classOf, onMaps, onPlatforms, replace, seesRecord, writesRecord } from "./seam";
 
 /** The map of all servers' presence keys. */
 const MAP = "CKPresence";
+
+const watches = (load: Load) => classOf<LifeWatch>(load, "src/handoff/lifeWatch", "LifeWatch");
 
 /** Rules 3.1 to 3.4: presence and takeover. */
 export const presence: ReadonlyArray<RuleMutant> = [
@@ -35,6 +38,16 @@ export const presence: ReadonlyArray<RuleMutant> = [
 			if (Lock?.Presence !== true || Lock.JobId === platform.jobId) return record;
 			return { ...record, Lock: { ...Lock, Seq: 0, Time: 0 } };
 		}),
+	},
+	{
+		name: "a taking write acts on a proof that has lapsed",
+		rules: ["3.3"],
+		breaks: (load) => replace(watches(load), "confirms", () => () => () => true),
+	},
+	{
+		name: "an old lock goes by its age although its holder beats again",
+		rules: ["2.3"],
+		breaks: (load) => replace(watches(load), "staysSilent", () => () => () => true),
 	},
 	{
 		name: "time limits do not follow a slow service",

@@ -215,6 +215,14 @@ export class Game<T extends object = Coins> {
 	}
 
 	/** Yields until there is a record without a lock. */
+	/** Puts a lock of this server on the record that nothing here owns, as a load does whose give-back is lost. */
+	public leaveOrphan(key = KEY): void {
+		const record = this.record(key)!;
+		const Turn = record.Meta.Turn + 1;
+		const Lock = { JobId: this.server.jobId, Token: "orphan", Turn, Seq: 0, Time: 0, Presence: true };
+		this.world.store(STORE).set(key, { ...record, Lock, Meta: { ...record.Meta, Turn, ReleasedToken: undefined } });
+	}
+
 	public waitUntilFree(key = KEY, seconds = 60): void {
 		this.world.waitUntil(() => this.record(key) !== undefined && this.lock(key) === undefined, seconds);
 	}

@@ -1,6 +1,7 @@
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { Result, err, ok } from "../../result";
+import { pauseAfter } from "../../util/retry";
 import { Waiter } from "../../util/waiter";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "../backend";
 import { BackendContext, BackendFactory } from "../factory";
@@ -173,7 +174,7 @@ class HttpBackend implements Backend {
 			if (failures > (this.options.retries ?? DEFAULT_RETRIES)) {
 				return err(storeError(call, "retryable", taken.text));
 			}
-			this.platform.task.wait((this.options.retrySeconds ?? DEFAULT_RETRY_SECONDS) * 2 ** (failures - 1));
+			this.platform.task.wait(pauseAfter({ base: this.options.retrySeconds ?? DEFAULT_RETRY_SECONDS }, failures));
 		}
 	}
 

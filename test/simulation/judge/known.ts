@@ -1,26 +1,10 @@
 import { Court } from "./court";
-import { Alarm, Take } from "./edit";
+import { Alarm } from "./edit";
 
 /** A fault of Baton that is not mended yet. The search counts its alarms, and goes on. */
 export interface KnownFault {
 	readonly name: string;
 	readonly is: (alarm: Alarm, court: Court) => boolean;
-}
-
-/** The age from which a lock that claims a heartbeat may go by it, with the least `lockTtlSeconds` of the games. */
-const STALE_SECONDS = 75;
-const PROOF_SECONDS = 3;
-
-/** The take of a lock whose holder was alive when that write was sent, and could not renew it. */
-function takeOfLiving({ rule, edit, server, key }: Alarm, court: Court): Take | undefined {
-	const take = rule === "kept" && edit?.erasedAt === undefined ? edit?.take : undefined;
-	if (take?.call === undefined || take.call.at >= (server.endedAt ?? math.huge)) return undefined;
-	return court
-		.holdsOf(server)
-		.ofRecord(key)
-		.some(({ from, until: to }) => from < take.at && to > take.at)
-		? take
-		: undefined;
 }
 
 /** Each has a scene in `known.spec.ts`, which fails once the fault no longer occurs. */
@@ -60,24 +44,5 @@ export const KNOWN_FAULTS: ReadonlyArray<KnownFault> = [
 		is: ({ rule, server, at }, court) =>
 			rule === "dropped" &&
 			court.holdsOf(server).ofStores.some(({ call }) => call.at <= at && court.escrowKeys.has(call.key!)),
-	},
-	{
-		name: "a taking write acts on a proof that has lapsed",
-		is: (alarm, court) => {
-			const take = takeOfLiving(alarm, court);
-			return take?.call !== undefined && take.decidedAt - take.call.at > PROOF_SECONDS;
-		},
-	},
-	{
-		name: "an old lock goes by its age although its holder beats again",
-		is: (alarm, court) => {
-			const take = takeOfLiving(alarm, court);
-			const { ofTails, freezes } = court.holdsOf(alarm.server);
-			return (
-				take !== undefined &&
-				take.age > STALE_SECONDS &&
-				[...ofTails, ...freezes].some(({ from }) => from < take.at && from > take.at - take.age)
-			);
-		},
 	},
 ];

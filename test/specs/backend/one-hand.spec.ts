@@ -1,14 +1,16 @@
 import { dataStoreBackend } from "../../../src/backend/dataStore";
-import { OVERTAKE_SECONDS, Store, StoreClock } from "../../../src/backend/store";
+import { Store, StoreClock } from "../../../src/backend/store";
 import { Fault } from "../../../kit/cloud/faults";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
+import { timeoutOf } from "../../../src/backend/timeouts";
 import { same } from "../assertions";
 import { increment } from "./backends";
 
 /** The seconds that an update may go unanswered before it counts as failed. */
-const LIMIT = 30;
+const LIMIT = timeoutOf("nobody");
+const OVERTAKE_SECONDS = timeoutOf("player");
 
 /** Two updates of a record that one server makes at once, while `fault` hits the first. When each began at the store. */
 function twoAtOnce(fault?: Pick<Fault, "effect" | "seconds">, keys: readonly [string, string] = ["k", "k"]) {
@@ -17,7 +19,7 @@ function twoAtOnce(fault?: Pick<Fault, "effect" | "seconds">, keys: readonly [st
 		const server = around.startServer();
 		const store = storeOf(server);
 		if (fault !== undefined) around.faults.add({ service: "DataStore", op: "UpdateAsync", count: 1, ...fault });
-		for (const key of keys) server.spawn(() => store.update(key, LIMIT, increment));
+		for (const key of keys) server.spawn(() => store.update(key, "nobody", increment));
 		around.wait(LIMIT * 2);
 		for (const { at } of around.trace.select({ op: "UpdateAsync" })) begun.push(at);
 	});

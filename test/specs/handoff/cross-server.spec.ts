@@ -274,9 +274,9 @@ export = () => {
 	});
 
 	describe("rule 1.4: no orphan locks", () => {
-		it("an acquire that landed late leaves a lock that nothing owns: it is cleared before the request is answered", () => {
+		it("an acquire that arrives after its load has failed takes no lock", () => {
 			withServers({}, (servers, world) => {
-				const { s1, s2, s3 } = servers;
+				const { s1, s2 } = servers;
 				servers.visit(s2, 5);
 				s1.fault({ key: KEY, durableOnly: true, effect: "landLate", seconds: 20, count: 1 });
 				const gone = s1.server.join(7);
@@ -284,7 +284,16 @@ export = () => {
 				s1.server.leave(gone);
 				world.wait(5);
 				servers.visit(s2, 8);
-				world.waitUntil(() => s1.holds(), 30);
+				world.wait(30);
+				expect(s1.lock()).to.equal(undefined);
+			});
+		});
+
+		it("a lock that nothing owns is cleared before the request is answered", () => {
+			withServers({}, (servers) => {
+				const { s1, s2, s3 } = servers;
+				servers.visit(s2, 8);
+				s1.leaveOrphan();
 				const taker = s3.arrive();
 				must(taker.profile?.data.coins === 8, `the orphan was left: ${taker.cause}`);
 				expect(taker.seconds < 1.5).to.equal(true);
@@ -320,16 +329,10 @@ export = () => {
 		});
 
 		it("the server itself takes its orphan in place when it loads that key", () => {
-			withServers({}, (servers, world) => {
+			withServers({}, (servers) => {
 				const { s1, s2 } = servers;
-				servers.visit(s2, 5);
-				s1.fault({ key: KEY, durableOnly: true, effect: "landLate", seconds: 20, count: 1 });
-				const gone = s1.server.join(7);
-				world.wait(0.2);
-				s1.server.leave(gone);
-				world.wait(5);
 				servers.visit(s2, 8);
-				world.waitUntil(() => s1.holds(), 30);
+				s1.leaveOrphan();
 				const back = s1.arrive();
 				must(back.profile?.data.coins === 8, `the join failed: ${back.cause}`);
 				servers.end(s1, back.player, 8);

@@ -2,6 +2,7 @@ import { Handoff } from "../../../src/handoff/handoff";
 import { HolderWatch } from "../../../src/handoff/holderWatch";
 import { Death } from "../../../src/handoff/lifeWatch";
 import { withServer } from "../../../kit/cloud/simulate";
+import { Operation } from "../../../src/util/operation";
 import { lock } from "../record/records";
 
 const LOCK = lock({ JobId: "gone", Presence: true });
@@ -26,6 +27,7 @@ function watching(
 				return () => (holder.waiting -= 1);
 			},
 			isSilent: () => false,
+			confirms: () => () => true,
 			isSilentSince: (_: unknown, moment: number) => holder.death!.at - moment >= 3.5,
 		};
 		const lifeOf = () => setmetatable({ ...life }, { __index: holder as never });
@@ -35,13 +37,9 @@ function watching(
 			requestUnscoped: () => {},
 		} as unknown as Handoff;
 		const { clock, task: taskLibrary } = server.platform;
-		const watch = new HolderWatch(server.platform, handoff, {
-			driverName: "Vault",
-			key: "key",
-			isWanted: () => true,
-			deadline: math.huge,
-			wake: () => {},
-		});
+		const { platform } = server;
+		const store = { platform, place: "Vault", traits: { isShared: true, isDataStore: true, usesHttp: false } };
+		const watch = new HolderWatch(store, handoff, { key: "key", operation: new Operation(platform) });
 		server.run(() => play(watch, holder, taskLibrary.wait, clock));
 	});
 }
@@ -50,11 +48,11 @@ export = () => {
 	it("a holder that has stopped is proof for the very lock that was met last", () => {
 		watching((watch, holder, _, clock) => {
 			watch.meet(LOCK);
-			expect(watch.prove()).to.equal(undefined);
+			expect(watch.takeover()).to.equal(undefined);
 			holder.death = { tails: TAILS, since: clock(), at: clock() };
-			expect(watch.prove()?.proof.seq).to.equal(LOCK.Seq);
+			expect(watch.takeover()?.proof?.seq).to.equal(LOCK.Seq);
 			watch.meet({ ...LOCK, Seq: 5 });
-			expect(watch.prove()?.proof.seq).to.equal(5);
+			expect(watch.takeover()?.proof?.seq).to.equal(5);
 		});
 	});
 
@@ -63,9 +61,9 @@ export = () => {
 			watch.meet(LOCK);
 			holder.death = { tails: TAILS, since: clock(), at: clock() };
 			pause(2.9);
-			expect(watch.prove()).to.be.ok();
+			expect(watch.takeover()).to.be.ok();
 			pause(0.2);
-			expect(watch.prove()).to.equal(undefined);
+			expect(watch.takeover()).to.equal(undefined);
 		});
 	});
 
@@ -75,13 +73,13 @@ export = () => {
 			watching((watch, holder, pause, clock) => {
 				watch.meet(LOCK);
 				holder.death = { since: clock(), at: clock() };
-				expect(watch.prove()).to.be.ok();
+				expect(watch.takeover()).to.be.ok();
 				pause(1);
 				watch.meet({ ...LOCK, ...other });
-				expect(watch.prove()).to.equal(undefined);
+				expect(watch.takeover()).to.equal(undefined);
 				pause(3.6);
 				holder.death = { ...holder.death, at: clock() };
-				expect(watch.prove()).to.be.ok();
+				expect(watch.takeover()).to.be.ok();
 			});
 		}
 	});
@@ -92,7 +90,7 @@ export = () => {
 				holder.death = { tails: TAILS, since: clock(), at: clock() };
 				watch.meet(LOCK);
 				watch.meet(other);
-				expect(watch.prove()).to.equal(undefined);
+				expect(watch.takeover()).to.equal(undefined);
 				expect(holder.waiting).to.equal(0);
 			});
 		}

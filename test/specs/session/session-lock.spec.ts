@@ -371,15 +371,10 @@ export = () => {
 		it("this server's own load takes it in place", () => {
 			playWith({ attach: false, driver: { lockWaitSeconds: 3 } }, (lobby, world) => {
 				const other = new Game(world);
-				leaveOrphan(lobby);
-				same(failureOf(lobby.tryLoad()).type, "roblox", "the error");
-				world.faults.clear();
-				world.wait(5);
 				const profile = other.load();
 				other.earn(profile, 4).unwrap();
 				other.release(profile).unwrap();
-				world.wait(60);
-				same(lobby.lock()?.JobId, lobby.server.jobId, "the orphan's JobId");
+				lobby.leaveOrphan();
 				same(failureOf(other.tryLoad()).type, "profile_locked", "another server");
 				const since = world.now();
 				const mine = lobby.load();

@@ -1,7 +1,7 @@
 import { World } from "../../../kit/cloud/world";
 import { KNOWN } from "../../simulation/judge/judge";
 import { KNOWN_FAULTS } from "../../simulation/judge/known";
-import { PETS, Shop } from "../../simulation/mixed/shop";
+import { Shop } from "../../simulation/mixed/shop";
 import { Town } from "../../simulation/mixed/town";
 import { Findings } from "../../simulation/sideGame";
 import { playStrain } from "../../simulation/strained";
@@ -25,35 +25,6 @@ function every(seconds: number, { server }: Shop, act: () => void): () => void {
 		}
 	});
 	return () => (isOver = true);
-}
-
-/** The holder cannot save, and seems dead when its player joins the taker. It beats again `seconds` after that join. */
-function returningHolder(ageSeconds: number, seconds: number, trouble: (world: World, taker: Shop) => void): Scene {
-	return inTown((town, world) => {
-		const [holder, taker] = [town.open([1]), town.open([])];
-		world.faults.add({ service: "DataStore", server: holder.server, store: PETS, effect: "failBefore" });
-		world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
-		world.wait(ageSeconds);
-		const stop = every(1, holder, () => holder.earn(1, "pets"));
-		holder.server.partition("MemoryStore");
-		world.wait(11);
-		taker.join(1);
-		trouble(world, taker);
-		world.wait(seconds);
-		holder.server.heal("MemoryStore");
-		world.wait(20);
-		stop();
-	});
-}
-
-/** Yields until the taker has proved the holder stopped, and closed its entry. */
-function awaitClosing(world: World, { server }: Shop): void {
-	const since = world.now();
-	const isClosed = () =>
-		world.trace
-			.select({ server, service: "MemoryStore", op: "UpdateAsync", since })
-			.some(({ key }) => key !== server.jobId);
-	world.waitUntil(isClosed, 30);
 }
 
 const SCENES: Record<string, Scene> = {
@@ -91,30 +62,6 @@ const SCENES: Record<string, Scene> = {
 		stops.push(every(1, shop, () => shop.give(1, "pets", 2, "pets")));
 		world.wait(90);
 		for (const stop of stops) stop();
-	}),
-	"a taking write acts on a proof that has lapsed": returningHolder(15, 1.5, (world, taker) => {
-		// From the cache, its transform would run before the wait.
-		(world.switches as Writable<World["switches"]>).updateCache = "off";
-		awaitClosing(world, taker);
-		world.faults.add({
-			service: "DataStore",
-			server: taker.server,
-			store: PETS,
-			effect: "delay",
-			seconds: 9,
-			until: world.now() + 2,
-		});
-	}),
-	"an old lock goes by its age although its holder beats again": returningHolder(700, 0, (world, taker) => {
-		awaitClosing(world, taker);
-		const over = world.now() + 10;
-		world.faults.add({
-			service: "DataStore",
-			server: taker.server,
-			store: PETS,
-			effect: "failBefore",
-			until: over,
-		});
 	}),
 };
 
