@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
+import { isBroken, reportBug } from "../util/invariant";
 import { Operation, retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
 import { Pace } from "../util/pace";
@@ -92,6 +93,7 @@ export class Store {
 		const call = (): Result<Answer<R>> => {
 			const answer = this.caught("the update", key, () => this.backend.update(key, armed));
 			if (answer.success) this.noteAnswer(answer.value, mine.at);
+			else if (isBroken(answer.error.message)) reportBug(platform, answer.error.message);
 			if (sending.get(key) === mine) sending.delete(key);
 			this.onWrite?.(key, answer.success);
 			mine.ended?.resolve(true);

@@ -7,6 +7,7 @@ import { ForeignContext } from "../sharing/foreignWait";
 import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { sharedBackend } from "../sharing/sharedBackend";
 import { Signal } from "../util/signal";
+import { warnOnce } from "../util/warnOnce";
 
 /** Seconds between two looks whether a transaction is decided. */
 const REOPEN_SECONDS = 1;
@@ -38,7 +39,6 @@ export class SharingLink<T extends object> {
 	/** The locks, and their transactions, that a thread looks after. */
 	private readonly served = new Set<string>();
 	private isDeaf = false;
-	private hasWarnedOfMessages = false;
 
 	public constructor(
 		public readonly raw: Store,
@@ -92,9 +92,9 @@ export class SharingLink<T extends object> {
 	}
 
 	private warnOfMessages(key: string): void {
-		if (this.hasWarnedOfMessages) return;
-		this.hasWarnedOfMessages = true;
-		this.raw.platform.warn(
+		warnOnce(
+			this.raw.platform,
+			`foreign messages of ${this.raw.place}`,
 			`Baton: "${key}" in store "${this.raw.name}" has messages of ${this.parts.library}, which a driver does not read. ` +
 				`They wait for a server with that API. Send with driver.message instead`,
 		);

@@ -1,4 +1,4 @@
-import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform } from "../frontEnd/entry";
+import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform, warnOnce } from "../frontEnd/entry";
 
 /** The share of the server's time that passes may take. Tails get more, so that a save's pass costs no heartbeat its own. */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
@@ -46,9 +46,8 @@ export class Scanner {
 	private isWatching = false;
 	private isHurried = false;
 	private isClosing = false;
-	private hasWarned = false;
 
-	public constructor(private readonly platform: Pick<Platform, "task" | "clock" | "warn">) {
+	public constructor(private readonly platform: Platform) {
 		this.changes = new Changes(platform);
 	}
 
@@ -174,9 +173,10 @@ export class Scanner {
 		this.pass = undefined;
 		this.last = { at, cost };
 		this.finished = this.started;
-		if (frames > 1 && !this.hasWarned) {
-			this.hasWarned = true;
-			this.platform.warn(
+		if (frames > 1) {
+			warnOnce(
+				this.platform,
+				"slow scan",
 				`Baton: scanning ${sessions.size()} profiles took ${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can ` +
 					`tear a gift that is made during such a scan. SetConstant("SCAN_FRAME_SECONDS", …) allows longer frames`,
 			);

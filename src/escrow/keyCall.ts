@@ -7,6 +7,7 @@ import { StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
 import { ok, Result } from "../result";
+import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";
 import { loadedKey } from "./escrowErrors";
 import { Ask, Turn, turn, TurnRequest, turnWithoutRecord } from "./turn";
@@ -120,7 +121,7 @@ export class KeyCall<A extends TrackedAsk> {
 		const { context, key } = this.parts;
 		const { gate, messages, store } = context;
 		const entry = entryOf(value, heldTime, gate.rules, known);
-		if (entry.keep === "mine" || entry.keep === "released") error("Baton: an escrow has no lock");
+		invariant(entry.keep !== "mine" && entry.keep !== "released", "an escrow has no lock");
 		if (entry.keep === "invalid") return { entry, done: turnWithoutRecord(batch.asks, now) };
 		if (entry.record === undefined) return { entry };
 		const isFree = entry.keep === undefined;

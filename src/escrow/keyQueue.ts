@@ -3,6 +3,7 @@ import { ClearingContext } from "../recovery/context";
 import { Changes } from "../util/changes";
 import { BackOff, doubling, pauseAfter } from "../util/retry";
 import { Waiter } from "../util/waiter";
+import { keepWorking } from "../util/worker";
 import { Archive } from "./archive";
 import { crowdedOut } from "./escrowErrors";
 import { Batch, KeyCall, TrackedAsk } from "./keyCall";
@@ -150,30 +151,32 @@ export class KeyQueue {
 		if (this.isRunning) return this.changes.tell();
 		this.isRunning = true;
 		workOf(this.parts.context.store.platform).start(
-			() => this.pump(),
+			() => keepWorking(this.parts.context.store.platform, () => this.turn()),
 			() => this.changes.tell(),
 		);
 	}
 
-	/** Takes turns until nothing is left, and the booked one has passed. Yields. */
-	private pump(): void {
+	/** Takes a turn, or waits for one. Yields. Returns false once nothing is left, and the booked turn has passed. */
+	private turn(): boolean {
 		const { context, awaitPayments, onIdle } = this.parts;
 		const { platform } = context.store;
 		const work = workOf(platform);
-		for (;;) {
-			const hasRemovals = !this.settled.isEmpty() || !this.archived.isEmpty();
-			const removalAt = work.isClosing ? 0 : this.removalAt;
-			const dueAt = math.max(this.turnAt, this.retryAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
-			const hasWork = hasRemovals || !this.asks.isEmpty();
-			if (dueAt > platform.clock() && (hasWork || !work.isClosing)) this.changes.wait(dueAt - platform.clock());
-			else if (hasWork) {
-				// Requests that are saved in this frame come along.
-				platform.task.wait();
-				awaitPayments(platform.clock() + GATHER_SECONDS);
-				this.takeTurn();
-			} else if (this.isArchiving) this.changes.wait();
-			else return onIdle(this.key);
+		const hasRemovals = !this.settled.isEmpty() || !this.archived.isEmpty();
+		const removalAt = work.isClosing ? 0 : this.removalAt;
+		const dueAt = math.max(this.turnAt, this.retryAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
+		const hasWork = hasRemovals || !this.asks.isEmpty();
+		if (dueAt > platform.clock() && (hasWork || !work.isClosing)) this.changes.wait(dueAt - platform.clock());
+		else if (hasWork) {
+			// Requests that are saved in this frame come along.
+			platform.task.wait();
+			awaitPayments(platform.clock() + GATHER_SECONDS);
+			this.takeTurn();
+		} else if (this.isArchiving) this.changes.wait();
+		else {
+			onIdle(this.key);
+			return false;
 		}
+		return true;
 	}
 
 	private takeTurn(): void {

@@ -45,6 +45,7 @@ export { Signal, SignalConnection } from "../util/signal";
 export { DAY_SECONDS, HEARTBEAT, WINDOW_SECONDS } from "../util/timing";
 export { isUtf8, repairedUtf8 } from "../util/utf8";
 export { Waiter } from "../util/waiter";
+export { warnOnce } from "../util/warnOnce";
 export { collectsOf, onServerClosing } from "./frontServer";
 export { FrontSession } from "./frontSession";
 export { FrontStore, Rewritten } from "./frontStore";

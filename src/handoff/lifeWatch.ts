@@ -7,6 +7,7 @@ import { FoundTails, Generation } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
 import { servedAt } from "../util/pace";
 import { MOMENT_SECONDS, PROOF } from "../util/timing";
+import { Worker } from "../util/worker";
 
 /** So many looks span more than the longest silence that a proof needs. */
 const MOST_LOOKS = 64;
@@ -62,8 +63,9 @@ export class LifeWatch {
 	/** Whether the last look without a beat was left out. */
 	private isSkipped = false;
 	private waiting: ReadonlyArray<() => void> = [];
-	/** Whether somebody waits for it. */
-	public isLooking = false;
+	/** Whether the last poll has left a fresh proof. */
+	private wasFresh = false;
+	private readonly worker: Worker;
 	/** How many polls have found a heartbeat. */
 	private beatsSeen = 0;
 
@@ -72,15 +74,19 @@ export class LifeWatch {
 		private readonly presence: Presence,
 		private readonly peers: PeerTails,
 		private readonly jobId: string,
-	) {}
+	) {
+		this.worker = new Worker(platform, () => this.turn());
+	}
+
+	/** Whether somebody waits for it. */
+	public isLooking(): boolean {
+		return this.worker.isRunning;
+	}
 
 	/** Calls `onDeath` when the server is known to have stopped, until the returned function is called. Does not yield. */
 	public wait(onDeath: () => void): () => void {
 		this.waiting = [...this.waiting, onDeath];
-		if (!this.isLooking) {
-			this.isLooking = true;
-			this.platform.task.spawn(() => this.run());
-		}
+		this.worker.start();
 		return () => {
 			this.waiting = this.waiting.filter((other) => other !== onDeath);
 		};
@@ -175,20 +181,20 @@ export class LifeWatch {
 		this.findings = {};
 	}
 
-	private run(): void {
-		let wasFresh = false;
-		while (!this.waiting.isEmpty()) {
-			this.look();
-			// A proof may have lapsed while a slow spill was closed. The next look confirms it.
-			const isNow = isFresh(this.death, this.platform.clock());
-			if (isNow && !wasFresh) for (const tell of this.waiting) tell();
-			wasFresh = isNow;
-			this.platform.task.wait(this.pauseSeconds());
+	/** One poll and its pause. Returns false once nobody waits. */
+	private turn(): boolean {
+		if (this.waiting.isEmpty()) {
+			[this.entry, this.isEmpty, this.wasFresh] = [undefined, false, false];
+			this.doubt();
+			return false;
 		}
-		this.isLooking = false;
-		this.entry = undefined;
-		this.isEmpty = false;
-		this.doubt();
+		this.look();
+		// A proof may have lapsed while a slow spill was closed. The next look confirms it.
+		const isNow = isFresh(this.death, this.platform.clock());
+		if (isNow && !this.wasFresh) for (const tell of this.waiting) tell();
+		this.wasFresh = isNow;
+		this.platform.task.wait(this.pauseSeconds());
+		return true;
 	}
 
 	/** Seconds until the next look. */

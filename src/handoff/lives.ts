@@ -32,7 +32,7 @@ export class Lives {
 		const known = this.watches.get(jobId);
 		if (known !== undefined) return known;
 		// A server meets many others in its life.
-		for (const [other, { isLooking }] of this.watches) if (!isLooking) this.watches.delete(other);
+		for (const [other, watch] of this.watches) if (!watch.isLooking()) this.watches.delete(other);
 		const watch = new LifeWatch(this.platform, this.presence, this.peers, jobId);
 		this.watches.set(jobId, watch);
 		return watch;

@@ -2,6 +2,7 @@ import { MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
+import { invariant } from "../util/invariant";
 import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
@@ -19,6 +20,16 @@ export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove">
 export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
 
 /**
+ * What this server's locks may say of its heartbeat:
+ *
+ * - `untold`: that it beats, while it does. Its drivers have not heard of that yet.
+ * - `told`: the same, and they have.
+ * - `withdrawn`: nothing, until it has beaten for long enough again.
+ * - `stopped`: nothing, for good.
+ */
+type Claim = "untold" | "told" | "withdrawn" | "stopped";
+
+/**
  * This server's proof of life, and its reading of others'. A server that cannot beat knows it, says so in its locks
  * (`flag`) and judges nobody.
  */
@@ -34,17 +45,12 @@ export class Presence {
 	private tellsCreation = false;
 	/** Resolved when the beat under way is answered or has failed. */
 	private beating?: Waiter<true>;
-	private withdrawn = false;
-	/** Whether the locks may say that this server beats, as of the last beat. */
-	private isTold = false;
-	/** Whether the last beat was not answered. */
+	private claim: Claim = "untold";
+	/** Whether the last beat was not answered, and so may still land. */
 	public isFailing = false;
-	private stopped = false;
 	/** The number of the last beat, and of the last answered one. */
 	private sentNumber = FIRST_NUMBER;
 	private answeredNumber = math.huge;
-	/** Whether the last beat was not answered, and so may still land. */
-	private mayLand = false;
 	private lastAnswer?: MemorySet;
 	private watchdog?: thread;
 
@@ -69,7 +75,7 @@ export class Presence {
 	 * the map did with this beat; undefined if that is not known.
 	 */
 	public beat(): MemorySet | undefined {
-		if (this.stopped) return undefined;
+		if (this.isStopped()) return undefined;
 		if (this.beating !== undefined) {
 			this.settle();
 			return this.lastAnswer === "replaced" ? "replaced" : undefined;
@@ -81,9 +87,10 @@ export class Presence {
 		const number = this.sentNumber;
 		const [fine, answer] = pcall(() => this.store.set(this.jobId, number, HEARTBEAT.lifetime));
 		this.beating = undefined;
-		this.mayLand = !fine || !answer.success;
-		if (!this.mayLand) this.answeredNumber = number;
-		if (!this.stopped) this.answered(sent, fine ? answer : err(new BatonError("roblox", tostring(answer))));
+		const isAnswered = fine && answer.success;
+		if (isAnswered) this.answeredNumber = number;
+		if (this.isStopped()) this.isFailing = !isAnswered;
+		else this.answered(sent, fine ? answer : err(new BatonError("roblox", tostring(answer))));
 		const told = fine && answer.success ? answer.value : undefined;
 		this.lastAnswer = told;
 		if (told !== undefined && this.pace.lag() > 0) this.followUp(sent, number);
@@ -94,10 +101,10 @@ export class Presence {
 	/** Yields until no beat is under way; whether none can land any more. */
 	public settle(): boolean {
 		this.beating?.wait();
-		return !this.mayLand;
+		return !this.isFailing;
 	}
 
-	/** A slow beat may have stood in for a regular one, and the next would be answered after the flags have lapsed. */
+	/** A slow heartbeat can swallow the next one. Send an extra one before the locks must drop `Presence`. */
 	private followUp(sent: number, number: number): void {
 		const { task: taskLibrary, clock } = this.platform;
 		taskLibrary.delay(math.max(0, sent + HEARTBEAT.period + HEARTBEAT.follow - clock()), () => {
@@ -132,9 +139,9 @@ export class Presence {
 		}
 		this.beatAt = sent;
 		this.watch(sent);
-		const wasTold = this.isTold;
-		this.isTold = this.flag();
-		if (this.isTold && !wasTold) this.onBack();
+		if (!this.flag() || this.claim === "told") return;
+		this.claim = "told";
+		this.onBack();
 	}
 
 	/**
@@ -142,14 +149,14 @@ export class Presence {
 	 * withdrawn stay so for now. Does not yield.
 	 */
 	public stayWithdrawn(): void {
-		if (this.withdrawn) this.badAt = this.platform.clock();
+		if (this.claim === "withdrawn") this.badAt = this.platform.clock();
 	}
 
 	/** What a lock that is written now may say about this server. Does not yield. */
 	public flag(): boolean {
-		if (this.stopped || !this.isBeating()) return false;
-		if (this.withdrawn && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.withdrawn = false;
-		return !this.withdrawn;
+		if (this.isStopped() || !this.isBeating()) return false;
+		if (this.claim === "withdrawn" && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.claim = "untold";
+		return this.claim !== "withdrawn";
 	}
 
 	/** The number of a server's last beat; `none` once that has expired. Yields. */
@@ -188,7 +195,7 @@ export class Presence {
 		};
 		if (isRivals()) return true;
 		this.platform.task.wait(HEARTBEAT.period / 2);
-		return !this.stopped && isRivals();
+		return !this.isStopped() && isRivals();
 	}
 
 	/** Whether this server would have noticed that the map was lost. Does not yield. */
@@ -203,7 +210,7 @@ export class Presence {
 
 	/** No beat starts after this, and no lock says that this server beats. Does not yield. */
 	public stop(): void {
-		this.stopped = true;
+		this.claim = "stopped";
 		if (this.watchdog !== undefined) this.platform.task.cancel(this.watchdog);
 		this.watchdog = undefined;
 	}
@@ -211,6 +218,10 @@ export class Presence {
 	/** Removes this server's key. Yields. */
 	public remove(): void {
 		this.store.remove(this.jobId);
+	}
+
+	private isStopped(): boolean {
+		return this.claim === "stopped";
 	}
 
 	private isBeating(): boolean {
@@ -237,9 +248,8 @@ export class Presence {
 		if (this.watchdog !== undefined) taskLibrary.cancel(this.watchdog);
 		this.watchdog = taskLibrary.delay(math.max(0, sent + HEARTBEAT.flag - clock()), () => {
 			this.watchdog = undefined;
-			if (this.stopped) return;
-			this.withdrawn = true;
-			this.isTold = false;
+			invariant(!this.isStopped(), "a heartbeat that has stopped is not watched");
+			this.claim = "withdrawn";
 			this.markBad();
 			this.onSilent();
 		});

@@ -1,6 +1,7 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { HANDOFF } from "../util/timing";
+import { warnOnce } from "../util/warnOnce";
 import { Drivers } from "./drivers";
 import { HintSender } from "./hintSender";
 import { MessageDriver, Subscription } from "./messageDriver";
@@ -99,7 +100,6 @@ export class Requests {
 
 	/** Tried on at a slow rate: without it, every player who leaves for another server waits out a poll there. */
 	private keepSubscribing(): void {
-		let warned = false;
 		while (!this.isStopped) {
 			const subscribed = this.messages.subscribe(topicOf(this.jobId), (message) => this.receive(message));
 			if (subscribed.success) {
@@ -107,13 +107,10 @@ export class Requests {
 				if (this.isStopped) subscribed.value.disconnect();
 				return;
 			}
-			if (!warned) {
-				warned = true;
-				const what =
-					"this server cannot hear requests for its locks, so players who leave it for another server may have to " +
-					"rejoin there; Baton keeps trying";
-				this.platform.warn(signed(`${what}: ${subscribed.error.message}`));
-			}
+			const what =
+				"this server cannot hear requests for its locks, so players who leave it for another server may have to " +
+				"rejoin there; Baton keeps trying";
+			warnOnce(this.platform, `no subscription of ${this.jobId}`, signed(`${what}: ${subscribed.error.message}`));
 			this.platform.task.wait(HANDOFF.resubscribe);
 		}
 	}

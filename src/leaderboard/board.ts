@@ -2,12 +2,12 @@ import { robloxErrorKind } from "../backend/robloxErrors";
 import { Platform } from "../platform/platform";
 import { noYield } from "../util/noYield";
 import { withinSeconds } from "../util/timeLimit";
+import { warnOnce } from "../util/warnOnce";
 import { BoardEntry, BoardStore, CALL_SECONDS, Score } from "./boardStore";
 
 /** The writing side of one leaderboard: the game's function and the store, with a warning when either fails. */
 export class Board {
 	private isFailing = false;
-	private hasWarnedOfScore = false;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -53,8 +53,10 @@ export class Board {
 	}
 
 	private warnOfScore(what: string): void {
-		if (this.hasWarnedOfScore) return;
-		this.hasWarnedOfScore = true;
-		this.platform.warn(`Baton: the function of the leaderboard "${this.store.name}" ${what}`);
+		warnOnce(
+			this.platform,
+			`scores of ${this.store.name}`,
+			`Baton: the function of the leaderboard "${this.store.name}" ${what}`,
+		);
 	}
 }

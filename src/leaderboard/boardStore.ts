@@ -1,5 +1,6 @@
 import { Store } from "../backend/store";
 import { OrderedStore } from "../platform/platform";
+import { warnOnce } from "../util/warnOnce";
 import { orderedStoreBeside } from "./orderedStores";
 import { decodeScore, encodeScore, Scale, ScoreCodec } from "./scoreCodec";
 
@@ -62,7 +63,6 @@ export interface BoardEntry {
 export class BoardStore {
 	/** The names of its ordered data stores. */
 	public readonly names: ReadonlyArray<string>;
-	private hasWarned = false;
 
 	public constructor(
 		private readonly records: Store,
@@ -107,9 +107,9 @@ export class BoardStore {
 	}
 
 	private warnOfForeign(key: string): void {
-		if (this.hasWarned) return;
-		this.hasWarned = true;
-		this.records.platform.warn(
+		warnOnce(
+			this.records.platform,
+			`foreign keys of ${this.name}`,
 			`Baton: the ordered data store of the leaderboard "${this.name}" has keys that are not Baton's, such as ` +
 				`"${key}". They push players off the list. Give the leaderboard another name.`,
 		);

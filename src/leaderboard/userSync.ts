@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
+import { reportBug } from "../util/invariant";
 import { runAll } from "../util/parallel";
 import { BackOff } from "../util/retry";
 import { UserEntries } from "./userEntries";
@@ -114,9 +115,12 @@ export class UserSync {
 		this.dueAt = math.huge;
 		this.lastAt = this.context.platform.clock();
 		this.isRunning = true;
-		const hasWorked = (this.isCurrent || this.read()) && this.write() && (this.isVerified || this.read());
+		const [fine, hasWorked] = pcall(
+			() => (this.isCurrent || this.read()) && this.write() && (this.isVerified || this.read()),
+		);
+		if (!fine) reportBug(this.context.platform, hasWorked);
 		this.isRunning = false;
-		if (hasWorked) this.afterSuccess();
+		if (fine && hasWorked) this.afterSuccess();
 		else this.afterFailure();
 		this.arm();
 		if (this.isIdle()) this.context.onIdle();

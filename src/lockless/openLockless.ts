@@ -20,6 +20,7 @@ import { FlushAnswer, Flusher, FlushOrder, POLLS } from "./flusher";
 import { answerFor, asFinal, isDefinite, LockOptions } from "./lockOptions";
 import { closedProfile, keptBusy, undecidedOutcome, unflushed } from "./locklessErrors";
 import { SharedData } from "./sharedData";
+import { isCut, LocklessEvent, LocklessState, transition } from "./state";
 import { Change } from "./updateQueue";
 
 /** How often a fetch reads anew since a flush was answered meanwhile. */
@@ -29,6 +30,7 @@ const MOST_REFUSALS = 2;
 
 /** What the `LocklessProfile`s of one record share, with the side that the driver and transactions see. */
 export class OpenLockless<T extends object> extends SharedData<T> implements QueueHost {
+	/** False once it is closing. */
 	public active = true;
 	public readonly queue: WriteQueue;
 	/** No lock of it wants renewing. */
@@ -38,15 +40,12 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	/** What the record told of itself then. */
 	public lockedMeta!: StoredMeta;
 
-	/** How far a transaction has come that has the profile to itself; undefined where none has. */
-	private reserved?: ReservedPhase;
+	private state: LocklessState = { kind: "free", isClosing: false };
 	/**
 	 * Whether the outcome of a transaction of this server is not known: nothing is flushed then, since old data must
 	 * not be written over what may be committed.
 	 */
 	private isUndecided = false;
-	private isOver = false;
-	private isCut = false;
 	private refusals = 0;
 	private readonly memory: KeyMemory;
 	private readonly flusher: Flusher<T>;
@@ -105,10 +104,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	}
 
 	public close(): Result<undefined> {
-		this.active = false;
-		for (const handle of this.handles.all) handle.active = false;
-		this.changes.until(() => this.reserved === undefined);
-		if (this.isOver) return ok(undefined);
+		this.dispatch({ kind: "close" });
+		this.changes.until(() => this.state.kind !== "reserved");
+		if (this.hasEnded()) return ok(undefined);
 		const asked = this.updates.list();
 		return answerFor(
 			asked,
@@ -130,7 +128,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Whether everything of it was written for the last time. */
 	public hasEnded(): boolean {
-		return this.isOver;
+		return this.state.kind === "ended";
 	}
 
 	/** The server closes: pauses end at once, and are short from now on. Does not yield. */
@@ -144,10 +142,10 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	 * through is fenced by its own lock, or has its outcome decided by that flush. Does not yield.
 	 */
 	public cut(): void {
-		if (this.reserved === undefined) return;
-		this.isCut = true;
+		if (this.state.kind !== "reserved") return;
+		this.dispatch({ kind: "cut" });
 		this.queue.overtake();
-		this.setReserved(undefined);
+		this.changeHands();
 	}
 
 	// For transactions.
@@ -166,14 +164,15 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Takes the profile for a transaction; false where another has it. Does not yield. */
 	public reserve(): boolean {
-		if (this.reserved !== undefined) return false;
-		this.setReserved("shared");
+		if (this.state.kind !== "free") return false;
+		this.dispatch({ kind: "reserve" });
+		this.changeHands();
 		return true;
 	}
 
 	/** How far the transaction has come. Does not yield. */
 	public setPhase(phase: ReservedPhase): void {
-		if (this.reserved !== undefined) this.reserved = phase;
+		this.dispatch({ kind: "phase", phase });
 	}
 
 	/** Yields until no write of it is at the store. */
@@ -183,12 +182,13 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Whether the function of a transaction over it is running. */
 	public isDeciding(): boolean {
-		return this.reserved === "deciding";
+		return this.state.kind === "reserved" && this.state.phase === "deciding";
 	}
 
 	/** The transaction that took it is through. Does not yield. */
 	public unreserve(): void {
-		this.setReserved(undefined);
+		this.dispatch({ kind: "unreserve" });
+		this.changeHands();
 	}
 
 	/** Whether the outcome of a transaction of this server is not known. Does not yield. */
@@ -238,11 +238,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			this.flusher.traffic.recordBytes(record, this.snapshot, this.data);
 		const attempt = (): Result<Answer<D>> =>
 			this.queue.send(store, this.key, "caller", asTransform(decide, this.userIds, bytesOf));
-		const terms = { isCancelled: () => this.isCut, changes: this.changes };
+		const terms = { isCancelled: () => isCut(this.state), changes: this.changes };
 		const tries = (): Result<Answer<D>> => retried(store.platform, retry, attempt, terms);
 		return this.queue.take(() => {
 			const { commit } = this;
-			const answer = commit?.insist(tries, () => !this.isCut && commit.mustCommit()) ?? tries();
+			const answer = commit?.insist(tries, () => !isCut(this.state) && commit.mustCommit()) ?? tries();
 			return answer.success ? ok(answer.value.report) : answer;
 		});
 	}
@@ -252,20 +252,20 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	 * `onClean` is called once an answered write has left nothing of it, `onGivenUp` where no further write will be made.
 	 */
 	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
-		if (this.isOver) onGivenUp();
+		if (this.hasEnded()) onGivenUp();
 		else this.memory.decisions.note(decided, onClean, onGivenUp);
 	}
 
 	/** The record holds these data, or will once a noted transaction is applied. Does not yield. */
 	public rebase(data: DeepReadonly<T>): void {
 		// What it held when it ended stays what it shows.
-		if (!this.isOver) this.setBase(data);
+		if (!this.hasEnded()) this.setBase(data);
 	}
 
 	// For the queue.
 
 	public due(isWanted: boolean): WriteKind | undefined {
-		if (this.isOver || this.reserved !== undefined) return undefined;
+		if (this.state.kind === "ended" || this.state.kind === "reserved") return undefined;
 		if (!this.active) return this.refusals < MOST_REFUSALS ? "release" : "releaseOnly";
 		return isWanted ? "save" : undefined;
 	}
@@ -278,22 +278,25 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			if (this.isUndecided) {
 				return { kind: "failed", error: undecidedOutcome(store.name, this.key), isDefinite: true };
 			}
-			const isCancelled = (): boolean => this.reserved !== undefined;
+			const isCancelled = (): boolean => this.state.kind === "reserved";
 			store.budget?.giveWay(isCancelled);
 			const flushed = this.flush({ waits: true, operation: this.waitForOthers(isCancelled) });
 			if (!flushed.success) {
 				// It gives way to a transaction of this server.
-				if (this.reserved !== undefined) return { kind: "interrupted" };
+				if (isCancelled()) return { kind: "interrupted" };
 				return { kind: "failed", error: flushed.error, isDefinite: isDefinite(flushed.error) };
 			}
 		}
 		if (kind === "save") return { kind: "written" };
 		if (kind === "release") this.removeEntry();
-		this.isOver = true;
-		this.memory.decisions.giveUp();
-		this.onEnded();
-		this.queue.dismiss("all")(ok(undefined));
+		this.end(ok(undefined));
 		return { kind: "over" };
+	}
+
+	public onBroken(cause: BatonError): void {
+		if (this.hasEnded()) return;
+		this.giveUp();
+		this.end(err(cause));
 	}
 
 	public isFlaggedWrongly(): boolean {
@@ -311,8 +314,21 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public onTried(): void {}
 
-	private setReserved(phase: ReservedPhase | undefined): void {
-		this.reserved = phase;
+	private dispatch(event: LocklessEvent): void {
+		this.state = transition(this.state, event);
+		this.active = !this.state.isClosing;
+		if (!this.active) for (const handle of this.handles.all) handle.active = false;
+	}
+
+	private end(answer: Result<undefined>): void {
+		this.dispatch({ kind: "end" });
+		this.memory.decisions.giveUp();
+		this.onEnded();
+		this.queue.dismiss("all")(answer);
+	}
+
+	/** A transaction has taken the profile, or has it no more. */
+	private changeHands(): void {
 		// After a commit, the base is its outcome.
 		this.undo();
 		this.announce();

@@ -1,6 +1,7 @@
 import { callService, RetryOptions } from "../handoff/serviceCall";
 import { HashMap, Platform } from "../platform/platform";
 import { Sighting } from "../util/sighting";
+import { warnOnce } from "../util/warnOnce";
 import { crowdedKey, MANY_WRITERS } from "./locklessErrors";
 
 /** The hash map of MemoryStore that has, for each contended key, the tickets of the servers that wait. */
@@ -39,7 +40,6 @@ export class Turnstile {
 	private contendedAt = -math.huge;
 	private lockedAt = -math.huge;
 	private locksInRow = 0;
-	private isCrowdReported = false;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -88,10 +88,8 @@ export class Turnstile {
 			line.includes(ticket) || line.size() >= MOST_TICKETS ? undefined : [...line, ticket];
 		let line = this.update(join);
 		// Transactions leave no writer's entry in the record, so they are counted here, with the lock's holder.
-		if (line.size() + 1 >= MANY_WRITERS && !this.isCrowdReported) {
-			this.isCrowdReported = true;
-			this.platform.warn(crowdedKey(this.place, this.key, line.size() + 1));
-		}
+		if (line.size() + 1 >= MANY_WRITERS)
+			warnOnce(this.platform, `line of ${this.name}`, crowdedKey(this.place, this.key, line.size() + 1));
 		for (let ahead = line.indexOf(ticket); ahead > 0; ahead = line.indexOf(ticket)) {
 			if (!pause(math.min(ahead * LOOK_SECONDS, LONGEST_LOOK_SECONDS))) return false;
 			line = this.read();

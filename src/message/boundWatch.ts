@@ -3,6 +3,7 @@ import { ClearingContext } from "../recovery/context";
 import { lookAt } from "../recovery/reading";
 import { runAll } from "../util/parallel";
 import { COMMIT } from "../util/timing";
+import { keepWorking } from "../util/worker";
 
 /** Seconds between two looks at one record, at least. Commonly a sender has seen to its message by the first. */
 const LOOK_SECONDS = 3;
@@ -53,8 +54,12 @@ export class BoundWatch<T extends object> {
 		}
 		const all = new Set<Watched>([{ message, looks: 0, left: ROUNDS[0] }]);
 		this.byKey.set(key, all);
-		this.context.store.platform.task.spawn(() => {
-			while (!all.isEmpty()) this.round(key, all);
+		const { platform } = this.context.store;
+		platform.task.spawn(() => {
+			keepWorking(platform, () => {
+				this.round(key, all);
+				return !all.isEmpty();
+			});
 			this.byKey.delete(key);
 		});
 	}

@@ -25,6 +25,7 @@ import {
 	runMigrations,
 } from "../data/migrations";
 import { Admission } from "../data/check/storable";
+import { warnOnce } from "../util/warnOnce";
 import { Attachments, Codec } from "./payload";
 import { Payloads } from "./payloads";
 import { StoredRecord } from "./types";
@@ -75,7 +76,6 @@ export class DataGate<T extends object> {
 	private readonly payloads: Payloads;
 	private readonly watch: MigrationWatch;
 	/** Warnings that were given: none is given twice. */
-	private readonly warned = new Set<string>();
 
 	/** Throws where defaults, their check or the migrations' names are no good. Freezes the defaults. */
 	public constructor(
@@ -260,8 +260,7 @@ export class DataGate<T extends object> {
 				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
 				`From now on ${notes.join(", ")}. ` +
 				`All other data stay as they are.`;
-			if (!this.warned.has(warning)) this.platform.warn(warning);
-			this.warned.add(warning);
+			warnOnce(this.platform, warning, warning);
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
 		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);

@@ -1,4 +1,5 @@
 import { RecordInfo, Transform } from "../backend/backend";
+import { checkWrite } from "./checkWrite";
 import { withRequestFence } from "./openRequests";
 import { unpackPending } from "./sharedPending";
 import { withTraffic } from "./traffic";
@@ -214,6 +215,7 @@ export function asTransform<D extends { readonly write?: StoredRecord }>(
 		const decision = decide(value, stored !== undefined ? holderWroteAt(stored, updatedTime) : updatedTime, info);
 		looked = undefined;
 		if (decision.write === undefined) return { report: decision };
+		checkWrite(stored, decision.write);
 		const fenced = withRequestFence(decision.write);
 		const write = withTraffic(fenced, stored?.Meta.Traffic, updatedTime, bytesOf?.(decision.write));
 		return {

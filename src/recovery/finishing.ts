@@ -5,6 +5,7 @@ import { proofOf } from "../record/takeover";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
 import { FoundTails, tailFor } from "../tails/generation";
+import { invariant } from "../util/invariant";
 import { SWEEP } from "../util/timing";
 import { Clearing, KeyMemory, Known } from "./clearing";
 import { ClearingContext } from "./context";
@@ -36,7 +37,7 @@ export function finishRecord<T extends object>(
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
 		const entry = entryOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
-		if (entry.keep === "mine" || entry.keep === "released") error("Baton: a sweep has no lock");
+		invariant(entry.keep !== "mine" && entry.keep !== "released", "a sweep has no lock");
 		// No player waits here, and another version of the game may accept the tail.
 		const refusal = entry.keep === undefined ? entry.took?.refusedTail : undefined;
 		if (refusal !== undefined) return { obstacle: { keep: "invalid", reason: refusal } };

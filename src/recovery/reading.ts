@@ -6,6 +6,7 @@ import { Entered, entryOf, withTaken } from "../record/entry";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
 import { tailFor } from "../tails/generation";
+import { invariant } from "../util/invariant";
 import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
 import { withCommittedMessages } from "./boundMessages";
@@ -75,7 +76,7 @@ export function readThrough<T extends object>(context: ClearingContext<T>, key: 
 				keyInfo: read.value?.info,
 			});
 			// Without a claim no lock is looked at, so none is the reader's own.
-			if (entry.keep === "mine" || entry.keep === "released") error("Baton: a reader has no lock");
+			invariant(entry.keep !== "mine" && entry.keep !== "released", "a reader has no lock");
 			return ok(entry.keep === undefined ? { through: entry } : { obstacle: entry });
 		});
 	const entered = withTail ? withHolderTail(context, key, enter) : enter();

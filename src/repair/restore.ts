@@ -7,6 +7,7 @@ import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { Known, Tried } from "../recovery/clearing";
 import { ok, Result } from "../result";
+import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";
 import { withTagsOf } from "./metaTags";
 import { RepairContext, Snapshot } from "./snapshot";
@@ -99,7 +100,7 @@ function decide(
 		{ ...known, anyFormat: true },
 	);
 	if (entry.keep === "invalid") return over(snapshot.record);
-	if (entry.keep === "mine" || entry.keep === "released") error("Baton: a restore takes no lock");
+	invariant(entry.keep !== "mine" && entry.keep !== "released", "a restore takes no lock");
 	return entry.keep !== undefined ? entry : over(entry.record, { ...entry.record, Lock: undefined }, entry.took);
 }
 

@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
+import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";
 import { Session } from "./session";
 
@@ -36,6 +37,7 @@ export class KeySlots<T extends object> {
 	}
 
 	public reserve(key: string): Slot<T> {
+		invariant(!this.slots.has(key), "a key is open once on a server (rule 2.5)");
 		const slot = new Slot<T>(this.platform, key);
 		this.slots.set(key, slot);
 		this.order.push(slot);

@@ -1,13 +1,15 @@
 import { Answer, Transform } from "../backend/backend";
 import { Store } from "../backend/store";
 import { timeoutOf, Waiting } from "../backend/timeouts";
-import { BatonError } from "../errors";
+import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
+import { invariant, isBroken, reportBug } from "../util/invariant";
 import { BackOff, Retry } from "../util/retry";
 import { MOMENT_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { Worker } from "../util/worker";
 import { WriteKind } from "./state";
 
 /** Whether a write gives up the lock. */
@@ -40,6 +42,8 @@ export interface QueueHost {
 	onFailed(kind: WriteKind, cause: BatonError, isLasting: boolean): void;
 	/** A try has ended, and those whose answer it was have not been woken yet. */
 	onTried(): void;
+	/** An invariant is broken. Nothing more may be written. */
+	onBroken(cause: BatonError): void;
 }
 
 /** Somebody who waits for a save, or for the lock to be given up. */
@@ -60,6 +64,15 @@ interface Sending {
 	readonly ended: Waiter<undefined>;
 }
 
+/** Where its own writes stand. The steps of commits come between them. */
+type QueueState =
+	| { readonly kind: "idle" }
+	| { readonly kind: "writing" }
+	/** The last try has failed. No other begins before `dueAt` on the platform's clock. */
+	| { readonly kind: "failed"; readonly dueAt: number };
+
+const [IDLE, WRITING]: ReadonlyArray<QueueState> = [{ kind: "idle" }, { kind: "writing" }];
+
 /**
  * Makes all writes of one profile, one after the other. What is asked for meanwhile becomes one more save, and a write
  * that failed is tried until it lands or the server ends.
@@ -77,16 +90,12 @@ export class WriteQueue {
 	private sending?: Sending;
 	/** Whether a write is wanted that nobody waits for. */
 	private isWanted = false;
-	private isRunning = false;
-	private hasFailed = false;
+	private state = IDLE;
+	private readonly worker: Worker;
 	private isReported = false;
 	private isClosing = false;
-	/** While the write of a trade or transaction is made: those have a time limit of their own. */
-	private isStepping = false;
 	/** How many writes in a row were slow. The next is overtaken later, since the store may be slow. */
 	private timeouts = 0;
-	/** On the platform's clock: no further try before it, unless somebody asks. */
-	private dueAt = 0;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -95,16 +104,17 @@ export class WriteQueue {
 	) {
 		this.backOff = new BackOff(retry);
 		this.woken = new Changes(platform);
+		this.worker = new Worker(platform, () => this.turn());
 	}
 
 	/** Whether the last try failed, and no other is at the store. */
 	public isFailing(): boolean {
-		return this.hasFailed && this.sending === undefined;
+		return this.state.kind === "failed" && this.sending === undefined;
 	}
 
 	/** Whether a write is under way, at the store or between two tries. */
 	public isWorking(): boolean {
-		return this.isRunning;
+		return this.worker.isRunning;
 	}
 
 	/** Whether somebody waits for a save or for the release. */
@@ -145,15 +155,15 @@ export class WriteQueue {
 	/** Somebody waits: ends a pause, begins the quick tries anew, and overtakes a write that hangs. Does not yield. */
 	public hurry(): void {
 		this.backOff.reset();
-		this.dueAt = 0;
+		this.retryBy(0);
 		this.overtakeIfLate();
 		this.wake();
 	}
 
 	/** Cuts the pause after a failed write down to so many seconds. Returns whether there is one. Does not yield. */
 	public retryIn(seconds: number): boolean {
-		if (!this.hasFailed) return false;
-		this.dueAt = math.min(this.dueAt, this.platform.clock() + seconds);
+		if (this.state.kind !== "failed") return false;
+		this.retryBy(this.platform.clock() + seconds);
 		this.wake();
 		return true;
 	}
@@ -168,12 +178,7 @@ export class WriteQueue {
 	/** The state may ask for something else now. Does not yield. */
 	public wake(): void {
 		this.woken.tell();
-		if (this.isRunning) return;
-		this.isRunning = true;
-		this.platform.task.spawn(() => {
-			while (this.turn());
-			this.isRunning = false;
-		});
+		this.worker.start();
 	}
 
 	/**
@@ -192,6 +197,7 @@ export class WriteQueue {
 		const ended = new Waiter<() => R>(this.platform);
 		const step = (): void => {
 			const [fine, result] = pcall(work);
+			if (!fine) this.endIfBroken(result);
 			ended.resolve(() => (fine ? result : error(result, 0)));
 		};
 		this.steps = [...this.steps, step];
@@ -202,17 +208,21 @@ export class WriteQueue {
 
 	/** Makes one update of the store. Yields until it is answered, overtaken or timed out. */
 	public send<R>(store: Store, key: string, waiting: Waiting, transform: Transform<R>): Result<Answer<R>> {
-		if (this.sending !== undefined) error("Baton: two writes of one profile were about to overlap");
+		invariant(
+			this.sending === undefined && this.worker.isRunning,
+			"a profile makes one write at a time, in its queue",
+		);
 		const { platform } = this;
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { store, at, ended };
-		// Those who wait already have asked before this write was sent, and nobody may ask again.
-		if (!this.isStepping && (this.isClosing || !this.asked.isEmpty())) this.overtakeIfLate();
+		// Those who wait already have asked before this write was sent, and nobody may ask again. A step has its own timeout.
+		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty())) this.overtakeIfLate();
 		const answer = store.update(key, waiting, transform, undefined, ended);
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
 		this.timeouts = isSlow ? this.timeouts + 1 : 0;
+		if (!answer.success) this.endIfBroken(answer.error.message);
 		return answer;
 	}
 
@@ -238,6 +248,16 @@ export class WriteQueue {
 		});
 	}
 
+	private retryBy(at: number): void {
+		if (this.state.kind === "failed") this.state = { kind: "failed", dueAt: math.min(this.state.dueAt, at) };
+	}
+
+	private endIfBroken(problem: unknown): void {
+		if (!isBroken(problem)) return;
+		reportBug(this.platform, problem);
+		this.host.onBroken(new BatonError("lock_lost", signed(`a bug has ended this session: ${problem}`)));
+	}
+
 	private ask(isRelease: boolean, begin?: () => void): Result<undefined> {
 		const reply = new Waiter<Result<undefined>>(this.platform);
 		this.asked.push({ reply, isRelease, after: this.begun, tries: 0 });
@@ -251,14 +271,12 @@ export class WriteQueue {
 		const [step] = this.steps;
 		if (step !== undefined) {
 			this.steps = this.steps.filter((other) => other !== step);
-			this.isStepping = true;
 			step();
-			this.isStepping = false;
 			return true;
 		}
 		const kind = this.host.due(this.isWanted || this.hasSaves());
 		if (kind === undefined) return false;
-		const pause = this.dueAt - this.platform.clock();
+		const pause = this.state.kind === "failed" ? this.state.dueAt - this.platform.clock() : 0;
 		if (pause > 0) this.woken.wait(pause);
 		else this.write(kind);
 		return true;
@@ -267,7 +285,7 @@ export class WriteQueue {
 	private write(kind: WriteKind): void {
 		this.begun += 1;
 		this.isWanted = false;
-		this.hasFailed = false;
+		this.state = WRITING;
 		// A custom backend may throw although it must not: this thread has to live on, or nothing is ever saved again.
 		const [fine, result] = pcall(() => this.host.attempt(kind));
 		const outcome: Outcome = fine
@@ -276,10 +294,10 @@ export class WriteQueue {
 					kind: "failed",
 					error: new BatonError("roblox", `Baton: a save threw: ${result}`, { retryable: true }),
 				};
-		this.hasFailed = outcome.kind === "failed";
+		this.state = IDLE;
+		if (!fine) this.endIfBroken(result);
 		if (outcome.kind === "failed") return this.failed(kind, outcome.error, outcome.isDefinite === true);
 		this.backOff.reset();
-		this.dueAt = 0;
 		if (outcome.kind === "interrupted") this.isWanted = true;
 		if (outcome.kind === "interrupted" || outcome.kind === "over") return this.host.onTried();
 		this.isReported = false;
@@ -294,7 +312,7 @@ export class WriteQueue {
 	private failed(kind: WriteKind, cause: BatonError, isDefinite: boolean): void {
 		this.isWanted = true;
 		const isOver = this.backOff.failed(cause.retryable !== false && !isDefinite);
-		this.dueAt = this.platform.clock() + this.backOff.seconds();
+		this.state = { kind: "failed", dueAt: this.platform.clock() + this.backOff.seconds() };
 		// Each caller has its own count. Otherwise every new call would delay the answers to earlier ones.
 		const isTried = (each: Asked) => each.after < this.begun && (!each.isRelease || isRelease(kind));
 		for (const each of this.asked) if (isTried(each)) each.tries += 1;
@@ -303,7 +321,7 @@ export class WriteQueue {
 		if (isLasting) this.isReported = true;
 		this.host.onFailed(kind, cause, isLasting);
 		// Giving up the lock alone is another write, which the store may take at once.
-		if (this.host.due(true) !== kind) this.dueAt = 0;
+		if (this.host.due(true) !== kind) this.retryBy(0);
 		this.host.onTried();
 		// Last, so that whoever acts on the answer waits for the next try, and not for this one.
 		this.dismissed(isAnswered)(err(cause));

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { LostReason } from "../record/write";
+import { invariant } from "../util/invariant";
 
 /** What is written in a state: the data, the lock's time only, the data without the lock, or only the lock's end. */
 export type WriteKind = "save" | "touch" | "release" | "releaseOnly";
@@ -171,9 +172,9 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 
 /** The state of a session after an event. Pure. Throws where the event cannot happen in this state. */
 export function transition(state: SessionState, event: SessionEvent): SessionState {
-	return (
-		after(state, event) ?? error(`Baton: a session that is "${state.kind}" cannot take the event "${event.kind}"`)
-	);
+	const following = after(state, event);
+	invariant(following !== undefined, `a session that is "${state.kind}" cannot take the event "${event.kind}"`);
+	return following;
 }
 
 /** Whether the lock is given up or lost, so that no write under it can land any more. Pure. */

@@ -98,7 +98,7 @@ export class Unsaved {
 		const { tail } = this;
 		const isCommitting = state.kind === "reserved" && state.sent;
 		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.ledger.mayGet(current);
-		// Its commit is stuck before its first write, and this one ends the range of the last tail.
+		// This renewal raises the sequence number, which invalidates the last tail, so it must store that tail.
 		else if (state.kind === "reserved" && tail !== undefined) this.ledger.mayGet(this.tailData!);
 		// Data that the store refuses would keep the lock there.
 		else if (state.kind !== "leaving" || state.refusals > 0) return lockOnly;

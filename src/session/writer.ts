@@ -4,6 +4,7 @@ import { StoredMessage, StoredRecord } from "../record/types";
 import { DataPart, Kept, Lost, saving, WriteDecision } from "../record/write";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
+import { invariant } from "../util/invariant";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { Autosaved } from "./autosave";
@@ -221,6 +222,11 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const looks = kind === "save" || (kind === "touch" && this.host.state.kind === "open");
 		const body = looks ? this.lastLook.guard(plain, data) : plain;
 		const keepsLock = kind === "release" ? this.lastLook.watch(data) : undefined;
+		const { state: now } = this.host;
+		invariant(
+			!hasData || now.kind !== "reserved" || !now.sent,
+			"no save comes between the writes of a commit (rule E6)",
+		);
 		const started = context.store.platform.clock();
 		const answer = this.sender.send(
 			repeated ?? { body, part, releases, keepsLock, isSave: kind === "save" },
@@ -256,6 +262,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		if (!isLasting) return;
 		store.platform.warn(failingWrite(this.host.name, kind, cause));
 		metric("save.failing", 1, { kind });
+	}
+
+	public onBroken(why: BatonError): void {
+		if (!hasEnded(this.host.state)) this.host.end({ kind: "lost", why });
 	}
 
 	public onTried(): void {

@@ -63,7 +63,7 @@ export class OwnSpill {
 		const isOpen = this.update("tails", (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
 			if (stored.G >= value.G) return { report: true };
-			// Not for good: the erasure may fail, and its player play on.
+			// Drop old tombstones: if an erasure failed, that player's new tails must be kept.
 			const E = stored.E?.filter(([, G]) => G >= answeredG);
 			return writing(withoutErased({ ...value, V: SPILL_FORM, O, E, W: stored.W }), true);
 		});

@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { noYield } from "./noYield";
+import { warnOnce } from "./warnOnce";
 
 /**
  * Gets what a driver measures. The page "Reference" lists the names. Must not yield. If it throws, a warning says so.
@@ -11,13 +12,13 @@ export type Metric = (name: string, value: number, tags?: Readonly<Record<string
 
 /** Hands what a driver measures to the game, which cannot break it; the store is added to the tags. */
 export function metricOf(platform: Platform, store: string, handler: MetricHandler | undefined): Metric {
-	let complained = false;
 	return (name, value, tags = {}) => {
 		if (handler === undefined) return;
 		const ran = noYield(() => handler(name, value, { store, ...tags }), platform.task.cancel);
-		if (ran.ok || complained) return;
-		complained = true;
-		platform.warn(
+		if (ran.ok) return;
+		warnOnce(
+			platform,
+			`onMetric of ${store}`,
 			`Baton: onMetric of store "${store}" failed. This warning comes only once. ${ran.message}\n${ran.traceback}`,
 		);
 	};

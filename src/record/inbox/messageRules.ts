@@ -8,6 +8,7 @@ import { DeepReadonly } from "../../data/deepReadonly";
 import { Admission } from "../../data/check/storable";
 import { Delivered, isKept } from "./inbox";
 import { detached, writableCopy } from "../../data/copies";
+import { warnOnce } from "../../util/warnOnce";
 import { StoredMessage, StoredRecord } from "../types";
 
 /** Largest message, in bytes of its JSON text. */
@@ -38,12 +39,10 @@ export class MessageRules<T extends object> {
 	public onKept: (key: string, message: StoredMessage) => void = () => {};
 	private readonly kinds = new Map<string, Apply>();
 	private readonly admission: Admission;
-	/** Keys and kinds of messages that were warned about. */
-	private readonly warned = new Set<string>();
 
 	public constructor(
 		private readonly gate: DataGate<T>,
-		private readonly platform: Pick<Platform, "task" | "warn" | "http">,
+		private readonly platform: Platform,
 	) {
 		this.admission = new Admission(MESSAGE_BYTES, (value) => storedSize(platform.http, value));
 	}
@@ -159,9 +158,9 @@ export class MessageRules<T extends object> {
 
 	private refuse(key: string, name: string, why: string): undefined {
 		const what = `the message "${name}" to "${key}"`;
-		if (this.warned.has(what)) return undefined;
-		this.warned.add(what);
-		this.platform.warn(
+		warnOnce(
+			this.platform,
+			what,
 			`Baton: ${what} cannot be applied. It waits for a version of the game that can do it: ${why}`,
 		);
 	}

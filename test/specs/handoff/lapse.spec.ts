@@ -1,7 +1,8 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
-import { KEY } from "../game";
 import { Town, withTown } from "../tails/town";
+
+const KEY = "Player_1";
 
 /**
  * A holder cannot save, and loses MemoryStore until it seems dead. Its player joins another server. Once that one has closed
@@ -24,7 +25,10 @@ function comesBack(lockSeconds: number, trouble: (world: World) => Omit<Fault, "
 		holder.server.heal("MemoryStore");
 		holder.build(9, 0);
 		const { profile } = coming.wait();
-		assert(profile !== undefined ? profile.data.coins === 9 : holder.holds(KEY), "the lock has gone without the coins");
+		assert(
+			profile !== undefined ? profile.data.coins === 9 : holder.holds(KEY),
+			"the lock has gone without the coins",
+		);
 	};
 	// From the cache, a transform would run before the wait.
 	withTown(1, play, { switches: { updateCache: "off" } });

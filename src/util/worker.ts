@@ -1,0 +1,33 @@
+import { Platform } from "../platform/platform";
+import { reportBug } from "./invariant";
+
+/** Calls `turn` until that returns false. If it throws, a warning says so, and it is called again a second later. Yields. */
+export function keepWorking(platform: Platform, turn: () => boolean): void {
+	for (;;) {
+		const [fine, hasMore] = pcall(turn);
+		if (fine && !hasMore) return;
+		if (fine) continue;
+		reportBug(platform, hasMore);
+		platform.task.wait(1);
+	}
+}
+
+/** One thread at most that works as {@link keepWorking} does. */
+export class Worker {
+	public isRunning = false;
+
+	public constructor(
+		private readonly platform: Platform,
+		private readonly turn: () => boolean,
+	) {}
+
+	/** Starts the thread, unless it runs. Does not yield. */
+	public start(): void {
+		if (this.isRunning) return;
+		this.isRunning = true;
+		this.platform.task.spawn(() => {
+			keepWorking(this.platform, this.turn);
+			this.isRunning = false;
+		});
+	}
+}
