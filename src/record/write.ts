@@ -277,15 +277,17 @@ export type TradeOutcome = { readonly data: unknown; readonly ids: ReadonlyArray
 
 /**
  * Writes 5 and 6 of a trade: ends it on a participant's record. On an abort the data stay as prepared. A record that
- * never got its pointer is written all the same: the higher number keeps a late prepare off. The decision is durable
- * before this is sent, so whoever comes first writes the same outcome.
+ * never got its pointer is written all the same: the higher number keeps a late prepare off. It also ends the range of the
+ * tail, so it stores what was to be `prepared` (rule T2.2). The decision is durable before this is sent, so whoever comes
+ * first writes the same outcome.
  */
-export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome): Body {
+export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): Body {
 	return (record) => {
 		const points = isPointerTo(record.Meta.PendingTransaction, pointer);
 		if (isUnresolved(record) && !points) return "unresolved";
 		// The newest id is that of this trade, so an earlier try has landed.
 		if (outcome !== undefined && !points && hasId(record, outcome.ids[outcome.ids.size() - 1])) return "mine";
+		if (outcome === undefined && !points && prepared !== undefined) return withPart(record, prepared);
 		const { ids, data } = outcome ?? { ids: record.Meta.TransactionIds, data: record.Data };
 		return { ...record, Data: data, Meta: { ...record.Meta, PendingTransaction: undefined, TransactionIds: ids } };
 	};

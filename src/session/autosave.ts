@@ -18,6 +18,8 @@ export interface Autosaved {
 	/** Whether tails keep its changes. Left out if they never do. */
 	isCovered?(): boolean;
 	isDirty(): boolean;
+	/** Whether a commit holds changes back from its saves. */
+	isHeldBack?(): boolean;
 }
 
 /** What autosave goes by. */
@@ -81,6 +83,7 @@ export class Autosave {
 			profile,
 			phase,
 			saveAt: this.nextAt(phase, periodSeconds),
+			owedAt: math.huge,
 			renewAt: renewSeconds < math.huge ? this.nextAt(phase, renewSeconds) : math.huge,
 		};
 		this.turns.set(profile, turn);
@@ -99,7 +102,7 @@ export class Autosave {
 	}
 
 	private plan(turn: Turn): void {
-		const second = math.floor(math.min(turn.saveAt, turn.renewAt));
+		const second = math.floor(math.min(turn.saveAt, turn.renewAt, turn.owedAt));
 		const others = this.due.get(second);
 		if (others !== undefined) others.push(turn);
 		else this.due.set(second, [turn]);
@@ -119,7 +122,7 @@ export class Autosave {
 			this.due.delete(second);
 			for (const turn of turns ?? []) {
 				if (this.turns.get(turn.profile) !== turn) continue;
-				if (now >= turn.saveAt || now >= turn.renewAt) this.take(turn, now);
+				if (now >= math.min(turn.saveAt, turn.renewAt, turn.owedAt)) this.take(turn, now);
 				this.plan(turn);
 			}
 		}
@@ -130,11 +133,15 @@ export class Autosave {
 		const { profile, phase } = turn;
 		const isSaveDue = now >= turn.saveAt;
 		const isRenewalDue = now >= turn.renewAt;
+		const isOwed = now >= turn.owedAt;
+		turn.owedAt = math.huge;
 		if (isSaveDue) turn.saveAt = this.nextAt(phase, periodSeconds);
 		if (isRenewalDue) turn.renewAt = this.nextAt(phase, renewSeconds);
 		const age = now - profile.ledger.lastWritten;
 		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) return;
-		const isWanted = isSaveDue && profile.isDirty();
+		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
+		if (isHeldBack) turn.owedAt = now + TICK_SECONDS;
+		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
 		// A write that is under way, or is tried again, renews the lock as well.
 		const isAged = age > renewSeconds * TURN_SLACK && !profile.queue.isWorking();
 		if (isWanted || (isRenewalDue && isAged)) profile.queue.keepUp();
@@ -154,4 +161,6 @@ interface Turn {
 	readonly phase: number;
 	saveAt: number;
 	renewAt: number;
+	/** Its last save has lacked changes that a commit held back. Another follows once they are stable. */
+	owedAt: number;
 }

@@ -165,6 +165,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		return !this.live.isStable() || this.isRecordBehind();
 	}
 
+	public isHeldBack(): boolean {
+		return !this.live.isStable();
+	}
+
 	private isRecordBehind(): boolean {
 		return (
 			this.hasUnsaved() || this.hasDecidedPending() || this.mailbox.heldIds(this.live.stableVersion) !== undefined

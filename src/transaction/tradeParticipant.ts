@@ -2,7 +2,7 @@ import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { withId } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
-import { preparingTrade, settlingTrade } from "../record/write";
+import { DataPart, preparingTrade, settlingTrade } from "../record/write";
 import { JournalEntry } from "../recovery/journal";
 import { err, ok, Result } from "../result";
 import { CommitSide } from "../session/commitSide";
@@ -23,6 +23,8 @@ export class TradeParticipant<T extends object> {
 	public lost = false;
 	/** Whether its record has seen a trade of this id committed. */
 	public isDuplicate = false;
+	/** The data of its prepare, unless the store refuses them. */
+	private prepared?: DataPart;
 
 	public constructor(
 		public readonly profile: CommitSide<T>,
@@ -44,15 +46,17 @@ export class TradeParticipant<T extends object> {
 	public prepare(pointer: StoredPointer, id: string): Result<ParticipantAnswer> {
 		this.isSent = true;
 		const part = this.profile.partOf(this.profile.live.stable);
-		return this.write({ body: preparingTrade(id, pointer, part), part });
+		const answer = this.write({ body: preparingTrade(id, pointer, part), part });
+		if (answer.success || answer.error.kind !== "rejected") this.prepared = part;
+		return answer;
 	}
 
 	/** Ends the trade on its record. Yields. */
 	public settle(pointer: StoredPointer, id: string, committed: boolean): Result<ParticipantAnswer> {
 		const outcome = committed ? { data: this.outcome as unknown, ids: withId(this.profile.ids, id) } : undefined;
 		const { migrationNames: migrations } = this.profile.context.gate;
-		const part = committed ? { data: this.outcome, migrations } : undefined;
-		const answer = this.write({ body: settlingTrade(pointer, outcome), part }, true);
+		const part = committed ? { data: this.outcome, migrations } : this.prepared;
+		const answer = this.write({ body: settlingTrade(pointer, outcome, this.prepared), part }, true);
 		this.settled = answer.success && answer.value.kind === "written";
 		if (this.settled && outcome !== undefined) this.profile.take(this.outcome, outcome.ids);
 		return answer;
