@@ -17,7 +17,7 @@ export const EXCUSES = {
 		line: "and so are commits with edits on top",
 	},
 	tails: {
-		name: "a failed heartbeat or generation: 4 or 5 s after it, 16 s if throttled",
+		name: "a failed heartbeat or generation: 4 or 5 s after it, 16 s if throttled, and 3 s more for the drop-in",
 		line: "Tails are tried again",
 	},
 	slowTails: { name: "a save behind slow tails: 14 s more", line: "up to 14 s while they are slow" },

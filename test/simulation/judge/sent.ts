@@ -30,6 +30,7 @@ const WRITE_AHEAD_SECONDS = 14;
 const CLOSING_SECONDS = 8;
 /** A server reports the second generation in a row that fails, and saves every minute from then on. */
 export const NOTICE_SECONDS = 10;
+const SCAN_SECONDS = 3;
 /** The backlog holds a bystander's change for so long. */
 export const HELD_SECONDS = 5;
 
@@ -83,15 +84,17 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	if (take !== undefined && take.at <= at) return;
 	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
 		applies ? [{ from: at, until: at + seconds, excuse }] : [];
+	const isDropIn = edit.terms.isDropIn === true;
 	const isAlone = edit.isAlone || (landed === undefined && server.playerCount() <= 1);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [
 		...within(SENT_SECONDS.alone, EXCUSES.alone, isAlone),
 		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
-		...within(SENT_SECONDS[edit.terms.isDropIn === true ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
+		...within(SENT_SECONDS[isDropIn ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
 		...within(SENT_SECONDS.size, EXCUSES.size, warnsOf(server, at, doneAt, ["size"])),
 		...ownCommits(court, edit, at),
-		...holds.ofTails,
+		// After an outage, the drop-in's scans fall in step with the first generation.
+		...holds.ofTails.map((hold) => (isDropIn ? { ...hold, until: hold.until + SCAN_SECONDS } : hold)),
 		...holds.freezes,
 	]);
 	if (used.isEmpty()) return;
@@ -114,7 +117,8 @@ function periodOf({ hasTails, saveSeconds }: Terms, isCovered: boolean): number 
 function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const { server, key, at, terms, landed, saved, take } = edit;
 	const holds = court.holdsOf(server);
-	const isCovered = landed !== undefined && landed.place !== "record";
+	// A server cannot know that its tails count no more.
+	const isCovered = landed !== undefined ? landed.place !== "record" : take?.isRelease === false && terms.hasTails;
 	const closedBy = math.max(at, holds.closingAt ?? math.huge) + CLOSING_SECONDS;
 	const deadline = math.min(at + periodOf(terms, isCovered) + SAVING_SECONDS, closedBy);
 	// A profile can go on without knowing that its release has landed.
@@ -134,7 +138,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const isByClock = saved !== undefined && doneAt <= deadline && doneAt < endsAt;
 	const kind = isCovered ? "covered" : "uncovered";
 	if (isByClock && doneAt - at > NEAR_SECONDS[kind]) court.reach(REACHED[kind]);
-	if (landed !== undefined || edit.overwrittenAt !== undefined) return;
+	if (landed !== undefined || edit.overwrittenAt !== undefined || edit.isRedone === true) return;
 	if (foundOutAt !== undefined) court.excuse(edit, EXCUSES.lostLock);
 	const isOver = foundOutAt !== undefined ? server.alive : endsAt > holds.stoppedAt;
 	if (isOver && edit.isTold !== true && !tellsLoss(server, at, key))

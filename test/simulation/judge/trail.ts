@@ -187,7 +187,9 @@ export class Trail {
 	private pushTails(jobId: string, place: Place, rank: number, read: () => StoredTails): void {
 		const ranks = { entry: 0, spill: 0, ...this.ranks.get(jobId), [place]: rank };
 		this.ranks.set(jobId, ranks);
-		const edits = this.unsaved.get(jobId)?.filter(({ saved, isLost }) => saved === undefined && isLost !== true);
+		const edits = this.unsaved
+			.get(jobId)
+			?.filter(({ saved, isLost, isRedone }) => saved === undefined && isLost !== true && isRedone !== true);
 		if (edits === undefined) return;
 		this.unsaved.set(jobId, edits);
 		const call = edits.isEmpty() ? undefined : landingNow(this.world, jobId, edits[0].server.name);

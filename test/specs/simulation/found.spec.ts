@@ -43,6 +43,13 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [60000567], "a profile goes on after its release has landed, and the check of a cancel finds that out"],
 	["everyday", [60000185], "a prepare gets the version before the newest again and again"],
 	["economy", [60000372], "an escrow's step is lost with its server, and made again on the next"],
+	[
+		"economy",
+		[61000048, 61000732],
+		"the same on its own server, or without a word since the next load has its result",
+	],
+	["mixed", [61000218], "after an outage, the drop-in's first generation comes before its first scan"],
+	["everyday", [61000835], "a join races with an erasure, and its session finds that out with its next save"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
