@@ -92,7 +92,7 @@ export class DriverParts<T extends object> {
 				library: settings.shareWith,
 				jobId,
 				slots: this.slots,
-				isDropIn: settings.isDropIn === true,
+				hasForeignApi: settings.hasForeignApi === true,
 				templateOf: settings.templateOf,
 				hasPeers: raw.traits.isShared && (!platform.isStudio || settings.studio === "live"),
 				handOver: hears.handOver,

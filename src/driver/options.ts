@@ -155,7 +155,9 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	/** As in `GateOptions`. */
 	readonly maxDataBytes?: number;
 	/** As in `SharingParts`. */
-	readonly isDropIn?: boolean;
+	readonly hasForeignApi?: boolean;
+	/** Whether only this server has the records, so that the stores beside them are in memory too. */
+	readonly isLocal?: boolean;
 	/** As in `SharedBackendOptions`. */
 	readonly templateOf?: (key: string) => object | undefined;
 	readonly retry: Retry;

@@ -4,10 +4,8 @@ import { lookAt, readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { ONE_TRY } from "../util/retry";
 import { withinSeconds } from "../util/timeLimit";
+import { HANDOFF } from "../util/timing";
 import { DriverParts } from "./driverParts";
-
-/** How long `peek` waits for the server that has the record to save it, in seconds. */
-const SAVE_SECONDS = 5;
 
 /** The stored data of a record; undefined where nothing is stored. Writes nothing itself. Yields. */
 export function peek<T extends object>(
@@ -31,12 +29,12 @@ export function haveSaved<T extends object>({ context, opener, messages }: Drive
 	const { store, jobId } = context;
 	const open = opener.active(key);
 	if (open !== undefined) {
-		withinSeconds(store.platform, SAVE_SECONDS, () => open.profile.save());
+		withinSeconds(store.platform, HANDOFF.peek, () => open.profile.save());
 		return;
 	}
 	const shape = lookAt(store, key);
 	const lock = shape?.kind === "record" ? shape.record.Lock : undefined;
 	if (lock !== undefined && lock.Tx !== true && lock.JobId !== jobId) {
-		messages.messenger.haveSaved(key, lock, SAVE_SECONDS);
+		messages.messenger.haveSaved(key, lock, HANDOFF.peek);
 	}
 }

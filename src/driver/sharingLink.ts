@@ -18,8 +18,8 @@ export interface SharingParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	/** Whether other servers can have these records. */
 	readonly hasPeers: boolean;
-	/** Whether the game is written for the other library, and knows nothing of drivers. */
-	readonly isDropIn: boolean;
+	/** Whether the game reads the other library's messages and purchases itself. */
+	readonly hasForeignApi: boolean;
 	/** As in `SharedBackendOptions`. */
 	readonly templateOf?: (key: string) => object | undefined;
 	/** As in `PartsListener`. */
@@ -51,7 +51,12 @@ export class SharingLink<T extends object> {
 		this.onNudge = new Signal(platform.task);
 		this.messages = new MessageDriver(platform);
 		const backend = sharedBackend(raw.backend, {
-			translation: () => ({ now: raw.now() ?? platform.time(), placeId, times, readsPurchases: !parts.isDropIn }),
+			translation: () => ({
+				now: raw.now() ?? platform.time(),
+				placeId,
+				times,
+				readsPurchases: !parts.hasForeignApi,
+			}),
 			templateOf: parts.templateOf,
 			onStored: (key, record) => {
 				// Deferred: the session has yet to hear this answer.
@@ -80,7 +85,7 @@ export class SharingLink<T extends object> {
 		if (slot === undefined) return;
 		slot.changes.until(() => slot.session !== undefined || slots.get(key) !== slot);
 		if (!this.holds(slot, Token)) return;
-		if (!this.parts.isDropIn && typeIs(GlobalUpdates[1], "table") && !GlobalUpdates[1].isEmpty())
+		if (!this.parts.hasForeignApi && typeIs(GlobalUpdates[1], "table") && !GlobalUpdates[1].isEmpty())
 			this.warnOfMessages(key);
 		const requester = MetaData.ForceLoadSession?.[1];
 		if (requester !== undefined && requester !== jobId) this.handOver(slot.session!, requester);

@@ -44,9 +44,8 @@ export function storePlace<T extends object>(settings: DriverSettings<T>, platfo
 
 /** A store of Baton's own that belongs to a driver: in its scope, and where its markers are. Does not yield. */
 export function storeBeside<T extends object>(settings: DriverSettings<T>, own: Store, name: string): Store {
-	const isMock = settings.isDropIn === true && !own.traits.isShared;
 	const context: BackendContext = { platform: own.platform, store: name, scope: own.scope };
-	return storeFor(isMock ? "Memory" : settings.markers, settings.studio, context);
+	return storeFor(settings.isLocal === true ? "Memory" : settings.markers, settings.studio, context);
 }
 
 function storeFor(kind: Kind, studio: StudioMode, context: BackendContext): Store {

@@ -1,11 +1,10 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
+import { HANDOFF } from "../util/timing";
 
 /** Of a server's 500 web requests a minute, loads that wait for a lock may poll with so many at once, then with this rate. */
 const BURST = 100;
 const POLLS_A_SECOND = 1;
-/** By then the proof that a holder has stopped has woken the load. */
-const MOST_PAUSE_SECONDS = 12;
 
 /** A token bucket for each server: when it was, or will be, empty. */
 const bucketOf = perPlatform(() => ({ emptyAt: -math.huge }));
@@ -15,7 +14,7 @@ export function reserveHttpPoll(platform: Platform): number {
 	const now = platform.clock();
 	const bucket = bucketOf(platform);
 	const at = math.max(bucket.emptyAt, now - BURST / POLLS_A_SECOND) + 1 / POLLS_A_SECOND;
-	const seconds = math.min(at - now, MOST_PAUSE_SECONDS);
+	const seconds = math.min(at - now, HANDOFF.httpPoll);
 	bucket.emptyAt = now + seconds;
 	return seconds;
 }

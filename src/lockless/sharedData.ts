@@ -6,14 +6,10 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
+import { FLUSH } from "../util/timing";
 import { HandleSet } from "./handleSet";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
-
-/** How long a flush may be unanswered, in seconds, before its updates are given up as unknown (rule 6.6). */
-const UNANSWERED_SECONDS = 3600;
-/** For how many seconds after its last flush a server counts as a writer of the key. */
-const RECENT_SECONDS = 300;
 
 /** The data of a lockless profile: what the store is known to hold, and the queued updates on top. Nothing yields. */
 export class SharedData<T extends object> implements CommitView {
@@ -158,7 +154,7 @@ export class SharedData<T extends object> implements CommitView {
 	/** Updates that were sent an hour ago, without an answer, are not sent again: whether they are stored is not known. */
 	protected expire(): void {
 		const { name, platform } = this.context.store;
-		const over = this.updates.expire(platform.clock() - UNANSWERED_SECONDS);
+		const over = this.updates.expire(platform.clock() - FLUSH.unanswered);
 		if (over.isEmpty()) return;
 		this.drop(over, unansweredFlush(name, this.key, over.size()));
 		this.replay();
@@ -167,7 +163,7 @@ export class SharedData<T extends object> implements CommitView {
 
 	private checkCrowd(stamps: Readonly<Record<string, number>>): void {
 		const { name, platform } = this.context.store;
-		const since = stamps[this.writer] - RECENT_SECONDS * 1000;
+		const since = stamps[this.writer] - FLUSH.recent * 1000;
 		let writers = 0;
 		for (const [, stamp] of pairs(stamps)) if (stamp >= since) writers += 1;
 		if (writers < MANY_WRITERS) return;

@@ -2,13 +2,11 @@ import { StoredMessage, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { lookAt } from "../recovery/reading";
 import { runAll } from "../util/parallel";
-import { COMMIT } from "../util/timing";
+import { COMMIT, MESSAGES } from "../util/timing";
 import { keepWorking } from "../util/worker";
 
-/** Seconds between two looks at one record, at least. Commonly a sender has seen to its message by the first. */
-const LOOK_SECONDS = 3;
 /** So many of those pass before each look for a message. At the last, its transaction is aborted if it is undecided. */
-const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / LOOK_SECONDS) - 11];
+const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / MESSAGES.poll) - 11];
 
 /** What a watch does with what it finds. */
 export interface Findings {
@@ -65,7 +63,7 @@ export class BoundWatch<T extends object> {
 	}
 
 	private round(key: string, all: Set<Watched>): void {
-		this.context.store.platform.task.wait(LOOK_SECONDS);
+		this.context.store.platform.task.wait(MESSAGES.poll);
 		const due = new Array<Watched>();
 		for (const watched of all) if (--watched.left <= 0) due.push(watched);
 		if (due.isEmpty()) return;

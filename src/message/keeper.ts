@@ -7,12 +7,11 @@ import { StoredMessage } from "../record/types";
 import { err, ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { perPlatform } from "../util/perPlatform";
+import { MESSAGES } from "../util/timing";
 import { Envelope, Messenger } from "./messenger";
 
 /** Seconds before the first try to forward a message, and between two tries. */
 const [FIRST_SECONDS, FORWARD_SECONDS] = [1, 30];
-/** A server tries for so many seconds after it has last met the message. The sender's session meets it at each write. */
-const CARE_SECONDS = 600;
 
 /** A kept message that this server forwards. */
 interface Forwarding {
@@ -75,7 +74,7 @@ export class Keeper {
 		const forwarding: Forwarding = { key, id, kept: Value as KeptValue, metAt: clock() };
 		this.forwardings.set(id, forwarding);
 		taskLibrary.delay(FIRST_SECONDS, () => {
-			while (forwarding.kept !== undefined && !context.isClosing && clock() - forwarding.metAt < CARE_SECONDS) {
+			while (forwarding.kept !== undefined && !context.isClosing && clock() - forwarding.metAt < MESSAGES.care) {
 				this.forward(forwarding, forwarding.kept);
 				// Also after the last try: an old view of the inbox may still show the message.
 				taskLibrary.wait(FORWARD_SECONDS);

@@ -12,11 +12,10 @@ import { findElsewhere } from "../recovery/elsewhere";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Operation, retried } from "../util/operation";
+import { MESSAGES } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
-/** No try of a send begins later than so many seconds after the first one. */
-const LAST_TRY_SECONDS = 60;
 /** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
 const [LINE_SECONDS, LOOK_SECONDS] = [2, 0.25];
 
@@ -156,7 +155,7 @@ export class Outbox<T extends object> {
 			elsewhere = found.value;
 			return attempt(operation);
 		};
-		const answer = retried(store.platform, { ...retry, seconds: LAST_TRY_SECONDS }, attempt);
+		const answer = retried(store.platform, { ...retry, seconds: MESSAGES.lastTry }, attempt);
 		if (!answer.success) {
 			for (const { reply } of sendings)
 				reply.resolve(err(mayLand ? this.unanswered(key, answer.error) : answer.error));

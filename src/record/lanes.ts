@@ -1,7 +1,5 @@
+import { FLUSH } from "../util/timing";
 import { StoredMeta } from "./types";
-
-/** A day in milliseconds: how old an entry grows before anyone removes it. */
-const ENTRY_MILLISECONDS = 86_400_000;
 
 /** The part of a record's metadata that lockless writers share. */
 export type Lanes = Pick<StoredMeta, "Flushed" | "FlushFloor">;
@@ -45,7 +43,7 @@ export function lanesAfter({ Flushed, FlushFloor }: Lanes, { writer, stamp, clos
 	const kept = new Map<string, number>();
 	let floor = FlushFloor;
 	for (const [name, entry] of pairs((Flushed ?? {}) as Record<string, number>)) {
-		const isOld = now !== undefined && entry < now - ENTRY_MILLISECONDS;
+		const isOld = now !== undefined && entry < now - FLUSH.entry * 1000;
 		const goes = name === writer ? closes === true : isOld;
 		if (goes) floor = math.max(floor ?? entry, entry);
 		else kept.set(name, entry);

@@ -1,17 +1,13 @@
 import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { Result } from "../result";
+import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
 /** Lifetimes in seconds. An entry that holds or outranks tails waits for a sweep; any other only proves a stop. */
 const TAILS_LIFE = 7 * 24 * 3600;
 const EMPTY_LIFE = 2 * 3600;
 const STUB_LIFE = 15 * 60;
-/** Seconds after which an unchanged entry is written again, in case MemoryStore has lost it. */
-const REFRESH_SECONDS = 30;
-const EMPTY_REFRESH_SECONDS = 3600;
-/** Seconds without a request once MemoryStore keeps throttling: the game shares that quota. */
-const THROTTLED_SECONDS = 12;
 
 /** A generation keeps room for what a note adds: the field `A`, and longer numbers. */
 const NOTE_ROOM = string.rep(" ", 14);
@@ -97,11 +93,11 @@ export class OwnEntry {
 		const isBeating = !creates || hasBeaten || context.beat();
 		const Z = value.A === undefined ? this.name + NOTE_ROOM : this.name;
 		this.problem = isBeating ? this.send({ ...value, V: this.form, Z }, creates) : "the heartbeat fails";
-		if (wasThrottled && this.isThrottled()) this.throttledUntil = now + THROTTLED_SECONDS;
+		if (wasThrottled && this.isThrottled()) this.throttledUntil = now + TAILS.throttled;
 		if (this.problem !== undefined) return "failed";
 		if (!this.exists) return "lost";
 		this.announcesSpill = this.form === SPILL_FORM;
-		this.written = { bytes, refreshAt: now + (value.T.isEmpty() ? EMPTY_REFRESH_SECONDS : REFRESH_SECONDS) };
+		this.written = { bytes, refreshAt: now + (value.T.isEmpty() ? TAILS.emptyRefresh : TAILS.refresh) };
 		// MemoryStore may have lost the heartbeat just before the entry was made.
 		if (creates) context.beat();
 		return "stored";

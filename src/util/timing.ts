@@ -77,6 +77,10 @@ export const HANDOFF = {
 	handover: 6,
 	/** A hint commonly arrives in this time, and its holder saves. */
 	hint: 4,
+	/** `peek` waits so long for that. */
+	peek: 5,
+	/** A load over HTTP pauses for so long at most. By then the proof of a stop has woken it. */
+	httpPoll: LIFETIME + 2,
 	/** A release that takes longer gives the lock up through MemoryStore as well (rule T4a.1). */
 	mark: 1,
 	/** Between two looks of a holder for requests in MemoryStore, and how long those last there. */
@@ -104,6 +108,11 @@ export const TAILS = {
 	standIn: 0.75,
 	/** Between two warnings of one cause. */
 	warning: 300,
+	/** An unchanged entry is written again after this, in case MemoryStore has lost it; an empty one after the second. */
+	refresh: 30,
+	emptyRefresh: 3600,
+	/** A server leaves its entry alone for so long once MemoryStore keeps throttling: the game shares that quota. */
+	throttled: 12,
 	/** A tail that this version of the game refuses waits so long for a server that accepts it (rule T4.4). */
 	refused: 600,
 };
@@ -156,6 +165,30 @@ export const COMMIT = {
 	budget: 30,
 	/** A load waits so long for the markers of its messages. After that those arrive during play. */
 	markers: 3,
+};
+
+/** Messages to records. */
+export const MESSAGES = {
+	/** No try of a send begins later than this after the first. */
+	lastTry: 60,
+	/** A record keeps every id for so long, so that a late try always finds its own. */
+	keptId: 600,
+	/** Messages wait in a record for so long after its release: its server may take the profile back, after a failed teleport. */
+	afterRelease: 60,
+	/** A server forwards a kept message for so long after it has last met it. The sender's session meets it at each write. */
+	care: 600,
+	/** Between two polls of a record with a transaction's message. Commonly its sender has seen to that by the first. */
+	poll: 3,
+};
+
+/** The flushes of lockless keys (rule 6.6). */
+export const FLUSH = {
+	/** One may be unanswered for so long before its updates are given up as unknown. */
+	unanswered: 3600,
+	/** A writer's entry in the record grows so old before anyone removes it. */
+	entry: DAY_SECONDS,
+	/** A server counts as a writer of the key for so long after its last one. */
+	recent: 300,
 };
 
 const [DRIVERS, RELEASE] = [28, 8];

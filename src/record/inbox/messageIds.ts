@@ -1,10 +1,7 @@
+import { MESSAGES } from "../../util/timing";
+
 /** How many ids a record keeps (messages and purchases have lists of their own). */
 const KEPT_IDS = 200;
-/**
- * For so many seconds a record keeps every id. It is several times what a send can last, so a late try of the send
- * always finds its id.
- */
-const KEPT_SECONDS = 600;
 
 /** Stands between the time and the id: of the game, or made for a single call. */
 const GIVEN = "=";
@@ -39,7 +36,7 @@ export function isAmong(id: string, ids: ReadonlyArray<string>): boolean {
  * that it knows, whether their messages wait or not. Pure.
  */
 export function hasRoomFor(id: string, ids: ReadonlyArray<string>): boolean {
-	const since = sentAt(id) - KEPT_SECONDS;
+	const since = sentAt(id) - MESSAGES.keptId;
 	return ids.filter((other) => sentAt(other) > since).size() < KEPT_IDS;
 }
 
@@ -47,7 +44,7 @@ export function hasRoomFor(id: string, ids: ReadonlyArray<string>): boolean {
 export function withIds(ids: ReadonlyArray<string>, more: ReadonlyArray<string>): ReadonlyArray<string> {
 	const all = [...ids, ...more.filter((id) => !ids.includes(id))];
 	// No clock is asked: time has gone on at least to when the newest message was sent.
-	const since = all.reduce((latest, id) => math.max(latest, sentAt(id)), 0) - KEPT_SECONDS;
+	const since = all.reduce((latest, id) => math.max(latest, sentAt(id)), 0) - MESSAGES.keptId;
 	const isOld = (id: string) => sentAt(id) <= since;
 	const kept = all.filter((id) => !isOld(id) || nameOf(id).sub(1, 1) === GIVEN);
 	let surplus = kept.size() - KEPT_IDS;

@@ -9,12 +9,7 @@ import { shapeOf } from "../shape";
 import { StoredMessage, StoredRecord } from "../types";
 import { KEEPS_OUT_LAPIS } from "../../legacy/fromLapis";
 import { KEEPS_OUT_PROFILE_STORE } from "../../legacy/fromProfileStore";
-
-/**
- * For so many seconds after a release, messages wait in the record. Meanwhile the server that released it may take the
- * same profile back: a teleport that failed. It could not do so if somebody had changed the data.
- */
-const RETURN_SECONDS = 60;
+import { MESSAGES } from "../../util/timing";
 
 /** A message on its way. */
 export interface SentMessage extends StoredMessage {
@@ -66,7 +61,7 @@ function isFree(record: StoredRecord, updatedTime: number | undefined, request: 
 	if (compareMigrations(Meta.Migrations, request.migrations) !== "same") return false;
 	const { storeNow, wallNow } = request.claim;
 	if (Meta.ReleasedToken === undefined || updatedTime === undefined) return true;
-	return (storeNow ?? wallNow) - updatedTime > RETURN_SECONDS;
+	return (storeNow ?? wallNow) - updatedTime > MESSAGES.afterRelease;
 }
 
 /** The record with all that waits applied, if nobody has it. */

@@ -44,7 +44,7 @@ export = () => {
 	});
 
 	it("it fails a spec or a search that does not expect it", () => {
-		const [fine, problem] = pcall(() => simulate({}, (world) => void playBug(world)));
+		const [fine, problem] = pcall(() => simulate({}, playBug));
 		expect(!fine && tostring(problem).find(BUG, 1, true)[0] !== undefined).to.equal(true);
 	});
 

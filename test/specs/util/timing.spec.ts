@@ -1,10 +1,13 @@
+import { timeoutOf } from "../../../src/backend/timeouts";
 import { staleAfter } from "../../../src/record/ownership";
 import { StoredLock } from "../../../src/record/types";
 import {
 	COMMIT,
 	DEFAULTS,
+	FLUSH,
 	HANDOFF,
 	HEARTBEAT,
+	MESSAGES,
 	PROOF,
 	SHUTDOWN,
 	SWEEP,
@@ -78,6 +81,14 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, most: numb
 		1 + 2 + SHUTDOWN.pause + USUAL_SECONDS,
 		SHUTDOWN.release,
 	],
+	["a late try of a send finds its id", MESSAGES.lastTry + 2 * timeoutOf("nobody"), MESSAGES.keptId],
+	["rule 6.6: a writer has given a flush up long before its entry goes", 2 * FLUSH.unanswered, FLUSH.entry],
+	[
+		"two saves that hang leave a join the time for a third",
+		timeoutOf("save") + timeoutOf("save", 0, { timeouts: 1 }) + 3,
+		DEFAULTS.lockWait,
+	],
+	["a load over HTTP pauses until a stop is proved", HEARTBEAT.lifetime + PROOF.withdrawn, HANDOFF.httpPoll],
 	["each driver ends before the server does", SHUTDOWN.drivers + USUAL_SECONDS, SHUTDOWN.server],
 	["the server ends before Roblox ends it", SHUTDOWN.server + USUAL_SECONDS, 30],
 ];
