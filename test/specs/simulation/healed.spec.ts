@@ -168,7 +168,9 @@ export = () => {
 					world.wait(10);
 				});
 			expect(handOver(true)).to.equal("");
-			expect(handOver(false)).to.equal("Player_1: Player1 was handed over, and nobody had asked (S1)");
+			expect(handOver(false)).to.equal(
+				"Player_1: Player1 was handed over, and nobody had asked for that lock (S1)",
+			);
 		});
 	});
 
