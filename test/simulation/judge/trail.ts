@@ -220,8 +220,18 @@ export class Trail {
 
 	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
 	private erase(edit: Edit): void {
-		if (isAnswered(edit.carrier!)) edit.erasedAt ??= this.world.now();
-		else edit.landed = undefined;
+		if (isAnswered(edit.carrier!)) {
+			edit.erasedAt ??= this.world.now();
+			return;
+		}
+		const since = edit.landed?.at ?? math.huge;
+		edit.landed = undefined;
+		// The edits of that generation which are saved by now have landed with their saves.
+		for (const other of this.edits) {
+			const { server, landed, saved, carrier } = other;
+			if (server !== edit.server || saved === undefined || carrier === undefined || isAnswered(carrier)) continue;
+			if (landed!.at >= since) other.landed = saved;
+		}
 	}
 
 	private idsWithTail(jobId: string, key: string, drivers: StoredTails["T"]): ReadonlySet<defined> {

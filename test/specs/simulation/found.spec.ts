@@ -50,6 +50,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	],
 	["mixed", [61000218], "after an outage, the drop-in's first generation comes before its first scan"],
 	["everyday", [61000835], "a join races with an erasure, and its session finds that out with its next save"],
+	["main", [1000361], "a note takes an unanswered generation back, one of whose edits is saved by then"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
 ];
 
