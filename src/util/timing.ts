@@ -21,7 +21,7 @@ export const DEFAULTS = {
 	lockSkew: 60,
 };
 
-const [PERIOD, LIFETIME, FLAG] = [3, 10, 6];
+const [PERIOD, LIFETIME, FLAG] = [3, 10, 6] as const;
 
 /** A server's proof of life (rules 3.1 and 3.2). */
 export const HEARTBEAT = {
@@ -45,7 +45,7 @@ export const HEARTBEAT = {
 	follow: 0.2,
 	/** A server's first loads wait for its first one. Without it, silence proves nothing for their locks. */
 	first: 1,
-};
+} as const;
 
 /** The proof that a server has stopped (rules 3.3, T4.1 and T4.6). */
 export const PROOF = {
