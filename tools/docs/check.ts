@@ -45,6 +45,7 @@ export async function checkDocCode(): Promise<void> {
 			["repository", fromRoot()],
 			["src", fromRoot("src")],
 			["kit", fromRoot("kit")],
+			["desk", fromRoot("desk")],
 			["node_modules", fromRoot("node_modules")],
 		] as const) {
 			symlinkSync(target, join(folder, name), "junction");

@@ -124,7 +124,10 @@ test("a broken build is played up to its first alarm, and a second run goes on w
 		"faults.luau": "return {}",
 		"test/mutants.luau": `return { breakRule = function(name, load) load("faults").seed = tonumber(name) end }`,
 		"test/simulation/runSeed.luau": `local faults = require(script.Parent.Parent.Parent.faults)
-return { playSeed = function(seed) return { failure = if seed == faults.seed or seed == 40 then "alarm" else nil } end }`,
+return { playSeed = function(seed)
+	local nth = seed - 1000000
+	return { failure = if nth == faults.seed or nth == 40 then "alarm" else nil }
+end }`,
 	};
 	const mutants = ["3", "30", "none"].map((name) => ({ name, rules: [] }));
 	await withPlace(

@@ -131,7 +131,7 @@ export = () => {
 		simulate({}, (world) => {
 			const server = world.startServer();
 			let stalled = 0;
-			const scanner = new Scanner({ task: server.task, clock: () => world.now() + stalled, warn: () => {} });
+			const scanner = new Scanner({ ...server.platform, clock: () => world.now() + stalled, warn: () => {} });
 			server.run(() => {
 				scanner.add({
 					scan() {

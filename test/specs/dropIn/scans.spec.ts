@@ -19,7 +19,7 @@ function passes(sessions: number, secondsEach: number, body: (scanner: Scanner, 
 	simulate({}, (world) => {
 		const server = world.startServer();
 		const clock = new ScanClock(() => world.now());
-		const scanner = new Scanner({ task: server.task, clock: () => clock.now(), warn: () => seen.warnings++ });
+		const scanner = new Scanner({ ...server.platform, clock: () => clock.now(), warn: () => seen.warnings++ });
 		server.run(() => {
 			for (const _ of $range(1, sessions)) {
 				scanner.add({

@@ -15,7 +15,6 @@ export const USUAL: LockOptions = {
 	retry: { attempts: 5, base: 1 },
 	waits: true,
 	deadline: math.huge,
-	goesOn: () => true,
 };
 export const STORE = "Guilds";
 export const KEY = "Guild_1";

@@ -79,7 +79,7 @@ export = () => {
 			const part = partOf(coins);
 			const save: SessionWrite = { body: saving(part), part, isSave: true };
 			isDown = coins < 5;
-			sender.send(sender.toRepeat() ?? save, { current: part.data }, 1);
+			sender.send(sender.toRepeat() ?? save, { current: part.data }, "caller");
 		}
 		expect(`${record.Lock!.Seq} ${(record.Data as Coins).coins} ${ledger.bases.size()}`).to.equal("2 2 1");
 	});
