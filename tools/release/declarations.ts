@@ -79,7 +79,7 @@ export function typeOfConstant(node: ts.ParameterDeclaration | ts.ClassElement |
 	const made = "initializer" in node ? node.initializer : undefined;
 	const text = made?.getText() ?? "";
 	if (text === "true" || text === "false") return "boolean";
-	if (/^([\d_.]+|[A-Z_]+)$/.test(text)) return "number";
+	if (/^([\d_.]+|[A-Z_]+(\.\w+)?)$/.test(text)) return "number";
 	throw new StepFailure(`"${node.getText()}" of ${node.getSourceFile().fileName} has no type of its own`);
 }
 
