@@ -87,9 +87,14 @@ export class Store {
 		if (ended?.resolved === true) return this.unanswered("the update", key, began);
 		const mine: { readonly at: number; ended?: Waiter<true> } = { at: platform.clock() };
 		sending.set(key, mine);
-		// Nobody hears what a late run reports.
-		const armed: Transform<R> = (value, info) =>
-			operation?.isOver === true ? { report: undefined as R } : transform(value, info);
+		// A read may check a cancel (rule 0.4), and takes about as long as it took to get there.
+		let checkSeconds: number | undefined;
+		const armed: Transform<R> = (value, info) => {
+			// Nobody hears what a late run reports.
+			const change = operation?.isOver === true ? { report: undefined as R } : transform(value, info);
+			if (change.write === undefined) checkSeconds ??= platform.clock() - mine.at;
+			return change;
+		};
 		const call = (): Result<Answer<R>> => {
 			const answer = this.caught("the update", key, () => this.backend.update(key, armed));
 			if (answer.success) this.noteAnswer(answer.value, mine.at);
@@ -99,7 +104,7 @@ export class Store {
 			mine.ended?.resolve(true);
 			return answer;
 		};
-		const heard = answerWithin(platform, this.timeout(waiting, operation), call, ended);
+		const heard = answerWithin(platform, this.timeout(waiting, operation), call, ended, () => checkSeconds);
 		if (heard !== undefined) return heard;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);

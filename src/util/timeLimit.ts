@@ -3,16 +3,20 @@ import { Waiter } from "./waiter";
 
 /**
  * Runs `call`, which may not throw, in a thread of its own, and gives its value. Returns undefined if it has not returned
- * after `seconds`, or if somebody resolves `ended` before. Then it goes on, and what it returns is dropped. Yields.
+ * after `seconds`, and then the `extra` ones, or if somebody resolves `ended` before. Then it goes on, and what it returns is
+ * dropped. Yields.
  */
 export function answerWithin<T extends defined>(
 	platform: Pick<Platform, "task">,
 	seconds: number,
 	call: () => T,
 	ended = new Waiter<T | undefined>(platform),
+	extra?: () => number | undefined,
 ): T | undefined {
 	platform.task.spawn(() => ended.resolve(call()));
-	const answer = ended.wait(seconds < math.huge ? seconds : undefined);
+	let answer = ended.wait(seconds < math.huge ? seconds : undefined);
+	const more = ended.resolved ? undefined : extra?.();
+	if (more !== undefined) answer = ended.wait(more);
 	ended.resolve(undefined);
 	return answer;
 }

@@ -57,6 +57,17 @@ export = () => {
 			expect(begun[1] - begun[0]).to.be.near(OVERTAKE_SECONDS, 0.001);
 		});
 
+		it("have time for the read that checks a cancel in a slow store", () => {
+			simulate({ profile: "fast" }, (world) => {
+				const server = world.startServer();
+				const store = storeOf(server);
+				world.faults.add({ service: "DataStore", effect: "delay", seconds: 4 });
+				for (let poll = 0; poll < 3; poll++)
+					server.run(() => store.update("k", "player", () => ({ report: undefined }))).unwrap();
+				same(world.trace.count({ op: "GetAsync" }), 2, "the number of checks");
+			});
+		});
+
 		it("wait for one that is slow, and no longer than it takes", () => {
 			const { begun } = twoAtOnce({ effect: "delay", seconds: 3 });
 			same(begun.size(), 2, "the number of updates");
