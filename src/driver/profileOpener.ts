@@ -192,7 +192,7 @@ export class ProfileOpener<T extends object> {
 			if (session !== undefined && session !== hurried && session.state.kind === "leaving") {
 				// Its lock is given up without the rest of a pause, and a write that hangs is overtaken.
 				hurried = session;
-				session.writes.queue.hurry();
+				session.writes.urge();
 				continue;
 			}
 			const left = deadline - clock();

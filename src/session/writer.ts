@@ -36,6 +36,8 @@ export interface SessionWrites extends Autosaved {
 	hasDecidedPending(): boolean;
 	/** Yields until no write is at the store. */
 	awaitQuiet(): void;
+	/** A load on this server waits for the release: that pauses no longer, and gives way to no commit, as loads do not. */
+	urge(): void;
 	/** Writes the record, also if nothing has changed. Yields until that is stored or the session has ended. */
 	saveUntilStored(): void;
 }
@@ -74,6 +76,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly lastLook: LastLook;
 	/** Data that the next holder is known to get: by a mark, or because its record has shown them. */
 	public handedOn?: object;
+	private isUrged = false;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
@@ -140,6 +143,11 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			const { lastWritten } = ledger;
 			host.changes.until(() => hasEnded(host.state) || ledger.lastWritten !== lastWritten);
 		} while (this.hasChanges());
+	}
+
+	public urge(): void {
+		this.isUrged = true;
+		this.queue.hurry();
 	}
 
 	public awaitQuiet(): void {
@@ -213,7 +221,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const hasData = kind === "save" || kind === "release";
 		const releases = isRelease(kind);
 		const { budget } = context.store;
-		const hadRoom = hasData && budget?.giveWay(() => this.due(true) !== kind) === true;
+		const hadRoom = hasData && budget?.giveWay(() => this.isUrged || this.due(true) !== kind) === true;
 		const repeated = kind === "save" ? this.sender.toRepeat() : undefined;
 		const part =
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
@@ -248,6 +256,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
 		if (hasData) this.host.profile.onSaved.fire();
 		if (!releases) {
+			this.isUrged = false;
 			if (this.host.state.kind === "returning") this.host.dispatch({ kind: "landed" });
 			return { kind: "written" };
 		}

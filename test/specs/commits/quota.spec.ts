@@ -1,6 +1,6 @@
 import { transaction } from "../../../src";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { same } from "../assertions";
+import { must, same } from "../assertions";
 import { STORE } from "../game";
 import { ANN, BOB, CAT, DAN, GUILD, keyOf, Kind, KINDS, petOf, PetShop, playPets } from "./petShop";
 
@@ -131,6 +131,22 @@ export = () => {
 			}
 		});
 	}
+
+	it("rule E13: a release gives way to commits no longer once its player is back", () => {
+		playPets((shop, _, world) => {
+			shop.outage({ store: MARKER_STORE, until: world.now() + 60 });
+			shop.begin("guild");
+			const { dataStores } = shop.server;
+			dataStores.GetRequestBudgetForRequestType = () => 3;
+			shop.pay(CAT);
+			const { coins } = shop.of(CAT).data;
+			shop.server.leave(shop.of(CAT).player!);
+			world.wait(6);
+			const since = world.now();
+			expect(shop.join(CAT).profile.data.coins).to.equal(coins);
+			must(world.now() - since < 2, `the join takes ${world.now() - since} s`);
+		});
+	});
 
 	it("rule E5: a lockless key prepares within its lease, though the commit waits for its turn", () => {
 		playPets((shop, other, world) => {
