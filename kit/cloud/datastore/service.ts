@@ -30,6 +30,8 @@ function nameOf(kind: RequestTypeName): string {
 /** `DataStoreService` as one server sees it. */
 export class ServerDataStores implements DataStoresService {
 	public readonly budget: ServerBudget;
+	/** The least budget that this server was told of in each second in which it asked. */
+	public readonly budgetsTold = new Map<number, number>();
 	private readonly handles = new Map<string, StoreHandle>();
 	private readonly orderedHandles = new Map<string, OrderedStoreHandle>();
 
@@ -76,6 +78,8 @@ export class ServerDataStores implements DataStoresService {
 		const name = nameOf(kind);
 		let least = math.huge;
 		for (const each of OLDER_KINDS[name] ?? [name as RequestKind]) least = math.min(least, this.budget.left(each));
+		const second = math.floor(this.world.scheduler.now);
+		this.budgetsTold.set(second, math.min(least, this.budgetsTold.get(second) ?? least));
 		return least;
 	}
 

@@ -21,6 +21,7 @@ export const EXCUSES = {
 		line: "Tails are tried again",
 	},
 	slowTails: { name: "a save behind slow tails: 14 s more", line: "up to 14 s while they are slow" },
+	budget: { name: "a save that leaves the last requests to commits: 20 s more", line: "saves wait up to 20 s" },
 	saves: { name: "a failed save: 35 s after it", line: "Saves are retried at least every 35 s" },
 	locked: { name: "a lockless key that others hold: 35 s after a try", line: "or while others hold their key" },
 	frozen: { name: "a frozen server: 4 s after it resumes", line: "A server freezes" },

@@ -26,6 +26,8 @@ export const REACHED = {
 const SAVING_SECONDS = 5;
 /** Rule T3.3: the most that slow tails hold up a save. */
 const WRITE_AHEAD_SECONDS = 14;
+/** Rule E13: how long a save gives way to commits, and the most requests that they claim. */
+const GIVE_WAY = { seconds: 20, requests: 52 };
 /** A closing server waits for its leavers, and then saves. */
 const CLOSING_SECONDS = 8;
 /** A server reports the second generation in a row that fails, and saves every minute from then on. */
@@ -106,6 +108,14 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	court.raise({ rule: "told", at: doneAt, key, text, server, edit });
 }
 
+/** A save that was due by `deadline`, if its server found itself short of requests then. Waiting commits are in no trace. */
+function behindCommits({ server }: Edit, deadline: number): Array<Hold> {
+	const left = server.dataStores.budgetsTold.get(math.floor(deadline)) ?? math.huge;
+	return left < GIVE_WAY.requests
+		? [{ from: deadline, until: deadline + GIVE_WAY.seconds, excuse: EXCUSES.budget }]
+		: [];
+}
+
 /** Seconds until an edit's save is due. */
 function periodOf({ hasTails, saveSeconds }: Terms, isCovered: boolean): number {
 	if (!hasTails) return saveSeconds ?? SENT_SECONDS.uncovered;
@@ -128,6 +138,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 		...(holds.ofTails.some((hold) => hold.from <= deadline && hold.until >= at)
 			? [{ from: at, until: deadline + WRITE_AHEAD_SECONDS, excuse: EXCUSES.slowTails }]
 			: []),
+		...behindCommits(edit, deadline),
 		// A release waits for a transaction's call, also one whose function has refused.
 		...(deadline === closedBy ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.
