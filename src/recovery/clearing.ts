@@ -220,6 +220,7 @@ export class Clearing<T extends object> {
 	/** What this server knows of time, of its own locks and of what was met, for a try that begins now. Does not yield. */
 	private knowledge(): Known {
 		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere } = this;
+		if (this.byAge?.takeover.holds() === false) this.forgetAge();
 		this.takeover = this.byAge?.takeover ?? request.takeover?.();
 		this.lastTakeover = this.takeover ?? this.lastTakeover;
 		const { silentToken, proof, tail, holds }: Partial<Takeover> = this.takeover ?? {};

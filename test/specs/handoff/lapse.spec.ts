@@ -1,49 +1,81 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
-import { Town, withTown } from "../tails/town";
+import { Arrival, STORE } from "../game";
+import { Plot, Town, withTown } from "../tails/town";
 
 const KEY = "Player_1";
 
+/** What befalls the writes that are to take the lock. */
+type Trouble = Pick<Fault, "effect" | "stage" | "seconds"> & { readonly tries: number };
+
+const QUEUED: Trouble = { effect: "delay", stage: "arrive", seconds: 9, tries: 1 };
+const FAILING: Trouble = { effect: "failBefore", tries: 6 };
+
+interface Scene {
+	readonly holder: Town;
+	readonly taker: Town;
+	readonly arrival: () => Arrival<Plot>;
+}
+
 /**
- * A holder cannot save, and loses MemoryStore until it seems dead. Its player joins another server. Once that one has closed
- * the holder's entry, its writes meet `trouble`, and the holder is back, where the player earns coins.
+ * A holder cannot save, and loses MemoryStore until it seems dead. Its player joins another server, whose first try finds
+ * the lock. The one that would take it meets trouble, and the holder is back, where the player earns coins.
  */
-function comesBack(lockSeconds: number, trouble: (world: World) => Omit<Fault, "service">): void {
+function comesBack(by: "proof" | "age", trouble: Trouble, goOn: (scene: Scene, world: World) => void): void {
 	const play = (holder: Town, world: World) => {
 		holder.fault({ effect: "failBefore", key: KEY });
 		holder.build(5, 0);
-		world.wait(lockSeconds);
-		const taker = new Town(world);
+		world.wait(by === "age" ? 700 : 15);
 		world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
 		holder.server.partition("MemoryStore");
 		world.wait(15);
+		// It starts only now, or its first sweep would prove the stop before the player joins.
+		const taker = new Town(world);
+		// A server that does not know the store's time takes nothing by age.
+		taker.join(2);
+		const updates = (key: string) => world.trace.select({ server: taker.server, op: "UpdateAsync", key });
+		// A proof ends by closing the holder's entry. A lock's age is judged right after the first try.
+		const mayTake = () =>
+			updates(by === "proof" ? holder.server.jobId : KEY).some(({ answeredAt }) => answeredAt !== undefined);
+		let hits = 0;
+		taker.fault({ ...trouble, key: KEY, op: "UpdateAsync", decides: () => mayTake() && ++hits <= trouble.tries });
 		const coming = taker.coming(1);
-		const closings = () =>
-			world.trace.select({ server: taker.server, op: "UpdateAsync", key: holder.server.jobId });
-		world.waitUntil(() => !closings().isEmpty(), 30);
-		taker.fault({ key: KEY, op: "UpdateAsync", ...trouble(world) });
+		world.waitUntil(() => hits > 0, 30);
+		assert(holder.holds(KEY), "the lock has gone before its holder is back");
 		holder.server.heal("MemoryStore");
 		holder.build(9, 0);
-		const { profile } = coming.wait();
-		assert(
-			profile !== undefined ? profile.data.coins === 9 : holder.holds(KEY),
-			"the lock has gone without the coins",
-		);
+		goOn({ holder, taker, arrival: () => coming.wait() }, world);
 	};
 	// From the cache, a transform would run before the wait.
 	withTown(1, play, { switches: { updateCache: "off" } });
 }
 
+function keepsCoins({ holder, arrival }: Scene): void {
+	const { profile } = arrival();
+	assert(profile !== undefined ? profile.data.coins === 9 : holder.holds(KEY), "the lock has gone without the coins");
+}
+
 export = () => {
 	it("rule 3.3: a write that waits in Roblox's queue takes no lock by a proof that has lapsed", () => {
-		comesBack(15, (world) => ({ effect: "delay", stage: "arrive", seconds: 9, until: world.now() + 2 }));
+		comesBack("proof", QUEUED, keepsCoins);
 	});
 
 	it("rule 2.3: no lock goes by its age once its holder beats again, while the taker's tries fail", () => {
-		comesBack(700, (world) => ({ effect: "failBefore", until: world.now() + 10 }));
+		comesBack("age", FAILING, keepsCoins);
 	});
 
 	it("rule 2.3: nor while its one try waits in Roblox's queue", () => {
-		comesBack(700, (world) => ({ effect: "delay", stage: "arrive", seconds: 9, until: world.now() + 2 }));
+		comesBack("age", QUEUED, keepsCoins);
+	});
+
+	it("a load whose takeover has lapsed fails at once if it then meets a trade that cannot be finished", () => {
+		comesBack("age", FAILING, ({ taker, arrival }, world) => {
+			const record = taker.record(KEY)!;
+			const PendingTransaction = { Key: "CKTxn_gone", Token: "gone" };
+			world.store(STORE).set(KEY, { ...record, Lock: undefined, Meta: { ...record.Meta, PendingTransaction } });
+			expect(arrival().cause?.type).to.equal("recovery_failed");
+			const made = taker.updates({ server: taker.server, key: KEY }).size();
+			assert(made <= 10, `it has made ${made} tries`);
+		});
 	});
 };
