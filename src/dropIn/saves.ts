@@ -1,4 +1,4 @@
-import { Platform } from "../frontEnd/entry";
+import { Platform, Worker } from "../frontEnd/entry";
 
 /** Seconds for which later saves hold back the signal of an earlier one. */
 const HOLD_SECONDS = 5;
@@ -23,23 +23,23 @@ export class Saves {
 	private asked = 0;
 	private told = 0;
 	private heardAt?: number;
-	private isRunning = false;
+	private readonly worker: Worker;
 
 	public constructor(
-		private readonly platform: Pick<Platform, "task" | "clock">,
+		private readonly platform: Platform,
 		private readonly saver: Saver,
-	) {}
+	) {
+		this.worker = new Worker(platform, () => {
+			this.run();
+			return false;
+		});
+	}
 
 	/** Does not yield. */
 	public ask(isHeard: boolean): void {
 		this.asked += 1;
 		if (isHeard) this.heardAt = this.platform.clock();
-		if (this.isRunning) return;
-		this.isRunning = true;
-		this.platform.task.spawn(() => {
-			this.run();
-			this.isRunning = false;
-		});
+		this.worker.start();
 	}
 
 	/** The session is over, and its last save has answered all the others. Does not yield. */

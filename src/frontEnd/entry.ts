@@ -46,6 +46,7 @@ export { DAY_SECONDS, HEARTBEAT, WINDOW_SECONDS } from "../util/timing";
 export { isUtf8, repairedUtf8 } from "../util/utf8";
 export { Waiter } from "../util/waiter";
 export { warnOnce } from "../util/warnOnce";
+export { Worker } from "../util/worker";
 export { collectsOf, onServerClosing } from "./frontServer";
 export { FrontSession } from "./frontSession";
 export { FrontStore, Rewritten } from "./frontStore";

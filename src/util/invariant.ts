@@ -1,7 +1,8 @@
 import { Platform } from "../platform/platform";
 import { warnOnce } from "./warnOnce";
 
-const BROKEN = "an invariant is broken";
+/** Errors quote keys and stores, which players may name. This is longer than such a name can be. */
+const BROKEN = "an invariant is broken, which neither a game nor its data can cause";
 
 /** Throws unless `holds`. Only a bug of Baton can break it, never a game, a service or stored data. Does not yield. */
 export function invariant(holds: boolean, what: string): asserts holds {

@@ -1,5 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
+import { Saves } from "../../../src/dropIn/saves";
 import { checkWrite } from "../../../src/record/checkWrite";
 import { StoredRecord } from "../../../src/record/types";
 import { Worker } from "../../../src/util/worker";
@@ -48,6 +49,17 @@ export = () => {
 		expect(!fine && tostring(problem).find(BUG, 1, true)[0] !== undefined).to.equal(true);
 	});
 
+	it("no key's name makes a failed save count as one", () => {
+		simulate({}, (world) => {
+			const host = new Game(world);
+			const profile = host.load("an invariant is broken");
+			host.fault({ effect: "failBefore", count: 1 });
+			host.earn(profile, 5);
+			host.save(profile).unwrap();
+			expect(host.coins(profile.key)).to.equal(5);
+		});
+	});
+
 	it("a write may leave a broken rule in a record, but not bring one in", () => {
 		const good: StoredRecord = { Data: {}, Lock: lock({ Turn: 3, Seq: 4 }), Meta: { Turn: 3, Migrations: [] } };
 		const bad = [withTwoCommits(good), { ...good, Lock: { ...good.Lock!, Seq: 3 } }];
@@ -66,6 +78,19 @@ export = () => {
 			server.run(() => worker.start());
 			world.wait(2);
 			expect(`${turns} ${worker.isRunning} ${server.warnings.size()}`).to.equal("3 false 1");
+		});
+	});
+
+	it("so do the saves of a drop-in's profile", () => {
+		simulate({}, (world) => {
+			world.expectThreadErrors.push(BUG, "once");
+			const server = world.startServer();
+			let [writes, told] = [0, 0];
+			const write = () => (++writes === 1 ? error("once") : true);
+			const saves = new Saves(server.platform, { isActive: () => true, write, tell: () => told++ });
+			server.run(() => saves.ask(false));
+			world.wait(2);
+			expect(`${writes} ${told}`).to.equal("2 1");
 		});
 	});
 };
