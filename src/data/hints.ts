@@ -2,11 +2,13 @@ import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
+import { warnOnce } from "../util/warnOnce";
 import { Migration, removedDefaults } from "./migrations";
 
 /** Tells the developer of mistakes that would go unnoticed. Each is told once, but for failed loads. */
 export class Hints {
-	private readonly told = new Set<string>();
+	/** The added fields that were put to `check`, which may be costly. */
+	private readonly tried = new Set<string>();
 
 	public constructor(
 		private readonly options: {
@@ -14,7 +16,7 @@ export class Hints {
 			readonly defaults: object;
 			readonly check?: (value: unknown) => boolean;
 		},
-		private readonly platform: Pick<Platform, "isStudio" | "warn">,
+		private readonly platform: Platform,
 	) {}
 
 	/**
@@ -26,9 +28,8 @@ export class Hints {
 		// Data without named defaults are a list or map, whose keys the game makes.
 		if (!this.platform.isStudio || next(defaults)[0] === undefined) return;
 		for (const [field] of pairs(data as Record<string, unknown>)) {
-			if (!typeIs(field, "string") || field in before || field in defaults || this.told.has(`field ${field}`))
-				continue;
-			this.told.add(`field ${field}`);
+			if (!typeIs(field, "string") || field in before || field in defaults || this.tried.has(field)) continue;
+			this.tried.add(field);
 			if (this.isChecked(data, field)) continue;
 			this.platform.warn(
 				`Baton: an update in store "${this.options.name}" has added the field "${field}", which neither "defaults" nor ` +
@@ -42,7 +43,8 @@ export class Hints {
 		const paths = removedDefaults(data, before, this.options.defaults);
 		if (paths === undefined) return;
 		for (const path of paths) {
-			this.tellOnce(
+			warnOnce(
+				this.platform,
 				`Baton: the change at ${gameLine(by)} in store "${this.options.name}" has erased data${path}, and the next ` +
 					`load fills in its default. New data must keep the other fields. If players get it only once, move it to ` +
 					`the option "starter"`,
@@ -52,7 +54,8 @@ export class Hints {
 
 	/** The same for a migration. Does not yield. */
 	public migrationErased({ name, migrate }: Migration, path: string): void {
-		this.tellOnce(
+		warnOnce(
+			this.platform,
 			`Baton: the migration "${name}" at ${gameLine(migrate)} has erased data${path} in store "${this.options.name}", ` +
 				`and its default takes its place. Change the data that a migration gets, and return all of them. To reset a ` +
 				`field, assign its new value`,
@@ -62,7 +65,8 @@ export class Hints {
 	/** Migrations have run on a player's data, but not on the orders of these open requests. Does not yield. */
 	public requestsMigrated(requests: Readonly<Record<string, { readonly Name: string }>> | undefined): void {
 		for (const [, { Name }] of pairs(requests ?? {})) {
-			this.tellOnce(
+			warnOnce(
+				this.platform,
 				`Baton: a request of "${Name}" in store "${this.options.name}" was open during a migration, so its order and ` +
 					`answer keep their old format. Let "give" and "refund" take both formats, or mend their items with "fill"`,
 			);
@@ -86,7 +90,8 @@ export class Hints {
 
 	/** Old data were imported, and the game has not said whether they need its migrations. Does not yield. */
 	public importedUnmigrated(): void {
-		this.tellOnce(
+		warnOnce(
+			this.platform,
 			`Baton: store "${this.options.name}" imports old data without running its migrations on them. Set the option ` +
 				`"migrateImports" to true if they need them, or to false if importLegacy returns today's format`,
 		);
@@ -98,12 +103,6 @@ export class Hints {
 		this.platform.warn(
 			signed(`the load of "${key}" in store "${this.options.name}" failed (${cause.type}): ${cause.message}`),
 		);
-	}
-
-	private tellOnce(text: string): void {
-		if (this.told.has(text)) return;
-		this.told.add(text);
-		this.platform.warn(text);
 	}
 
 	/** Whether the driver's check looks at a field: then it refuses a function there, which no data can hold. */

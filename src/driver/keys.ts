@@ -4,6 +4,7 @@ import { Platform } from "../platform/platform";
 import { idOrKey, isUser, UserLike } from "../platform/user";
 import { err, ok, Result } from "../result";
 import { noYield } from "../util/noYield";
+import { warnOnce } from "../util/warnOnce";
 import { DriverOptions } from "./options";
 
 /** A number that no part of a key holds by chance. */
@@ -20,7 +21,6 @@ const PLAYER_FIELDS = new Set(["Name", "DisplayName", "AccountAge", "LocaleId", 
 /** Tells which record is a user's, and checks keys. Nothing here yields. */
 export class Keys {
 	private texts?: ReadonlyArray<string>;
-	private hasWarnedOfField = false;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -87,9 +87,10 @@ export class Keys {
 		const found = ran.yielded ? undefined : this.fromIdAlone(keyOf, userId);
 		// In a key such as "slot_1", the id of user 1 is there by chance.
 		if (found !== undefined && this.fromIdAlone(keyOf, SOME_USER) !== undefined) {
-			if (report === undefined || this.hasWarnedOfField) return found.key;
-			this.hasWarnedOfField = true;
-			report(
+			if (report === undefined) return found.key;
+			warnOnce(
+				platform,
+				`keys of ${name}`,
 				`Baton: the option "key" of driver "${name}" reads "${found.field}", which user ${userId} does not have here. ` +
 					`It counts as nil, so the key is "${found.key}". Use only UserId, or one user may get two records`,
 			);

@@ -7,6 +7,7 @@ import {
 	robloxErrorKind,
 	Signal,
 	TIMES,
+	warnOnce,
 } from "../frontEnd/entry";
 import { Emitter } from "./emitter";
 import { EFFECTS, Report } from "./report";
@@ -28,7 +29,6 @@ export class Library {
 	public isCritical = false;
 	public isClosing = false;
 	public readonly changes: Changes;
-	private readonly told = new Set<string>();
 	private reports = 0;
 	private writes = 0;
 	/** When the recent requests failed, the oldest first. */
@@ -120,10 +120,7 @@ export class Library {
 
 	/** Returns whether it has warned. */
 	public warnOnce(text: string, topic = text): boolean {
-		if (this.told.has(topic)) return false;
-		this.told.add(topic);
-		this.platform.warn(text);
-		return true;
+		return warnOnce(this.platform, `${this.name} ${topic}`, text);
 	}
 
 	/** Warns once of each odd path of a store, since the same mistake hits every player. `OnError` hears of each key. */

@@ -7,6 +7,7 @@ import { Commit, CommitView } from "../session/commit";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
+import { warnOnce } from "../util/warnOnce";
 import { HandleSet } from "./handleSet";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
@@ -32,7 +33,6 @@ export class SharedData<T extends object> implements CommitView {
 	private preview?: { readonly outcome: DeepReadonly<T>; hasEditsOnTop: boolean };
 	/** The data that `onChanged` has told last. */
 	private told?: DeepReadonly<T>;
-	private isCrowdReported = false;
 
 	public constructor(
 		public readonly context: ClearingContext<T>,
@@ -136,7 +136,7 @@ export class SharedData<T extends object> implements CommitView {
 	protected seen(record: StoredRecord): void {
 		const { name, platform } = this.context.store;
 		this.hasEntry = record.Meta.Flushed?.[this.writer] !== undefined;
-		if (this.hasEntry && !this.isCrowdReported) this.checkCrowd(record.Meta.Flushed!);
+		if (this.hasEntry) this.checkCrowd(record.Meta.Flushed!);
 		for (const { update, problem } of this.updates.seen(record.Meta)) {
 			const cause = droppedUpdate(name, this.key, problem);
 			update.failed = cause;
@@ -162,13 +162,12 @@ export class SharedData<T extends object> implements CommitView {
 	}
 
 	private checkCrowd(stamps: Readonly<Record<string, number>>): void {
-		const { name, platform } = this.context.store;
+		const { name, place, platform } = this.context.store;
 		const since = stamps[this.writer] - FLUSH.recent * 1000;
 		let writers = 0;
 		for (const [, stamp] of pairs(stamps)) if (stamp >= since) writers += 1;
 		if (writers < MANY_WRITERS) return;
-		this.isCrowdReported = true;
-		platform.warn(crowdedKey(name, this.key, writers));
+		warnOnce(platform, `writers of ${place} ${this.key}`, crowdedKey(name, this.key, writers));
 	}
 
 	private drop(updates: ReadonlyArray<Queued<T>>, why: BatonError): void {

@@ -75,11 +75,10 @@ export class DataGate<T extends object> {
 	private readonly admission: Admission;
 	private readonly payloads: Payloads;
 	private readonly watch: MigrationWatch;
-	/** Warnings that were given: none is given twice. */
 
 	/** Throws where defaults, their check or the migrations' names are no good. Freezes the defaults. */
 	public constructor(
-		private readonly options: GateOptions,
+		public readonly options: GateOptions,
 		private readonly platform: Platform,
 	) {
 		this.admission = new Admission(options.maxDataBytes, (value) =>
@@ -260,7 +259,7 @@ export class DataGate<T extends object> {
 				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
 				`From now on ${notes.join(", ")}. ` +
 				`All other data stay as they are.`;
-			warnOnce(this.platform, warning, warning);
+			warnOnce(this.platform, warning);
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
 		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);

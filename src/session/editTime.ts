@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
+import { warnOnce } from "../util/warnOnce";
 
 /** In Studio, one edit without a path that takes more seconds than this gets a hint. */
 const SLOW_SECONDS = 0.001;
@@ -13,22 +14,25 @@ const CURE =
 
 /** Adds up what a server's edits take, and warns once if that is too much. Nothing here yields. */
 export class EditTime {
+	/** From then on, edits are not timed. */
 	public hasWarned = false;
-	private hasHinted = false;
 	private since = -math.huge;
 	private total = 0;
 	/** Seconds by the calling line. */
 	private readonly byLine = new Map<string, number>();
 
-	public constructor(private readonly platform: Pick<Platform, "isStudio" | "warn">) {}
+	public constructor(private readonly platform: Platform) {}
 
 	/** The edit at `line` ran from `began` until `ended`, on the platform's clock. */
 	public note(line: string, hasPath: boolean, began: number, ended: number): void {
 		const { platform, byLine } = this;
 		const seconds = ended - began;
-		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS && !this.hasHinted) {
-			this.hasHinted = true;
-			platform.warn(`Baton: the edit at ${line} took ${"%.1f".format(seconds * 1000)} ms. ${CURE}`);
+		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
+			warnOnce(
+				platform,
+				"slow edit",
+				`Baton: the edit at ${line} took ${"%.1f".format(seconds * 1000)} ms. ${CURE}`,
+			);
 		}
 		if (began - this.since > WINDOW_SECONDS) {
 			this.since = began;

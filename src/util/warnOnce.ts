@@ -3,10 +3,11 @@ import { perPlatform } from "./perPlatform";
 
 const topicsOf = perPlatform(() => new Set<string>());
 
-/** Warns unless this server has warned of `topic` before. Pass a function if the text is costly. Does not yield. */
-export function warnOnce(platform: Platform, topic: string, text: string | (() => string)): void {
+/** Warns unless this server has warned of `topic` before. Returns whether it has warned now. Does not yield. */
+export function warnOnce(platform: Platform, topic: string, text = topic): boolean {
 	const topics = topicsOf(platform);
-	if (topics.has(topic)) return;
+	if (topics.has(topic)) return false;
 	topics.add(topic);
-	platform.warn(typeIs(text, "string") ? text : text());
+	platform.warn(text);
+	return true;
 }

@@ -160,7 +160,7 @@ export class MessageRules<T extends object> {
 		const what = `the message "${name}" to "${key}"`;
 		warnOnce(
 			this.platform,
-			what,
+			`${what} in ${this.gate.options.name}`,
 			`Baton: ${what} cannot be applied. It waits for a version of the game that can do it: ${why}`,
 		);
 	}

@@ -160,6 +160,14 @@ export = () => {
 			});
 		});
 
+		it("each store warns of its own message that waits", () => {
+			withPosts({}, ([here], world) => {
+				const other = new Post(world, { on: here.server, driver: { name: "Other" } });
+				for (const post of [here, other]) post.write("torn").unwrap();
+				expect(here.warned("cannot be applied")).to.equal(2);
+			});
+		});
+
 		it("a teleport that fails: the profile is taken back, and has it", () => {
 			withPosts({}, ([here, there]) => {
 				const { profile, player } = here.join();
