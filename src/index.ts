@@ -47,6 +47,7 @@ export { boundReceipts, ReceiptHandler, ReceiptHandlers, receipts } from "./rece
 export { DeepReadonly } from "./data/deepReadonly";
 export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./legacy/importLegacy";
 export { Migration } from "./data/migrations";
+export { fromStored, RobloxValue, Stored, toStored } from "./data/robloxValues";
 export { leaderstats, LeaderstatsOptions } from "./replication/leaderstats";
 export { replicate, ReplicateOptions } from "./replication/replicate";
 export { Err, Ok, Result, err, ok } from "./result";

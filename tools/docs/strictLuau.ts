@@ -8,9 +8,20 @@ import { growingPrograms, placeOfLine, singleBlocks, textOfProgram } from "./blo
 const PRELUDE = [
 	"type Player = any",
 	"type Part = any",
-	...["game", "workspace", "script", "task", "warn", "Instance", "Enum", "Vector3", "CFrame", "it", "expect"].map(
-		(name) => `local ${name}: any = nil`,
-	),
+	...[
+		"game",
+		"workspace",
+		"script",
+		"task",
+		"warn",
+		"Instance",
+		"Enum",
+		"Vector3",
+		"CFrame",
+		"Color3",
+		"it",
+		"expect",
+	].map((name) => `local ${name}: any = nil`),
 	'local Baton = require("./Baton")',
 	'local playerData = Baton.DataDriver.new({ name = "A", defaults = { coins = 0 } })',
 	'local traders = Baton.DataDriver.new({ name = "B", defaults = { coins = 0, items = {} :: { string } } })',

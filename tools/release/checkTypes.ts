@@ -25,7 +25,10 @@ const USES = {
 /** Types that only Roblox has, as far as Baton's types name them. */
 const ROBLOX =
 	"type Player = { UserId: number, Name: string, Kick: any }\ntype DataStoreService = any\n" +
-	"type DataStoreKeyInfo = any\ntype DateTime = { UnixTimestampMillis: number }\ntype RBXScriptConnection = any\n";
+	"type DataStoreKeyInfo = any\ntype DateTime = { UnixTimestampMillis: number }\ntype RBXScriptConnection = any\n" +
+	["Vector2", "Vector3", "CFrame", "Color3", "BrickColor", "EnumItem"]
+		.map((name) => `type ${name} = { is${name}: true }\n`)
+		.join("");
 
 /** The entry of the Luau package with its types alone, so that it can be checked without Roblox. */
 function typesOf(entry: string): string {

@@ -75,6 +75,9 @@ const INSTEAD: Readonly<Record<string, string>> = {
 	LatestTags: "{ [string]: any }",
 	// Only TypeScript has the types of `api: "0.1"`.
 	ErrorType01: "string",
+	// Only TypeScript can tell what a text was made of.
+	Stored: "string",
+	RobloxValue: "Vector2 | Vector3 | CFrame | Color3 | BrickColor | DateTime | EnumItem",
 	// Luau has no mapped types.
 	FieldOf: "string",
 	NumberFieldOf: "string",
@@ -93,6 +96,8 @@ export const BEHIND_OVERLOADS: Readonly<Record<string, string>> = {
 /** Functions whose TypeScript types Luau cannot express. */
 const SIGNATURES: Readonly<Record<string, string>> = {
 	editing: "<T, A...>(change: (T, A...) -> ...any, ...EditPath) -> (T, A...) -> any",
+	toStored: "(value: RobloxValue) -> string",
+	fromStored: "(stored: string) -> any",
 	// Their definitions tell Luau no input and no answer. A game may name both in the type of its variable.
 	escrow: "<T, Shared>(players: EscrowPlayers<T>, shared: DataDriver<Shared>, name: string, definition: EscrowDefinition<T, Shared, any, any, any>) -> Escrow<T, any, any>",
 	stock: "<T>(players: EscrowPlayers<T>, name: string, definition: StockDefinition<T, any, any>) -> Stock<T, any>",

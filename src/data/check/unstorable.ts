@@ -2,6 +2,8 @@ import { FIRST_INDEX } from "../firstIndex";
 import { isUtf8 } from "../../util/utf8";
 import { MAX_DEPTH } from "./sizeInfo";
 
+const CONVERTIBLE = new Set<string>(["Vector2", "Vector3", "CFrame", "Color3", "BrickColor", "DateTime", "EnumItem"]);
+
 /** What is wrong with a value that is no table and no storable leaf. */
 export function unstorable(value: unknown): string {
 	if (typeIs(value, "number")) {
@@ -15,6 +17,7 @@ export function unstorable(value: unknown): string {
 	if (kind === "function") return "is a function; store what is needed to make it again";
 	if (kind === "thread") return "is a thread, which cannot be stored";
 	if (kind === "Instance") return "is an Instance; store what is needed to make it again, such as its name";
+	if (CONVERTIBLE.has(kind)) return `is a ${kind}; store what toStored makes of it`;
 	return `is a ${kind}; store its parts as numbers or strings`;
 }
 

@@ -1,0 +1,105 @@
+// Clients load this module, too. Its texts are a stored format.
+
+/** The values that {@link toStored} takes. */
+export type RobloxValue = Vector2 | Vector3 | CFrame | Color3 | BrickColor | DateTime | EnumItem;
+
+/** A text that {@link toStored} has made of a `T`. */
+export type Stored<T> = string & { readonly _nominal_stored: T };
+
+const KINDS = "a Vector2, Vector3, CFrame, Color3, BrickColor, DateTime or enum item";
+const NO_ROTATION = " 1 0 0 0 1 0 0 0 1";
+/** Every decimal of so many digits survives 32 bits, and `%g` drops its zeros. */
+const FEWEST_DIGITS = 6;
+
+const scratch = buffer.create(4);
+
+/** The shortest text that gives `value` back in the 32 bits that Roblox keeps of it. */
+function shortest(value: number): string {
+	if (value === 0) return "0";
+	for (let digits = FEWEST_DIGITS; digits <= 9; digits++) {
+		const text = `%.${digits}g`.format(value);
+		buffer.writef32(scratch, 0, tonumber(text)!);
+		if (buffer.readf32(scratch, 0) === value) return text;
+	}
+	return tostring(value);
+}
+
+/** Throws at the caller of `toStored`. */
+function withNumbers(kind: string, ...numbers: Array<number>): string {
+	if (numbers.some((each) => each - each !== 0))
+		error(`Baton: toStored got a ${kind} with NaN or infinity; check values that a client sends`, 4);
+	return `${kind} ${numbers.map(shortest).join(" ")}`;
+}
+
+function textOf(value: unknown): string {
+	if (typeIs(value, "Vector3")) return withNumbers("Vector3", value.X, value.Y, value.Z);
+	if (typeIs(value, "Vector2")) return withNumbers("Vector2", value.X, value.Y);
+	if (typeIs(value, "BrickColor")) return `BrickColor ${value.Number}`;
+	if (typeIs(value, "DateTime")) return "DateTime %d".format(value.UnixTimestampMillis);
+	if (typeIs(value, "EnumItem")) return tostring(value);
+	if (typeIs(value, "CFrame")) {
+		const text = withNumbers("CFrame", ...value.GetComponents());
+		return text.sub(-NO_ROTATION.size()) === NO_ROTATION ? text.sub(1, -NO_ROTATION.size() - 1) : text;
+	}
+	if (!typeIs(value, "Color3")) error(`Baton: toStored takes ${KINDS}, not ${typeOf(value)}`, 3);
+	const exact = withNumbers("Color3", value.R, value.G, value.B);
+	// No hex code stands for such a color.
+	if (math.min(value.R, value.G, value.B) < 0 || math.max(value.R, value.G, value.B) > 1) return exact;
+	const hex = value.ToHex();
+	return Color3.fromHex(hex) === value ? `Color3 #${hex}` : exact;
+}
+
+/**
+ * A text that can be stored in place of a Vector2, Vector3, CFrame, Color3, BrickColor, DateTime or enum item, and of which
+ * {@link fromStored} makes an equal value. Does not yield. Throws for any other value, and for NaN or infinity in it.
+ */
+export function toStored<T extends RobloxValue>(value: T): Stored<T> {
+	return textOf(value) as Stored<T>;
+}
+
+/** Undefined if `text` is none of `toStored`. Roblox throws for an enum item or a date that it does not have. */
+function valueOf(text: string): RobloxValue | undefined {
+	const [group, item] = text.match("^Enum%.([%w_]+)%.([%w_]+)$");
+	if (group !== undefined && item !== undefined) {
+		const found = (Enum as unknown as Record<string, Record<string, unknown>>)[group][item];
+		return typeIs(found, "EnumItem") ? found : undefined;
+	}
+	const [hex] = text.match("^Color3 #(%x%x%x%x%x%x)$");
+	if (hex !== undefined) return Color3.fromHex(hex as string);
+	const words = text.split(" ");
+	const kind = words.shift();
+	const numbers = words.mapFiltered((word) => tonumber(word));
+	if (numbers.size() !== words.size() || numbers.some((each) => each - each !== 0)) return undefined;
+	const [a, b, c] = numbers;
+	switch (`${kind} ${numbers.size()}`) {
+		case "Vector2 2":
+			return new Vector2(a, b);
+		case "Vector3 3":
+			return new Vector3(a, b, c);
+		case "Color3 3":
+			return new Color3(a, b, c);
+		case "CFrame 3":
+		case "CFrame 12":
+			return new CFrame(...(numbers as [number, number, number]));
+		case "BrickColor 1":
+			return new BrickColor(a as 1);
+		case "DateTime 1":
+			// eslint-disable-next-line no-restricted-globals -- it reads no clock
+			return DateTime.fromUnixTimestampMillis(a);
+	}
+}
+
+/**
+ * The value of which {@link toStored} has made this text. Does not yield. Throws for any other text, and for an enum item that
+ * Roblox no longer has.
+ */
+export function fromStored<T extends RobloxValue>(stored: Stored<T>): T {
+	if (!typeIs(stored, "string")) error(`Baton: fromStored takes what toStored has made, not ${typeOf(stored)}`, 2);
+	const [fine, value] = pcall(valueOf, stored);
+	if (fine && value !== undefined) return value as T;
+	error(
+		`Baton: fromStored takes what toStored has made of ${KINDS} that Roblox has, not ` +
+			"%q".format(stored.sub(1, 60)),
+		2,
+	);
+}
