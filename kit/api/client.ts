@@ -154,13 +154,20 @@ export class Client {
 	/**
 	 * What this player's client has of Baton's `replicate`: the result of `replica(name).get()` there. The first call after a
 	 * join starts that client and waits for its data, for `seconds` at most (default: 60). Later calls take no time, and a
-	 * change arrives a frame after it was made.
+	 * change arrives a frame after it was made. Of a view for everybody, `replica(name, bob)` gives that of Bob.
 	 *
 	 * ```ts
 	 * expect(ann.replica<{ coins: number }>("PlayerData").coins).to.equal(10);
 	 * ```
 	 */
-	public replica<T extends object = Readonly<Record<string, unknown>>>(name: string, seconds = 60): T {
+	public replica<T extends object = Readonly<Record<string, unknown>>>(
+		name: string,
+		ownerOrSeconds?: Client | number,
+		seconds = 60,
+	): T {
+		const owner = typeIs(ownerOrSeconds, "table") ? ownerOrSeconds : this;
+		if (typeIs(ownerOrSeconds, "number")) seconds = ownerOrSeconds;
+		if (owner.server !== this.server) error(`${owner.name} is not on the server of ${this.name}`, 2);
 		if (!typeIs(name, "string")) error('replica needs the name of the driver, such as "PlayerData"', 2);
 		const { cloud, server, booted, game: dataModel } = this.server;
 		const last = cloud.now() + seconds;
@@ -172,7 +179,7 @@ export class Client {
 				const started = cloud.act(() => new ClientReplica(server, booted, this.player, name));
 				this.replicas.set(name, started);
 			}
-			const data = this.replicas.get(name)?.get();
+			const data = this.replicas.get(name)?.get(owner.player);
 			if (data !== undefined) return data as T;
 			if (cloud.now() >= last) {
 				const reason = isOffered

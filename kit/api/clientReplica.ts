@@ -1,10 +1,12 @@
+import { Gallery } from "../../src/client/gallery";
 import { Receiver } from "../../src/client/receiver";
+import { isForEverybody } from "../../src/platform/instances";
 import { BootedGame } from "./host";
 import { Server } from "../cloud/server";
 
 /** Baton's real client code, as one player's LocalScript runs it. It gets what the server has sent whenever it is read. */
 export class ClientReplica {
-	private readonly receiver: Receiver<object>;
+	private readonly receiver: Receiver<object> | Gallery<object>;
 	private readonly remote: string;
 	private handler?: Callback;
 	private delivered = 0;
@@ -17,7 +19,9 @@ export class ClientReplica {
 		name: string,
 	) {
 		this.remote = `Baton_${name}`;
-		this.receiver = new Receiver(server.task);
+		const remote = booted.game.GetService("ReplicatedStorage").FindFirstChild(this.remote);
+		this.receiver =
+			remote !== undefined && isForEverybody(remote) ? new Gallery(server.task) : new Receiver(server.task);
 		const hear = (handler: Callback): void => {
 			this.handler = handler;
 		};
@@ -26,13 +30,15 @@ export class ClientReplica {
 		this.receiver.listen(event as unknown as RemoteEvent);
 	}
 
-	/** The data by now; undefined before the snapshot. */
-	public get(): object | undefined {
+	/** The data of `owner` by now; undefined before the snapshot. Throws if only their owner gets them. */
+	public get(owner = this.player): object | undefined {
 		const events = this.booted.received(this.remote, this.player);
 		while (this.delivered < events.size()) {
-			const [sequence, patch] = events[this.delivered++];
-			this.handler!(sequence, patch);
+			const [sequence, patch, from] = events[this.delivered++];
+			this.handler!(sequence, patch, from);
 		}
+		if (this.receiver instanceof Gallery) return this.receiver.of(owner).get();
+		if (owner !== this.player) error(`${this.remote} goes to its owner only: replicate lacks to = "everybody"`, 3);
 		return this.receiver.get();
 	}
 }

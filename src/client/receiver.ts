@@ -5,7 +5,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 
-/** The local player's data, as the server's `replicate` picks them. They are frozen. No method yields. */
+/** A player's data, as the server's `replicate` picks them. They are frozen. No method yields. */
 export interface Replica<T extends object> {
 	/** The data now. Undefined until the profile is loaded and its snapshot has arrived. */
 	get(): DeepReadonly<T> | undefined;
@@ -41,22 +41,33 @@ export class Receiver<T extends object> implements Replica<T> {
 		this.changed = new Signal(tasks);
 	}
 
-	/** Asks for a snapshot, and follows the server from then on. */
-	public listen(remote: RemoteEvent): void {
-		remote.OnClientEvent.Connect((sequence: number, patch: Patch) => {
-			const isSnapshot = (patch as List).size() === 1;
-			if (!isSnapshot && this.expected === undefined) return;
-			const previous = this.data;
-			const [fits, data] =
-				isSnapshot || sequence === this.expected ? pcall(patched, previous as defined, patch) : [false];
-			this.expected = fits ? sequence + 1 : undefined;
-			if (!fits) return remote.FireServer();
-			if (isSnapshot && isSame(data, previous)) return;
-			freeze(data);
-			this.data = data as DeepReadonly<T>;
-			this.changed.fire(this.data, previous);
+	/** Asks for a snapshot, and follows the server from then on. Of a view for everybody, it takes that of `own`. */
+	public listen(remote: RemoteEvent, own?: Player): void {
+		remote.OnClientEvent.Connect((sequence: number, patch: Patch, owner?: Player) => {
+			if (owner === own && !this.receive(sequence, patch)) remote.FireServer();
 		});
 		remote.FireServer();
+	}
+
+	/** Returns false if a patch was missed, so that it needs a snapshot. */
+	public receive(sequence: number, patch: Patch): boolean {
+		const isSnapshot = (patch as List).size() === 1;
+		if (!isSnapshot && this.expected === undefined) return true;
+		const previous = this.data;
+		const [fits, data] =
+			isSnapshot || sequence === this.expected ? pcall(patched, previous as defined, patch) : [false];
+		this.expected = fits ? sequence + 1 : undefined;
+		if (!fits) return false;
+		if (isSnapshot && isSame(data, previous)) return true;
+		freeze(data);
+		this.data = data as DeepReadonly<T>;
+		this.changed.fire(this.data, previous);
+		return true;
+	}
+
+	/** Drops its handlers, and keeps its data. */
+	public close(): void {
+		this.changed.disconnectAll();
 	}
 
 	public get(): DeepReadonly<T> | undefined {

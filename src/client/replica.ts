@@ -1,11 +1,13 @@
-import { clientTasks, waitForRemote } from "../platform/instances";
+import { clientPlayers, clientTasks, isForEverybody, waitForRemote } from "../platform/instances";
 import { ownedTasks } from "../platform/ownedTasks";
 import { TaskLibrary } from "../platform/platform";
+import { Gallery, Replicas } from "./gallery";
 import { Receiver, Replica } from "./receiver";
 
 // The first caller may be a script of the character or a GUI, whose threads and connections end at a respawn.
 const tasks = ownedTasks(clientTasks() as unknown as TaskLibrary);
-const replicas = new Map<string, object>();
+const receivers = new Map<string, object>();
+const galleries = new Map<string, object>();
 
 /**
  * The local player's data, which the server sends with `replicate`. `name` is that of the driver, or the `name` given to
@@ -13,11 +15,39 @@ const replicas = new Map<string, object>();
  */
 export function replica<T extends object>(name: string): Replica<T> {
 	if (!typeIs(name, "string")) error('Baton: replica needs the name of the driver, such as "PlayerData"', 2);
-	const known = replicas.get(name);
+	const known = receivers.get(name);
 	if (known !== undefined) return known as Replica<T>;
 
 	const receiver = new Receiver<T>(tasks);
-	replicas.set(name, receiver);
-	tasks.spawn(() => receiver.listen(waitForRemote(name)));
+	receivers.set(name, receiver);
+	tasks.spawn(() => {
+		const remote = waitForRemote(name);
+		receiver.listen(remote, isForEverybody(remote) ? clientPlayers().LocalPlayer : undefined);
+	});
 	return receiver;
+}
+
+/**
+ * Every player's data that the server sends with `replicate` and `to: "everybody"`, under this `name`. All scripts of a client
+ * get the same replicas. Does not yield.
+ */
+export function replicas<T extends object>(name: string): Replicas<T> {
+	if (!typeIs(name, "string")) error('Baton: replicas needs the "name" that replicate has got', 2);
+	const known = galleries.get(name);
+	if (known !== undefined) return known as Replicas<T>;
+
+	const gallery = new Gallery<T>(tasks);
+	galleries.set(name, gallery);
+	tasks.spawn(() => {
+		// After the game's handlers, which may read the last data.
+		clientPlayers().PlayerRemoving.Connect((player) => tasks.defer(() => gallery.forget(player)));
+		const remote = waitForRemote(name);
+		if (!isForEverybody(remote))
+			error(
+				`Baton: "${name}" goes to its owner only; use replica, or give replicate the option to = "everybody"`,
+				0,
+			);
+		gallery.listen(remote);
+	});
+	return gallery;
 }

@@ -1,20 +1,28 @@
 // The instances by which data reach a player's screen. Clients load this module, too.
 
 const CLIENT_MODULE = "BatonClient";
+/** The attribute of a remote whose events name an owner. */
+const TO_EVERYBODY = "ToEverybody";
 
 const storage = (): ReplicatedStorage => game.GetService("ReplicatedStorage");
 const remoteName = (name: string): string => `Baton_${name}`;
 
 /** Roblox's `task`, for a client: it has no `Platform`. */
 export const clientTasks = (): typeof task => task;
+export const clientPlayers = (): Players => game.GetService("Players");
 
 /** Makes the RemoteEvent of a replica; undefined if it exists already. Does not yield. */
-export function createRemote(name: string): RemoteEvent | undefined {
+export function createRemote(name: string, isPublic: boolean): RemoteEvent | undefined {
 	if (storage().FindFirstChild(remoteName(name)) !== undefined) return undefined;
 	const remote = new Instance("RemoteEvent");
 	remote.Name = remoteName(name);
+	if (isPublic) remote.SetAttribute(TO_EVERYBODY, true);
 	remote.Parent = storage();
 	return remote;
+}
+
+export function isForEverybody(remote: Instance): boolean {
+	return remote.GetAttribute(TO_EVERYBODY) === true;
 }
 
 /** Yields until the server has made it. */

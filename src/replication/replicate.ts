@@ -2,6 +2,7 @@ import { checkName } from "../backend/limits";
 import { DataDriver } from "../driver/dataDriver";
 import { createRemote, shareClientModule } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
+import { oneOf } from "../util/options";
 import { checkCall } from "./follow";
 import { Replicator } from "./replicator";
 
@@ -9,6 +10,11 @@ import { Replicator } from "./replicator";
 export interface ReplicateOptions {
 	/** What the client passes to `replica`, 1 to 50 bytes. Default: the name of the driver. */
 	readonly name?: string;
+	/**
+	 * Whose clients get a player's view. Clients read one for `"everybody"` with `replicas`. It needs a `name`, and exploiters
+	 * can read all of it. Default: `"owner"`.
+	 */
+	readonly to?: "owner" | "everybody";
 }
 
 /**
@@ -24,12 +30,20 @@ export function replicate<T extends object>(
 	pick: (data: DeepReadonly<T>) => object,
 	options: ReplicateOptions = {},
 ): void {
-	checkCall("replicate", driver, options, { name: (value) => checkName("the name", value) });
+	checkCall("replicate", driver, options, {
+		name: (value) => checkName("the name", value),
+		to: oneOf("owner", "everybody"),
+	});
 	if (!typeIs(pick, "function")) error("Baton: replicate needs a function that returns what the client may see", 2);
-	const { name = driver.name } = options;
-	const remote = createRemote(name);
+	const { name = driver.name, to = "owner" } = options;
+	// So that one word cannot open a private view.
+	if (to === "everybody" && options.name === undefined)
+		error('Baton: replicate to "everybody" needs the option "name"', 2);
+	const remote = createRemote(name, to === "everybody");
 	if (remote === undefined) error(`Baton: "${name}" is replicated already; give this call another "name"`, 2);
 	shareClientModule();
 	// Connections end with the script whose thread has made them.
-	driver.platform.task.spawn(() => new Replicator(driver, pick, remote).start());
+	driver.platform.task.spawn(() =>
+		new Replicator(driver, pick, remote, to === "everybody" ? name : undefined).start(),
+	);
 }

@@ -10,21 +10,21 @@ import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { noYield } from "../util/noYield";
 import { Complain, followProfiles, warningOfFailures, warningOnce } from "./follow";
+import { Listeners } from "./listeners";
 import { isPlainView, patchOfNumbers } from "./plainView";
 import { Mending, withTrueNumbers } from "./sendable";
+import { ViewTraffic } from "./traffic";
 
-/** A client's requests count at most once in so many seconds. Those that come sooner are answered together, then. */
-const REQUEST_SECONDS = 5;
 /** What the paths in warnings begin with. */
 const ROOT = "pick(data)";
 
-/** What goes to one client. */
+/** What is sent of one player's data. */
 interface Stream<T extends object> {
 	readonly player: Player;
-	profile?: Profile<T>;
-	/** When its last request counted, or will. Undefined until the client listens. */
-	requestedAt?: number;
-	/** What the client has. Undefined while it is owed a snapshot. */
+	readonly profile: Profile<T>;
+	/** Only in Studio, of a view for everybody. */
+	readonly traffic?: ViewTraffic;
+	/** What the clients have. Undefined while they are owed a snapshot. */
 	sent?: object;
 	/** The last view that went through the check. */
 	admitted?: object;
@@ -37,6 +37,9 @@ export class Replicator<T extends object> {
 	private readonly streams = new Map<Player, Stream<T>>();
 	/** Those that the next frame sends, all in one thread. */
 	private scheduled = new Array<Stream<T>>();
+	private readonly listeners: Listeners;
+	/** Whether every client listens, in this frame. */
+	private areAllListening = false;
 	private readonly admission: Admission;
 	private readonly complain: Complain;
 	private readonly tellLeftOut: Complain;
@@ -45,51 +48,53 @@ export class Replicator<T extends object> {
 	/** Whether a failure is that of the game's function. */
 	private isPicking = false;
 
+	/** `publicName`: the name of a view for everybody. */
 	public constructor(
 		private readonly driver: DataDriver<T>,
 		private readonly pick: (data: DeepReadonly<T>) => object,
 		private readonly remote: RemoteEvent,
+		private readonly publicName?: string,
 	) {
+		this.listeners = new Listeners(driver.platform, remote);
 		this.admission = new Admission(DATA_BYTES, (view) => storedSize(driver.platform.http, view));
 		this.complain = warningOfFailures(driver.platform, "replicate");
 		this.tellLeftOut = warningOnce(driver.platform, (key) => `replicate leaves out a value of "${key}"`);
 	}
 
 	public start(): void {
-		// Whatever else a client sends is never read.
-		this.remote.OnServerEvent.Connect((player) => this.requested(player));
-		this.driver.platform.players.PlayerRemoving.Connect((player) => this.streams.delete(player));
+		const { platform } = this.driver;
+		const { publicName } = this;
+		this.listeners.start((player) => (publicName !== undefined ? this.showAllTo(player) : this.sendAnew(player)));
+		platform.players.PlayerRemoving.Connect((player) => this.streams.delete(player));
 		followProfiles(this.driver, this.complain, (player, profile) => {
-			const stream = this.streamOf(player)!;
-			stream.profile = profile;
+			const traffic =
+				publicName !== undefined && platform.isStudio ? new ViewTraffic(platform, publicName) : undefined;
+			const stream: Stream<T> = { player, profile, traffic, sequence: 0, isScheduled: false };
+			this.streams.set(player, stream);
 			return () => this.schedule(stream);
 		});
 	}
 
-	private streamOf(player: Player): Stream<T> | undefined {
-		if (!isHere(player)) return undefined;
-		const stream = this.streams.get(player) ?? { player, sequence: 0, isScheduled: false };
-		this.streams.set(player, stream);
-		return stream;
+	private sendAnew(owner: Player): void {
+		const stream = this.streams.get(owner);
+		if (stream === undefined) return;
+		stream.sent = undefined;
+		this.schedule(stream);
 	}
 
-	private requested(player: Player): void {
-		const stream = this.streamOf(player);
-		if (stream === undefined) return;
-		const { platform } = this.driver;
-		const [now, last] = [platform.clock(), stream.requestedAt ?? -math.huge];
-		if (last > now) return;
-		stream.requestedAt = math.max(now, last + REQUEST_SECONDS);
-		const answer = (): void => {
-			stream.sent = undefined;
+	/** The others go on with patches, so the viewer gets what they have. */
+	private showAllTo(viewer: Player): void {
+		for (const [owner, stream] of this.streams) {
+			if (stream.sent !== undefined)
+				this.remote.FireClient(viewer, stream.sequence, this.onWire([stream.sent]), owner);
+			// Nothing is picked while nobody listens.
 			this.schedule(stream);
-		};
-		if (stream.requestedAt > now) platform.task.delay(stream.requestedAt - now, answer);
-		else answer();
+		}
 	}
 
 	private schedule(stream: Stream<T>): void {
-		if (stream.isScheduled || stream.requestedAt === undefined) return;
+		if (stream.isScheduled) return;
+		if (this.publicName !== undefined ? this.listeners.isEmpty() : !this.listeners.has(stream.player)) return;
 		stream.isScheduled = true;
 		// Not `defer`, which can run many times in one frame.
 		if (this.scheduled.push(stream) === 1) this.driver.platform.task.delay(0, () => this.sendAll());
@@ -98,6 +103,7 @@ export class Replicator<T extends object> {
 	private sendAll(): void {
 		const { scheduled } = this;
 		this.scheduled = [];
+		this.areAllListening = this.publicName !== undefined && this.listeners.areAll();
 		let done = 0;
 		const sendRest = (): void => {
 			while (done < scheduled.size()) this.send(scheduled[done++]);
@@ -107,7 +113,7 @@ export class Replicator<T extends object> {
 			const ran = noYield(sendRest, this.driver.platform.task.cancel);
 			if (ran.ok) break;
 			this.complain(
-				scheduled[done - 1].profile!.key,
+				scheduled[done - 1].profile.key,
 				this.isPicking ? `pick failed: ${ran.message}` : ran.message,
 			);
 			this.isPicking = false;
@@ -117,7 +123,7 @@ export class Replicator<T extends object> {
 	private send(stream: Stream<T>): void {
 		const { player, profile, sent } = stream;
 		stream.isScheduled = false;
-		if (profile?.player !== player || !isHere(player)) return;
+		if (profile.player !== player || !isHere(player)) return;
 		const { key, data } = profile;
 		this.isPicking = true;
 		const picked: unknown = this.pick(data);
@@ -143,7 +149,15 @@ export class Replicator<T extends object> {
 	}
 
 	private fire(stream: Stream<T>, patch: unknown): void {
-		this.remote.FireClient(stream.player, ++stream.sequence, this.hasMended ? withTrueNumbers(patch) : patch);
+		const { player, traffic } = stream;
+		const sequence = ++stream.sequence;
+		if (this.publicName === undefined) return this.remote.FireClient(player, sequence, this.onWire(patch));
+		this.listeners.fire(this.areAllListening, sequence, this.onWire(patch), player);
+		traffic?.note(patch);
+	}
+
+	private onWire(patch: unknown): unknown {
+		return this.hasMended ? withTrueNumbers(patch) : patch;
 	}
 
 	/** What the client may see, frozen; or why there is nothing. */

@@ -19,6 +19,7 @@ const USES = {
 	"Edit.luau": SOLVERS,
 	"DropIn.luau": SOLVERS,
 	"Escrow.luau": SOLVERS,
+	"Habits.luau": SOLVERS,
 	"Frozen.luau": ["new"],
 };
 

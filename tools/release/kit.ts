@@ -47,9 +47,9 @@ async function declare(): Promise<void> {
 	if (code !== 0) throw new StepFailure("the kit does not compile", output);
 }
 
-/** A module of the package, and all that it imports. */
-function modulesFrom(first: string): Set<string> {
-	const modules = new Set([first]);
+/** Modules of the package, and all that they import. */
+function modulesFrom(...first: ReadonlyArray<string>): Set<string> {
+	const modules = new Set(first);
 	for (const module of modules) {
 		const { importedFiles } = ts.preProcessFile(readFileSync(fromRoot("src", `${module}.ts`), "utf8"));
 		for (const { fileName } of importedFiles) {
@@ -61,7 +61,10 @@ function modulesFrom(first: string): Set<string> {
 
 /** It has Baton's client code too, with which specs read a player's replica. */
 function kitPlace(testPlace: string): ReadonlyArray<PlaceInstance> {
-	const ofPackage = [...modulesFrom("client/receiver")].map((module) => [...PACKAGE, ...module.split("/")]);
+	const ofPackage = [...modulesFrom("client/gallery", "platform/instances")].map((module) => [
+		...PACKAGE,
+		...module.split("/"),
+	]);
 	return partOfPlace(readPlace(readFileSync(testPlace, "utf8")), [...KEPT, ...ofPackage]);
 }
 

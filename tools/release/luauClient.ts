@@ -15,9 +15,9 @@ function patient(source: string): string {
 	});
 }
 
-/** A module of the Luau package, and all that it requires. */
-function modulesFrom(folder: string, first: string): Set<string> {
-	const modules = new Set([first]);
+/** Modules of the Luau package, and all that they require. */
+function modulesFrom(folder: string, first: ReadonlyArray<string>): Set<string> {
+	const modules = new Set(first);
 	for (const module of modules) {
 		const source = readFileSync(join(folder, `${module}.luau`), "utf8");
 		for (const [, path] of source.matchAll(REQUIRE)) {
@@ -29,23 +29,30 @@ function modulesFrom(folder: string, first: string): Set<string> {
 
 /** Turns `client` of the Luau package in `folder` into a typed module that works by itself, wherever it is put. */
 export function makeLuauClient(folder: string): void {
-	for (const module of modulesFrom(folder, "client/replica")) {
+	for (const module of modulesFrom(folder, ["client/replica", "data/robloxValues"])) {
 		const target = join(folder, CLIENT_MODULE, `${module}.luau`);
 		mkdirSync(dirname(target), { recursive: true });
 		writeFileSync(target, patient(readFileSync(join(folder, `${module}.luau`), "utf8")));
 	}
 	rmSync(join(folder, "client"), { recursive: true });
 	const { types, fields } = new LuauTypeWriter().write("client/index.ts");
+	const docOf = (name: string): string => fields.find((field) => field.name === name)!.doc;
 	const entry = `--!strict
 -- Baton for clients. Made from the TypeScript source: do not edit.
 
 ${types}
 
 type Baton = {
-${fields[0]!.doc}replica: (name: string) -> Replica<any>,
+${docOf("replica")}replica: (name: string) -> Replica<any>,
+${docOf("replicas")}replicas: (name: string) -> Replicas<any>,
+${docOf("fromStored")}fromStored: (stored: string) -> any,
 }
 
-local baton: Baton = { replica = (require(script.client.replica) :: any).replica }
+local baton: Baton = {
+	replica = (require(script.client.replica) :: any).replica,
+	replicas = (require(script.client.replica) :: any).replicas,
+	fromStored = (require(script.data.robloxValues) :: any).fromStored,
+}
 
 return baton
 `;

@@ -195,8 +195,10 @@ local function run()
 		expect(Baton.toStored(Vector3.new(1, 2.5, 3)), "Vector3 1 2.5 3", "the text")
 	end)
 	case("fromStored", function()
+		local BatonClient = require(game:GetService("ReplicatedStorage"):WaitForChild("BatonClient")) :: any
 		local at = CFrame.Angles(0, 1, 0) + Vector3.new(1, 2, 3)
 		expect(Baton.fromStored(Baton.toStored(at)), at, "the CFrame on the server")
+		expect(BatonClient.fromStored(Baton.toStored(at)), at, "the CFrame on a client")
 	end)
 	case("receipts", function()
 		local process = Baton.receipts(driver, {

@@ -34,6 +34,25 @@ export = () => {
 			expect(ann.replica("PlayerData").coins).to.equal(8);
 		});
 
+		it("of a view for everybody has any player's data", () => {
+			const { cloud, server, baton, driver, earn } = start();
+			server.run(() => {
+				baton.replicate(driver, ({ coins }) => ({ coins }), { name: "Purses", to: "everybody" });
+				baton.replicate(driver, ({ deaths }) => ({ deaths }));
+			});
+			const [ann, bob] = [server.join(1), server.join(2)];
+			expect(ann.replica("Purses", bob).coins).to.equal(5);
+			earn(2, 2);
+			expect(`${ann.replica("Purses", bob).coins} ${ann.replica("Purses").coins}`).to.equal("7 5");
+			bob.hop(server);
+			expect(ann.replica("Purses", bob).coins).to.equal(7);
+			thrownBy(() => ann.replica("PlayerData", bob), "its owner only");
+			thrownBy(
+				() => ann.replica("Purses", cloud.startServer({ scripts: false }).join(3)),
+				"is not on the server",
+			);
+		});
+
 		it("says why there is none", () => {
 			const { cloud, server, baton, driver } = start();
 			cloud.expectWarning("pick failed");

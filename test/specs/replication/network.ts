@@ -1,4 +1,5 @@
 import { Receiver, Replica } from "../../../src/client/receiver";
+import { Gallery } from "../../../src/client/gallery";
 import { DeepReadonly } from "../../../src/data/deepReadonly";
 import { Replicator } from "../../../src/replication/replicator";
 import { decodeJson, encodeJson } from "../../../kit/cloud/json";
@@ -29,20 +30,34 @@ export class ClientEnd {
 /** Stands for the RemoteEvent between the real server part and real client parts. They share no table. */
 export class Network<T extends object, V extends object> {
 	public readonly OnServerEvent = new Event();
+	/** How often the server has called the remote. */
+	public calls = 0;
 	private readonly ends = new Map<Player, ClientEnd>();
 
 	public constructor(
 		private readonly lobby: Game<T>,
 		pick: (data: DeepReadonly<T>) => V,
+		publicName?: string,
 	) {
-		lobby.run(() => new Replicator(lobby.driver, pick, this as unknown as RemoteEvent).start());
+		lobby.run(() => new Replicator(lobby.driver, pick, this as unknown as RemoteEvent, publicName).start());
 	}
 
-	public FireClient(player: Player, ...args: Array<unknown>): void {
+	public FireAllClients(sequence: number, patch: unknown, owner: Player): void {
+		this.calls += 1;
+		for (const player of this.lobby.server.platform.players.GetPlayers())
+			this.deliver(player, sequence, patch, owner);
+	}
+
+	public FireClient(player: Player, sequence: number, patch: unknown, owner?: Player): void {
+		this.calls += 1;
+		this.deliver(player, sequence, patch, owner);
+	}
+
+	private deliver(player: Player, sequence: number, patch: unknown, owner?: Player): void {
 		const client = this.endOf(player);
-		const text = encodeJson(args);
+		const text = encodeJson([sequence, patch]);
 		client.got.push(text);
-		if (!client.isLosing) client.OnClientEvent.handler!(...(decodeJson(text) as Array<unknown>));
+		if (!client.isLosing) client.OnClientEvent.handler!(sequence, (decodeJson(text) as Array<unknown>)[1], owner);
 	}
 
 	public endOf(player: Player): ClientEnd {
@@ -50,6 +65,13 @@ export class Network<T extends object, V extends object> {
 			this.lobby.server.spawn(() => this.OnServerEvent.handler!(player, ...args));
 		if (!this.ends.has(player)) this.ends.set(player, new ClientEnd(send));
 		return this.ends.get(player)!;
+	}
+
+	/** Starts a client that reads everybody's views. */
+	public watch(player: Player): Gallery<V> {
+		const gallery = new Gallery<V>(this.lobby.server.platform.task);
+		gallery.listen(this.endOf(player) as unknown as RemoteEvent);
+		return gallery;
 	}
 
 	/** Starts the player's client. */

@@ -36,7 +36,8 @@ end
 return function(place: number, server: any, model: any, player: any, service: string): Client
 	local bridges: { { remote: any, delivered: number, handler: (...any) -> () } } = {}
 	local storage = {}
-	local client = servers.model(place, server, print, { ReplicatedStorage = storage })
+	local players = { LocalPlayer = player, PlayerRemoving = server.platform.players.PlayerRemoving }
+	local client = servers.model(place, server, print, { ReplicatedStorage = storage, Players = players })
 	local module = server:run(function(): any
 		local baton = client.find(service, "Baton")
 		local copy = baton.BatonClient:Clone()
@@ -56,6 +57,9 @@ return function(place: number, server: any, model: any, player: any, service: st
 		local bridge = { OnClientEvent = {} }
 		function bridge.OnClientEvent.Connect(_: any, handler: (...any) -> ())
 			table.insert(bridges, { remote = remote, delivered = 0, handler = handler })
+		end
+		function bridge.GetAttribute(_: any, attribute: string): any
+			return remote:GetAttribute(attribute)
 		end
 		function bridge.FireServer(_: any, ...: any)
 			remote:FireServer(player, ...)

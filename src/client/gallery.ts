@@ -1,0 +1,43 @@
+import { Patch } from "../data/patchFormat";
+import { TaskLibrary } from "../platform/platform";
+import { Receiver, Replica } from "./receiver";
+
+/** What the server's `replicate` shows everybody of each player. */
+export interface Replicas<T extends object> {
+	/**
+	 * The replica of a player. When that player leaves, it keeps its last data and drops its handlers. Does not yield. Throws
+	 * if `player` is no Player.
+	 */
+	of(player: Player): Replica<T>;
+}
+
+/** Keeps a {@link Receiver} for each player. Nothing here yields. */
+export class Gallery<T extends object> implements Replicas<T> {
+	private readonly receivers = new Map<Player, Receiver<T>>();
+
+	public constructor(private readonly tasks: TaskLibrary) {}
+
+	/** Asks for everybody's snapshots, and follows the server from then on. */
+	public listen(remote: RemoteEvent): void {
+		remote.OnClientEvent.Connect((sequence: number, patch: Patch, owner?: Player) => {
+			// A player who is gone arrives as nil.
+			if (owner !== undefined && !this.of(owner).receive(sequence, patch)) remote.FireServer();
+		});
+		remote.FireServer();
+	}
+
+	public of(player: Player): Receiver<T> {
+		// The emulated cloud's players are tables.
+		const isPlayer = typeIs(player, "Instance") ? player.IsA("Player") : typeIs(player, "table");
+		if (!isPlayer) error(`Baton: replicas:of needs a Player, not ${typeOf(player)}`, 2);
+		const receiver = this.receivers.get(player) ?? new Receiver<T>(this.tasks);
+		if (player.Parent !== undefined) this.receivers.set(player, receiver);
+		return receiver;
+	}
+
+	/** The player has left. */
+	public forget(player: Player): void {
+		this.receivers.get(player)?.close();
+		this.receivers.delete(player);
+	}
+}

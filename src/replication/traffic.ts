@@ -1,0 +1,36 @@
+import { storedSize } from "../backend/throughput";
+import { Platform } from "../platform/platform";
+import { warnOnce } from "../util/warnOnce";
+
+const WINDOW_SECONDS = 10;
+/** With 50 such players, each client would get 50 KB or 500 events a second. */
+const MOST_BYTES = 10_000;
+const MOST_PATCHES = 100;
+
+/** Counts what everybody gets of one player, since a play test has too few players to feel it. */
+export class ViewTraffic {
+	private since = -math.huge;
+	private bytes = 0;
+	private patches = 0;
+
+	public constructor(
+		private readonly platform: Platform,
+		private readonly name: string,
+	) {}
+
+	/** Does not yield. */
+	public note(patch: unknown): void {
+		const { platform, name } = this;
+		if (platform.clock() - this.since > WINDOW_SECONDS)
+			[this.since, this.bytes, this.patches] = [platform.clock(), 0, 0];
+		this.bytes += storedSize(platform.http, patch);
+		this.patches += 1;
+		if (this.bytes <= MOST_BYTES && this.patches <= MOST_PATCHES) return;
+		warnOnce(
+			platform,
+			`traffic ${name}`,
+			`Baton: "${name}" has sent ${this.bytes} bytes of one player in ${this.patches} events within ${WINDOW_SECONDS} s, and ` +
+				`each client gets that of every player. Pick less for everybody, and nothing that changes often`,
+		);
+	}
+}
