@@ -7,11 +7,11 @@ local ServerScriptService = game:GetService("ServerScriptService")
 
 local Baton = require(ServerScriptService.Baton)
 
-type Data = { coins: number }
+type Data = { coins: number, color: string }
 
 local playerData = Baton.DataDriver.new({
 	name = "PlayerData",
-	defaults = { coins = 0 },
+	defaults = { coins = 0, color = Baton.toStored(Color3.new(1, 1, 1)) },
 })
 
 local giveEvent = ReplicatedStorage:WaitForChild("Give") :: RemoteEvent
@@ -43,8 +43,11 @@ local function give(player: Player, friendId: number, coins: number): string
 	return if given.value == "committed" then `You gave {coins} coins.` else "You do not have so many coins."
 end
 
-playerData.onReady:connect(function(player, profile)
+playerData:observe(function(player, profile)
 	print(`{player.Name} has {profile.data.coins} coins`)
+	return function()
+		print(`{player.Name} leaves with {profile.data.coins} coins`)
+	end
 end)
 Baton.leaderstats(playerData, {
 	Coins = function(data: Data)
@@ -55,6 +58,10 @@ Baton.leaderstats(playerData, {
 Baton.replicate(playerData, function(data)
 	return { coins = data.coins }
 end)
+-- And this of any player, with replicas("Colors"):of(player) and fromStored.
+Baton.replicate(playerData, function(data)
+	return { color = data.color }
+end, { name = "Colors", to = "everybody" })
 playerData:attach()
 
 -- A client may send anything.

@@ -1,4 +1,4 @@
-import { replica } from "@rbxts/baton/out/client";
+import { fromStored, replica, replicas, Stored } from "@rbxts/baton/out/client";
 import { MarketplaceService, Players, ReplicatedStorage } from "@rbxts/services";
 
 const player = Players.LocalPlayer;
@@ -42,6 +42,20 @@ const bag = label();
 replica<{ items: Array<{ kind: string }> }>("PlayerData").observe(({ items }) => {
 	bag.Text = `Your items: ${items.map(({ kind }) => kind).join(", ")}`;
 });
+
+// What the others hold, in its color.
+const held = replicas<{ held?: { kind: string; color: Stored<Color3> } }>("Held");
+function showHeld(other: Player): void {
+	if (other === player) return;
+	const line = label();
+	held.of(other).observe(({ held: item }) => {
+		line.Text = `${other.Name} holds ${item?.kind ?? "nothing"}`;
+		if (item !== undefined) line.TextColor3 = fromStored(item.color);
+	});
+	other.AncestryChanged.Once(() => line.Destroy());
+}
+Players.PlayerAdded.Connect(showHeld);
+for (const other of Players.GetPlayers()) showHeld(other);
 
 const answer = label();
 command.OnClientEvent.Connect((text) => (answer.Text = tostring(text)));

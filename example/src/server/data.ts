@@ -1,10 +1,11 @@
-import { DataDriver, editing } from "@rbxts/baton";
+import { DataDriver, editing, Stored, toStored } from "@rbxts/baton";
 import { platform } from "./faults";
 
 /** An item is one thing in the world: its id is in one player's data, and nowhere else. */
 export interface Item {
 	readonly id: string;
 	readonly kind: string;
+	readonly color: Stored<Color3>;
 }
 
 export interface PlayerData {
@@ -19,6 +20,10 @@ export interface PlayerData {
 export const playerData = new DataDriver<PlayerData>({
 	name: "PlayerData",
 	defaults: { coins: 100, items: [], isNew: true, lastPlayed: 0 },
+	// The first version's items had no color. Unlike a migration, this lets that version load them again.
+	fill: (data) => {
+		for (const item of data.items) item.color ??= toStored(new Color3(1, 1, 1));
+	},
 	// A game leaves this out. Here it is what lets the panel break things.
 	platform,
 });

@@ -1,5 +1,6 @@
+import { fromStored } from "@rbxts/baton";
 import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
-import { PlayerData } from "./data";
+import { Item, PlayerData } from "./data";
 import { COIN_PACK, PACK_COINS } from "./settings";
 
 const START = 100;
@@ -50,6 +51,13 @@ export = () => {
 		expectAnswer(send(ann, "donate", "Foxes", 10), "You gave 10 coins");
 		const coins = ann.player.FindFirstChild("leaderstats")!.FindFirstChild("Coins") as NumberValue;
 		expect(coins.Value).to.equal(START - 10);
+	});
+
+	it("shows everybody what a player holds, and gives an item of the first version a color", () => {
+		const Data = { coins: 0, items: [{ id: "old", kind: "sword" }], isNew: false, lastPlayed: 0 };
+		cloud.store("PlayerData").set("Player_2", { Data, Meta: { Turn: 1, Migrations: [] } });
+		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
+		expect(fromStored(ann.replica<{ held: Item }>("Held", bob).held.color)).to.equal(new Color3(1, 1, 1));
 	});
 
 	it("trades an item for coins, once, and refuses all that makes no sense", () => {

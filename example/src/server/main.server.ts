@@ -1,4 +1,4 @@
-import { leaderstats, replicate } from "@rbxts/baton";
+import { leaderstats, replicate, toStored } from "@rbxts/baton";
 import { HttpService, MarketplaceService, ReplicatedStorage } from "@rbxts/services";
 import { playerData } from "./data";
 import { give } from "./gifts";
@@ -9,19 +9,21 @@ import { pay, press, startPanel } from "./panel";
 import { processReceipt } from "./purchases";
 import { acceptOffer, offerItem } from "./trading";
 
-// 1. Connect, then attach: profiles load as players join, and are saved and released as they leave.
-playerData.onReady.connect((_, profile) => {
+// 1. Observe and attach: profiles load as players join, and are saved and released as they leave.
+playerData.observe((player, profile) => {
+	const color = toStored(Color3.fromHSV((player.UserId % 12) / 12, 1, 1));
 	const id = HttpService.GenerateGUID(false);
 	profile.edit((data) => {
 		// Added to the list: somebody may have sent a gift before the player was ever here.
-		if (data.isNew) data.items.push({ id, kind: "sword" });
+		if (data.isNew) data.items.push({ id, kind: "sword", color });
 		data.isNew = false;
 	});
 	// The last chance to write, on leave, handoff and shutdown alike.
-	profile.onReleasing(() => profile.edit((data) => (data.lastPlayed = os.time())));
+	return () => profile.active && profile.set("lastPlayed", os.time());
 });
 leaderstats(playerData, { Coins: (data) => data.coins });
 replicate(playerData, ({ items }) => ({ items }));
+replicate(playerData, ({ items }) => ({ held: items[0] }), { name: "Held", to: "everybody" });
 startPanel();
 playerData.attach();
 

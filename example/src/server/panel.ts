@@ -48,8 +48,8 @@ export function startPanel(): void {
 		joinedAt.delete(player);
 		waits.delete(player);
 	});
-	playerData.onReady.connect((player) => waited(player, "in"));
-	playerData.onLoadFailed.connect((player, cause) => waited(player, cause.type));
+	playerData.onReady.Connect((player) => waited(player, "in"));
+	playerData.onLoadFailed.Connect((player, cause) => waited(player, cause.type));
 	task.spawn(() => {
 		for (;;) {
 			task.wait(5);
