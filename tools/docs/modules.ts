@@ -4,6 +4,16 @@ declare module "@rbxts/charm" {
 	export function atom<T>(initial: T): { (): T; (update: T): T };
 }
 
+declare module "@rbxts/react" {
+	export function useState<V>(): [V | undefined, (now: V) => void];
+	export function useEffect(effect: () => () => void, dependencies: Array<unknown>): void;
+}
+
+declare module "@rbxts/vide" {
+	export function source<T>(initial: T): { (): T; (update: T): T };
+	export function cleanup(callback: () => void): void;
+}
+
 declare module "@flamework/core" {
 	export interface OnInit {
 		onInit(): void;

@@ -22,6 +22,7 @@ export interface SpendingExample extends Place {
 
 const WHOLE = /^/;
 const ESCROW = "docs/escrow.md";
+const RECIPES = "docs/recipes.md";
 const GIVE = "give(player, friend, 60)";
 
 /** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
@@ -62,6 +63,14 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
 	receipts: { page: "docs/receipts.md", has: /ProcessReceipt/ },
 	boundReceipts: { page: "docs/receipts.md", has: /boundReceipts/ },
+	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
+	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
+	saveSlots: {
+		page: RECIPES,
+		has: /function openSlot/,
+		exports: ["playerData", "openSlot", "slots"],
+		hasNoScene: true,
+	},
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	tradeSword: { page: "docs/trades.md", has: /"sword"/, clickFrom: WHOLE },
@@ -81,7 +90,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 ];
 
 const CHANGES_DATA =
-	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock)\(|\.Data\.\w+ [-+]?= /;
+	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock)\(|account.set\(|\.Data\.\w+ [-+]?= /;
 
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;

@@ -1,12 +1,15 @@
 import { Platform } from "../../../src/platform/platform";
 import { simulate } from "../../../kit/cloud/simulate";
 import { same } from "../assertions";
-import { Game, playWith } from "../game";
+import { Coins, Game, playWith, SETTLE_SECONDS } from "../game";
 import { Network } from "../replication/network";
 import { alerts } from "./alerts";
+import { bind, sourceOf, useReplica } from "./bindings";
 import { Features, SHARES } from "./features";
 import { DailyCoins, options, PlayerData } from "./flamework";
+import { unmount } from "./libraries";
 import { atomOf } from "./ownDataClient";
+import { preview } from "./preview";
 
 // The pages show these files: `tools/test/docs.test.ts` compares them.
 export = () => {
@@ -21,6 +24,58 @@ export = () => {
 				lobby.earn(profile, 6).unwrap();
 				world.wait(0.1);
 				same(ownData()!.coins, 6, "the coins after an update");
+			});
+		});
+	});
+
+	describe("recipe: React, Vide and Fusion", () => {
+		it("each follows its part of the replica until it is unmounted", () => {
+			playWith({}, (lobby, world) => {
+				const { player, profile } = lobby.join();
+				const own = new Network(lobby, ({ coins }) => ({ coins })).start(player);
+				const pick = ({ coins }: Coins): number => coins;
+				const [scope, vide] = [new Array<() => void>(), sourceOf(own, pick)];
+				const fusion = {
+					now: -1,
+					set(now: number) {
+						this.now = now;
+					},
+				};
+				bind(scope, fusion, own, pick);
+				const shown = (): string => `${useReplica(own, pick)} ${vide()} ${fusion.now}`;
+				same(shown(), "nil nil -1", "before the snapshot");
+				lobby.earn(profile, 6).unwrap();
+				world.wait(0.1);
+				same(shown(), "6 6 6", "after an update");
+				unmount();
+				for (const task of scope) task();
+				lobby.earn(profile, 1).unwrap();
+				world.wait(0.1);
+				same(shown(), "6 6 6", "afterwards");
+			});
+		});
+	});
+
+	describe("recipe: a loading screen", () => {
+		it("shows the unsaved coins after a crash, long before the load, and nothing at an ordinary join", () => {
+			playWith({ profile: "live" }, (lobby, world) => {
+				const other = new Game(world).attach();
+				world.wait(SETTLE_SECONDS);
+				const shown = new Array<string>();
+				const enter = (on: Game) => {
+					const coming = on.coming();
+					const show = ({ coins }: Coins) =>
+						shown.push(`${coins} coins, loaded: ${coming.ended !== undefined}`);
+					on.server.spawn(() => preview(on.driver, coming.player, show));
+					return coming.wait().profile!;
+				};
+				const profile = enter(lobby);
+				world.wait(10);
+				lobby.earn(profile, 25).unwrap();
+				world.wait(5);
+				lobby.server.crash();
+				enter(other);
+				same(shown.join(), "25 coins, loaded: false", "what was shown");
 			});
 		});
 	});

@@ -1,0 +1,103 @@
+import type { DataDriver, Profile } from "@rbxts/baton";
+import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
+import { NO_AMOUNTS } from "./crowd";
+
+interface Data {
+	coins: number;
+	tokens: number;
+	level: number;
+}
+
+interface Recipe {
+	readonly playerData: DataDriver<Data>;
+	readonly sendGift: (player: Player, friendId: unknown) => string;
+	readonly openSlot: (player: Player, slot: unknown) => string;
+	readonly slots: Map<Player, Profile<Data>>;
+}
+
+export = () => {
+	for (const language of ["ts", "luau"]) {
+		/** A cloud whose servers run one recipe, and user 1 on the first of them. */
+		const start = (name: string) => {
+			const cloud = new Cloud();
+			cloud.expectWarning("which has stopped");
+			const recipeOn = (server: GameServer) =>
+				server.require<Recipe>(`ServerScriptService/Game/whole/${language}/${name}`);
+			const [first, second] = [1, 2].map(() => cloud.startServer({ scripts: false }));
+			for (const server of [first, second]) recipeOn(server);
+			cloud.wait(20);
+			const ann = first.join(1);
+			cloud.wait(10);
+			const dataOf = ({ server, player }: Client) => recipeOn(server).playerData.profileOf(player)!.data;
+			return { cloud, first, second, ann, recipeOn, dataOf };
+		};
+
+		it(`a gifted product arrives once, or the buyer keeps the token, wherever a server crashes (${language})`, () => {
+			const outcomes = new Set<string>();
+			for (const crashAt of $range(1, 6)) {
+				const { cloud, first, second, ann, recipeOn, dataOf } = start("giftedProduct");
+				const { sendGift } = recipeOn(first);
+				expect(first.run(() => sendGift(ann.player, 2))).to.equal("cancelled");
+				for (const _ of $range(1, 2)) expect(ann.buy(7654321, "P1")).to.equal("PurchaseGranted");
+				for (const id of NO_AMOUNTS) expect(first.run(() => sendGift(ann.player, id))).to.equal("invalid");
+				first.crashAtWrite(crashAt);
+				for (const _ of $range(1, 2)) first.server.spawn(() => sendGift(ann.player, 2));
+				cloud.wait(10);
+				if (first.isRunning()) first.crash();
+				ann.join(second);
+				cloud.wait(40);
+				const bob = second.join(2);
+				cloud.wait(60);
+				outcomes.add(`${dataOf(ann).tokens} ${dataOf(bob).coins}`);
+			}
+			expect([...outcomes].sort().join()).to.equal("0 100, 1 0");
+		});
+
+		it(`offline earnings pay for the time away, and not for a visit that ended in a crash (${language})`, () => {
+			const { cloud, first, second, ann, dataOf } = start("offlineEarnings");
+			cloud.wait(15);
+			ann.leave();
+			cloud.wait(200);
+			ann.join(first);
+			cloud.wait(310);
+			const paid = dataOf(ann).coins;
+			expect(paid).to.be.near(201, 1.5);
+			first.crash();
+			ann.join(second);
+			cloud.wait(20);
+			expect(dataOf(ann).coins - paid).to.be.near(23, 23);
+		});
+
+		it(`save slots keep their own data through a switch, a hop and a crash (${language})`, () => {
+			const { cloud, first, second, ann, recipeOn } = start("saveSlots");
+			const open = (slot: unknown) => ann.server.run(() => recipeOn(ann.server).openSlot(ann.player, slot));
+			const slot = () => recipeOn(ann.server).slots.get(ann.player)!;
+			const climb = (levels: number) => ann.server.run(() => slot().increment("level", levels).unwrap());
+			climb(4);
+			expect([open("2"), open(4), open(2)].join()).to.equal("invalid, invalid, open");
+			climb(1);
+			ann.hop(second);
+			cloud.wait(20);
+			expect(climb(1).level).to.equal(3);
+			cloud.wait(5);
+			second.crash();
+			ann.join(first);
+			cloud.wait(30);
+			expect(slot().data.level).to.equal(3);
+			expect(open(1)).to.equal("open");
+			expect(slot().data.level).to.equal(5);
+			// A leave in the middle of a switch.
+			const { player } = ann;
+			first.server.spawn(() => recipeOn(first).openSlot(player, 3));
+			ann.leave();
+			cloud.wait(10);
+			const store = cloud.store("PlayerData");
+			expect(
+				store
+					.keys()
+					.filter((key) => store.get<{ Lock?: object }>(key)!.Lock !== undefined)
+					.join(),
+			).to.equal("");
+		});
+	}
+};
