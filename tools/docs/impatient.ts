@@ -98,6 +98,6 @@ export async function checkImpatientPlayer(packed: Packed, progress: (text: stri
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "impatient"], progress, sources);
 	progress("play");
-	const { code, output } = await runKit(game, "test");
+	const { code, output } = await runKit(game, "test", "--strict");
 	if (code !== 0) throw new StepFailure("an example does not survive the impatient player", output);
 }

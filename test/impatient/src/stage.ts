@@ -40,6 +40,8 @@ export class Stage {
 		const { server } = this;
 		// Ann leaves while Roblox still asks for her purchase.
 		this.cloud.expectWarning("Roblox will ask again");
+		// That sample is wrong on purpose.
+		if (module === `${language}/faultyGift`) this.cloud.expectWarning("refused");
 		const Baton = server.require<Library>(`ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`);
 		const start = server.require<(names: ServerNames) => Started>(`ServerScriptService/Game/${module}`);
 		this.library = Baton;

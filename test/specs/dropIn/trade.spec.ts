@@ -20,6 +20,23 @@ export = () => {
 				same(loaded(world), AFTER, "stored");
 			}));
 
+		it("names a function that returns nothing after it has changed one side", () =>
+			play(({ lobby, ann, bob, trade }) => {
+				const pay = (isWhole: boolean) => (): void => {
+					bob.Data.coins -= 10;
+					if (isWhole) ann.Data.coins += 10;
+				};
+				for (const isWhole of [true, false, false]) {
+					same(
+						lobby.server.run(() => trade(pay(isWhole))),
+						"true nil",
+						"the answer",
+					);
+					same(lobby.server.warnings.size(), isWhole ? 0 : 1, "warnings");
+				}
+				expectText(lobby.server.warnings[0], "trade.spec:", "changing 1 of 2 profiles", "Return false");
+			}));
+
 		for (const how of ["throws", "returns false", "yields", "makes the data too large [long]"]) {
 			it(`changes nothing, and keeps aliases valid, if the function ${how}`, () =>
 				play(({ lobby, world, ann, bob, trade, sell }) => {

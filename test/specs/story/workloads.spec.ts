@@ -2,6 +2,7 @@ import { measureChurn } from "../../../bench/workloads/churn";
 import { CrashPlan, measureWorkload } from "../../../bench/workloads/crashes";
 import { churnMisses, crashMisses, tradeMisses } from "../../../bench/workloads/goals";
 import { measureTrades, TradePlan } from "../../../bench/workloads/trades";
+import { Server } from "../../../kit/cloud/server";
 import { openBaton, OpenHost } from "../../../story/cases/host";
 import { workloads } from "../../../story/cases/workloads";
 import { expectText } from "../assertions";
@@ -18,6 +19,21 @@ export = () => {
 			expect(missesOf(openBaton, { workload, players: 12, seed: 1, sessions: [20, 15] })).to.equal("");
 		});
 	}
+
+	it("no game of the benchmark gets a warning of its own code", () => {
+		for (const [workload] of pairs(workloads)) {
+			const plan: CrashPlan = { workload, players: 2, seed: 1, sessions: [15] };
+			const servers = new Array<Server>();
+			measureWorkload((world) => {
+				const host = openBaton(world);
+				servers.push(host.server);
+				return host;
+			}, plan);
+			// Each warning of a mistake names a line.
+			for (const { warnings } of servers)
+				expect(warnings.filter((text) => text.match(":%d+ ")[0] !== undefined).join()).to.equal("");
+		}
+	});
 
 	it("a game without handoff misses them: the measurement sees loss, torn gifts and kicks", () => {
 		const open: OpenHost = (world) => openBaton(world, { handoff: false });
