@@ -19,9 +19,9 @@ export interface Subscribable<T extends Array<unknown>> {
 	connect(callback: (...args: T) => void): SignalConnection;
 	/** Calls `callback` on the next event only. Does not yield. */
 	once(callback: (...args: T) => void): SignalConnection;
-	/** As `connect`. */
+	/** As `connect`. Throws if `callback` is no function. */
 	Connect(callback: (...args: T) => void): SignalConnection;
-	/** As `once`. */
+	/** As `once`. Throws if `callback` is no function. */
 	Once(callback: (...args: T) => void): SignalConnection;
 	/** Yields until the next event, and returns its values. */
 	Wait(): LuaTuple<T>;
@@ -48,12 +48,12 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 
 	/** As `connect`. */
 	public Connect(callback: (...args: T) => void): SignalConnection {
-		return this.connect(callback);
+		return this.connect(checked("Connect", callback));
 	}
 
 	/** As `once`. */
 	public Once(callback: (...args: T) => void): SignalConnection {
-		return this.once(callback);
+		return this.once(checked("Once", callback));
 	}
 
 	/** Yields until the next `fire`, and returns its values. */
@@ -101,6 +101,12 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 		this.listeners = [...this.listeners, listener];
 		return listener;
 	}
+}
+
+/** Throws at the caller of `method`. */
+function checked<F extends Callback>(method: string, callback: F): F {
+	if (!typeIs(callback, "function")) error(`Baton: call it as signal:${method}(handler), with a function`, 3);
+	return callback;
 }
 
 interface Listener<T extends Array<unknown>> {

@@ -39,6 +39,12 @@ export = () => {
 				same(connection.Connected || connection.connected, false, "Connected at last");
 			}));
 
+		it("need a function", () =>
+			playWith({}, ({ driver: { onReady } }) => {
+				thrownBy(() => onReady.Connect(undefined as never), "habits.spec:", "signal:Connect(handler)");
+				thrownBy(() => onReady.Once(5 as never), "habits.spec:", "signal:Once(handler)");
+			}));
+
 		it("of a driver and a lockless profile do, too", () =>
 			play((lobby, world) => {
 				const ready = lobby.start(() => lobby.driver.onReady.Wait()[0]);
