@@ -38,8 +38,8 @@ const TRADE_LISTENER_SECONDS = 2;
 
 /** The profile that the game holds, as its session sees it. No method yields. */
 export interface SessionHost extends Tables {
-	/** Whether the game listens to what comes before each save, before the last one, or after each. */
-	listens(when: "before" | "last" | "after"): boolean;
+	/** Whether the game listens to what comes before each save, or after each. */
+	listens(when: "before" | "after"): boolean;
 	/** Whether a listener of `beforeSave` has yielded and is not done. */
 	isFilling(): boolean;
 	/** Whether the game may be waiting for the next autosave. */

@@ -86,9 +86,9 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		return { UserIds, RobloxMetaData: RobloxMetaData as object, Cleared: this.processed };
 	}
 
-	public listens(when: "before" | "last" | "after"): boolean {
-		const { OnSave, OnLastSave, OnAfterSave } = this.profile;
-		return (when === "before" ? OnSave : when === "last" ? OnLastSave : OnAfterSave).GetListenerCount() > 0;
+	public listens(when: "before" | "after"): boolean {
+		const { OnSave, OnAfterSave } = this.profile;
+		return (when === "before" ? OnSave : OnAfterSave).GetListenerCount() > 0;
 	}
 
 	public isFilling(): boolean {
