@@ -9,9 +9,9 @@ import { waiterMoves } from "./waiter.ts";
  * The proof that a server has stopped. S holds a lock and may crash. X, perhaps just started, judges S by its heartbeats.
  * MemoryStore may refuse the writes of S for any time, lose everything, or lose that heartbeat alone.
  */
-function silenceModel(on: On): Model<World> {
+function silenceModel(on: On, isFull = false): Model<World> {
 	return {
-		initial: INITIAL,
+		initial: { ...INITIAL, isFull },
 		moves(world, move) {
 			if (world.turn === "holder") holderMoves(world, move);
 			if (world.turn === "faults") faultMoves(on, world, move);
@@ -28,6 +28,11 @@ export const silence: Suite<Switch> = {
 			title: "a crash or a fault of MemoryStore at any moment",
 			run: (on) => search(silenceModel(on)),
 			notices: ["markAfter", "missed", "number", "again", "mark", "flag"],
+		},
+		{
+			title: "a waiter without room for a heartbeat",
+			run: (on) => search(silenceModel(on, true)),
+			notices: ["outwait", "probe"],
 		},
 	],
 };

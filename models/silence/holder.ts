@@ -41,10 +41,13 @@ export function faultMoves(on: On, world: World, move: Move<World>): void {
 	if (world.isRefused) set("MemoryStore takes the writes of S again", { isRefused: false, turn: "waiter" });
 	if (world.mayLoseAll) {
 		const lost = { life: 0, hasEntry: false, knowsEntry: false, isEntryDue: world.isEntryDue || !on.markAfter };
-		set("MemoryStore loses everything", { ...lost, mayLoseAll: false, isCalm: false });
+		const mayLoseBeat = world.mayLoseBeat && !world.isFull;
+		set("MemoryStore loses everything", { ...lost, mayLoseAll: false, mayLoseBeat, isCalm: false });
 	}
-	// A known limit: together with refused writes, this costs a living server its lock.
-	if (world.mayLoseBeat && world.mayRefuse && world.life > 0) {
-		set("MemoryStore loses the heartbeat of S", { mayLoseBeat: false, mayRefuse: false, life: 0, isCalm: false });
+	// A known limit: together with refused writes, this costs a living server its lock. Under rule T4.7 that takes a
+	// second loss as well.
+	if (world.mayLoseBeat && (world.mayRefuse || world.isFull) && world.life > 0) {
+		const left = world.isFull ? { mayLoseAll: false } : { mayRefuse: false };
+		set("MemoryStore loses the heartbeat of S", { ...left, mayLoseBeat: false, life: 0, isCalm: false });
 	}
 }

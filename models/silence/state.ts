@@ -39,6 +39,8 @@ export interface World extends State {
 	life: number;
 	hasEntry: boolean;
 
+	/** MemoryStore is full, and has no room for a heartbeat of X. */
+	isFull: boolean;
 	watch?: Watch;
 	/** Whether X has read this very heartbeat, and this very entry. */
 	knowsBeat: boolean;
@@ -66,6 +68,7 @@ export const INITIAL: World = {
 	isEntryDue: false,
 	life: LIFE_TICKS,
 	hasEntry: true,
+	isFull: false,
 	knowsBeat: false,
 	knowsEntry: false,
 	deadFor: 0,

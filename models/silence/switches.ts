@@ -4,6 +4,8 @@ export const SWITCHES = {
 	number: "T4.1, heartbeats are numbered",
 	again: "T4.1, the heartbeat is still gone a second later",
 	mark: "T4.1, the holder's entry was there before the silence, and still is",
+	outwait: "T4.7, a waiter without a heartbeat needs 11.5 s of silence",
+	probe: "T4.7, and confirms each empty read by a write",
 	flag: "T4.3, the taking write needs the lock's flag",
 };
 

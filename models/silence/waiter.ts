@@ -3,15 +3,18 @@ import { INITIAL, type On, type Watch, type World } from "./state.ts";
 
 const MISSED_TICKS = 7;
 const AGAIN_TICKS = 2;
+const UNTOLD_TICKS = 23;
 /** The taking write lands within so many ticks of the proof. */
 const WRITE_TICKS = 3;
 /** Who joins within 3 s of a crash is in 12 s after it. */
 const [EARLY_TICKS, PROMISED_TICKS] = [6, 24];
+/** In a full MemoryStore it is 23 s. */
+const PROMISED_FULL_TICKS = 46;
 /** Counters stop here, since nothing tells larger values apart. */
 const [MOST_AGE, MOST_DEAD] = [30, 60];
 
 function endTick(world: World): void {
-	const { watch, isAlive } = world;
+	const { watch, isAlive, isFull } = world;
 	world.turn = "holder";
 	world.life = Math.max(0, world.life - 1);
 	world.untilBeat = isAlive ? Math.max(0, world.untilBeat - 1) : 0;
@@ -19,15 +22,20 @@ function endTick(world: World): void {
 	if (!isAlive) world.deadFor = Math.min(MOST_DEAD, world.deadFor + 1);
 	if (watch === undefined) return;
 	watch.sinceNew = Math.min(MISSED_TICKS, watch.sinceNew + 1);
-	if (watch.goneFor !== undefined) watch.goneFor = Math.min(MISSED_TICKS, watch.goneFor + 1);
+	if (watch.goneFor !== undefined) watch.goneFor = Math.min(isFull ? UNTOLD_TICKS : MISSED_TICKS, watch.goneFor + 1);
 	if (watch.provedFor !== undefined) watch.provedFor += 1;
-	if (world.isCalm && world.deadFor > PROMISED_TICKS && world.joinedAfter <= EARLY_TICKS) {
+	if (
+		world.isCalm &&
+		world.deadFor > (isFull ? PROMISED_FULL_TICKS : PROMISED_TICKS) &&
+		world.joinedAfter <= EARLY_TICKS
+	) {
 		world.violation = "X waits too long";
 	}
 }
 
-function look(on: On, world: World, watch: Watch): void {
-	if (world.life > 0) {
+/** `isOld`: the read is served by an old copy of the map, which lacks the heartbeat. */
+function look(on: On, world: World, watch: Watch, isOld: boolean): void {
+	if (world.life > 0 && (!isOld || on.probe)) {
 		if (!world.knowsBeat || !on.number) {
 			world.knowsBeat = true;
 			world.knowsEntry = world.hasEntry;
@@ -38,6 +46,10 @@ function look(on: On, world: World, watch: Watch): void {
 		return;
 	}
 	watch.goneFor ??= 0;
+	if (world.isFull && on.outwait) {
+		if (watch.goneFor >= UNTOLD_TICKS) watch.provedFor = 1;
+		return;
+	}
 	const hasMissed = !on.missed || watch.sameFor >= MISSED_TICKS || watch.goneFor >= MISSED_TICKS;
 	if (!hasMissed || (on.again && watch.goneFor < AGAIN_TICKS)) return;
 	if (!on.mark || (world.hasEntry && world.knowsEntry)) {
@@ -55,9 +67,9 @@ function take(on: On, world: World): void {
 	Object.assign(world, INITIAL, { turn: "over" });
 }
 
-export function waiterMoves(on: On, { watch, hasFlag }: World, move: Move<World>): void {
-	const lookAndWait = (next: World): void => {
-		look(on, next, next.watch!);
+export function waiterMoves(on: On, { watch, hasFlag, isFull }: World, move: Move<World>): void {
+	const lookAndWait = (next: World, isOld = false): void => {
+		look(on, next, next.watch!, isOld);
 		endTick(next);
 	};
 	if (watch === undefined) {
@@ -71,7 +83,9 @@ export function waiterMoves(on: On, { watch, hasFlag }: World, move: Move<World>
 			lookAndWait(next);
 		});
 	} else if (watch.provedFor === undefined) {
-		move("X looks, and 0.5 s pass", lookAndWait);
+		move("X looks, and 0.5 s pass", (next) => lookAndWait(next));
+		// A waiter with a heartbeat notices an old copy by that.
+		if (isFull) move("X looks at an old copy, and 0.5 s pass", (next) => lookAndWait(next, true));
 	} else {
 		move("X takes the lock", (next) => take(on, next));
 		if (watch.provedFor < WRITE_TICKS) move("0.5 s pass", endTick);

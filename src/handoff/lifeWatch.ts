@@ -62,6 +62,8 @@ export class LifeWatch {
 	private isEmpty = false;
 	/** Whether the last look without a beat was left out. */
 	private isSkipped = false;
+	/** Whether the looks of this silence rest on probes, in place of this server's own beat (rule T4.7). */
+	private isProbing = false;
 	private waiting: ReadonlyArray<() => void> = [];
 	/** Whether the last poll has left a fresh proof. */
 	private wasFresh = false;
@@ -230,7 +232,7 @@ export class LifeWatch {
 			};
 			return;
 		}
-		const own = beat === "failed" ? "doubtful" : presence.readItself();
+		const own = beat === "failed" ? "doubtful" : this.checkRead();
 		// Reads may lag a moment behind this server's own beat, again and again. One such look is left out.
 		this.isSkipped = own === "behind" && !this.isSkipped;
 		if (this.isSkipped) return;
@@ -240,13 +242,23 @@ export class LifeWatch {
 		if (findings.gone === undefined) this.emptyLooks = [];
 		if (this.emptyLooks.push(seenAt) > MOST_LOOKS) this.emptyLooks.shift();
 		if (death !== undefined) {
-			if (death.tails === undefined && !presence.canJudge()) this.doubt();
+			if (death.tails === undefined && !this.isProbing && !presence.canJudge()) this.doubt();
 			else this.death = { ...death, at, lag: presence.pace.lag() };
 			return;
 		}
 		const { gone } = findings;
 		if (gone === undefined) return this.begin(seenAt);
 		this.death = this.judge(at, gone);
+	}
+
+	/** Whether a read that has found no beat is current. Yields. */
+	private checkRead(): "current" | "behind" | "doubtful" {
+		const { presence, isProbing: wasProbing } = this;
+		this.isProbing = presence.isShutOut();
+		// The two proofs need different silences.
+		if (this.isProbing !== wasProbing && this.findings.gone !== undefined) return "doubtful";
+		if (!this.isProbing) return presence.readItself();
+		return presence.probe(this.jobId) && presence.isShutOut() ? "current" : "doubtful";
 	}
 
 	/** The beat is gone. If the entry is there, the beat has expired, and was not lost. */
@@ -263,10 +275,12 @@ export class LifeWatch {
 		const { presence, peers } = this;
 		const { beat } = this.findings;
 		const silent = at - since;
+		// Nothing tells a server without a beat that the map was lost. So it outwaits the flags of a holder that lives.
+		if (this.isProbing && silent < presence.silenceSeconds()) return undefined;
 		if (entry === "none") {
-			// MemoryStore may have lost the map. Only a server that would have noticed that can judge.
-			const isProved = presence.canJudge() && presence.epoch === epoch && silent >= presence.silenceSeconds();
-			return isProved ? this.proved(entry, since, at) : undefined;
+			// MemoryStore may have lost the map. Any other server can judge only if it would have noticed that.
+			const canJudge = this.isProbing || (presence.canJudge() && presence.epoch === epoch);
+			return canJudge && silent >= presence.silenceSeconds() ? this.proved(entry, since, at) : undefined;
 		}
 		const hasMissed = silent >= this.missedSeconds() || this.hasStalled();
 		if (silent < PROOF.withdrawn || !hasMissed) return undefined;

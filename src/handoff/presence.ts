@@ -14,7 +14,8 @@ export const PRESENCE_MAP = "CKPresence";
 const FIRST_NUMBER = 100_000_000;
 
 /** The map, as far as presence needs it. */
-export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove">;
+export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove"> &
+	Partial<Pick<MemoryDriver<number>, "update">>;
 
 /** @deprecated The answer of `Handoff.read`. `untrusted` is an empty read that proves nothing. */
 export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
@@ -29,9 +30,13 @@ export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
  */
 type Claim = "untold" | "told" | "withdrawn" | "stopped";
 
+function isFull({ message }: BatonError): boolean {
+	return message.find("MemoryOverLimit", 1, true)[0] !== undefined;
+}
+
 /**
  * This server's proof of life, and its reading of others'. A server that cannot beat knows it, says so in its locks
- * (`flag`) and judges nobody.
+ * (`flag`) and judges nobody, unless it only lacks the room.
  */
 export class Presence {
 	/** Changes whenever an earlier empty read stops counting. */
@@ -48,6 +53,8 @@ export class Presence {
 	private claim: Claim = "untold";
 	/** Whether the last beat was not answered, and so may still land. */
 	public isFailing = false;
+	/** Whether it was refused for lack of memory. */
+	private isRefused = false;
 	/** The number of the last beat, and of the last answered one. */
 	private sentNumber = FIRST_NUMBER;
 	private answeredNumber = math.huge;
@@ -114,6 +121,7 @@ export class Presence {
 
 	private answered(sent: number, answer: Result<MemorySet>): void {
 		const { warn } = this.platform;
+		this.isRefused = !answer.success && isFull(answer.error);
 		if (!answer.success) {
 			this.markBad();
 			if (!this.isFailing) {
@@ -187,6 +195,27 @@ export class Presence {
 		return own >= answeredNumber ? "current" : "behind";
 	}
 
+	/** Whether a full MemoryStore has no room for this server's beat, so that it cannot find itself. Does not yield. */
+	public isShutOut(): boolean {
+		return this.isRefused && !this.isBeating();
+	}
+
+	/**
+	 * Whether MemoryStore itself, and no old copy, lacks a server's beat (rule T4.7). This tries to create that key for no time
+	 * at all. A full store refuses only what makes it grow, so the refusal tells as much as the write would. Yields.
+	 */
+	public probe(jobId: string): boolean {
+		const { store } = this;
+		if (store.update === undefined) return false;
+		const runs = { empty: 0, found: 0 };
+		const create = (beat: number | undefined): number | undefined => {
+			runs[beat === undefined ? "empty" : "found"] += 1;
+			return beat === undefined ? FIRST_NUMBER : undefined;
+		};
+		const answer = store.update(jobId, create, 0);
+		return runs.found === 0 && runs.empty > 0 && (answer.success || isFull(answer.error));
+	}
+
 	/** Whether a copy of an older release beats under this server's name as well. It may be missed. Yields. */
 	public findsRival(): boolean {
 		const isRivals = (): boolean => {
@@ -205,6 +234,7 @@ export class Presence {
 
 	/** Seconds between two empty reads that prove a stop. */
 	public silenceSeconds(): number {
+		if (this.isShutOut()) return PROOF.untold + this.pace.lag();
 		return this.tellsCreation ? PROOF.missed + this.pace.lag() : PROOF.untold;
 	}
 

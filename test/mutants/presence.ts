@@ -1,4 +1,5 @@
 import { LifeWatch } from "../../src/handoff/lifeWatch";
+import { Presence } from "../../src/handoff/presence";
 import { Pace } from "../../src/util/pace";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, onMaps, onPlatforms, replace, seesRecord, writesRecord } from "./seam";
@@ -7,6 +8,7 @@ import { classOf, onMaps, onPlatforms, replace, seesRecord, writesRecord } from 
 const MAP = "CKPresence";
 
 const watches = (load: Load) => classOf<LifeWatch>(load, "src/handoff/lifeWatch", "LifeWatch");
+const presences = (load: Load) => classOf<Presence>(load, "src/handoff/presence", "Presence");
 
 /** Rules 3.1 to 3.4: presence and takeover. */
 export const presence: ReadonlyArray<RuleMutant> = [
@@ -53,6 +55,19 @@ export const presence: ReadonlyArray<RuleMutant> = [
 		name: "time limits do not follow a slow service",
 		rules: ["3.5"],
 		breaks: (load) => replace(classOf<Pace>(load, "src/util/pace", "Pace"), "note", () => () => {}),
+	},
+	{
+		name: "a server without a heartbeat trusts its reads",
+		rules: ["T4.7"],
+		scriptedOnly: "no game has an old copy of a full MemoryStore",
+		breaks: (load) => replace(presences(load), "probe", () => () => true),
+	},
+	{
+		name: "a server without a heartbeat does not outwait the holder's flags",
+		rules: ["T4.7"],
+		scriptedOnly: "no game loses a heartbeat in a full MemoryStore",
+		breaks: (load) =>
+			replace(presences(load), "silenceSeconds", (seconds) => (own) => (own.isShutOut() ? 0 : seconds(own))),
 	},
 	{
 		name: "the presence key goes before the locks are given back",

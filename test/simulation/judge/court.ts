@@ -11,8 +11,6 @@ export interface Court {
 	readonly commits: CommitSpans;
 	/** The servers that take locks without a look at tails: Studio, the originals, and drivers without handoff. */
 	readonly blind: ReadonlySet<Server>;
-	/** The keys that escrows write. */
-	readonly escrowKeys: ReadonlySet<string>;
 	holdsOf(server: Server): Holds;
 	reach(state: string): void;
 	raise(alarm: Alarm): void;

@@ -33,7 +33,6 @@ export class Judge implements Court {
 	public readonly trail: Trail;
 	public readonly commits = new CommitSpans();
 	public readonly blind = new Set<Server>();
-	public readonly escrowKeys = new Set<string>();
 	private readonly losses = new Array<Loss>();
 	private readonly holds = new Map<Server, Holds>();
 	private readonly excused = new Map<Excuse, Set<Edit>>();

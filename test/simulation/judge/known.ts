@@ -23,26 +23,11 @@ export const KNOWN_FAULTS: ReadonlyArray<KnownFault> = [
 		is: ({ rule, later }) => rule === "ahead" && later!.terms.kind === "message",
 	},
 	{
-		name: "a new server in a full MemoryStore waits until a crashed server's locks expire",
-		is: ({ rule, server }, court) => {
-			const beats = court
-				.holdsOf(server)
-				.calls.filter(({ op, key }) => op === "SetAsync" && key === server.jobId);
-			return rule === "waits" && beats[0]?.failure?.find("TotalMemoryOverLimit")[0] !== undefined;
-		},
-	},
-	{
 		name: "a server that closes in a stuck commit drops the edits on top",
 		is: ({ rule, server, at, edit }, court) => {
 			const { closingAt = math.huge, ofStores, freezes } = court.holdsOf(server);
 			const isStuck = [...ofStores, ...freezes].some((hold) => hold.from <= at && hold.until >= (edit?.at ?? 0));
 			return rule === "dropped" && closingAt <= at && isStuck;
 		},
-	},
-	{
-		name: "escrows starve a transaction on their key",
-		is: ({ rule, server, at }, court) =>
-			rule === "dropped" &&
-			court.holdsOf(server).ofStores.some(({ call }) => call.at <= at && court.escrowKeys.has(call.key!)),
 	},
 ];

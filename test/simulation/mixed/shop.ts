@@ -189,7 +189,6 @@ export class Shop {
 	public payByEscrow(user: number): void {
 		if (!this.has(user, "pets")) return;
 		const pets = this.guests.get(user)!.pets!;
-		this.town.edits.escrowKeys.add(GUILD);
 		this.deposit.run(pets, GUILD, { id: this.town.newId("escrow"), key: pets.key });
 	}
 

@@ -1,10 +1,8 @@
 import { World } from "../../../kit/cloud/world";
 import { KNOWN } from "../../simulation/judge/judge";
 import { KNOWN_FAULTS } from "../../simulation/judge/known";
-import { Shop } from "../../simulation/mixed/shop";
 import { Town } from "../../simulation/mixed/town";
 import { Findings } from "../../simulation/sideGame";
-import { playStrain } from "../../simulation/strained";
 
 type Scene = (findings: Findings) => void;
 
@@ -14,17 +12,6 @@ function inTown(play: (town: Town, world: World) => void): Scene {
 		play(town, town.world);
 		town.finish();
 	};
-}
-
-function every(seconds: number, { server }: Shop, act: () => void): () => void {
-	let isOver = false;
-	server.spawn(() => {
-		while (!isOver) {
-			server.spawn(act);
-			server.task.wait(seconds);
-		}
-	});
-	return () => (isOver = true);
 }
 
 const SCENES: Record<string, Scene> = {
@@ -38,10 +25,6 @@ const SCENES: Record<string, Scene> = {
 		const shop = town.open([1]);
 		shop.server.run(() => shop.mail(1, 2, "coins"));
 	}),
-	"a new server in a full MemoryStore waits until a crashed server's locks expire": (findings) => {
-		const calm = { memorySeconds: 0, storeSeconds: 0, stage: "respond", lateShare: 1, throttledShare: 0 } as const;
-		playStrain(findings, { ...calm, isFull: true, players: 2, bytes: 20, isFresh: true }, 5);
-	},
 	"a server that closes in a stuck commit drops the edits on top": inTown((town, world) => {
 		const shop = town.open([1, 2, 3]);
 		world.faults.add({ service: "DataStore", effect: "failBefore" });
@@ -49,19 +32,6 @@ const SCENES: Record<string, Scene> = {
 		shop.server.run(() => shop.give(1, "pets", 3, "pets"));
 		world.wait(60);
 		shop.server.shutdown();
-	}),
-	"escrows starve a transaction on their key": inTown((town, world) => {
-		town.fillGuild(300_000);
-		const shop = town.open([1, 2]);
-		const stops = [3, 4, 5, 6].map((user) => {
-			const other = town.open([user]);
-			return every(5, other, () => other.payByEscrow(user));
-		});
-		world.wait(10);
-		stops.push(every(7, shop, () => shop.payByLock(1)));
-		stops.push(every(1, shop, () => shop.give(1, "pets", 2, "pets")));
-		world.wait(90);
-		for (const stop of stops) stop();
 	}),
 };
 

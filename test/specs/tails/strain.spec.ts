@@ -27,6 +27,7 @@ const STRAINS: Record<string, Partial<Strain>> = {
 	"data stores 4 s late, and a spill": { storeSeconds: 4, bytes: 4000 },
 	"both late, and a spill": { memorySeconds: 2, storeSeconds: 4, bytes: 4000 },
 	"a full MemoryStore": { isFull: true, isFresh: false },
+	"a full MemoryStore, and a server that starts in it": { isFull: true },
 };
 
 // Rule 3.5.

@@ -1,0 +1,96 @@
+import { fillMemory } from "../../../bench/strain";
+import { World } from "../../../kit/cloud/world";
+import { PRESENCE_MAP } from "../../../src/handoff/presence";
+import { must, same } from "../assertions";
+import { Game, playWith, SETTLE_SECONDS } from "../game";
+import { Release } from "../releases/builds";
+import { awaitBeat, loseTails } from "./servers";
+
+/** A holder with 5 unsaved coins in a MemoryStore that is kept full, and that hears no request. */
+function playFull(body: (holder: Game, world: World) => void, release?: Release): void {
+	playWith({ release, profile: "live" }, (holder, world) => {
+		holder.set(holder.join().profile, 5);
+		world.wait(SETTLE_SECONDS);
+		fillMemory(world);
+		world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+		body(holder, world);
+	});
+}
+
+export = () => {
+	for (const hasEntry of [true, false]) {
+		it(`rule T4.7: a server without room for a heartbeat proves a stop ${hasEntry ? "with" : "without"} an entry`, () =>
+			playFull((holder, world) => {
+				awaitBeat(holder.server);
+				holder.server.crash();
+				if (!hasEntry) loseTails(holder.server);
+				const { profile, seconds } = new Game(world).attach().arrive();
+				same(profile?.data.coins, hasEntry ? 5 : 0, "the coins");
+				must(seconds < 26, `the join takes ${seconds} s`);
+			}));
+	}
+
+	it("rule T4.7: a holder whose heartbeat is lost, and finds no room again, has the time to withdraw its flag", () =>
+		playFull((holder, world) => {
+			const other = new Game(world).attach();
+			awaitBeat(holder.server);
+			world.services.memory.memory.remove(PRESENCE_MAP, holder.server.jobId);
+			// Its withdrawal lands as late as rule 3.1 allows.
+			holder.fault({ effect: "failBefore", until: world.now() + 8 });
+			same(other.arrive().cause?.type, "profile_locked", "the end of the join");
+			must(holder.holds(), "the holder has lost its lock");
+		}));
+
+	it("rule T4.7: an old copy of the map, without the holder's heartbeat, proves nothing", () =>
+		playFull((holder, world) => {
+			const other = new Game(world).attach();
+			// The entry stays as it is, and the copy is from before the holder has started.
+			world.faults.add({
+				service: "MemoryStore",
+				op: "GetAsync",
+				store: PRESENCE_MAP,
+				server: other.server,
+				effect: "stale",
+				seconds: 1000,
+			});
+			world.faults.add({ service: "MemoryStore", store: "CKTails", server: holder.server, effect: "failBefore" });
+			same(other.arrive().cause?.type, "profile_locked", "the end of the join");
+			must(holder.holds(), "the holder has lost its lock");
+		}));
+
+	it("rule T4.7: a server of 2e3cb52 keeps its lock while it lives, and is proved to have stopped after its crash", () =>
+		playFull((holder, world) => {
+			const other = new Game(world).attach();
+			const { player, cause } = other.arrive();
+			same(cause?.type, "profile_locked", "the end of the join");
+			other.server.leave(player);
+			holder.server.crash();
+			same(other.arrive().profile?.data.coins, 5, "the coins");
+		}, "2e3cb52"));
+
+	it("rule T4.7: the lock of a server that never had room for a heartbeat goes only by its age [long]", () =>
+		playFull((_, world) => {
+			const holder = new Game(world).attach();
+			holder.join(8);
+			holder.server.crash();
+			const since = world.now();
+			new Game(world).attach().joinUntilIn(8);
+			const seconds = world.now() - since;
+			must(seconds > 235 && seconds < 260, `the join takes ${seconds} s`);
+		}));
+
+	it("rule T4.7: a probe that finds room leaves no heartbeat behind", () =>
+		playFull((holder, world) => {
+			holder.server.crash();
+			const coming = new Game(world).attach().coming();
+			world.wait(12);
+			const { memory } = world.services.memory;
+			const { jobId } = holder.server;
+			while (coming.ended === undefined) {
+				memory.remove("Game", "ballast");
+				world.wait(0.02);
+				same(memory.read(PRESENCE_MAP, jobId), undefined, "the heartbeat");
+			}
+			same(coming.ended.profile?.data.coins, 5, "the coins");
+		}));
+};
