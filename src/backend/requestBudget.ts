@@ -6,6 +6,8 @@ import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 const RESERVE = { base: 4, each: 2, most: 50 };
 /** Others leave a little more, or they would take each request before a waiting commit sees it. */
 const LEAD = 2;
+/** Reads that lookups leave for joins, saves and sales: a base, and so many for each player. */
+const FLOOR = { base: 10, each: 2 };
 
 /** Not part of {@link Platform}: a game's own may lack it. */
 interface BudgetService {
@@ -14,13 +16,15 @@ interface BudgetService {
 
 /**
  * Gives commits the first call on this server's data store budget. Behind a full queue of other requests, a commit would
- * outlast a closing server.
+ * outlast a closing server. Lookups, which are the game's peeks, fetches, views and counts, have the last call.
  */
 export class RequestBudget {
 	/** How many sessions are in a commit, or wait to begin one. */
 	private claims = 0;
 	/** Roblox has answered 0 for kinds of requests that it did not count, so 0 means nothing until more was seen. */
 	private isCounted = false;
+	/** The most reads that a lookup has found. A game may lower its limit, so the floor takes half of that at most. */
+	private mostReads = 0;
 
 	public constructor(private readonly platform: Platform) {}
 
@@ -50,10 +54,27 @@ export class RequestBudget {
 		return (this.claims > 0 || !this.isCounted) && !this.hasRoom(LEAD);
 	}
 
+	/** Whether a lookup would take a request that anything else may need (rule X21). Does not yield. */
+	public isShortForLookups(): boolean {
+		const reads = this.reportedOf("StandardRead") ?? this.mostReads;
+		this.mostReads = math.max(this.mostReads, reads);
+		const floor = FLOOR.base + FLOOR.each * this.platform.players.GetPlayers().size();
+		return reads < math.min(floor, this.mostReads / 2) || this.isShort();
+	}
+
 	/** Yields while commits need what is left, unless it `isCancelled`. Returns false if they still do. */
 	public giveWay(isCancelled?: () => boolean): boolean {
+		return this.waitWhile(() => this.isShort(), isCancelled);
+	}
+
+	/** The same for a lookup, which gives way to all others. */
+	public giveWayToAll(isCancelled?: () => boolean): boolean {
+		return this.waitWhile(() => this.isShortForLookups(), isCancelled);
+	}
+
+	private waitWhile(isShort: () => boolean, isCancelled?: () => boolean): boolean {
 		const deadline = this.platform.clock() + SHUTDOWN.commits;
-		while (this.isShort()) {
+		while (isShort()) {
 			if (this.platform.clock() >= deadline || isCancelled?.() === true) return false;
 			this.platform.task.wait(POLL_SECONDS);
 		}
@@ -68,13 +89,13 @@ export class RequestBudget {
 	}
 
 	private reported(): number | undefined {
+		const [reads, writes] = [this.reportedOf("StandardRead"), this.reportedOf("StandardWrite")];
+		return reads !== undefined && writes !== undefined ? math.min(reads, writes) : undefined;
+	}
+
+	private reportedOf(kind: "StandardRead" | "StandardWrite"): number | undefined {
 		const service = this.platform.dataStores as unknown as BudgetService;
-		const [fine, left] = pcall(() =>
-			math.min(
-				service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardRead),
-				service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardWrite),
-			),
-		);
+		const [fine, left] = pcall(() => service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType[kind]));
 		return fine ? left : undefined;
 	}
 }

@@ -19,6 +19,9 @@ import { traitsOf } from "./traits";
 /** A removal that has failed is tried again in the background. */
 const REMOVALS = quickFor(300);
 
+/** To whom a request gives way: a `step` of a commit to nobody, a `lookup` of the game to all, any `other` to commits. */
+export type Rank = "step" | "other" | "lookup";
+
 /** All of a server's data stores are one service. */
 const dataStorePaceOf = perPlatform(() => new Pace());
 
@@ -117,8 +120,8 @@ export class Store {
 	}
 
 	/** As {@link read}, for the reads that players can ask for at will: see {@link sparing}. */
-	public readSparing(key: string, waiting: Waiting): Result<ReadRecord | undefined> {
-		return this.sparing(key, waiting, (onValue) => {
+	public readSparing(key: string, waiting: Waiting, rank: Rank = "other"): Result<ReadRecord | undefined> {
+		return this.sparing(key, waiting, rank, (onValue) => {
 			const found = this.read(key, waiting);
 			if (found.success) onValue(found.value?.value);
 			return found;
@@ -126,31 +129,33 @@ export class Store {
 	}
 
 	/**
-	 * Makes a call so that commits keep their part of the key's reads, and of the server's requests unless it `isStep` of one.
+	 * Makes a call so that commits keep their part of the key's reads, and that it gives way as its `rank` says.
 	 * `call` reports the value that it finds. Yields; counts as throttled if it would have to wait beyond its timeout.
 	 */
 	public sparing<R>(
 		key: string,
 		waiting: Waiting,
+		rank: Rank,
 		call: (onValue: (value: unknown) => void) => Result<R>,
-		isStep = false,
 	): Result<R> {
 		const { reads, budget } = this;
 		if (reads === undefined) return call(() => {});
+		const hasTurn = (): boolean =>
+			rank === "step" || (rank === "lookup" ? budget!.giveWayToAll() : budget!.giveWay());
 		return (
 			inOwnThread(this.platform, () =>
-				reads.run(key, isStep ? 0 : timeoutOf(waiting), (onValue) =>
-					isStep || budget!.giveWay() ? call(onValue) : undefined,
+				reads.run(key, rank === "step" ? 0 : timeoutOf(waiting), (onValue) =>
+					hasTurn() ? call(onValue) : undefined,
 				),
 			) ?? this.throttled(key)
 		);
 	}
 
-	/** The error of a request that was held back for the sake of commits. */
+	/** The error of a request that was held back for the sake of others. */
 	public throttled(key: string): Err {
 		const { name: store } = this;
 		const message =
-			`Baton: a request for "${key}" in store "${store}" was held back (KeyThrottled), since trades and transactions ` +
+			`Baton: a request for "${key}" in store "${store}" was held back (KeyThrottled), since trades, saves and joins ` +
 			`need the rest of the quota. Try again later, and read or send less often.`;
 		return err(new BatonError("roblox", message, { store, key, kind: "retryable", retryable: true }));
 	}

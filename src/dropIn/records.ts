@@ -46,9 +46,10 @@ export class Records {
 
 	/** Undefined if nothing is stored, or the server closes. */
 	public read(key: string, version?: string): Stored | undefined {
-		const { raw, library } = this.driver;
+		const { raw, core, library } = this.driver;
 		if (library.isClosing) return undefined;
 		return this.retrying(key, () => {
+			if (!core.giveWay(() => library.isClosing)) return "again";
 			if (version !== undefined) return this.readVersion(key, version);
 			const [fine, stored] = pcall(() => raw.read(key));
 			if (!fine) return "again";

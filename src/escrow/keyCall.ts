@@ -1,8 +1,9 @@
-import { RecordInfo } from "../backend/backend";
-import { storedSize } from "../backend/throughput";
+import { RecordInfo, Transform } from "../backend/backend";
+import { jsonBytes, storedSize } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { Entered, entryOf, Obstacle } from "../record/entry";
 import { asTransform } from "../record/shape";
+import { secondsUntilSpare } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
@@ -30,8 +31,10 @@ export interface CallParts<A extends TrackedAsk> {
 	/** Whether this server loads the key, or has it open. */
 	readonly isLoadedHere: () => boolean;
 	readonly nextBatch: () => Batch<A>;
-	/** A call was answered. `isDone`: what `done` tells counts; otherwise it has lost its races. */
+	/** A call was answered. `isDone`: what `done` tells counts; otherwise it has lost its races, or found no room. */
 	readonly onAnswer: (batch: Batch<A>, done: Turn<A>, isDone: boolean) => void;
+	/** The key's quota has no room for a write within so many seconds. */
+	readonly onNoRoom: (seconds: number) => void;
 }
 
 /** Why requests are left. `isFinal`: no later turn would decide them. */
@@ -45,6 +48,8 @@ interface Run<A extends Ask> {
 	readonly done?: Turn<A>;
 	readonly entry?: Entered | Obstacle;
 	readonly isCancelled?: boolean;
+	/** Of a cancelled run: until the key's quota has room for its write. */
+	readonly seconds?: number;
 }
 
 /** Makes one server's calls of one shared key, and clears out of their way what a flush would. */
@@ -81,25 +86,33 @@ export class KeyCall<A extends TrackedAsk> {
 	}
 
 	private attempt(clearing: Clearing<object>, known: Known): Result<Tried<true>> {
-		const { context, key, nextBatch, onAnswer, isLoadedHere } = this.parts;
+		const { context, key, nextBatch, onAnswer, onNoRoom, isLoadedHere } = this.parts;
 		const { store } = context;
 		const batch = nextBatch();
 		const knowledge = isLoadedHere() ? { ...known, takeOrphan: undefined } : known;
 		const now = store.now() ?? store.platform.time();
 		let runs = 0;
-		const transform = asTransform((value, heldTime, keyInfo): Run<A> => {
-			const run = this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now);
-			if (run.write !== undefined && ++runs > batch.mostRuns) return { done: run.done, isCancelled: true };
-			for (const ask of run.done?.granted ?? [])
-				ask.grantedOn = math.max(ask.grantedOn ?? 0, run.done!.found.Seq);
-			return run;
-		});
+		const decide = asTransform(
+			(value, heldTime, keyInfo) => this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now),
+			undefined,
+			(record) => (store.traits.isDataStore ? jsonBytes(store.platform.http, record) : 0),
+		);
+		const transform: Transform<Run<A>> = (value, info) => {
+			const change = decide(value, info);
+			const { write, done } = change.report;
+			if (write === undefined) return change;
+			const seconds = secondsUntilSpare(write, now);
+			if (seconds > 0 || ++runs > batch.mostRuns) return { report: { done, isCancelled: true, seconds } };
+			for (const ask of done!.granted) ask.grantedOn = math.max(ask.grantedOn ?? 0, done!.found.Seq);
+			return change;
+		};
 		// In a late run its requests may be settled and forgotten, and would be granted again.
 		const answer = new Operation(store.platform).run((operation) =>
 			store.update(key, "caller", transform, operation),
 		);
 		if (!answer.success) return answer;
-		const { write, done, entry, isCancelled = false } = answer.value.report;
+		const { write, done, entry, isCancelled = false, seconds = 0 } = answer.value.report;
+		if (seconds > 0) onNoRoom(seconds);
 		if (write !== undefined && entry!.keep === undefined) {
 			clearing.reportEntered(entry!);
 			this.memory.decisions.seenClean(known.decided ?? []);

@@ -88,6 +88,11 @@ export class KeyQueue {
 			isLoadedHere: () => parts.isLoadedHere(key),
 			nextBatch: () => this.nextBatch(),
 			onAnswer: (batch, done, isDone) => this.onAnswer(batch, done, isDone),
+			onNoRoom: (seconds) => {
+				const { clock, random } = context.store.platform;
+				// All servers that wait find the same moment.
+				this.turnAt = clock() + math.min(seconds, PAUSE.slow) + PAUSE.last * random();
+			},
 		});
 	}
 

@@ -1,15 +1,21 @@
+import { Rank } from "../backend/store";
+import { isKeyThrottled } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { invalidRecord } from "../record/recordErrors";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { err, ok, Result } from "../result";
 import { runAll } from "../util/parallel";
+import { perPlatform } from "../util/perPlatform";
 import { SharedCall } from "../util/sharedCall";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
 
-/** `left` may read so many shards a second, and save up for so many seconds. */
-const READS = { perSecond: 1, seconds: 60 };
+/** A server's counts read one shard a second, or one for so many players. Each may save up for so many seconds. */
+const READS = { players: 6, seconds: 60 };
+
+/** When each stock of a server was last counted, on the platform's clock. */
+const countedOf = perPlatform(() => new Map<Shards, number>());
 
 /** A shard's data. Only the first has `Shards`. */
 export interface ShardData {
@@ -43,6 +49,7 @@ export class Shards {
 	private readonly sold = new Map<number, number>();
 	private readonly checking: SharedCall<Result<undefined>>;
 	private readonly reading: SharedCall<Result<undefined>>;
+	private readonly counting: SharedCall<Result<undefined>>;
 	/** The reads of `left` count as paid until then, on the platform's clock. Undefined until one has worked. */
 	private paidUntil?: number;
 
@@ -53,7 +60,8 @@ export class Shards {
 	) {
 		const { platform } = keys.context.store;
 		this.checking = new SharedCall(platform, () => (this.isChecked ? ok(undefined) : this.checkNow()));
-		this.reading = new SharedCall(platform, () => this.readAll());
+		this.reading = new SharedCall(platform, () => this.readAll("other"));
+		this.counting = new SharedCall(platform, () => this.readAll("lookup"));
 	}
 
 	/** Those that are not known to be empty. Does not yield. */
@@ -79,25 +87,36 @@ export class Shards {
 		return this.isChecked ? ok(undefined) : this.checking.ask();
 	}
 
-	/** Reads the open shards. Yields. Errors: `invalid_record`, `roblox`. */
+	/** Reads the open shards for a sale. Yields. Errors: `invalid_record`, `roblox`. */
 	public refresh(): Result<undefined> {
 		return this.reading.ask();
 	}
 
 	/** As `Stock.left`. */
 	public left(): Result<number> {
-		const now = this.keys.context.store.platform.clock();
+		const { platform, budget } = this.keys.context.store;
+		const now = platform.clock();
 		const { paidUntil = -math.huge } = this;
-		if (paidUntil <= now) {
+		const isFirst = this.paidUntil === undefined;
+		countedOf(platform).set(this, now);
+		if (isFirst || (paidUntil <= now && budget?.isShortForLookups() !== true)) {
 			const from = math.max(paidUntil, now - READS.seconds);
 			// Before the reads, since many may ask in one frame. A first answer needs them in any case.
-			if (this.paidUntil !== undefined) this.paidUntil = from + this.open().size() / READS.perSecond;
-			const read = this.refresh();
-			if (!read.success) return read;
+			if (!isFirst) this.paidUntil = from + this.open().size() * this.secondsPerRead();
+			const read = this.counting.ask();
+			if (!read.success && (isFirst || !isKeyThrottled(read.error))) return read;
 			this.paidUntil ??= from;
 		}
 		if (this.mismatch !== undefined) return err(this.mismatch);
 		return ok(this.open().reduce((sum, shard) => sum + this.leftIn(shard), 0));
+	}
+
+	/** The stocks that are being counted share the server's pace evenly (rule X21). */
+	private secondsPerRead(): number {
+		const { platform } = this.keys.context.store;
+		const counted = countedOf(platform);
+		for (const [shards, at] of counted) if (platform.clock() - at > READS.seconds) counted.delete(shards);
+		return counted.size() / math.max(1, platform.players.GetPlayers().size() / READS.players);
 	}
 
 	private checkNow(): Result<undefined> {
@@ -118,11 +137,11 @@ export class Shards {
 		return this.mismatch !== undefined ? err(this.mismatch) : seen;
 	}
 
-	private readAll(): Result<undefined> {
+	private readAll(rank: Rank): Result<undefined> {
 		const { store } = this.keys.context;
 		let result: Result<undefined> = ok(undefined);
 		const read = (shard: number): void => {
-			const found = store.readSparing(shardKey(this.name, shard), "caller");
+			const found = store.readSparing(shardKey(this.name, shard), "caller", rank);
 			const seen = found.success ? this.see(shard, found.value?.value) : found;
 			if (!seen.success) result = seen;
 		};

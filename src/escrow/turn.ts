@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Delivered, withDelivered } from "../record/inbox/inbox";
+import { sparingPeriod } from "../record/traffic";
 import { StoredEscrow, StoredRecord } from "../record/types";
 import { Result } from "../result";
 import { timeOf } from "./requestId";
@@ -177,10 +178,8 @@ export function turn<A extends Ask>(record: StoredRecord, request: TurnRequest<A
 	if (!draft.writes && claimed === undefined) return outcome;
 	const { delivered } = draft;
 	const changed = delivered !== undefined ? withDelivered(record, delivered) : record;
-	const seconds = math.max(
-		PACE.seconds,
-		(request.bytesOf(changed.Data) + draft.bytes + META_BYTES) / PACE.bytesPerSecond,
-	);
+	const bytes = request.bytesOf(changed.Data) + draft.bytes + META_BYTES;
+	const seconds = math.max(PACE.seconds, bytes / PACE.bytesPerSecond, sparingPeriod(bytes));
 	const Escrow: StoredEscrow = {
 		Seq: found.Seq + 1,
 		Floor: draft.floor,

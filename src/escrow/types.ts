@@ -75,8 +75,9 @@ export interface Stock<T extends object, Input> {
 	/** As `Escrow.run`. The answer is the serial. Once this server has seen the stock sold out, it refuses at once. */
 	run(profile: EscrowProfile<T>, input: Input): Result<EscrowOutcome<number>>;
 	/**
-	 * How many units are unsold. Reads each shard that is not known to be empty, so it yields. Beyond one read a second on
-	 * average, it answers with what this server has last seen.
+	 * How many units are unsold. Reads each shard that is not known to be empty, so it yields. All stocks of a server share
+	 * one read a second, or one for every six players. Beyond that, or while requests are short, it answers with what this
+	 * server has last seen.
 	 *
 	 * Errors: `roblox`, `invalid_record`, and `invalid_data` if `shards` has changed.
 	 */

@@ -187,6 +187,11 @@ export class FrontStore {
 		return opened.success && opened.value.profile.release().success;
 	}
 
+	/** Yields while joins, saves and sales need the server's last reads, unless it `isCancelled`. Returns false if they still do. */
+	public giveWay(isCancelled: () => boolean): boolean {
+		return this.parts.context.store.budget?.giveWayToAll(isCancelled) ?? true;
+	}
+
 	/** One try to read a record with its holder's tail, and with the outcome of a decided commit. Writes nothing. Yields. */
 	public view(key: string): Result<Viewed | undefined> {
 		const { context } = this.parts;

@@ -45,7 +45,7 @@ export function writeInbox<D extends { readonly write?: StoredRecord }>(
 			operation,
 		);
 	};
-	const answer = store.sparing(key, "caller", update, isStep);
+	const answer = store.sparing(key, "caller", isStep === true ? "step" : "other", update);
 	if (!answer.success) return answer;
 	const { report } = answer.value;
 	return report !== undefined ? ok(report) : store.throttled(key);

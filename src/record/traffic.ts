@@ -80,6 +80,23 @@ export function secondsUntilFree(writes: Writes, now: number, bytes: number): nu
 	return 0;
 }
 
+/** What escrows leave of the quota of a record of this size. Always, since a commit needs it before it locks. Pure. */
+function spareBytes(bytes: number): number {
+	return math.min((1 + COPIES.lockless) * bytes, WRITE_BYTES / 2);
+}
+
+/** Seconds between writes of this size that, kept up, leave that much. Pure. */
+export function sparingPeriod(bytes: number): number {
+	return (WINDOW_SECONDS + SLOT_SECONDS) / math.max(1, math.floor((WRITE_BYTES - spareBytes(bytes)) / bytes));
+}
+
+/** Seconds until an escrow may write a counted record. Pure. */
+export function secondsUntilSpare({ Meta }: StoredRecord, now: number): number {
+	if (Meta.Traffic === undefined) return 0;
+	const { Bytes, Earlier } = Meta.Traffic;
+	return secondsUntilFree(Earlier, now, Bytes + spareBytes(Bytes));
+}
+
 /** Seconds until a counted record may be written, so that `copies` of it still fit if anybody has it. Pure. */
 export function secondsUntilWritable({ Lock, Pending, Meta }: StoredRecord, now: number, copies: number): number {
 	if (Meta.Traffic === undefined) return 0;

@@ -65,7 +65,7 @@ export function readThrough<T extends object>(context: ClearingContext<T>, key: 
 	});
 	const enter = (): Result<Entered> =>
 		clearing.run<Entered>(({ decided, trade, elsewhere }) => {
-			const read = retried(store.platform, retry, () => store.readSparing(key, waiting));
+			const read = retried(store.platform, retry, () => store.readSparing(key, waiting, "lookup"));
 			if (!read.success) return read;
 			const value = read.value?.value;
 			const heldTime = heldTimeOf(value, read.value?.info.updatedTime);

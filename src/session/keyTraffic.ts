@@ -59,9 +59,10 @@ export class KeyTraffic {
 	public recordBytes({ Pending, Meta }: StoredRecord, data: object, outcome: object = data): number {
 		const { store } = this.sizing;
 		if (!store.traits.isDataStore) return 0;
-		const { Inbox, TransactionIds, MessageIds, Flushed } = Meta;
+		const { Inbox, TransactionIds, MessageIds, Flushed, Escrow } = Meta;
 		let bytes = Inbox !== undefined ? jsonBytes(store.platform.http, Inbox) : 0;
 		bytes += (TransactionIds?.join('","').size() ?? 0) + (MessageIds?.join('","').size() ?? 0);
+		if (Escrow !== undefined) bytes += jsonBytes(store.platform.http, Escrow);
 		if (Flushed !== undefined) bytes += (Flushed as object as Map<string, number>).size() * LANE_BYTES;
 		this.metaBytes = bytes;
 		return OVERHEAD_BYTES + bytes + this.dataBytes(data) + (Pending !== undefined ? this.dataBytes(outcome) : 0);

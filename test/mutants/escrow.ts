@@ -1,3 +1,4 @@
+import { RequestBudget } from "../../src/backend/requestBudget";
 import { Archive } from "../../src/escrow/archive";
 import { Clerk } from "../../src/escrow/clerk";
 import { KeyQueue } from "../../src/escrow/keyQueue";
@@ -170,6 +171,33 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 				const isOther = (queue as unknown as { key: string }).key.match("/[2-9]$")[0] !== undefined;
 				return isOther && question.decide === undefined ? { kind: "closed" } : ask(queue, question);
 			}),
+	},
+	{
+		name: "escrows leave a commit no room in the key's quota",
+		rules: ["E13"],
+		scriptedOnly: "few games have escrows and transactions on one large key",
+		breaks: (load) => {
+			(load("src/record/traffic") as { secondsUntilSpare: () => number }).secondsUntilSpare = () => 0;
+		},
+	},
+	{
+		name: "lookups give way only to commits",
+		rules: ["X21"],
+		scriptedOnly: "no game floods its server with requests",
+		breaks: (load) =>
+			replace(
+				classOf<RequestBudget>(load, "src/backend/requestBudget", "RequestBudget"),
+				"isShortForLookups",
+				() => (budget) => budget.isShort(),
+			),
+	},
+	{
+		name: "each stock is counted at a pace of its own",
+		rules: ["X21"],
+		scriptedOnly: "no game counts many stocks",
+		breaks: (load) => {
+			(shards(load) as unknown as { secondsPerRead: () => number }).secondsPerRead = () => 1;
+		},
 	},
 	{
 		name: "live players trade with Studio's keys",

@@ -125,7 +125,9 @@ export = () => {
 							shop.start(() => [shop.pay(user), shop.of(user).save()]);
 						}
 					});
-					world.waitUntil(() => shop.server.warnings.size() > 100, 200);
+					// Reads leave some requests, so Roblox never warns of its queue.
+					if (what === "reads") world.wait(60);
+					else world.waitUntil(() => shop.server.warnings.size() > 100, 200);
 					expect(giveAndRun(shop, other, kind)).to.equal("committed");
 				});
 			}
