@@ -121,12 +121,16 @@ class Reader {
 		if (!ts.isParameter(declaration)) return [this.constantOf(declaration) ?? declaration];
 		const owner = declaration.parent;
 		const index = owner.parameters.indexOf(declaration);
+		// Its default may be another parameter.
+		const fallback = owner.parameters.findIndex(
+			({ name }) => name.getText() === declaration.initializer?.getText(),
+		);
 		// By name first, since the checker is slow.
 		const isNamed = (node: ts.Node): boolean =>
 			owner.name !== undefined && node.getText().endsWith(owner.name.getText());
 		return this.calls
 			.filter(({ expression }) => isNamed(expression) && this.declarationOf(expression) === owner)
-			.flatMap((call) => call.arguments[index] ?? []);
+			.flatMap((call) => call.arguments[index] ?? call.arguments[fallback] ?? []);
 	}
 
 	private declarationOf(node: ts.Node): ts.Declaration | undefined {
