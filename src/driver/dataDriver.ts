@@ -17,6 +17,7 @@ import { Session } from "../session/session";
 import { Transactable } from "../transaction/context";
 import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
+import { stayOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
 import { Signal, Subscribable } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
@@ -146,6 +147,7 @@ export class DataDriver<T extends object> {
 	 * `profile_closed`, `roblox`. Throws if an option is unknown.
 	 */
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
+		stayOutside(this.platform, "driver.load", "Load before it");
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
 		const loaded = request.success ? this.parts.opener.open(request.value) : request;
 		if (loaded.success) return ok(loaded.value.profile);
@@ -279,7 +281,10 @@ export class DataDriver<T extends object> {
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
 		if (at !== undefined) return peekAt(this.parts.context, named.value, at);
-		if (savesFirst === true) inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
+		if (savesFirst === true) {
+			stayOutside(this.platform, "driver.peek", "Read before it");
+			inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
+		}
 		return peek(this.parts, named.value);
 	}
 
@@ -312,6 +317,7 @@ export class DataDriver<T extends object> {
 		options: LoadOptions = {},
 	): Result<DeepReadonly<T>> {
 		checkMoment("driver.restoreAt", unixSeconds, this.platform.time(), 3);
+		stayOutside(this.platform, "driver.restoreAt");
 		const request = this.requestOf(key, readLoadOptions("driver.restoreAt", options));
 		if (!request.success) return request;
 		return inOwnThread(this.platform, () =>
@@ -328,6 +334,7 @@ export class DataDriver<T extends object> {
 	 * Errors: `invalid_key`, `unsupported` by the backend, `roblox`. Something may be left then, so call it again.
 	 */
 	public erase(userId: number | string | UserLike): Result<undefined> {
+		stayOutside(this.platform, "driver.erase");
 		return eraseUser(this.parts, idOrKey(userId));
 	}
 
@@ -357,6 +364,7 @@ export class DataDriver<T extends object> {
 	 * Errors: that of the first profile that could not be saved. Its message says how many could not be saved.
 	 */
 	public saveAll(): Result<number> {
+		stayOutside(this.platform, "driver.saveAll", "Save afterwards");
 		return saveAll(this.parts);
 	}
 
@@ -367,6 +375,7 @@ export class DataDriver<T extends object> {
 	 * Errors: `roblox`, with the keys that could not be released in time. Baton keeps trying while the server runs.
 	 */
 	public close(): Result<undefined> {
+		stayOutside(this.platform, "driver.close");
 		return inOwnThread(this.platform, () => {
 			const closed = this.parts.closeBy(this.platform.clock() + SHUTDOWN.drivers);
 			if (closed.success) this.server.leave(this.closeBy, this.parts.context.trades.mayLand());

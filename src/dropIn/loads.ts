@@ -9,6 +9,7 @@ import {
 	RawRecord,
 	sameData,
 	SessionTag,
+	stayOutside,
 	Waiter,
 	WINDOW_SECONDS,
 	withFields,
@@ -62,6 +63,7 @@ export class Loads {
 	public start<P extends SessionHost>(key: string, request: LoadRequest<P>): P | undefined {
 		const { library, sessions, id } = this.driver;
 		const { platform, constants } = library;
+		stayOutside(platform, "A load", "Load before it");
 		if (library.isClosing) return undefined;
 		if (sessions.get(key)?.isActive() === true) {
 			error(`Baton: "${key}" in store "${id.name}" is already loaded on this server; end that session first`, 3);

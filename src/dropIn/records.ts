@@ -2,6 +2,7 @@ import {
 	BatonError,
 	doubling,
 	err,
+	followOutside,
 	GlobalUpdates,
 	hasCommit,
 	inOwnThread,
@@ -13,6 +14,7 @@ import {
 	retried,
 	Rewritten,
 	signed,
+	stayOutside,
 	updatesOf,
 	Waiting,
 	withId,
@@ -60,6 +62,7 @@ export class Records {
 	/** Changes the key's messages, and tells its holder. Undefined if the store refuses them, or the server closes. */
 	public post(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const { library, core } = this.driver;
+		followOutside(library.platform, "A message", "Send afterwards, or right in the function of TradeAsync");
 		if (library.isClosing) return undefined;
 		// A try whose answer is lost may have landed.
 		const id = library.platform.http.GenerateGUID(false).sub(1, ID_LENGTH);
@@ -89,6 +92,7 @@ export class Records {
 	): void {
 		const { library, core, id } = this.driver;
 		const { platform } = library;
+		stayOutside(platform, "An overwrite");
 		// Fenced by the count, so that a write that lands late cannot end a later session.
 		const attempt = (known: number | undefined): Result<Rewritten> =>
 			this.write(key, "forever", (record) =>
@@ -125,6 +129,7 @@ export class Records {
 	/** Makes one try. Returns whether it has worked. */
 	public remove(key: string): boolean {
 		const { raw, core, library } = this.driver;
+		stayOutside(library.platform, "A removal");
 		const remove = (): boolean => {
 			const record = raw.read(key)?.record ?? {};
 			if (needsLoad(record) && !core.settle(key)) return false;

@@ -1,15 +1,17 @@
 import {
+	Carried,
 	Checkpoint,
+	decide,
 	FrontSession,
 	LateChanges,
 	OpenRequests,
+	sameData,
 	SignalConnection,
 	TIMES,
 	valueOf,
 	Waiter,
 	withWholeLists,
 } from "../frontEnd/entry";
-import { decide, refuseWhileDeciding } from "./deciding";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
@@ -40,6 +42,8 @@ const TRADE_LISTENER_SECONDS = 2;
 export interface SessionHost extends Tables {
 	/** Whether the game listens to what comes before each save, or after each. */
 	listens(when: "before" | "after"): boolean;
+	/** Puts back the tables that `data` and `fields` have returned. */
+	assign(data: unknown, fields: Carried): void;
 	/** Whether a listener of `beforeSave` has yielded and is not done. */
 	isFilling(): boolean;
 	/** Whether the game may be waiting for the next autosave. */
@@ -83,8 +87,6 @@ export class Session implements Scanned {
 	private connections: ReadonlyArray<SignalConnection> = [];
 	/** The last pass that a save waits for. */
 	private savePass = 0;
-	/** The last pass that has read the game's tables. */
-	private scannedPass = 0;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
@@ -222,7 +224,6 @@ export class Session implements Scanned {
 			if (host.isFilling()) return;
 		}
 		snapshots.take(host);
-		this.scannedPass = pass;
 		if (this.isScannedAtSaves()) return;
 		if (this.isActive()) this.changes.scanned(snapshots.data);
 		// A listener of each save copies the last actions only now.
@@ -259,9 +260,18 @@ export class Session implements Scanned {
 		return !snapshots.isRefused();
 	}
 
-	/** Whether the last pass has read the game's tables, and they have changed since. */
-	public hasChangedSincePass(): boolean {
-		return this.scannedPass === this.scanner.nextPass() - 1 && this.late.exist();
+	/** Notes the game's tables as they are now. The game may also assign other ones. */
+	public checkpoint(): { readonly isUnchanged: () => boolean; readonly restore: () => void } {
+		const { host } = this;
+		const [data, fields] = [host.data(), host.fields()];
+		const tables = new Checkpoint([{ data, fields }]);
+		return {
+			isUnchanged: () => host.data() === data && tables.isUnchanged() && sameData(host.fields(), fields),
+			restore: () => {
+				tables.restore();
+				host.assign(data, fields);
+			},
+		};
 	}
 
 	/** Of `Data`. It stays the same table while they do not change. */
@@ -292,13 +302,14 @@ export class Session implements Scanned {
 	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined): void {
 		const { library } = this.context;
 		const { platform } = library;
-		refuseWhileDeciding(platform, what, 0);
 		if (this.host.listens("before")) library.warnOnce(ESCROW_WARNING);
 		const data = this.host.data();
 		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
 		const checkpoint = new Checkpoint([data]);
-		const ran = decide(platform, () => change(data));
+		const decision = { isUndone: false };
+		const ran = decide(platform, decision, () => change(data));
 		if (ran.ok && ran.value !== undefined) return this.snapshots.setRequests(ran.value);
+		decision.isUndone = true;
 		checkpoint.restore();
 		valueOf(ran, `the function given to ${what}`, 0);
 	}

@@ -1,9 +1,10 @@
-import { checkKey, FrontStore, Store } from "../frontEnd/entry";
+import { checkKey, FrontStore, Store, tableWatchOf } from "../frontEnd/entry";
 import { LateFields } from "./lateFields";
 import { beforeLeaves } from "./leaves";
 import { Library } from "./library";
 import { RawStore, StoreId } from "./rawStore";
 import { Session } from "./session";
+import { watchUnlisted } from "./unlisted";
 import { Watches } from "./watches";
 
 /** How long one load of the core waits for a lock, in seconds. */
@@ -49,6 +50,7 @@ export class StoreDriver {
 			beforeClose: () => this.finishSessions(),
 			afterClose: (deadline) => library.awaitWrites(deadline),
 		});
+		tableWatchOf(library.platform).watch = (extras, listed) => watchUnlisted(library.platform, extras, listed);
 		this.applyConstants();
 		library.onChanged.connect(() => this.applyConstants());
 		this.core.onNudge.connect((key) => this.sessions.get(key)?.fetchMessages());

@@ -1,23 +1,19 @@
 import {
-	Checkpoint,
-	perPlatform,
+	Extras,
+	followOutside,
+	NESTED_CURE,
 	signed,
 	TableChange,
 	tradeTables,
 	valueOf,
 	warnOfBareCommit,
 } from "../frontEnd/entry";
-import { decide, refuseWhileDeciding } from "./deciding";
 import { Library } from "./library";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scanner";
-import { Session } from "./session";
 import { TradeProblem } from "./storeTypes";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
-
-/** Places in the game's source. A closure is often made anew for each call. */
-const checkedOf = perPlatform(() => new Set<string>());
 
 function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost> {
 	const usage = "Baton: TradeAsync takes a list of profiles that have had a session, and a function";
@@ -47,7 +43,7 @@ class Trade implements TableChange {
 		private readonly change: () => unknown,
 	) {}
 
-	public readonly run = (): boolean => {
+	public readonly run = (extras: Extras): boolean => {
 		const { hosts } = this;
 		const { platform } = this.library;
 		if (!hosts.every(({ session }) => session!.joinTrade())) return this.stop("busy");
@@ -56,15 +52,22 @@ class Trade implements TableChange {
 		if (!hosts.every((host) => host.isActive())) return this.stop("ended");
 		const losses = this.losses();
 		const before = hosts.map(({ session }) => session!.lastSnapshot());
-		this.restore = this.checkpoint();
-		const ran = decide(platform, this.change);
-		this.warnOfUnlisted(ran.ok && ran.value !== false);
+		const checkpoints = hosts.map(({ session }) => session!.checkpoint());
+		this.restore = () => {
+			extras.undoAll();
+			for (const each of checkpoints) each.restore();
+		};
+		const ran = extras.decide(
+			hosts.map(({ session }) => session!.core.commits()),
+			this.change,
+		);
 		if (!ran.ok) this.undo();
 		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
 		if (!hosts.every(({ session }) => session!.scanOutcome())) return this.stop("too_large");
 		if (ran.ok && ran.value === undefined) this.warnIfHalf(before);
 		// A pet that is put where Roblox does not store it would be in neither record.
-		return this.losses() <= losses || this.stop("unstorable");
+		if (this.losses() > losses) return this.stop("unstorable");
+		return extras.join() === undefined || this.stop("busy");
 	};
 
 	public readonly undo = (): void => {
@@ -72,24 +75,6 @@ class Trade implements TableChange {
 		this.restore();
 		for (const { session } of this.hosts) session!.dropOutcome();
 	};
-
-	/** This takes another scan of the server, so each function gets it once for a success and once for a failure. */
-	private warnOfUnlisted(hasSucceeded: boolean): void {
-		const { platform } = this.library;
-		const [source, line] = debug.info(this.change, "sl");
-		const checked = checkedOf(platform);
-		const kind = `${source}:${line} ${hasSucceeded}`;
-		if (checked.has(kind)) return;
-		checked.add(kind);
-		for (const other of scannerOf(platform).sessions) {
-			if (!(other instanceof Session) || this.hosts.some(({ session }) => session === other)) continue;
-			if (!other.hasChangedSincePass()) continue;
-			platform.warn(
-				`Baton: the function of TradeAsync at ${source}:${line} has changed "${other.core.profile.key}", which is not ` +
-					`in its list. That change is neither stored with the trade nor undone, so items can be copied. List that profile`,
-			);
-		}
-	}
 
 	/** A function that returns nothing, and has changed neither side or one, has probably left early. */
 	private warnIfHalf(before: ReadonlyArray<object>): void {
@@ -107,30 +92,23 @@ class Trade implements TableChange {
 	private losses(): number {
 		return this.hosts.reduce((sum, { session }) => sum + session!.losses(), 0);
 	}
-
-	private checkpoint(): () => void {
-		const roots = this.hosts.map((host) => ({ data: host.data(), fields: host.fields() }));
-		const checkpoint = new Checkpoint(roots);
-		return () => {
-			checkpoint.restore();
-			// The function may have assigned other tables.
-			this.hosts.forEach((host, index) => host.assign(roots[index].data, roots[index].fields));
-		};
-	}
 }
 
 /** As `TradeAsync` of both libraries. */
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
-	refuseWhileDeciding(library.platform, "TradeAsync", 3);
+	followOutside(library.platform, "TradeAsync", NESTED_CURE);
 	if (!hosts.every((host) => host.isActive())) return $tuple(false, "ended");
 	for (const { session } of hosts) session!.completeData();
 	const tables = new Trade(library, hosts, change);
 	// Records in memory end with their server, all at once.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
-		if (!tables.run()) return $tuple(false, tables.problem);
+		const extras = new Extras(library.platform, undefined);
+		if (!tables.run(extras)) return $tuple(false, tables.problem);
 		for (const { session } of hosts) session!.commit();
+		extras.hand();
+		extras.end(true);
 		return $tuple(true);
 	}
 	const result = tradeTables(

@@ -5,6 +5,7 @@ import { undefinedEscrow } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
 import { OTHER_FORMAT } from "../session/ledger";
 import { Session } from "../session/session";
+import { followOutside } from "../util/deciding";
 import { Waiter } from "../util/waiter";
 import {
 	abortedRequest,
@@ -63,6 +64,7 @@ export class Clerk {
 	public run(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
 		const { store, metric } = this.payers.parts.context;
 		const { platform } = store;
+		followOutside(platform, `run of "${kind.name}"`, "Run it afterwards");
 		const began = platform.clock();
 		const taken = this.take(kind, payer, target, input);
 		if (!taken.success) return taken;

@@ -17,6 +17,7 @@ export { Carried } from "../record/payload";
 export { withId } from "../record/transactionIds";
 export { MARKER_STORE } from "../recovery/markerStore";
 export { err, ok, Result } from "../result";
+export { Extras, tableWatchOf } from "../session/extras";
 export { LateChanges } from "../session/lastLook";
 export { GlobalUpdate, GlobalUpdates, SessionTag, TIMES } from "../sharing/format";
 export {
@@ -33,9 +34,11 @@ export {
 	withTemplate,
 	withWholeLists,
 } from "../sharing/rawRecord";
+export { NESTED_CURE } from "../transaction/whileReserved";
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
-export { noYield, valueOf } from "../util/noYield";
+export { decide, followOutside, stayOutside } from "../util/deciding";
+export { valueOf } from "../util/noYield";
 export { retried } from "../util/operation";
 export { inOwnThread } from "../util/ownThread";
 export { perPlatform } from "../util/perPlatform";

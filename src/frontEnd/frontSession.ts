@@ -65,6 +65,8 @@ export class FrontSession {
 	public takesChanges(): boolean {
 		const { session } = this;
 		if (session.hasDroppedEdits() || session.hasEnded()) return false;
+		// The tables have the changes of a commit that is yet to begin.
+		if (OpenProfile.isInFunction(session.profile)) return false;
 		return session.profile.active || session.writes.lastLook.isPending();
 	}
 

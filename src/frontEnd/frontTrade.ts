@@ -2,17 +2,18 @@ import { BatonError } from "../errors";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
 import { backlogOf } from "../session/backlog";
+import { Extras } from "../session/extras";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { behindStuck, busy } from "../transaction/txErrors";
-import { whileReserved } from "../transaction/whileReserved";
+import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
 import { FrontSession } from "./frontSession";
 
 /** A change of the game's own tables. Neither function yields. */
 export interface TableChange {
 	/** Makes it, and stages each participant's outcome. Returns false if nothing has changed. May throw. */
-	readonly run: () => boolean;
+	readonly run: (extras: Extras) => boolean;
 	/** Takes it back, before any other code of the game has run. */
 	readonly undo: () => void;
 }
@@ -32,11 +33,12 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 	const participants = sides.map((side) => new SessionParticipant(side, side));
 	const [{ context }] = sides;
 	const { platform } = context.store;
-	return whileReserved(platform, participants, busy, (): Result<FrontOutcome> => {
+	const extras = new Extras(platform, context.markers);
+	const commit = (): Result<FrontOutcome> => {
 		const full = awaitRoom(platform, sides, COPIES.commit);
 		if (full !== undefined) return err(full);
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
-		if (!change.run()) return ok({ kind: "stopped" });
+		if (!change.run(extras)) return ok({ kind: "stopped" });
 		const coordinator = new Coordinator(
 			platform,
 			{ id: platform.http.GenerateGUID(false), retry: context.retry },
@@ -44,6 +46,7 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 				participant,
 				data: sessions[index].unstage() ?? participant.data(),
 			})),
+			extras,
 		);
 		const refused = coordinator.sizeProblem() ?? coordinator.roomProblem();
 		if (refused !== undefined) {
@@ -54,6 +57,8 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 		const ran = coordinator.run(() => {
 			for (const { live } of sides) live.change(live.latest);
 		});
+		extras.end(mayBeStored(ran));
 		return ok(ran.success ? { kind: "committed" } : { kind: "unfinished", cause: ran.error });
-	});
+	};
+	return whileReserved(platform, participants, busy, () => withExtras(extras, commit));
 }

@@ -4,6 +4,7 @@ import { FieldChange } from "../session/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
+import { stayOutside } from "../util/deciding";
 import { standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
@@ -76,6 +77,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 
 	public close(): Result<undefined> {
 		const { shared } = this;
+		if (this.active) stayOutside(shared.context.store.platform, "profile.close");
 		if (this.active) shared.handles.unclosed -= 1;
 		this.active = false;
 		if (!shared.active || shared.handles.unclosed === 0) return shared.close();

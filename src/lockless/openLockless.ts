@@ -9,9 +9,10 @@ import { ClearingContext } from "../recovery/context";
 import { readThrough } from "../recovery/reading";
 import { txTokens } from "../recovery/txLock";
 import { err, ok, Result } from "../result";
+import { PARTICIPANT_CURE } from "../session/openProfile";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
-import { Changes } from "../util/changes";
+import { stayOutside } from "../util/deciding";
 import { Operation, retried } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
@@ -49,7 +50,6 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	private refusals = 0;
 	private readonly memory: KeyMemory;
 	private readonly flusher: Flusher<T>;
-	private readonly changes: Changes;
 	private readonly fetches: SharedCall<Result<DeepReadonly<T>>>;
 
 	public constructor(
@@ -63,7 +63,6 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		super(context, key);
 		const { platform } = context.store;
 		this.memory = new KeyMemory(context);
-		this.changes = new Changes(platform);
 		this.fetches = new SharedCall(platform, () => this.fetchOnce());
 		this.queue = new WriteQueue(platform, this, context.retry);
 		this.flusher = new Flusher({
@@ -95,6 +94,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public save(): Result<undefined> {
 		this.refuseWhileDeciding("profile.save");
+		if (this.isDirty() || !this.held.isEmpty())
+			stayOutside(this.context.store.platform, "profile.save", "Save afterwards");
+		this.awaitHeld();
 		const closed = this.closedError();
 		if (closed !== undefined) return err(closed);
 		if (this.isUndecided) return err(undecidedOutcome(this.context.store.name, this.key));
@@ -105,7 +107,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public close(): Result<undefined> {
 		this.dispatch({ kind: "close" });
-		this.changes.until(() => this.state.kind !== "reserved");
+		this.changes.until(() => this.state.kind !== "reserved" && this.held.isEmpty());
 		if (this.hasEnded()) return ok(undefined);
 		const asked = this.updates.list();
 		return answerFor(
@@ -123,7 +125,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** How many updates are not known to be stored. */
 	public countQueued(): number {
-		return this.updates.list().size();
+		return this.updates.list().size() + this.held.size();
 	}
 
 	/** Whether everything of it was written for the last time. */
@@ -142,6 +144,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	 * through is fenced by its own lock, or has its outcome decided by that flush. Does not yield.
 	 */
 	public cut(): void {
+		this.release(({ isDue }) => isDue);
 		if (this.state.kind !== "reserved") return;
 		this.dispatch({ kind: "cut" });
 		this.queue.overtake();
@@ -177,7 +180,13 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Yields until no write of it is at the store. */
 	public awaitWrites(): void {
+		this.awaitHeld();
 		this.queue.take(() => {});
+	}
+
+	/** Whether a running function decides about it, so that no transaction can have it. */
+	public isInFunction(): boolean {
+		return this.isUpdating || this.isDeciding();
 	}
 
 	/** Whether the function of a transaction over it is running. */
@@ -266,6 +275,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public due(isWanted: boolean): WriteKind | undefined {
 		if (this.state.kind === "ended" || this.state.kind === "reserved") return undefined;
+		if (!this.active && !this.held.isEmpty()) return undefined;
 		if (!this.active) return this.refusals < MOST_REFUSALS ? "release" : "releaseOnly";
 		return isWanted ? "save" : undefined;
 	}
@@ -338,7 +348,14 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	}
 
 	private refuseWhileDeciding(what: string): void {
-		if (this.isDeciding()) error(`Baton: ${what} was called inside a transaction's function`, 4);
+		if (this.isDeciding())
+			error(`Baton: ${what} was called inside a transaction's function. ${PARTICIPANT_CURE}`, 4);
+	}
+
+	/** Yields until the updates so far are queued or dropped. */
+	private awaitHeld(): void {
+		const { held } = this;
+		this.changes.until(() => !held.includes(this.held[0]));
 	}
 
 	private waitForOthers(isCancelled?: () => boolean): Operation {

@@ -4,6 +4,8 @@ import { StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
+import { extrasOf } from "../session/extras";
+import { Changes } from "../util/changes";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
@@ -11,6 +13,12 @@ import { warnOnce } from "../util/warnOnce";
 import { HandleSet } from "./handleSet";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
+
+/** An update that is not queued yet. It is due unless it waits for the commit in whose function it was made. */
+interface Held<T extends object> {
+	readonly change: Change<T>;
+	isDue: boolean;
+}
 
 /** The data of a lockless profile: what the store is known to hold, and the queued updates on top. Nothing yields. */
 export class SharedData<T extends object> implements CommitView {
@@ -27,6 +35,9 @@ export class SharedData<T extends object> implements CommitView {
 	protected hasEntry = false;
 	/** While a function given to `update` runs. */
 	protected isUpdating = false;
+	protected readonly changes: Changes;
+	/** Updates that wait for a commit, and all later ones. */
+	protected held: ReadonlyArray<Held<T>> = [];
 	/** What the store is known to hold, in this server's format. */
 	private base?: DeepReadonly<T>;
 	/** Stands in for the base while this server's commit is being stored. */
@@ -40,6 +51,7 @@ export class SharedData<T extends object> implements CommitView {
 	) {
 		this.writer = context.store.platform.http.GenerateGUID(false);
 		this.updates = new UpdateQueue(this.writer);
+		this.changes = new Changes(context.store.platform);
 	}
 
 	// See `CommitView`.
@@ -73,11 +85,15 @@ export class SharedData<T extends object> implements CommitView {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
 		const before = this.data;
 		if (before === undefined) {
-			this.updates.push(change);
+			this.push(change);
 			return ok(undefined);
 		}
 		this.isUpdating = true;
-		const ran = noYield(() => change(this.context.gate.forGame(before)), this.context.store.platform.task.cancel);
+		const ran = noYield(
+			() => change(this.context.gate.forGame(before)),
+			this.context.store.platform.task.cancel,
+			true,
+		);
 		this.isUpdating = false;
 		const changed = valueOf(ran, `the function given to ${what}`, 5);
 		// What the function started may have closed it meanwhile.
@@ -88,11 +104,36 @@ export class SharedData<T extends object> implements CommitView {
 		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		gate.noteUpdate(admitted.value, before);
 		// Also where it changed nothing: on a newer base it may.
-		this.updates.push(change);
+		this.push(change);
 		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
 		this.setData(admitted.value);
 		this.announce();
 		return ok(undefined);
+	}
+
+	private push(change: Change<T>): void {
+		const extras = extrasOf(this.context.store.platform);
+		if (extras === undefined && this.held.isEmpty()) {
+			this.updates.push(change);
+			return;
+		}
+		const update: Held<T> = { change, isDue: extras === undefined };
+		this.held = [...this.held, update];
+		extras?.onEnd((isStored) => {
+			update.isDue = isStored;
+			this.release((other) => isStored || other !== update);
+		});
+	}
+
+	/** Drops the held updates that do not stay, and queues those that wait for nothing. */
+	protected release(stays: (update: Held<T>) => boolean): void {
+		const left = this.held.filter(stays);
+		const hasDropped = left.size() < this.held.size();
+		while (left[0]?.isDue === true) this.updates.push(left.shift()!.change);
+		this.held = left;
+		if (hasDropped) this.replay();
+		this.announce();
+		this.changes.tell();
 	}
 
 	/** A flush was answered, and these data are stored. */
@@ -113,7 +154,7 @@ export class SharedData<T extends object> implements CommitView {
 	private replay(): void {
 		if (this.base === undefined) return;
 		let data = this.preview?.outcome ?? this.base;
-		for (const { change } of this.updates.list()) {
+		for (const { change } of [...this.updates.list(), ...this.held]) {
 			const changed = this.run(change, data);
 			if (changed.success) data = changed.value;
 		}
@@ -125,7 +166,7 @@ export class SharedData<T extends object> implements CommitView {
 		const { store, gate } = this.context;
 		const outer = this.isUpdating;
 		this.isUpdating = true;
-		const ran = noYield(() => change(gate.forGame(data)), store.platform.task.cancel);
+		const ran = noYield(() => change(gate.forGame(data)), store.platform.task.cancel, true);
 		this.isUpdating = outer;
 		if (ran.ok) return ran.value === data ? ok(data) : gate.admit(this.key, ran.value, data, undefined, change);
 		const what = ran.yielded ? "its function yielded, which it may not" : `its function threw: ${ran.message}`;

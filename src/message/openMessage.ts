@@ -1,5 +1,6 @@
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
+import { followOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
 import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
 import { Message, SendOptions } from "./message";
@@ -27,6 +28,7 @@ export class OpenMessage<M> implements Message<M> {
 		const envelope = this.messenger.envelope(to, this.name, message);
 		if (!envelope.success) return envelope;
 		const { platform } = this.messenger.context.store;
+		followOutside(platform, "message.send", "Send afterwards, or by ctx.send in a transaction");
 		return inOwnThread(platform, () => this.messenger.send(envelope.value, options.id, options.waitSeconds ?? 0));
 	}
 }

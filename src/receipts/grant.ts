@@ -2,15 +2,17 @@ import { CommitSide } from "../session/commitSide";
 import { DeepReadonly } from "../data/deepReadonly";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
+import { Extras } from "../session/extras";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
-import { whileDeciding, whileReserved } from "../transaction/whileReserved";
+import { whileDeciding, whileReserved, withExtras } from "../transaction/whileReserved";
+import { POLL_SECONDS } from "../util/timing";
 
 /**
  * Changes the profile's data once for each `id`, ever: the data and the id are stored in one write, the one of a
- * transaction that changes this profile alone. Ok where that write was answered as landed, now or earlier. Yields.
+ * transaction that changes this profile alone, unless `change` edits others. Ok where that write was answered as landed, now or earlier. Yields.
  *
  * `change` runs only where the id is not known, and again where an earlier write of it is known not to have landed; it
  * must not yield, and what it throws is thrown on with nothing written. `what` names it in errors.
@@ -24,21 +26,51 @@ export function grant<T extends object>(
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
 ): Result<true> {
-	const { platform } = profile.context.store;
-	const participant = new SessionParticipant(profile, profile);
-	return whileReserved(platform, [participant], busy, () => {
-		// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
-		if (participant.ids().includes(id)) return ok(true);
-		const full = awaitRoom(platform, [profile], COPIES.alone);
-		if (full !== undefined) return err(full);
-		const after = whileDeciding(platform, [participant], what, () =>
-			change(profile.context.gate.forGame(profile.live.latest)),
+	const { store, markers } = profile.context;
+	const { platform } = store;
+	for (;;) {
+		const extras = new Extras(platform, markers);
+		profile.awaitFree();
+		const granted = whileReserved(platform, [profile], busy, () =>
+			withExtras(extras, () => grantReserved(profile, id, what, change, extras)),
 		);
-		const admitted = participant.admit(after, change);
-		if (!admitted.success) return admitted;
-		const tx = { id, retry: profile.context.retry };
-		// Stamped also where the data are the same: what this purchase gives has been decided.
-		const ran = new Coordinator(platform, tx, [{ participant, data: admitted.value, isStamped: true }]).run();
-		return ran.success ? ok(true) : ran;
-	});
+		if (extras.blocker === undefined) return granted;
+		// Roblox would ask again only at the next join.
+		platform.task.wait(POLL_SECONDS);
+		extras.blocker.awaitFree();
+	}
+}
+
+function grantReserved<T extends object>(
+	profile: CommitSide<T>,
+	id: string,
+	what: string,
+	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
+	extras: Extras,
+): Result<true> {
+	const { store, gate, retry } = profile.context;
+	const { platform } = store;
+	const participant = new SessionParticipant(profile, profile);
+	// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
+	if (participant.ids().includes(id)) return ok(true);
+	const full = awaitRoom(platform, [profile], COPIES.alone);
+	if (full !== undefined) return err(full);
+	const after = whileDeciding(extras, [participant], what, () => change(gate.forGame(profile.live.latest)));
+	const admitted = participant.admit(after, change);
+	if (!admitted.success) return admitted;
+	const taken = extras.join();
+	if (taken !== undefined) return err(busy(taken));
+	// Stamped also where the data are the same: what this purchase gives has been decided.
+	const share = { participant, data: admitted.value, isStamped: true };
+	// A marker's key is fresh for each attempt.
+	const coordinator = extras.guests.isEmpty()
+		? new Coordinator(platform, { id, retry }, [share], extras)
+		: new Coordinator(
+				platform,
+				{ id: platform.http.GenerateGUID(false), retry },
+				[{ ...share, names: [id] }],
+				extras,
+			);
+	const ran = coordinator.run();
+	return ran.success ? ok(true) : ran;
 }

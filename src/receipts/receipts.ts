@@ -12,8 +12,8 @@ import { inOwnThread } from "../util/ownThread";
 import { grant } from "./grant";
 
 /**
- * Gets the buyer's data and returns the new data, with what the buyer has paid for. Must not yield. Must do nothing
- * else, because it may run again for the same purchase. To refuse the purchase, it throws.
+ * Gets the buyer's data and returns the new data, with what the buyer has paid for. Must not yield. It may edit other
+ * profiles, but nothing else, because it may run again for the same purchase. To refuse the purchase, it throws.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
@@ -105,7 +105,6 @@ function process<T extends object>(
 	const loaded = profileOf(driver, receipt.PlayerId);
 	if (!loaded.success) return loaded;
 	const profile = OpenProfile.commitsOf<T>(loaded.value)!;
-	profile.awaitFree();
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));

@@ -2,6 +2,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
+import { decidingOf, Decision, stayOutside } from "../util/deciding";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
@@ -9,11 +10,15 @@ import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
 import { DataField, dataFieldOf } from "./dataField";
 import { Draft, EditPath, readEdit, updateFor } from "./editing";
+import { extrasOf } from "./extras";
 import { FieldChange } from "./fields";
 import { LiveData } from "./liveData";
 import { Profile } from "./profile";
 import { badHandler, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
+
+/** What to do in place of a method of a profile that a commit's function is given. */
+export const PARTICIPANT_CURE = "Change the data that the function gets instead: they are saved with the commit";
 
 /** What the game's profile asks of its session. */
 export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" | "release" | "reacquire"> {
@@ -44,6 +49,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	public isUpdating = false;
 	/** The data that `onChanged` has told last. */
 	private told: DeepReadonly<T>;
+	private readonly deciding: { readonly now?: Decision };
 	private watchers: ReadonlyArray<() => void> = [];
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
 
@@ -55,6 +61,11 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	/** The session behind a profile, as commits may use it; undefined for any other value. Does not yield. */
 	public static commitsOf<D extends object>(value: unknown): CommitSide<D> | undefined {
 		return value instanceof OpenProfile ? (value as OpenProfile<D>).session.commits : undefined;
+	}
+
+	/** Whether a value is a profile that a running function decides about, so that no commit can have it. Does not yield. */
+	public static isInFunction(value: unknown): boolean {
+		return value instanceof OpenProfile && (value.isUpdating || value.isDeciding());
 	}
 
 	/**
@@ -90,6 +101,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		this.key = session.name.key;
 		this.shown = dataFieldOf(this, gate.forGame(session.live.latest), store.platform);
 		this.told = this.data;
+		this.deciding = decidingOf(store.platform);
 		this.onChanged = new Signal(taskLibrary);
 		this.onSaved = new Signal(taskLibrary);
 		this.onReleased = new Signal(taskLibrary);
@@ -109,7 +121,8 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		// Games call it many times a second for each player, so the usual case takes a short way.
 		const isUsual =
 			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
-		if (isUsual && this.session.state.kind === "open" && this.session.editError() === undefined) {
+		const isFree = isUsual && this.deciding.now === undefined && this.session.state.kind === "open";
+		if (isFree && this.session.editError() === undefined) {
 			const { live, context } = this.session;
 			const made = context.gate.withSum(live.latest, field, amount);
 			if (made !== undefined) {
@@ -131,7 +144,10 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	public save(): Result<undefined> {
+		const { session } = this;
 		this.refuseWhileDeciding("profile.save");
+		if (this.staged() !== undefined || session.commits.hasUnsaved())
+			stayOutside(session.context.store.platform, "profile.save", "Save afterwards");
 		return this.session.save();
 	}
 
@@ -139,10 +155,12 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		// The release would carry the data as of now, without what the handlers still to come write.
 		if (this.session.state.kind === "parting")
 			error("Baton: profile.release was called inside an onReleasing handler", 2);
+		if (!this.session.commits.hasEnded()) stayOutside(this.session.context.store.platform, "profile.release");
 		return this.session.release();
 	}
 
 	public reacquire(): Result<undefined> {
+		if (!this.active) stayOutside(this.session.context.store.platform, "profile.reacquire");
 		return this.session.reacquire();
 	}
 
@@ -166,7 +184,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	/** Why the public call `what` can change nothing now, reported. Throws at its caller if it is nested in another. */
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
-		this.refuseWhileDeciding(what, 5);
+		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
@@ -175,7 +193,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const { gate } = this.session.context;
 		const refusal = this.refusal(change.what) ?? change.refusal(gate, this.key, this.data);
 		if (refusal !== undefined) return refusal;
-		const before = this.session.live.latest;
+		const before = this.staged() ?? this.session.live.latest;
 		const changed = change.appliedTo(gate.forGame(before));
 		return this.take(changed === before ? ok(before) : gate.admit(this.key, changed, before), before);
 	}
@@ -190,19 +208,23 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const refusal = this.refusal(what);
 		if (refusal !== undefined) return refusal;
 		this.isUpdating = true;
-		const before = this.session.live.latest;
+		const before = this.staged() ?? this.session.live.latest;
 		// The data are checked in this thread, too: it is used again and again, so its stack is large enough already.
-		const ran = noYield((): Result<DeepReadonly<T>> => {
-			const changed = change(gate.forGame(before));
-			this.isUpdating = false;
-			// What the function started may have released it meanwhile.
-			const closedMeanwhile = this.session.editError();
-			if (closedMeanwhile !== undefined) return err(closedMeanwhile);
-			const attached = attach?.();
-			return changed === before && attached === undefined
-				? ok(before)
-				: gate.admit(this.key, changed, before, attached, by);
-		}, this.session.context.store.platform.task.cancel);
+		const ran = noYield(
+			(): Result<DeepReadonly<T>> => {
+				const changed = change(gate.forGame(before));
+				this.isUpdating = false;
+				// What the function started may have released it meanwhile.
+				const closedMeanwhile = this.session.editError();
+				if (closedMeanwhile !== undefined) return err(closedMeanwhile);
+				const attached = attach?.();
+				return changed === before && attached === undefined
+					? ok(before)
+					: gate.admit(this.key, changed, before, attached, by);
+			},
+			this.session.context.store.platform.task.cancel,
+			true,
+		);
 		this.isUpdating = false;
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
 	}
@@ -213,15 +235,46 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		if (!admitted.success) return err(gate.refusals.report(admitted.error));
 		if (admitted.value === before) return ok(this.data);
 		gate.noteUpdate(admitted.value, before);
-		this.session.live.change(admitted.value);
+		this.change(admitted.value, before);
 		const shown = gate.forGame(admitted.value);
 		return shown === admitted.value ? admitted : ok(shown);
 	}
 
-	private refuseWhileDeciding(what: string, level = 3): void {
+	/** Inside the function of a commit, the change goes with that commit. */
+	private change(data: DeepReadonly<T>, before: DeepReadonly<T>): void {
+		const { live, context } = this.session;
+		const extras = this.deciding.now && extrasOf(context.store.platform);
+		if (extras === undefined) return live.change(data);
+		const side = this.side();
+		if (extras.admits(side))
+			return extras.stage(
+				side,
+				data,
+				(shown) => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>)),
+			);
+		// No marker can decide for both.
+		extras.onUndo(() => this.session.editError() ?? live.change(before));
+		live.change(data);
+	}
+
+	/** What the running function of a commit, or an earlier one, has made of a profile that is not in its list. */
+	private staged(): DeepReadonly<T> | undefined {
+		const extras = this.deciding.now && extrasOf(this.session.context.store.platform);
+		return extras?.guestOf(this.side())?.data as DeepReadonly<T> | undefined;
+	}
+
+	private side(): CommitSide<object> {
+		return this.session.commits as unknown as CommitSide<object>;
+	}
+
+	private isDeciding(): boolean {
 		const { state } = this.session;
-		if (state.kind !== "reserved" || state.phase !== "deciding") return;
-		error(`Baton: ${what} was called inside the function of a trade or transaction`, level);
+		return state.kind === "reserved" && state.phase === "deciding";
+	}
+
+	private refuseWhileDeciding(what: string, level = 3): void {
+		if (!this.isDeciding()) return;
+		error(`Baton: ${what} was called inside the function of a trade or transaction. ${PARTICIPANT_CURE}`, level);
 	}
 
 	// What the session has it do. Neither yields.

@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { Outcome } from "../record/shape";
 import { err, ok, Result } from "../result";
 import { Commit } from "../session/commit";
+import { Extras } from "../session/extras";
 import { runAll } from "../util/parallel";
 import { BackOff, ONE_TRY } from "../util/retry";
 import { COMMIT } from "../util/timing";
@@ -12,6 +13,7 @@ import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
 import { Participant, Tx } from "./participant";
 import { outcomeProblem, sizeProblem } from "./recordSize";
+import { SessionParticipant } from "./sessionParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
 import { aborted, undecided } from "./txErrors";
 
@@ -33,6 +35,7 @@ export function isChanged({ participant, data, isStamped }: Staged): boolean {
 export class Coordinator {
 	/** The participants and sends whose own step has failed, and why. */
 	public readonly failures = new Map<object, BatonError>();
+	private readonly staged: ReadonlyArray<Share>;
 	private readonly changed: ReadonlyArray<Share>;
 	private readonly unchanged: ReadonlyArray<Participant>;
 	private readonly participants: ReadonlyArray<Participant>;
@@ -47,9 +50,16 @@ export class Coordinator {
 	public constructor(
 		private readonly platform: Platform,
 		private readonly tx: Tx,
-		private readonly staged: ReadonlyArray<Share>,
+		listed: ReadonlyArray<Share>,
+		private readonly extras: Extras,
 		private readonly sends: ReadonlyArray<StagedSend> = [],
 	) {
+		const guests = extras.guests.map(({ side, data }) => ({
+			participant: new SessionParticipant(side, side),
+			data,
+		}));
+		const staged: ReadonlyArray<Share> = [...listed, ...guests];
+		this.staged = staged;
 		this.commit = new Commit(platform);
 		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
@@ -77,9 +87,15 @@ export class Coordinator {
 	 */
 	public run(onShown?: () => void): Result<"committed"> {
 		const tooLarge = this.sizeProblem() ?? this.roomProblem();
-		if (tooLarge !== undefined) return this.refuse(tooLarge);
+		if (tooLarge !== undefined) {
+			this.extras.undoAll();
+			return this.refuse(tooLarge);
+		}
+		this.extras.hand();
 		this.commit.begin(this.staged.map(({ participant, data }) => [participant.view, data]));
 		onShown?.();
+		// The game goes on with tables that it changes in place, so they count as edited.
+		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
 		this.platform.task.spawn(() => this.awaitTurn());
 		if (this.isAlone()) return this.alone();
 		const ending = runTwoPhase(this.platform, this.commit, this.decision(), this.shares());

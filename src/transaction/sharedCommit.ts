@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
 import { backlogOf } from "../session/backlog";
+import { Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
 import { StagedSend, Staging } from "./context";
 import { Coordinator, isChanged, Share } from "./coordinator";
@@ -9,9 +10,9 @@ import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
 import { roomProblem } from "./recordSize";
 import { failWith, Reply, TxRequest } from "./request";
-import { aborted, behindStuck, undecided } from "./txErrors";
+import { aborted, behindStuck, busy, undecided } from "./txErrors";
 import { giveAllBack } from "./txLocks";
-import { whileDeciding } from "./whileReserved";
+import { mayBeStored, whileDeciding } from "./whileReserved";
 
 /** What each member of a commit is told. One without an entry may run again; with `solo`, in a commit of its own. */
 export type Replies = ReadonlyMap<TxRequest, Reply | "solo">;
@@ -46,6 +47,7 @@ export class SharedCommit {
 		private readonly platform: Platform,
 		private readonly tx: Tx,
 		private readonly keys: ReadonlyArray<LocklessParticipant<object>>,
+		private readonly extras: Extras,
 	) {}
 
 	/** Ends the locks in every case. Yields. */
@@ -73,6 +75,7 @@ export class SharedCommit {
 			this.replies.set(member, failWith(behindStuck(member.participants[0])));
 		} else {
 			const reply = this.stage(member);
+			this.extras.undoLast();
 			if (this.writers.isEmpty()) this.replies.set(member, reply);
 			else this.provisional.set(member, reply);
 		}
@@ -90,7 +93,7 @@ export class SharedCommit {
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
 		const [fine, decided] = pcall(() =>
-			whileDeciding(this.platform, participants, "the function of a transaction", () => process(staging)),
+			whileDeciding(this.extras, participants, "the function of a transaction", () => process(staging)),
 		);
 		staging.finish(fine && decided === undefined);
 		if (!fine) return () => error(decided, 0);
@@ -99,6 +102,8 @@ export class SharedCommit {
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
 		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
 		if (staging.refused !== undefined) return failWith(aborted(participants, staging.refused));
+		const taken = this.extras.join();
+		if (taken !== undefined) return failWith(busy(taken));
 		for (const staged of staging.result(once !== undefined)) {
 			this.merge(staged, once !== undefined && isChanged(staged) ? [once] : []);
 		}
@@ -119,13 +124,15 @@ export class SharedCommit {
 		const { platform, tx, writers, replies } = this;
 		const sends = new Array<StagedSend>();
 		for (const writer of writers) for (const send of writer.sends) sends.push(send);
-		const coordinator = new Coordinator(platform, tx, this.shares, sends);
+		const coordinator = new Coordinator(platform, tx, this.shares, this.extras, sends);
 		if (writers.size() > 1 && coordinator.sizeProblem() !== undefined) {
+			this.extras.undoAll();
 			// Some of them may fit by themselves.
 			for (const { request } of writers) replies.set(request, "solo");
 			return giveAllBack(platform, tx, this.keys);
 		}
 		const result = coordinator.run();
+		this.extras.end(mayBeStored(result));
 		if (!result.success) return this.fail(result.error, coordinator.failures);
 		for (const [member, reply] of this.provisional) replies.set(member, reply);
 	}

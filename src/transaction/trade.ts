@@ -15,11 +15,13 @@ import { err, ok, Result } from "../result";
 import { checkOptions, textUpTo } from "../util/options";
 import { runAll } from "../util/parallel";
 import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
-import { whileDeciding, whileReserved } from "./whileReserved";
+import { NESTED_CURE, whileDeciding, whileReserved, withExtras } from "./whileReserved";
 import { journalKey } from "../recovery/journal";
 import { removeJournal } from "../recovery/journalStore";
 import { TradeParticipant } from "./tradeParticipant";
 import { Recovery } from "../recovery/recovery";
+import { Extras } from "../session/extras";
+import { followOutside } from "../util/deciding";
 import { tradeDecision, Trading } from "./tradeDecision";
 import { TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
@@ -47,7 +49,7 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
  * crashes. Both profiles must be open on this server, and belong to one driver.
  *
  * `mutate` gets the data of both players and returns the new data of both, or false to cancel. It must not yield or
- * call methods of the profiles. If it throws, `trade` throws the same error, and nothing is written.
+ * call methods of the profiles. An edit of another profile goes with the trade. If it throws, `trade` throws the same error, and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` has returned, and edits go on top of it. Yields until it is stored:
  * two to three seconds, or throughout an outage if edits are on top. `mutate` may first wait a minute for write quota.
@@ -72,8 +74,12 @@ export function trade<T extends object>(
 	}
 	const id = options.id ?? a.context.store.platform.http.GenerateGUID(false);
 	if (a === b) return err(sameProfile(a));
-	return whileReserved(a.context.store.platform, [a, b], busy, () =>
-		tradeReserved(a, b, forPair(mutate, a.context.store.platform), id),
+	const { platform } = a.context.store;
+	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB))
+		followOutside(platform, "trade", NESTED_CURE);
+	const extras = new Extras(platform, a.context.markers);
+	return whileReserved(platform, [a, b], busy, () =>
+		withExtras(extras, () => tradeReserved(a, b, forPair(mutate, platform), id, extras)),
 	);
 }
 
@@ -86,6 +92,7 @@ function tradeReserved<T extends object>(
 	b: CommitSide<T>,
 	mutate: (dataA: DeepReadonly<T>, dataB: DeepReadonly<T>) => TradeChange<T>,
 	id: string,
+	extras: Extras,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
 	const full = awaitRoom(a.context.store.platform, [a, b]);
@@ -93,7 +100,7 @@ function tradeReserved<T extends object>(
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
-	const change = whileDeciding(context.store.platform, [a, b], "a trade's function", () =>
+	const change = whileDeciding(extras, [a, b], "a trade's function", () =>
 		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
 	if (change === false) return ok("cancelled");
@@ -117,13 +124,17 @@ function tradeReserved<T extends object>(
 		context.gate.bytesOf(participants[1].outcome),
 	);
 	if (tooLarge !== undefined) return err(off([a, b], tooLarge));
+	const taken = extras.join();
+	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
-	const byMarker = coordinatorOf(trading, guid);
+	const byMarker = coordinatorOf(trading, guid, extras);
 	// A marker holds up the backlog for two rounds of writes, a journal for four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
-	if (!isHurried && !isTooLargeForJournal(trading)) {
+	if (!isHurried && extras.guests.isEmpty() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
-		return throttled === undefined ? run(trading) : err(off([a, b], throttled));
+		if (throttled !== undefined) return err(off([a, b], throttled));
+		extras.hand();
+		return run(trading);
 	}
 	const result = byMarker.run();
 	return !result.success && result.error.type === "aborted" ? err(off([a, b], result.error.cause)) : result;
@@ -137,14 +148,18 @@ function isTooLargeForJournal<T extends object>({ context, participants }: Tradi
 }
 
 /** The protocol of transactions: each record holds its own outcome, and the decision is a few bytes. */
-function coordinatorOf<T extends object>({ context, id, participants }: Trading<T>, guid: string): Coordinator {
+function coordinatorOf<T extends object>(
+	{ context, id, participants }: Trading<T>,
+	guid: string,
+	extras: Extras,
+): Coordinator {
 	const shares = participants.map(({ profile, outcome }) => ({
 		participant: new SessionParticipant(profile, profile),
 		data: outcome,
 		names: [id],
 		isStamped: true,
 	}));
-	return new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares);
+	return new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares, extras);
 }
 
 function sizeProblem<T extends object>(

@@ -1,7 +1,8 @@
 import { OpenProfile } from "../session/openProfile";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
-import { firstClosed } from "./whileReserved";
+import { followOutside } from "../util/deciding";
+import { firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";
 import { LocklessParticipant } from "./locklessParticipant";
 import { readOptions, TransactionOptions, TransactionOutcome } from "./options";
@@ -47,6 +48,11 @@ export function transaction(
 	const { platform } = participants[0].context.store;
 	// A copy: the game may reuse its list while this waits.
 	const given = [...profiles];
+	// With such a profile, it is refused below.
+	const isTaken = given.some((each) =>
+		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
+	);
+	if (!isTaken) followOutside(platform, "transaction", NESTED_CURE);
 	const request = new TxRequest(platform, () => participantsOf(given), process, settings);
 	const problem = firstClosed(participants) ?? request.reserve();
 	if (problem !== undefined) return err(problem);

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
+import { Extras } from "../session/extras";
 import { perPlatform } from "../util/perPlatform";
 import { POLL_SECONDS } from "../util/timing";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -92,7 +93,9 @@ class TxQueue {
 	private lead(leader: TxRequest): void {
 		const keys = leader.lockless.map((each) => each.another());
 		for (const key of keys) key.reserve();
-		const [fine, replies] = pcall(() => this.commit(leader, keys));
+		const extras = new Extras(this.platform, leader.participants[0].context.markers);
+		const [fine, replies] = pcall(() => this.commit(leader, keys, extras));
+		extras.end(false);
 		const members = this.groupOf(leader).filter((each) => each.isRunning || (!fine && each === leader));
 		for (const key of keys) key.unreserve();
 		// Before any answer: a caller may go on with another member's profile.
@@ -110,7 +113,7 @@ class TxQueue {
 		});
 	}
 
-	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>): Replies {
+	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>, extras: Extras): Replies {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
 		for (const key of keys) key.awaitWrites();
@@ -127,7 +130,7 @@ class TxQueue {
 		// Those that came later have time left to wait.
 		if (problem !== undefined) return this.refuse(problem.type === "busy" ? [leader] : members, problem);
 		for (const member of members) member.isRunning = true;
-		return new SharedCommit(platform, tx, keys).run(members);
+		return new SharedCommit(platform, tx, keys, extras).run(members);
 	}
 
 	private refuse(members: ReadonlyArray<TxRequest>, problem: BatonError): Replies {

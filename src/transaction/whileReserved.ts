@@ -1,8 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
+import { Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
-import { noYield, valueOf } from "../util/noYield";
+import { valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
 
 /** A profile that a trade or transaction can have to itself. */
@@ -63,18 +64,33 @@ export function whileReserved<P extends Reservable, R>(
 	});
 }
 
+/** Runs a commit with what its function does beside it. Yields. Throws what `body` throws. Errors: those of `body`. */
+export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
+	const [fine, result] = pcall(body);
+	extras.end(fine && mayBeStored(result));
+	return fine ? result : error(result, 0);
+}
+
+/** Whether a commit that has shown its outcome, and answered this, counts or may yet. */
+export function mayBeStored(result: Result<unknown>): boolean {
+	return result.success || result.error.type === "undecided";
+}
+
+/** What to do in place of a trade or transaction inside a function. */
+export const NESTED_CURE = "List all profiles in the outer call, or edit them there";
+
 /**
  * Runs the game's own function, which decides about reserved profiles and may not use them otherwise. Does not yield.
  * Throws if the function throws or yields. `what` names the function, as in `a trade's function`.
  */
 export function whileDeciding<R>(
-	platform: Platform,
+	extras: Extras,
 	profiles: ReadonlyArray<Reservable>,
 	what: string,
 	decide: () => R,
 ): R {
 	for (const profile of profiles) profile.setPhase("deciding");
-	const ran = noYield(decide, platform.task.cancel);
+	const ran = extras.decide(profiles, decide);
 	for (const profile of profiles) profile.setPhase("frozen");
 	return valueOf(ran, what, 0);
 }

@@ -29,6 +29,14 @@ const idle = new Array<thread>();
 /** The callback that a thread is about to run. */
 let wanted: (() => unknown) | undefined;
 
+/** The thread of the innermost callback that is running, if what it does can be undone. */
+let undoable: thread | undefined;
+
+/** Whether this thread runs a callback whose changes are dropped if it throws or yields. */
+export function isUndoable(): boolean {
+	return undoable !== undefined && undoable === coroutine.running();
+}
+
 function runEach(): void {
 	// No variable here: while the thread waits, it would keep the last callback's data in memory.
 	for (;;) coroutine.yield(DONE, takeWanted()());
@@ -45,16 +53,25 @@ function takeWanted(): () => unknown {
  * that point and does not go on later. Does not yield, does not throw.
  *
  * @param cancel How to end a thread that yielded: `platform.task.cancel`, where a platform is at hand.
+ * @param canUndo As {@link isUndoable}.
  */
-export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void): Returned<T> | NotReturned {
+export function noYield<T>(
+	callback: () => T,
+	cancel?: (thread: thread) => void,
+	canUndo = false,
+): Returned<T> | NotReturned {
 	let thread = idle.pop() ?? coroutine.create(runEach);
+	const outer = undoable;
 	wanted = callback;
+	undoable = canUndo ? thread : undefined;
 	let [fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	if (wanted !== undefined) {
 		// The game has resumed the idle thread meanwhile, and ended it by that. So the callback was not called.
 		thread = coroutine.create(runEach);
+		undoable = canUndo ? thread : undefined;
 		[fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
+	undoable = outer;
 	if (!fine) {
 		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
 		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };

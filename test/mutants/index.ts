@@ -13,6 +13,7 @@ import { sharing } from "./sharing";
 import { tails } from "./tails";
 import { trades } from "./trades";
 import { transactions } from "./transactions";
+import { undone } from "./undone";
 import { writes } from "./writes";
 
 /** At least one for every numbered rule of the protocol, and one for each rule of tails that a spec can notice. */
@@ -30,6 +31,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...messages,
 	...sharing,
 	...edits,
+	...undone,
 	...dropIn,
 	...escrow,
 ];

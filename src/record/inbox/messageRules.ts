@@ -136,7 +136,7 @@ export class MessageRules<T extends object> {
 
 	private run(kind: Apply, data: object, value: unknown) {
 		// The function may put the message into its draft and change it there, and may run again.
-		return noYield(() => kind(this.gate.forGame(data), writableCopy(value)), this.platform.task.cancel);
+		return noYield(() => kind(this.gate.forGame(data), writableCopy(value)), this.platform.task.cancel, true);
 	}
 
 	private kindOf(message: StoredMessage): Apply | undefined {

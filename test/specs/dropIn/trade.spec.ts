@@ -79,23 +79,16 @@ export = () => {
 				}));
 		}
 
-		for (const answer of [true, false]) {
-			it(`warns once of a function that changes an unlisted profile and returns ${answer}`, () =>
+		it("undoes the function's change of an unlisted profile, but not the play before it, also without scans", () => {
+			for (const scans of [0, 1]) {
 				play(({ lobby, ann, bob, sell }) => {
-					// What was played before the trade is no change of the function.
-					lobby.start("c").Data.coins = 1;
-					for (const _ of $range(1, 2)) {
-						const change = () => {
-							sell();
-							bob.Data.coins += 1;
-							return answer;
-						};
-						lobby.server.run(() => lobby.store.TradeAsync([ann], change));
-					}
-					same(lobby.server.warnings.size(), 1, "warnings");
-					expectText(lobby.server.warnings[0], 'has changed "b", which is not in its list');
-				}));
-		}
+					lobby.library.SetConstant("SCAN_BETWEEN_SAVES", scans);
+					bob.Data.coins += 1;
+					lobby.server.run(() => lobby.store.TradeAsync([ann], () => !sell()));
+					same(textOf(ann, bob), "0/1 101/0", "the tables");
+				});
+			}
+		});
 
 		it("blames no function for the play of a profile that is not scanned between saves", () =>
 			play(({ lobby, trade }) => {

@@ -1,0 +1,241 @@
+import { DataDriver, editing, memoryBackend, receipts, stock, trade, transaction } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { expectText, must, same, thrownBy } from "../assertions";
+import { ANN, answerOf, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./petShop";
+
+const KINDS = ["purchase", "trade", "transaction", "TradeAsync"] as const;
+type Kind = (typeof KINDS)[number];
+
+const storeOf = (shop: PetShop) =>
+	shop.run(() => create(shop.server.platform).New<Pets>("Old", { coins: 0, pets: [] }));
+
+/** A commit that gives Bob, or "b" of a drop-in, a dragon. `also` runs in its function; false has it refused or cancelled. */
+function commitOf(shop: PetShop, kind: Kind, store = storeOf(shop)) {
+	const old = kind === "TradeAsync" ? shop.run(() => store.StartSessionAsync("b")) : undefined;
+	const [bob, cat] = [shop.of(BOB), shop.of(CAT)];
+	return (also: () => unknown): string => {
+		const give = (data: Pets) => {
+			data.pets.push("dragon");
+			return also() !== false;
+		};
+		if (kind === "trade") return answerOf(trade(bob, cat, editing(give)));
+		if (kind === "transaction") return answerOf(transaction([bob], (ctx) => ctx.edit(bob, give)));
+		if (kind === "TradeAsync") return store.TradeAsync([old!], () => give(old!.Data))[1] ?? "committed";
+		const process = receipts<Pets>(shop.driver, { 1: editing((data: Pets) => give(data) || (data.coins = 0 / 0)) });
+		const decision = process({ PlayerId: BOB, ProductId: 1, PurchaseId: "p" } as ReceiptInfo);
+		return decision === Enum.ProductPurchaseDecision.PurchaseGranted ? "committed" : "cancelled";
+	};
+}
+
+function dragons(other: PetShop): string {
+	const store = storeOf(other);
+	const old = ["a", "b"].map((key) => other.run(() => store.StartSessionAsync(key, { Cancel: () => false })));
+	return other.owners() + old.map(({ Key, Data }) => Key.rep(Data.pets.size())).join("");
+}
+
+/** Ann has the dragon, or "a" of a drop-in does. */
+function victimOf(shop: PetShop, isOld: boolean) {
+	const store = storeOf(shop);
+	const ann = shop.of(ANN);
+	const rob = () => ann.edit((data) => data.pets.clear());
+	if (!isOld) return { store, rob, pets: () => ann.data.pets, name: "1" };
+	const old = shop.run(() => store.StartSessionAsync("a"));
+	const { pets } = old.Data;
+	pets.push("dragon");
+	shop.run(() => [rob(), old.Save(), ann.save(), shop.world.wait(2)]);
+	return { store, rob: () => old.Data.pets.clear(), pets: () => pets as ReadonlyArray<string>, name: "a" };
+}
+
+export = () => {
+	describe("rule E24: an edit of another profile inside a commit's function", () => {
+		for (const kind of KINDS) {
+			const buyer = kind === "TradeAsync" ? "b" : "2";
+			for (const isOld of [false, true]) {
+				const whose = `${kind}, ${isOld ? "a drop-in's" : "a driver's"} profile`;
+				it(`is undone with a function that is refused or throws: ${whose}`, () =>
+					playPets((shop, other, world) => {
+						const { store, rob, pets, name } = victimOf(shop, isOld);
+						const commit = commitOf(shop, kind, store);
+						let changes = 0;
+						shop.of(ANN).onChanged.connect(() => (changes += 1));
+						let seen = -1;
+						const refused = () => {
+							rob();
+							seen = pets().size();
+							return false;
+						};
+						same(
+							shop.run(() => commit(refused)),
+							"cancelled",
+							"the answer",
+						);
+						shop.run(() => [pcall(() => commit(() => refused() || error("no deal")))]);
+						same(`${seen} ${pets().size()} ${changes}`, "0 1 0", "pets inside and after, and changes");
+						world.wait(4);
+						shop.server.crash();
+						same(dragons(other), name, "the owners");
+					}));
+
+				it(`is stored with the commit, whenever the server crashes: ${whose}`, () => {
+					for (const seconds of [0.3, 0.7, 1.1, 1.5, undefined]) {
+						playPets((shop, other, world) => {
+							const { store, rob, name } = victimOf(shop, isOld);
+							const commit = commitOf(shop, kind, store);
+							const started = shop.start(() => commit(rob));
+							if (seconds !== undefined) world.wait(seconds);
+							else same(shop.answer(started), "committed", "the answer");
+							shop.server.crash();
+							const owners = dragons(other);
+							must(owners === buyer || (owners === name && started.answer === undefined), owners);
+						});
+					}
+				});
+			}
+
+			it(`of a lockless profile counts only if the commit does: ${kind}`, () =>
+				playPets((shop) => {
+					const [commit, guild] = [commitOf(shop, kind), shop.guild()];
+					shop.run(() => guild.fetch());
+					shop.run(() => commit(() => guild.increment("coins", 1) && false));
+					same(guild.data!.coins, 0, "after the undo");
+					const started = shop.start(() => commit(() => guild.increment("coins", 10)));
+					same(guild.data!.coins, 10, "at once");
+					shop.run(() => guild.edit((data) => (data.coins *= 2)));
+					shop.run(() => guild.save()).unwrap();
+					same((shop.record(GUILD)!.Data as Pets).coins, 20, "stored");
+					same(shop.answer(started), "committed", "the answer");
+				}));
+		}
+
+		it("is undone with a commit that aborts", () =>
+			playPets((shop) => {
+				const [commit, guild] = [commitOf(shop, "transaction"), shop.guild()];
+				const outage = shop.outage({ key: keyOf(BOB) });
+				const also = () => [shop.of(ANN).increment("coins", 5), guild.increment("coins", 1)];
+				const started = shop.start(() => commit(also));
+				shop.start(() => guild.save());
+				same(shop.answer(started, 300), "aborted", "the answer");
+				outage.remove();
+				shop.run(() => guild.close());
+				same(`${shop.of(ANN).data.coins} ${(shop.record(GUILD)!.Data as Pets).coins}`, "0 0", "coins");
+			}));
+
+		it("has a purchase wait for a profile in another commit, and a transaction answer busy", () =>
+			playPets((shop) => {
+				const ann = shop.of(ANN);
+				const store = storeOf(shop);
+				const [buy, transact] = [commitOf(shop, "purchase", store), commitOf(shop, "transaction", store)];
+				const pay = () => ann.increment("coins", 1);
+				shop.start(() => transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.coins += 10))));
+				same(shop.start(() => transact(pay)).answer, "busy", "the transaction");
+				same(shop.answer(shop.start(() => buy(pay))), "committed", "the purchase");
+				same(shop.answer(shop.start(() => buy(pay))), "committed", "the same again");
+				same((shop.run(() => shop.driver.peek(ANN)).unwrap() as Pets).coins, 11, "coins");
+			}));
+
+		it("counts for each member of a shared commit that commits", () =>
+			playPets((shop) => {
+				const [ann, guild] = [shop.of(ANN), shop.guild()];
+				const members = [1, 10, 100].map((coins) =>
+					shop.start(() =>
+						answerOf(
+							transaction([guild], (ctx) => {
+								ctx.edit(guild, (data) => (data.coins += coins));
+								ann.increment("coins", coins);
+								return coins !== 10;
+							}),
+						),
+					),
+				);
+				same(members.map((each) => shop.answer(each)).join(), "committed, cancelled, committed", "answers");
+				same(ann.data.coins, 101, "coins");
+				shop.run(() => ann.increment("coins", 1)).unwrap();
+			}));
+
+		it("of a driver with other markers is made at once, and undone with the function", () =>
+			playPets((shop) => {
+				const options = { name: "Match", defaults: { coins: 0 }, platform: shop.server.platform };
+				const match = shop
+					.run(() => new DataDriver({ ...options, backend: memoryBackend() }).load("m"))
+					.unwrap();
+				const commit = commitOf(shop, "trade");
+				shop.run(() => commit(() => match.increment("coins", 1) && false));
+				shop.run(() => commit(() => match.increment("coins", 10)));
+				same(match.data.coins, 10, "coins");
+			}));
+	});
+
+	describe("rule E25: a call that would outlast an undo", () => {
+		for (const kind of [...KINDS, "edit", "escrow"] as const) {
+			it(`throws before it writes, and names the cure: inside ${kind}`, () =>
+				playPets((shop, _, world) => {
+					const { driver } = shop;
+					const [ann, guild, store] = [shop.of(ANN), shop.guild(), storeOf(shop)];
+					const [dan, old] = shop.run(
+						() => [driver.load(DAN).unwrap(), store.StartSessionAsync("a")] as const,
+					);
+					const view = shop.run(() => store.GetAsync("a"))!;
+					let inside = (): unknown => undefined;
+					const sale = shop.run(() =>
+						stock(driver, "Crown", { count: 5, take: () => inside() ?? true, give: () => {} }),
+					);
+					const commit = kind !== "edit" && kind !== "escrow" ? commitOf(shop, kind, store) : undefined;
+					const calls: Array<readonly [string, () => unknown]> = [
+						["message.send", () => shop.tip.send(DAN, 100)],
+						["trade", () => trade(ann, dan, (a, b) => [b, a])],
+						["transaction", () => transaction([guild], () => true)],
+						["profile.save", () => ann.save()],
+						["profile.save", () => guild.save()],
+						["profile.release", () => ann.release()],
+						["profile.release", () => driver.releaseForTeleport(ann.player!)],
+						["profile.close", () => guild.close()],
+						["driver.load", () => driver.load(9)],
+						["driver.saveAll", () => driver.saveAll()],
+						["driver.erase", () => driver.erase(DAN)],
+						["driver.restoreAt", () => driver.restoreAt(9, shop.server.platform.time() - 1)],
+						["driver.peek", () => driver.peek(ANN, { savesFirst: true })],
+						["driver.close", () => driver.close()],
+						['run of "Crown"', () => sale.run(ann, 1)],
+						["TradeAsync", () => [store.TradeAsync([old], () => true)]],
+						["A load", () => store.StartSessionAsync("c")],
+						["A removal", () => store.RemoveAsync("a")],
+						["An overwrite", () => view.SetAsync()],
+					];
+					if (kind !== "TradeAsync") calls.push(["A message", () => store.MessageAsync("a", {})]);
+					inside = () => {
+						for (const [name, call] of calls) thrownBy(call, `${name} was called inside`, "instead");
+						return error("all refused");
+					};
+					world.wait(5);
+					shop.run(() => [ann.increment("coins", 1), guild.increment("coins", 1)]);
+					const before = shop.writes({});
+					const [, thrown] = shop.run(() => [
+						...pcall(() => {
+							if (commit !== undefined) return commit(inside) !== "" && shop.server.warnings.pop();
+							return kind === "edit" ? shop.of(BOB).edit(inside) : sale.run(shop.of(BOB), 1);
+						}),
+					]);
+					expectText(tostring(thrown), "all refused");
+					world.wait(2);
+					same(shop.writes({}), before, "writes");
+					must(ann.active && guild.active, "both are open");
+				}));
+		}
+
+		for (const kind of KINDS) {
+			it(`in a thread that the function has spawned, runs after it unless it is undone: ${kind}`, () =>
+				playPets((shop, _, world) => {
+					const commit = commitOf(shop, kind);
+					const problems = new Array<defined>();
+					const send = () =>
+						shop.server.task.spawn(() => {
+							const [fine, problem] = pcall(() => shop.tip.send(DAN, 100));
+							if (!fine) problems.push(problem as defined);
+						});
+					for (const answer of [false, true]) shop.run(() => commit(() => send() && answer));
+					world.wait(10);
+					same(`${shop.tips()} ${problems.size()}`, "100 1", "tips and errors");
+				}));
+		}
+	});
+};
