@@ -3,6 +3,7 @@ import { SessionContext } from "../session/context";
 import { Session } from "../session/session";
 import { SchedulerLike } from "../util/scheduler";
 import { Handoff } from "../handoff/handoff";
+import { executorOf } from "../recovery/executor";
 import { finishRecord } from "../recovery/finishing";
 import { Acquirer } from "../session/acquirer";
 import { KeySlots } from "../session/keySlots";
@@ -37,11 +38,12 @@ export class HandoffLink<T extends object> {
 			: Handoff.shared(platform, context.jobId);
 	}
 
-	/** The driver is its store's on this server, so the server's sweeps go through it. Does not yield. */
+	/** The driver is its store's on this server, so the server's sweeps and wills go through it. Does not yield. */
 	public enter(): void {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
+		executorOf(context.store.platform).drivers.set(context.store.place, context as never);
 		context.observer!.sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 

@@ -9,7 +9,7 @@ import {
 } from "../legacy/importLegacy";
 import { compareMigrations } from "../data/migrations";
 import { Claim, Ownership, ownershipOf } from "./ownership";
-import { Decided, settleDecided, shapeOf } from "./shape";
+import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { countsFor, StoredTail, withTail } from "./tail";
 import { receiptId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
@@ -206,7 +206,8 @@ export function withTaken(
 	const problem = newest !== record ? problemOf?.(newest) : undefined;
 	const isRefused = problem !== undefined && problem.isUnsure !== true && problemOf?.(record) === undefined;
 	if (isRefused) return { record, took: { ...took, refusedTail: problem.text, isRefusedHere: true } };
-	return { record: newest, took: newest !== record ? { ...took, recovered: newest } : took };
+	const isRecovered = newest !== record || owner.lock.Seq === FENCED_SEQ;
+	return { record: newest, took: isRecovered ? { ...took, recovered: newest } : took };
 }
 
 /** The record without the pointer of a trade that was read or is given up; undefined if another pointer is there. */

@@ -107,3 +107,12 @@ export function undefinedEscrow(store: string, key: string, name: string): strin
 		`It waits for a server that does: keep each escrow and stock defined.`
 	);
 }
+
+/** What is warned of a record that is taken without its bequest. */
+export function droppedWill(store: string, key: string, jobId: string): string {
+	return (
+		`Baton: server ${jobId} has ended in a stuck trade, transaction or purchase of "${key}" in store "${store}", and not ` +
+		`every record of it could be written here, so its later edits are dropped. A gift among them may be doubled or ` +
+		`gone: check the data of this player.`
+	);
+}

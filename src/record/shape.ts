@@ -6,6 +6,9 @@ import { withTraffic } from "./traffic";
 import { withAllIds } from "./transactionIds";
 import { StoredMeta, StoredRecord } from "./types";
 
+/** The number of a lock under which a taker has prepared a will. No write or tail of its holder reaches it. */
+export const FENCED_SEQ = 1e9;
+
 /** What is stored under a key. */
 export type Shape =
 	/** `placeholder`: there are only messages, of somebody outside the game, who does not know how its data begin. */
@@ -250,7 +253,7 @@ export function heldTimeOf(value: unknown, updatedTime: number | undefined): num
  * Then every write by somebody else would make the lock of a dead server young again.
  *
  * A holder's own write raises the lock's number, and a new lock has a new turn. So if both stay the same, somebody else
- * has written. The same is noted of a release, until somebody else has had the record. A note about an earlier write of
+ * has written, as has the taker of a will. The same is noted of a release, until somebody else has had the record. A note about an earlier write of
  * the holder is dropped. Pure.
  */
 function notingHolder(
@@ -260,7 +263,8 @@ function notingHolder(
 ): StoredRecord {
 	const { Lock, Meta } = written;
 	const isByOther = stored !== undefined && (Lock !== undefined ? isSameWrite : isSameRelease)(written, stored);
-	const time = isByOther ? holderWroteAt(stored, updatedTime) : undefined;
+	const isKept = isByOther || (stored !== undefined && Lock?.Seq === FENCED_SEQ);
+	const time = isKept ? holderWroteAt(stored, updatedTime) : undefined;
 	if (time === undefined && Meta.Written === undefined) return written;
 	const Written = time !== undefined ? { Turn: Meta.Turn, Seq: Lock?.Seq ?? RELEASED_SEQ, Time: time } : undefined;
 	return { ...written, Meta: { ...Meta, Written } };

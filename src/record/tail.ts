@@ -34,6 +34,16 @@ export interface StoredTail {
 	readonly R?: true;
 	/** Only with a weekly leaderboard. It changes nothing in the record, and releases before 0.3.0 ignore it. */
 	readonly W?: PlayedWeek;
+	/** Its part of the generation's will. Releases before 0.4.0 ignore it. */
+	readonly N?: StoredBequest;
+}
+
+/** A tail to the latest data of a passed commit's participant. It counts only together with all others of its generation. */
+export interface StoredBequest extends Pick<StoredTail, "L" | "P" | "C" | "M"> {
+	/** How many the generation has. */
+	readonly Of: number;
+	/** The ids that the commit gives the record. */
+	readonly Ids?: ReadonlyArray<string>;
 }
 
 /** The numbers of one lock's writes: the last one that was answered, and the last one sent. */
@@ -64,7 +74,7 @@ export function rangeOf({ token, answered, sent }: TailNumbers): TailRange {
 }
 
 /** Whether a tail continues the data that a record has under this lock. Pure. */
-export function countsFor(tail: StoredTail | undefined, { Token, Seq }: StoredLock): tail is StoredTail {
+export function countsFor<T extends StoredTail>(tail: T | undefined, { Token, Seq }: StoredLock): tail is T {
 	const token = shortToken(Token);
 	return tail?.L.some(([of, from, to]) => of === token && Seq >= from && Seq <= to) === true;
 }

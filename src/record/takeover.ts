@@ -13,6 +13,16 @@ export interface Takeover {
 	readonly tail?: StoredTail;
 	/** Why a newer tail may be missing. */
 	readonly gap?: string;
+	/** Given if the tail is a part of one. */
+	readonly will?: Will;
+}
+
+/** The latest data of all participants of a server's passed commits, as one generation has them (rule E15). */
+export interface Will {
+	/** Names its marker. */
+	readonly id: string;
+	readonly jobId: string;
+	readonly heirs: ReadonlyArray<{ readonly driver: string; readonly key: string; readonly tail: StoredTail }>;
 }
 
 /** Names this very lock in a proof. Pure. */

@@ -1,6 +1,6 @@
 import { LockHolder } from "../errors";
 import { withoutMessages } from "./inbox/inbox";
-import { Decided, settleDecided, shapeOf } from "./shape";
+import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { hasId, withId } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredPointer, StoredRecord } from "./types";
 
@@ -192,8 +192,9 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 			? { kind: "adopt", record }
 			: { kind: "lost", why: "unlocked", record };
 	}
-	if (isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
-	if (lock.Token !== id.token || lock.Turn !== id.turn)
+	const isFenced = lock.Seq === FENCED_SEQ;
+	if (!isFenced && isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
+	if (isFenced || lock.Token !== id.token || lock.Turn !== id.turn)
 		return { kind: "lost", why: "taken", holder: holderOf(lock), record };
 	if (lock.Seq === id.seq) return { kind: "mine", record, lock };
 	if (lock.Seq > id.seq) return { kind: "superseded", record, lock };

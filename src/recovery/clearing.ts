@@ -3,6 +3,7 @@ import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/en
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { Claim, staleAfter } from "../record/ownership";
 import {
+	droppedWill,
 	foreignFormat,
 	invalidRecord,
 	lockedByLegacy,
@@ -11,11 +12,12 @@ import {
 	unreadElsewhere,
 	unresolvedTransaction,
 } from "../record/recordErrors";
-import { Outcome } from "../record/shape";
+import { FENCED_SEQ, Outcome } from "../record/shape";
+import { countsFor } from "../record/tail";
 import { Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
-import { err, ok, Result } from "../result";
-import { FoundTails, tailFor } from "../tails/generation";
+import { Err, err, ok, Result } from "../result";
+import { FoundTails, leftFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { Operation, retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
@@ -24,8 +26,10 @@ import { COMMIT, PROOF, TAILS } from "../util/timing";
 import { claimOf, ClearingContext } from "./context";
 import { Decisions } from "./decisions";
 import { findElsewhere } from "./elsewhere";
+import { Execution, executorOf } from "./executor";
 import { entryOf, isJournal, isSettled } from "./journal";
 import { readRecord } from "./journalStore";
+import { isOutcome } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 import { txTokens } from "./txLock";
 
@@ -105,6 +109,8 @@ export class Clearing<T extends object> {
 	private lastTakeover?: Takeover;
 	/** A stale lock whose holder does not beat, and what ends the watch over that. */
 	private byAge?: { readonly takeover: Takeover; readonly stop: () => void };
+	/** The last will that this request has tried to store, and how that has ended. */
+	private executed?: { readonly id: string; readonly execution: Execution };
 	/** Turn of a transaction's lock that has expired: this server has seen it for as long as it lasts. */
 	private expiredTxTurn?: number;
 	private isTimeAsked = false;
@@ -131,7 +137,9 @@ export class Clearing<T extends object> {
 
 	private tries<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		for (let tries = 1; ; tries++) {
-			const tried = attempt(this.knowledge());
+			const tried = this.executeWill() ?? attempt(this.knowledge());
+			// A will is given up for one key that fails, and not for an outage.
+			if (!tried.success && this.executed?.execution === "failing") this.executed = undefined;
 			if (tried.success && "through" in tried.value) return ok(tried.value.through);
 			const obstacle = tried.success && "obstacle" in tried.value ? tried.value.obstacle : undefined;
 			const step = this.after(tried, obstacle);
@@ -140,6 +148,26 @@ export class Clearing<T extends object> {
 			const ended = this.request.pause(step.again, { obstacle, atOnce: step.atOnce });
 			if (ended !== undefined) return err(ended);
 		}
+	}
+
+	/** A will comes before any of its locks is taken (rule E18). Yields if there is one. Returns why no try may follow yet. */
+	private executeWill(): Err | undefined {
+		const { context, request } = this;
+		const takeover = this.nextTakeover();
+		const will = takeover?.will;
+		if (will === undefined || will.id === this.executed?.id) return undefined;
+		const execution = executorOf(context.store.platform).execute({ ...takeover!, will }, context.markers);
+		if (execution === "lapsed") {
+			this.forgetAge();
+			return err(unresolvedTransaction(context.store.name, request.key));
+		}
+		this.executed = { id: will.id, execution };
+		if (isOutcome(execution)) request.memory.decisions.find(will.id, execution);
+	}
+
+	private nextTakeover(): Takeover | undefined {
+		if (this.byAge?.takeover.holds() === false) this.forgetAge();
+		return this.byAge?.takeover ?? this.request.takeover?.();
 	}
 
 	/**
@@ -162,8 +190,8 @@ export class Clearing<T extends object> {
 			else tasks.cancel(timer);
 			holds = () => false;
 		};
-		const tail = tailFor(tails, { driver: store.place, key: this.request.key }, Token);
-		const takeover = { silentToken: Token, tail, gap: tails.gap, holds: () => holds() };
+		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
+		const takeover = { ...left, silentToken: Token, holds: () => holds() };
 		this.forgetAge();
 		this.byAge = { takeover, stop };
 	}
@@ -189,7 +217,7 @@ export class Clearing<T extends object> {
 	private report({ lock, verdict, refusedTail: refusal, recovered }: TakenLock): void {
 		const { store, metric, observer } = this.context;
 		const { request } = this;
-		const { tail, gap, proof }: Partial<Takeover> = this.lastTakeover ?? {};
+		const { tail, gap, proof, will }: Partial<Takeover> = this.lastTakeover ?? {};
 		metric("lock.taken", 1, { verdict });
 		if (tail !== undefined)
 			observer?.peers.discard(lock.JobId, { driver: store.place, key: request.key, token: lock.Token });
@@ -201,6 +229,11 @@ export class Clearing<T extends object> {
 				`Baton: "${this.request.key}" in store "${store.name}" is back without what server ${lock.JobId} had not saved, ` +
 					`because no load would work with that: ${refusal}`,
 			);
+		}
+		const isStored = request.memory.decisions.noted.some(({ id, outcome }) => id === will?.id && outcome === "committed");
+		if (will !== undefined && !isStored && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock))) {
+			metric("edits.dropped", 1);
+			store.platform.warn(droppedWill(store.name, request.key, lock.JobId));
 		}
 		// Nobody has lost anything by these: an own lock, one that was given up, and an expired one of a transaction.
 		if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
@@ -220,8 +253,7 @@ export class Clearing<T extends object> {
 	/** What this server knows of time, of its own locks and of what was met, for a try that begins now. Does not yield. */
 	private knowledge(): Known {
 		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere } = this;
-		if (this.byAge?.takeover.holds() === false) this.forgetAge();
-		this.takeover = this.byAge?.takeover ?? request.takeover?.();
+		this.takeover = this.nextTakeover();
 		this.lastTakeover = this.takeover ?? this.lastTakeover;
 		const { silentToken, proof, tail, holds }: Partial<Takeover> = this.takeover ?? {};
 		const { store, observer } = this.context;

@@ -4,7 +4,7 @@ import { countsFor } from "../record/tail";
 import { proofOf } from "../record/takeover";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
-import { FoundTails, tailFor } from "../tails/generation";
+import { FoundTails, leftFor } from "../tails/generation";
 import { invariant } from "../util/invariant";
 import { SWEEP } from "../util/timing";
 import { Clearing, KeyMemory, Known } from "./clearing";
@@ -45,15 +45,15 @@ export function finishRecord<T extends object>(
 			? { obstacle: entry }
 			: { write: { ...entry.record, Lock: undefined }, entered: entry };
 	};
-	const tail = tailFor(tails, { driver: store.place, key }, lock.Token);
+	const left = leftFor(jobId, tails, { driver: store.place, key }, lock.Token);
 	// A holder that is back renews its locks, which ends the range of their tails.
-	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(tail, lock);
+	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(left.tail, lock);
 	const life = isUrgent ? context.observer!.lifeOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
 	// The sweep's own proof is seconds old by now.
 	const death = life?.verdict();
 	const proved = typeIs(death, "table")
-		? { proof: proofOf(lock), silentToken: lock.Token, tail, gap: tails.gap, holds: life!.confirms(death) }
+		? { ...left, proof: proofOf(lock), silentToken: lock.Token, holds: life!.confirms(death) }
 		: undefined;
 	const clearing = new Clearing(context, {
 		key,

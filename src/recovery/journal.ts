@@ -112,3 +112,9 @@ export function settleJournal(value: unknown, token: string, keys: ReadonlyArray
 	for (const key of keys) grown[key] = true;
 	return { write: { ...value, Settled: grown } };
 }
+
+/** The journal as a change has left it; undefined if there is none. Pure. */
+export function journalIn(decision: JournalDecision): Journal | undefined {
+	if (decision.write !== undefined) return decision.write;
+	return decision.keep === "as it is" ? decision.journal : undefined;
+}

@@ -20,6 +20,7 @@ import {
 	isSettled,
 	Journal,
 	JournalDecision,
+	journalIn,
 	settleJournal,
 } from "./journal";
 import { changeJournal, readRecord, removeJournal } from "./journalStore";
@@ -214,9 +215,4 @@ export function isPointer(value: unknown): value is StoredPointer {
 	if (!typeIs(value, "table")) return false;
 	const { Key, Token } = value as unknown as StoredPointer;
 	return typeIs(Key, "string") && typeIs(Token, "string");
-}
-
-function journalIn(decision: JournalDecision): Journal | undefined {
-	if (decision.write !== undefined) return decision.write;
-	return decision.keep === "as it is" ? decision.journal : undefined;
 }

@@ -15,6 +15,8 @@ export interface QueuedCommit {
 	/** `queued` behind changes that are not stable; `writing`; or `passed`: only its participants still wait for it. */
 	stage: "queued" | "writing" | "passed";
 	isStuck(): boolean;
+	/** Whether a will can stand for it. */
+	fitsWill(): boolean;
 }
 
 /** A session's data, as the backlog sees them. Nothing here yields. */
@@ -25,6 +27,10 @@ export interface Backlogged {
 	announce(): void;
 	/** Other profiles' changes no longer wait for its commit. */
 	reportPass(): void;
+	/** The store of its markers, if another server could store its part of a will. */
+	willMarkers(): object | undefined;
+	/** The will has changed. Must run no code of the game. */
+	touchWill(): void;
 }
 
 /** Changes that become stable at one instant. It holds only the last one of each profile, so it does not grow with time. */
@@ -66,6 +72,28 @@ export class Backlog {
 	public isStuck(): boolean {
 		for (const [, commit] of this.commits) if (commit.isStuck()) return true;
 		return false;
+	}
+
+	/** How many profiles the will has: the participants of all passed commits, or none (rule E15). */
+	public willSize(): number {
+		let [size, markers] = [0, undefined as object | undefined];
+		for (const [profile, commit] of this.commits) {
+			if (commit.stage !== "passed") continue;
+			markers ??= profile.willMarkers();
+			if (markers === undefined || profile.willMarkers() !== markers || !commit.fitsWill()) return 0;
+			size += 1;
+		}
+		return size;
+	}
+
+	/** The last change of a participant that is of one instant with the stable data of all others. */
+	public parkedOf(profile: Backlogged): Snapshot | undefined {
+		return this.parked.get(profile);
+	}
+
+	/** A changed will counts as a change of all its profiles (rule E16). Does not yield. */
+	public touchWill(): void {
+		for (const [profile, commit] of this.commits) if (commit.stage === "passed") profile.touchWill();
 	}
 
 	/** Whether a commit that begins now would have to wait for its turn. */
@@ -113,6 +141,7 @@ export class Backlog {
 	/** The profile's commit is over for it. Does not yield. */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
+		if (this.commits.get(profile)?.stage === "passed") this.touchWill();
 		this.commits.delete(profile);
 		this.parked.delete(profile);
 		if (parked !== undefined) this.items.unshift(this.batchOf(profile, parked, true));
@@ -140,6 +169,7 @@ export class Backlog {
 		const { items, commits } = this;
 		const passed = new Array<Backlogged>();
 		const stabilized = new Array<Backlogged>();
+		let hasParked = false;
 		for (; !items.isEmpty(); items.shift()) {
 			const [head] = items;
 			if ("stage" in head) {
@@ -160,12 +190,14 @@ export class Backlog {
 				const change = head.changes.get(profile)!;
 				if (commits.get(profile)?.stage === "passed") {
 					this.parked.set(profile, change);
+					hasParked = true;
 				} else {
 					profile.stabilize(change, head.isLate);
 					stabilized.push(profile);
 				}
 			}
 		}
+		if (hasParked) this.touchWill();
 		// Only now: whoever is woken may save, or run code of the game.
 		for (const profile of passed) profile.reportPass();
 		for (const profile of stabilized) profile.announce();

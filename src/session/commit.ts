@@ -26,14 +26,22 @@ export interface CommitView {
 export class Commit implements QueuedCommit {
 	/** Without a session it never enters the backlog. */
 	public stage: QueuedCommit["stage"] = "writing";
+	/** Whether it was in a will, which another server may store whatever this one decides (rule E20). */
+	public isWilled = false;
+	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
 	private views: ReadonlyArray<CommitView> = [];
 	private isUndone = false;
 	private isOverdue = false;
 
-	public constructor(private readonly platform: Platform) {}
+	public constructor(
+		private readonly platform: Platform,
+		/** Whether it writes more than the data and ids of sessions, which is all that a will can. */
+		private readonly reachesOut = false,
+	) {}
 
 	/** Shows each participant its outcome, all of them before any handler runs. Does not yield. */
-	public begin(outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object]>): void {
+	public begin(outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>): void {
+		this.ids = new Map(outcomes.map(([view, , ids]) => [view, ids]));
 		this.views = outcomes.map(([view]) => view);
 		for (const [view, outcome] of outcomes) view.show(this, outcome);
 		if (this.stage === "queued") backlogOf(this.platform).drain();
@@ -49,6 +57,7 @@ export class Commit implements QueuedCommit {
 	public undo(): void {
 		if (this.isUndone) return;
 		this.isUndone = true;
+		if (this.stage === "passed") backlogOf(this.platform).touchWill();
 		const views = this.showing();
 		for (const view of views) view.undo();
 		for (const view of views) view.announce();
@@ -62,6 +71,15 @@ export class Commit implements QueuedCommit {
 	/** Whether an abort would take edits with it. */
 	public mustCommit(): boolean {
 		return !this.isUndone && this.hasEditsOnTop();
+	}
+
+	public fitsWill(): boolean {
+		return !this.reachesOut && !this.isUndone && this.showing().size() === this.views.size();
+	}
+
+	/** The ids that it gives a participant's record. */
+	public idsOf(view: CommitView): ReadonlyArray<string> | undefined {
+		return this.ids.get(view);
 	}
 
 	public isStuck(): boolean {

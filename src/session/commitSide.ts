@@ -2,7 +2,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { Decided } from "../record/shape";
-import { DataPart, Lost, standingOf, WriteDecision } from "../record/write";
+import { DataPart, Lost, saving, standingOf, WriteDecision } from "../record/write";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { retried } from "../util/operation";
@@ -12,7 +12,7 @@ import { Commit } from "./commit";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
-import { cutShort, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
+import { cutShort, leftToWill, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
 import { SessionWrite } from "./sender";
 import { closedBy, hasEnded, isHeld, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
@@ -245,6 +245,9 @@ export class CommitSide<T extends object> {
 	public cut(): void {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
+		const isFindable = session.writes.tail.hasBequeathed() && context.handoff?.presence.flag() === true;
+		const bequest = isFindable ? live.bequeath() : undefined;
+		if (bequest !== undefined) return this.leaveToWill(bequest.data);
 		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
 		this.session.writes.queue.overtake();
 		// Then only its partner's record is left to the next load, and its own edits can be stored.
@@ -270,6 +273,18 @@ export class CommitSide<T extends object> {
 		}
 		live.dismiss(stuck);
 		queue.dismiss("saves")(err(stuck));
+	}
+
+	/** Keeps the lock, since a release would end the will, and stores under it what the release would (rule E21). */
+	private leaveToWill(willed: object): void {
+		const { session, live, context } = this;
+		const { queue, tail, unsaved } = session.writes;
+		context.store.platform.warn(leftToWill(session.name));
+		// A step that is being retried has those data already.
+		if (queue.isWorking()) return;
+		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(willed) : undefined;
+		const body = part !== undefined ? saving(part) : unsaved.withoutData(session.state, live.stable);
+		context.store.platform.task.spawn(() => queue.take(() => this.send({ body, part })));
 	}
 
 	/** Why a session that is no longer held takes no step. A save may have been the first to find its lock gone. */

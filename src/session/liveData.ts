@@ -16,8 +16,23 @@ export interface LiveListener<D> {
 	readonly onDropped: () => void;
 	/** As `Backlogged.reportPass`. */
 	readonly onPassed: () => void;
+	/** As `Backlogged.willMarkers` and `touchWill`. */
+	readonly willMarkers?: () => object | undefined;
+	readonly onWill?: () => void;
+	/** Its commit is over for it. Must run no code of the game. */
+	readonly onLeft?: () => void;
 	/** As `CommitView.reportStuck`. */
 	readonly onStuck: (cause: BatonError) => void;
+}
+
+/** One profile's part of the will. */
+export interface Bequest {
+	readonly data: object;
+	/** What its commit may write to the record. */
+	readonly bases: ReadonlyArray<object>;
+	/** How many profiles the will has. */
+	readonly of: number;
+	readonly ids?: ReadonlyArray<string>;
 }
 
 interface StableWait {
@@ -105,6 +120,17 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.commit = undefined;
 		this.marks = undefined;
 		this.backlog.leave(this);
+		this.listener.onLeft?.();
+	}
+
+	/** Its part of the will, if there is one. From then on its commit counts as willed. Does not yield. */
+	public bequeath(): Bequest | undefined {
+		const { commit, backlog } = this;
+		const of = commit?.stage === "passed" ? backlog.willSize() : 0;
+		if (of === 0) return undefined;
+		const { before, base } = this.marks!;
+		commit!.isWilled = true;
+		return { data: (backlog.parkedOf(this) ?? base).data, bases: [before.data, base.data], of, ids: commit!.idsOf(this) };
 	}
 
 	// See `CommitView` and `Backlogged`.
@@ -149,6 +175,14 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 
 	public reportPass(): void {
 		this.listener.onPassed();
+	}
+
+	public willMarkers(): object | undefined {
+		return this.listener.willMarkers?.();
+	}
+
+	public touchWill(): void {
+		this.listener.onWill?.();
 	}
 
 	public reportStuck(cause: BatonError): void {

@@ -137,11 +137,19 @@ export function cutShort(name: ProfileName): string {
 	);
 }
 
+/** What is warned of a profile whose edits a closing server leaves in its will. */
+export function leftToWill(name: ProfileName): string {
+	return (
+		`Baton: the server closes in a stuck trade, transaction or purchase of ${named(name)}, and leaves its later edits to ` +
+		`the next server. They are lost if that runs Baton 0.3.0 or earlier, or cannot write every record of the commit.`
+	);
+}
+
 /** A commit with edits on top is past its time limit. */
 export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +
-		`Baton keeps trying; they are lost if this server ends first. Cause: ${cause.message}`;
+		`Baton keeps trying; they can be lost if this server ends first. Cause: ${cause.message}`;
 	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
 }
 

@@ -6,6 +6,7 @@ import { roomFor } from "../tails/budget";
 import { Changes } from "../util/changes";
 import { inOwnThread } from "../util/ownThread";
 import { Adoption, AdoptionHost } from "./adoption";
+import { backlogOf } from "./backlog";
 import { CommitHost, CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
 import { Ledger } from "./ledger";
@@ -68,7 +69,13 @@ export class SessionCore<T extends object>
 			},
 			onAnnounce: () => this.announce(),
 			onDropped: () => this.onDropped(),
-			onPassed: () => context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`),
+			onPassed: () => {
+				if (backlogOf(platform).willSize() > 0) context.tails?.catchUp();
+				else context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`);
+			},
+			willMarkers: () => (context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined),
+			onWill: () => this.writes.tail.touch(true),
+			onLeft: () => ledger.skipWill(),
 			onStuck: (cause) => this.commits.endure(cause),
 		});
 		this.profile = new OpenProfile(this, userIds);

@@ -37,6 +37,11 @@ export class TailLink {
 		return this.joined?.slot.isAhead() === false;
 	}
 
+	/** Whether the last answered generation has a bequest of the session. */
+	public hasBequeathed(): boolean {
+		return this.joined?.slot.confirmed?.tail.N !== undefined;
+	}
+
 	/** Yields as `Tails.writeAhead`. Returns which data may go to the record: those of now, or of the last generation. */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {
 		if (this.joined === undefined) return "current";

@@ -6,6 +6,7 @@ import { carriedIn, listIn } from "../record/payload";
 import { PlayedWeek, StoredTail, withTail } from "../record/tail";
 import { Body, DataPart, lockOnly } from "../record/write";
 import { Ledger, OTHER_FORMAT } from "./ledger";
+import { Bequest } from "./liveData";
 import { isWrittenByTrade, SessionState } from "./state";
 
 /**
@@ -50,6 +51,19 @@ export class Unsaved {
 		this.tailData = now.data;
 		if (this.tail !== undefined) this.offered = now.data;
 		return this.tail;
+	}
+
+	/** Adds a bequest to a tail. Its patch also fits whatever the commit writes, and its own result (rule E15). */
+	public withBequest(tail: StoredTail | undefined, bequest: Bequest, migrations: ReadonlyArray<string>): StoredTail {
+		const { data, of: Of, ids: Ids } = bequest;
+		const bases = [...this.ledger.bases];
+		for (const base of [...bequest.bases, data]) if (!bases.includes(base)) bases.push(base);
+		const isMigrated = bases.includes(OTHER_FORMAT);
+		const [isMade, patch] = isMigrated ? [false] : pcall(() => patchOf(bare(data), bases.map(bare)));
+		const P = isMade ? patch : ([bare(data)] as const);
+		const C = bare(data) !== data ? carriedIn(data) : undefined;
+		const N = { L: this.ledger.willRanges(), P, C, M: isMigrated ? migrations : undefined, Of, Ids };
+		return { ...(tail ?? { L: this.ledger.ranges() }), N };
 	}
 
 	/** The newest tail, with a patch of form 1. */

@@ -83,7 +83,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		public readonly ledger: Ledger,
 		private readonly live: Pick<
 			LiveData<object>,
-			"latest" | "stable" | "stableVersion" | "isStable" | "awaitStable"
+			"latest" | "stable" | "stableVersion" | "isStable" | "awaitStable" | "bequeath"
 		>,
 		private readonly mailbox: Pick<Mailbox<T>, "heldIds" | "acknowledge">,
 	) {
@@ -101,7 +101,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			collect: () => {
 				// While tails keep the changes, the next write may be minutes away.
 				this.traffic.warnIfLarge(live.stable);
-				return this.unsaved.collect(host.state, this.partOf(live.stable));
+				const [tail, bequest] = [this.unsaved.collect(host.state, this.partOf(live.stable)), live.bequeath()];
+				return bequest !== undefined ? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames) : tail;
 			},
 			coarse: () => this.unsaved.coarse(),
 			confirm: () => this.unsaved.confirm(),

@@ -1,4 +1,5 @@
 import { isMarkOf, namesToken, shortToken, StoredTail } from "../record/tail";
+import { Takeover } from "../record/takeover";
 
 /** Name of the MemoryStore map that holds the entries, and of the data store that holds the spills. Keys are JobIds. */
 export const TAILS_NAME = "CKTails";
@@ -83,6 +84,17 @@ export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: s
 	if (entry?.U?.includes(shortToken(token)) === true) return undefined;
 	const inEntry = tailIn(entry, profile);
 	return isMarkOf(inEntry, token) || rankOf(entry) >= rankOf(spill) ? inEntry : tailIn(spill, profile);
+}
+
+/** What server `jobId` has left to whoever takes its lock of `token`. Pure. */
+export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Pick<Takeover, "tail" | "gap" | "will"> {
+	const { entry, spill, gap } = tails;
+	const tail = tailFor(tails, profile, token);
+	if (tail?.N === undefined) return { tail, gap };
+	const place = rankOf(entry) >= rankOf(spill) ? entry : spill;
+	const all = keysOf(place).map((each) => ({ ...each, tail: tailIn(place, each)! }));
+	const heirs = all.filter((each) => each.tail.N !== undefined).sort((a, b) => `${a.driver} ${a.key}` < `${b.driver} ${b.key}`);
+	return { tail, gap, will: { id: `${jobId}.${rankOf(place)}`, jobId, heirs } };
 }
 
 /** All profiles that have a tail in either place. Pure. */

@@ -162,14 +162,29 @@ export class TailSlots {
 			slot.coarse = undefined;
 			if (tail === undefined) continue;
 			if (mayBeFiner && !isForm1(tail.P)) {
-				const coarse = slot.source.coarse();
-				slot.coarse = { tail: coarse, bytes: this.platform.http.JSONEncode([slot.key, coarse]).size() };
+				const coarse = { ...slot.source.coarse(), N: tail.N };
+				slot.coarse = this.sized(slot, coarse);
 			}
 			const [to] = text.find(separator, from, true);
 			slot.collected = { tail, bytes: to! - from };
 			from = to! + separator.size();
 		}
 		this.stale = [];
+	}
+
+	/** Leaves the will out of the collected tails if only then they take `room` bytes at most. Returns whether it has. */
+	public dropWill(room: number): boolean {
+		const heirs = this.listed.filter(({ collected }) => collected?.tail.N !== undefined);
+		const bare = (slot: TailSlot, { tail }: SizedTail): SizedTail => this.sized(slot, { ...tail, N: undefined });
+		const tails = new Map(heirs.map((slot) => [slot, bare(slot, slot.collected!)]));
+		if (heirs.isEmpty() || this.batchOf((slot) => tails.get(slot) ?? slot.collected).bytes > room) return false;
+		for (const slot of heirs) {
+			slot.collected = tails.get(slot);
+			slot.coarse &&= bare(slot, slot.coarse);
+			// The next generation may have room.
+			this.touch(slot, false);
+		}
+		return true;
 	}
 
 	/** The generation of the collected tails has been answered. */
@@ -238,6 +253,10 @@ export class TailSlots {
 			if (player !== undefined && players.add(player).size() >= CROWD) break;
 		}
 		return math.max(1, players.size());
+	}
+
+	private sized({ key }: TailSlot, tail: StoredTail): SizedTail {
+		return { tail, bytes: this.platform.http.JSONEncode([key, tail]).size() };
 	}
 
 	private batchOf(pick: (slot: TailSlot) => SizedTail | undefined): Batch {

@@ -350,7 +350,12 @@ export class Tails {
 		const isEntryDue = this.confirmed.place === "entry" && entry.isDue(room);
 		if (!slots.isChanged && !isEntryDue) return { kind: "unchanged" };
 		slots.isChanged = false;
-		const batch = slots.generation();
+		let batch = slots.generation();
+		const most = isSpillDown ? room : MOST_SPILL_BYTES;
+		if (batch.bytes > most && slots.dropWill(most)) {
+			this.coverage.report("trade", "the tails have no room for its players' edits");
+			batch = slots.generation();
+		}
 		const avoidsEntry = entry.announcesSpill && round.at < avoidedUntil.entry && !isSpillDown;
 		if (batch.bytes <= room && !avoidsEntry) {
 			this.made = { place: "entry", bytes: batch.bytes, players };

@@ -15,7 +15,7 @@ import { Participant, Tx } from "./participant";
 import { outcomeProblem, sizeProblem } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
-import { aborted, undecided } from "./txErrors";
+import { aborted, undecided, unlessWilled } from "./txErrors";
 
 /** The room for an outcome that is written alone, beside the data from before, or once more with a kept message. */
 const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
@@ -60,7 +60,7 @@ export class Coordinator {
 		}));
 		const staged: ReadonlyArray<Share> = [...listed, ...guests];
 		this.staged = staged;
-		this.commit = new Commit(platform);
+		this.commit = new Commit(platform, !sends.isEmpty() || staged.some(({ participant }) => participant.isLockless));
 		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
@@ -92,10 +92,14 @@ export class Coordinator {
 			return this.refuse(tooLarge);
 		}
 		this.extras.hand();
-		this.commit.begin(this.staged.map(({ participant, data }) => [participant.view, data]));
+		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.changed.includes(share) ? share.names : undefined]));
 		onShown?.();
 		// The game goes on with tables that it changes in place, so they count as edited.
 		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
+		return unlessWilled(this.commit, this.participants, this.store());
+	}
+
+	private store(): Result<"committed"> {
 		this.platform.task.spawn(() => this.awaitTurn());
 		if (this.isAlone()) return this.alone();
 		const ending = runTwoPhase(this.platform, this.commit, this.decision(), this.shares());

@@ -27,7 +27,7 @@ import { TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitRoom } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
-import { aborted, behindStuck, busy, tradeError, sameProfile, undecided } from "./txErrors";
+import { aborted, behindStuck, busy, tradeError, sameProfile, undecided, unlessWilled } from "./txErrors";
 
 /** Room in a journal for all but the two data. */
 const JOURNAL_ENVELOPE_BYTES = 32_768;
@@ -134,7 +134,7 @@ function tradeReserved<T extends object>(
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));
 		extras.hand();
-		return run(trading);
+		return unlessWilled(trading.commit, [a, b], run(trading), "trade");
 	}
 	const result = byMarker.run();
 	return !result.success && result.error.type === "aborted" ? err(off([a, b], result.error.cause)) : result;
@@ -181,7 +181,7 @@ function sizeProblem<T extends object>(
 function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> {
 	const { context, participants, commit } = trading;
 	const profiles = participants.map(({ profile }) => profile);
-	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome]));
+	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome, [trading.id]]));
 	for (const profile of profiles) profile.awaitTurn();
 	// Both may have lost their locks, or be leaving, since.
 	const closed = profiles[0].leftError() ?? profiles[1].leftError();

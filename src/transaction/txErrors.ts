@@ -1,5 +1,6 @@
 import { BatonError, ErrorType } from "../errors";
 import { Participant } from "./participant";
+import { err, Result } from "../result";
 
 /** What an error names of a profile. */
 type Named = Pick<Participant, "key" | "context">;
@@ -23,6 +24,18 @@ export function undecided(
 	const finder = operation === "trade" ? "the next load of each" : "a retry";
 	const what = `may be committed or not; its profiles are not saved until ${finder} finds out: ${cause.message}`;
 	return failure("undecided", operation, participants, what, cause);
+}
+
+/** A commit that was in a will never answers `aborted`: another server may still store it (rule E20). */
+export function unlessWilled<R>(
+	{ isWilled }: { readonly isWilled: boolean },
+	participants: ReadonlyArray<Named>,
+	answer: Result<R>,
+	operation: "trade" | "transaction" = "transaction",
+): Result<R> {
+	if (answer.success || answer.error.type !== "aborted" || !isWilled) return answer;
+	const { cause = new BatonError("lock_lost", "Baton: another server has taken it over") } = answer.error;
+	return err(undecided(participants, cause, operation));
 }
 
 /** The error of a trade or transaction that was not begun, since another has one of its profiles. */

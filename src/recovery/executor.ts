@@ -1,0 +1,123 @@
+import { asTransform, Outcome } from "../record/shape";
+import { StoredTail } from "../record/tail";
+import { Takeover, Will } from "../record/takeover";
+import { OldCommit, prepareWill, WillDecision } from "../record/will";
+import { Platform } from "../platform/platform";
+import { Result } from "../result";
+import { retried } from "../util/operation";
+import { runAll } from "../util/parallel";
+import { perPlatform } from "../util/perPlatform";
+import { quickFor } from "../util/retry";
+import { COMMIT } from "../util/timing";
+import { Waiter } from "../util/waiter";
+import { claimOf, ClearingContext } from "./context";
+import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
+import { MarkerStore } from "./markerStore";
+import { isPointer, Recovery } from "./recovery";
+
+/** Why a will has no decision: a record cannot take it, a store fails, or its server may be back. */
+type Hindrance = "unfit" | "failing" | "lapsed";
+
+/** How far a server has got with a will. */
+export type Execution = Outcome | Hindrance;
+
+/** The evidence against a will's server, and the will. */
+type Case = Takeover & { readonly will: Will };
+
+const STEPS = quickFor(COMMIT.recovery);
+
+/**
+ * Stores the wills of stopped servers, each by one transaction (rule E18). Any number of servers may. None aborts a will: a
+ * load that goes on without it changes a lock that it needs, or has its marker aborted like any other.
+ */
+export class Executor {
+	/** This server's drivers, by their places. */
+	public readonly drivers = new Map<string, ClearingContext<object>>();
+	/** By id. All loads of a crashed server's players share one. */
+	private readonly running = new Map<string, Waiter<Execution>>();
+
+	public constructor(private readonly platform: Platform) {}
+
+	/** Yields until the will is decided, or cannot be from here now. A step that fails is tried for 10 s. */
+	public execute(found: Case, markers: MarkerStore): Execution {
+		const { id } = found.will;
+		const shared = this.running.get(id) ?? new Waiter<Execution>(this.platform);
+		if (!this.running.has(id)) {
+			this.running.set(id, shared);
+			this.platform.task.spawn(() => {
+				const [fine, execution] = pcall(() => this.decide(found, markers));
+				this.running.delete(id);
+				if (!fine) this.platform.warn(`Baton: storing the will ${id} threw: ${execution}`);
+				shared.resolve(fine ? execution : "unfit");
+			});
+		}
+		return shared.wait()!;
+	}
+
+	private decide(found: Case, markers: MarkerStore): Execution {
+		const { id, heirs } = found.will;
+		// First, so that no record comes to depend on a store of markers that fails.
+		const known = this.tried(() => markers.read(id));
+		if (!known.success) return "failing";
+		if (known.value !== undefined) return known.value;
+		const isWhole = heirs.every(
+			({ driver, tail }) => tail.N?.Of === heirs.size() && this.drivers.get(driver)?.markers === markers,
+		);
+		if (!isWhole) return "unfit";
+		const steps = new Array<Hindrance | "prepared">();
+		runAll(
+			this.platform,
+			heirs.map(({ driver, key, tail }) => () => {
+				steps.push(this.prepare(found, driver, key, tail, {}));
+			}),
+		);
+		if (steps.includes("lapsed")) return "lapsed";
+		if (steps.includes("unfit") || steps.size() < heirs.size()) return "unfit";
+		if (steps.includes("failing")) return "failing";
+		const decided = markers.decide(id, "committed", STEPS);
+		return decided.success ? decided.value : "failing";
+	}
+
+	/** Prepares one record, after the decision of the commit that it carries. Yields. */
+	private prepare(found: Case, driver: string, key: string, tail: StoredTail, old: OldCommit): Hindrance | "prepared" {
+		const context = this.drivers.get(driver)!;
+		const { store, markers } = context;
+		const { will, proof, holds } = found;
+		if (proof === undefined && store.backend.hasStoreTime) store.learnTime();
+		const claim = { ...claimOf(context, ""), asksPresence: true, holds };
+		const { problemOf } = context.gate.rules;
+		const request = { ...old, id: will.id, jobId: will.jobId, tail, claim, isStopped: proof !== undefined, problemOf };
+		const transform = asTransform((value, heldTime): WillDecision => prepareWill(value, heldTime, request));
+		const answer = this.tried(() => store.update(key, "caller", transform));
+		if (!answer.success) return answer.error.retryable === false ? "unfit" : "failing";
+		const { report } = answer.value;
+		if (report.write !== undefined) return "prepared";
+		if (report.keep !== "pending" && report.keep !== "pointer") return report.keep;
+		if (report.keep === "pending") {
+			const outcome = markers.decide(report.id, "aborted", STEPS);
+			if (!outcome.success) return "failing";
+			return this.prepare(found, driver, key, tail, { decided: [{ id: report.id, outcome: outcome.value }] });
+		}
+		// Rule E22.
+		const { pointer } = report;
+		if (!isPointer(pointer)) return "unfit";
+		const recovery = new Recovery(store);
+		const decided = recovery.update(pointer.Key, (value) => decideJournal(value, pointer.Token, "Aborted"));
+		if (!decided.success) return "failing";
+		const journal = journalIn(decided.value);
+		const entry = journal !== undefined ? entryOf(journal, key) : undefined;
+		// Another taker may have prepared the record and removed the journal meanwhile.
+		if (journal === undefined || entry === undefined) return this.prepare(found, driver, key, tail, { isJournalGone: true });
+		const applies = journal.State === "Committed" && !isSettled(journal, key);
+		const step = this.prepare(found, driver, key, tail, { trade: { pointer, entry: applies ? entry : undefined } });
+		if (step === "prepared") this.platform.task.spawn(() => recovery.acknowledge(pointer.Key, pointer.Token, key));
+		return step;
+	}
+
+	private tried<R>(step: () => Result<R>): Result<R> {
+		return retried(this.platform, STEPS, step);
+	}
+}
+
+/** The executor of a server. */
+export const executorOf = perPlatform((platform) => new Executor(platform));
