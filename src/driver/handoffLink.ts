@@ -6,6 +6,8 @@ import { Handoff } from "../handoff/handoff";
 import { executorOf } from "../recovery/executor";
 import { finishRecord } from "../recovery/finishing";
 import { Acquirer } from "../session/acquirer";
+import { backlogOf } from "../session/backlog";
+import { earlierChangesOf } from "../session/earlierChanges";
 import { KeySlots } from "../session/keySlots";
 import { HEARTBEAT } from "../util/timing";
 import { MessageLink } from "./messageLink";
@@ -64,6 +66,7 @@ export class HandoffLink<T extends object> {
 		context.handoff = used;
 		if (this.parts.settings.tails !== false) {
 			context.tails = used.tails;
+			earlierChangesOf(platform).tails.add(used.tails);
 			used.tails.enable(context.store.traits.usesHttp);
 			// Studio has a MemoryStore of its own, in which no live server beats.
 			if (!platform.isStudio) used.sweep.start();
@@ -102,6 +105,8 @@ export class HandoffLink<T extends object> {
 					(session) => session.writes.queue.keepUp(),
 				),
 			onCollect: () => {
+				// What the scan has just found, or a commit has just let go, is of this instant too.
+				backlogOf(platform).flush();
 				// Nobody comes back to a closing server. So it gives its locks up before another server asks.
 				if (context.isClosing) for (const session of slots.sessions()) session.lock.mark();
 			},

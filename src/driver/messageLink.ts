@@ -5,6 +5,7 @@ import { StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { Result } from "../result";
 import { Acquirer } from "../session/acquirer";
+import { earlierChangesOf } from "../session/earlierChanges";
 import { KeySlots } from "../session/keySlots";
 import { Session } from "../session/session";
 import { Keys } from "./keys";
@@ -54,6 +55,10 @@ export class MessageLink<T extends object> implements Reach {
 	public takeOver(key: string): boolean {
 		const opened = this.parts.open(key);
 		return opened.success && opened.value.profile.release().success;
+	}
+
+	public awaitEarlier(): void {
+		earlierChangesOf(this.parts.context.store.platform).awaitWritten();
 	}
 
 	public look(key: string): void {

@@ -1,6 +1,7 @@
 import {
 	BatonError,
 	doubling,
+	earlierChangesOf,
 	err,
 	followOutside,
 	GlobalUpdates,
@@ -67,7 +68,10 @@ export class Records {
 		// A try whose answer is lost may have landed.
 		const id = library.platform.http.GenerateGUID(false).sub(1, ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;
+		let isHeld = true;
 		return this.retrying(key, () => {
+			if (isHeld) earlierChangesOf(library.platform).awaitWritten();
+			isHeld = false;
 			const answer = this.write(key, "nobody", (record) =>
 				hasLanded(record) || (isClosed(record) && record.MetaData === undefined)
 					? undefined

@@ -1,4 +1,4 @@
-import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform, warnOnce } from "../frontEnd/entry";
+import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd/entry";
 
 /** The share of the server's time that passes may take. Tails get more, so that a save's pass costs no heartbeat its own. */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
@@ -72,6 +72,16 @@ export class Scanner {
 			if (pause <= 0) this.run();
 			else this.changes.wait(pause < math.huge ? pause : undefined);
 		}
+	}
+
+	/** Yields until a pass has seen everything up to now. */
+	public awaitScan(): void {
+		if (this.sessions.isEmpty()) return;
+		const pass = this.nextPass();
+		// All who ask in this frame share it.
+		this.platform.task.defer(coroutine.running());
+		coroutine.yield();
+		this.awaitPass(pass);
 	}
 
 	/** The next pass begins without a pause. Does not yield. */
@@ -187,6 +197,7 @@ export class Scanner {
 
 export const scannerOf = perPlatform((platform) => {
 	const scanner = new Scanner(platform);
+	useScanner(platform, scanner);
 	collectsOf(platform).connect((hasOthers) => {
 		// A gift may have its other half in a driver's profile.
 		if (hasOthers) scanner.runNow();

@@ -24,6 +24,8 @@ export interface Reach {
 	 * inbox. Returns false if a running server has the record, or if the store fails. Yields.
 	 */
 	takeOver(key: string): boolean;
+	/** Yields until a crash would keep this server's changes so far. Callers go on in their order. */
+	awaitEarlier(): void;
 	/** Has the session that is open here read its record. Yields. */
 	look(key: string): void;
 	/** Saves the profile that is open here. Returns whether the record then has the effect of message `id`. Yields. */
@@ -59,7 +61,11 @@ export class Messenger<T extends object> {
 		public readonly context: ClearingContext<T>,
 		private readonly reach: Reach,
 	) {
-		this.outbox = new Outbox(context, (key) => reach.takeOver(key));
+		this.outbox = new Outbox(
+			context,
+			(key) => reach.takeOver(key),
+			() => reach.awaitEarlier(),
+		);
 		this.boundWatch = new BoundWatch(context, {
 			conclude: (key, message, isCommitted) => this.conclude(key, message, isCommitted),
 			hand: (key, record) => reach.hand(key, record),

@@ -67,32 +67,41 @@ function holdsAny(value: unknown, messages: ReadonlyArray<SentMessage>): boolean
 export class Outbox<T extends object> {
 	/** By key: what waits for the write that is under way. */
 	private readonly lines = new Map<string, ReadonlyArray<Sending>>();
-
+	/** How many messages wait for the changes before them. */
+	private held = 0;
 	private readonly sent: Changes;
 
 	/**
 	 * @param takeOver Applies the messages in a record, if the server that had the record has stopped. Yields. Returns
 	 * whether it did.
+	 * @param awaitEarlier As `Reach.awaitEarlier`.
 	 */
 	public constructor(
 		private readonly context: ClearingContext<T>,
 		private readonly takeOver: (key: string) => boolean,
+		private readonly awaitEarlier: () => void,
 	) {
 		this.sent = new Changes(context.store.platform);
 	}
 
 	/** Yields until no send is under way, or `deadline` on the platform's clock has passed. */
 	public waitUntilSent(deadline: number): void {
-		this.sent.until(() => this.lines.isEmpty(), deadline);
+		this.sent.until(() => this.held === 0 && this.lines.isEmpty(), deadline);
 	}
 
 	/** Sends a message. Yields until that is answered. Errors: those of `Message.send`. */
 	public send(key: string, write: WriteMessage, userId?: number, step?: Step): Result<Sent> {
 		const { platform } = this.context.store;
 		const sending: Sending = { write, userId, step, reply: new Waiter(platform) };
-		const line = this.lines.get(key);
-		this.lines.set(key, [...(line ?? []), sending]);
-		if (line === undefined) platform.task.spawn(() => this.work(key));
+		this.held += 1;
+		platform.task.spawn(() => {
+			// A transaction's message counts only with its commit, which keeps that order.
+			if (step === undefined) this.awaitEarlier();
+			this.held -= 1;
+			const line = this.lines.get(key);
+			this.lines.set(key, [...(line ?? []), sending]);
+			if (line === undefined) this.work(key);
+		});
 		if (step?.canKeep === undefined) return sending.reply.wait()!;
 		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = LOOK_SECONDS) {
 			if (sending.isTried !== true && step.doubts === 0 && step.canKeep())

@@ -98,7 +98,9 @@ function provedBy(proof: StoppedProof | undefined, lock: StoredLock): "givenUp" 
 	if (proof === undefined || JobId !== proof.jobId || Token !== proof.token || Turn !== proof.turn) return undefined;
 	if (proof.isGivenUp === true) return "givenUp";
 	if (proof.isOverdue === true) return "stale";
-	return Presence === true && (Seq === proof.seq || Seq === FENCED_SEQ) && Time === proof.time ? "stopped" : undefined;
+	return Presence === true && (Seq === proof.seq || Seq === FENCED_SEQ) && Time === proof.time
+		? "stopped"
+		: undefined;
 }
 
 /** A transaction's lock is a lease of seconds: presence neither protects nor ends it. */

@@ -157,10 +157,7 @@ export class Clearing<T extends object> {
 		const will = takeover?.will;
 		if (will === undefined || will.id === this.executed?.id) return undefined;
 		const execution = executorOf(context.store.platform).execute({ ...takeover!, will }, context.markers);
-		if (execution === "lapsed") {
-			this.forgetAge();
-			return err(unresolvedTransaction(context.store.name, request.key));
-		}
+		if (execution === "lapsed") return err(unresolvedTransaction(context.store.name, request.key));
 		this.executed = { id: will.id, execution };
 		if (isOutcome(execution)) request.memory.decisions.find(will.id, execution);
 	}
@@ -230,7 +227,9 @@ export class Clearing<T extends object> {
 					`because no load would work with that: ${refusal}`,
 			);
 		}
-		const isStored = request.memory.decisions.noted.some(({ id, outcome }) => id === will?.id && outcome === "committed");
+		const isStored = request.memory.decisions.noted.some(
+			({ id, outcome }) => id === will?.id && outcome === "committed",
+		);
 		if (will !== undefined && !isStored && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock))) {
 			metric("edits.dropped", 1);
 			store.platform.warn(droppedWill(store.name, request.key, lock.JobId));

@@ -79,14 +79,28 @@ export class Executor {
 	}
 
 	/** Prepares one record, after the decision of the commit that it carries. Yields. */
-	private prepare(found: Case, driver: string, key: string, tail: StoredTail, old: OldCommit): Hindrance | "prepared" {
+	private prepare(
+		found: Case,
+		driver: string,
+		key: string,
+		tail: StoredTail,
+		old: OldCommit,
+	): Hindrance | "prepared" {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
 		const { will, proof, holds } = found;
 		if (proof === undefined && store.backend.hasStoreTime) store.learnTime();
 		const claim = { ...claimOf(context, ""), asksPresence: true, holds };
 		const { problemOf } = context.gate.rules;
-		const request = { ...old, id: will.id, jobId: will.jobId, tail, claim, isStopped: proof !== undefined, problemOf };
+		const request = {
+			...old,
+			id: will.id,
+			jobId: will.jobId,
+			tail,
+			claim,
+			isStopped: proof !== undefined,
+			problemOf,
+		};
 		const transform = asTransform((value, heldTime): WillDecision => prepareWill(value, heldTime, request));
 		const answer = this.tried(() => store.update(key, "caller", transform));
 		if (!answer.success) return answer.error.retryable === false ? "unfit" : "failing";
@@ -107,7 +121,8 @@ export class Executor {
 		const journal = journalIn(decided.value);
 		const entry = journal !== undefined ? entryOf(journal, key) : undefined;
 		// Another taker may have prepared the record and removed the journal meanwhile.
-		if (journal === undefined || entry === undefined) return this.prepare(found, driver, key, tail, { isJournalGone: true });
+		if (journal === undefined || entry === undefined)
+			return this.prepare(found, driver, key, tail, { isJournalGone: true });
 		const applies = journal.State === "Committed" && !isSettled(journal, key);
 		const step = this.prepare(found, driver, key, tail, { trade: { pointer, entry: applies ? entry : undefined } });
 		if (step === "prepared") this.platform.task.spawn(() => recovery.acknowledge(pointer.Key, pointer.Token, key));

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
-import { COMMIT } from "../util/timing";
+import { COMMIT, USUAL_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
 /** A profile's data after so many changes. */
@@ -27,10 +27,20 @@ export interface Backlogged {
 	announce(): void;
 	/** Other profiles' changes no longer wait for its commit. */
 	reportPass(): void;
+	/** Whether its changes come from scans. */
+	isScanned(): boolean;
 	/** The store of its markers, if another server could store its part of a will. */
 	willMarkers(): object | undefined;
 	/** The will has changed. Must run no code of the game. */
 	touchWill(): void;
+}
+
+/** Finds the changes of stores whose games change their tables in place. */
+export interface ChangeScanner {
+	/** Does not yield. */
+	runNow(): void;
+	/** The same at its own pace. Yields. */
+	awaitScan(): void;
 }
 
 /** Changes that become stable at one instant. It holds only the last one of each profile, so it does not grow with time. */
@@ -47,6 +57,9 @@ interface Batch {
  * rest on a commit's outcome, and may be one half of a gift to anybody. So it waits here with all changes around it.
  */
 export class Backlog {
+	public scanner?: ChangeScanner;
+	/** Whether a queued change may have its other half in tables that are not scanned yet. */
+	private owesScan = false;
 	private readonly items = new Array<Batch | QueuedCommit>();
 	/** The commit of each participant. */
 	private readonly commits = new Map<Backlogged, QueuedCommit>();
@@ -55,7 +68,7 @@ export class Backlog {
 	private readonly turns: Changes;
 	/** The batch whose time limit is running. */
 	private timed?: Batch;
-	private isDrainDue = false;
+	private drainAt = math.huge;
 	/** How many edits are telling their handlers just now. */
 	private telling = 0;
 
@@ -103,10 +116,12 @@ export class Backlog {
 
 	/** Queues a change. Does not yield. */
 	public add(profile: Backlogged, change: Snapshot): void {
+		this.owesScan ||= this.scanner !== undefined && !profile.isScanned();
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
 		if (last === undefined || "stage" in last) {
 			this.items.push(this.batchOf(profile, change, false));
-			return this.planDrain();
+			// A scan in every frame would cost too much.
+			return this.planDrain(this.owesScan && !this.commits.isEmpty() ? USUAL_SECONDS : 0);
 		}
 		if (!last.changes.has(profile)) last.profiles.push(profile);
 		last.changes.set(profile, change);
@@ -164,6 +179,26 @@ export class Backlog {
 		this.turns.until(() => commit.stage !== "queued");
 	}
 
+	/** Has the scanned stores hand their changes over, so that they stay with those of the same instant (rule E23). */
+	public scan(): void {
+		this.scanner?.runNow();
+		this.owesScan = false;
+	}
+
+	/** As {@link drain}, between the game's threads. Does not yield. */
+	public flush(passes = false): void {
+		if (this.owesScan) this.scan();
+		if (!this.items.isEmpty()) this.drain(passes);
+	}
+
+	/** Yields until every change so far is stable, or waits only for a passed commit: 5 s and a scan at most. */
+	public awaitEarlier(): void {
+		this.awaitEditor();
+		this.scanner?.awaitScan();
+		const last = this.items[this.items.size() - 1];
+		if (last !== undefined) this.turns.until(() => !this.items.includes(last));
+	}
+
 	/** Makes stable what no commit holds back; with `passes`, all but the participants' own changes. Does not yield. */
 	public drain(passes = false): void {
 		const { items, commits } = this;
@@ -219,18 +254,20 @@ export class Backlog {
 		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
 			if (this.timed === batch) this.timed = undefined;
 			// Its commit may have ended in this very frame.
-			this.drain();
-			if (this.items[0] === batch) this.drain(true);
+			this.flush();
+			if (this.items[0] === batch) this.flush(true);
 		});
 	}
 
 	/** Not at once: the calling thread may be between the halves of a gift. Not deferred: Roblox limits their nesting. */
-	private planDrain(): void {
-		if (this.isDrainDue || this.items.isEmpty()) return;
-		this.isDrainDue = true;
-		this.platform.task.delay(0, () => {
-			this.isDrainDue = false;
-			this.drain();
+	private planDrain(seconds = 0): void {
+		const at = this.platform.clock() + seconds;
+		if (this.drainAt <= at || this.items.isEmpty()) return;
+		this.drainAt = at;
+		this.platform.task.delay(seconds, () => {
+			if (this.drainAt !== at) return;
+			this.drainAt = math.huge;
+			this.flush();
 		});
 	}
 }

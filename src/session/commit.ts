@@ -40,7 +40,9 @@ export class Commit implements QueuedCommit {
 	) {}
 
 	/** Shows each participant its outcome, all of them before any handler runs. Does not yield. */
-	public begin(outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>): void {
+	public begin(
+		outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>,
+	): void {
 		this.ids = new Map(outcomes.map(([view, , ids]) => [view, ids]));
 		this.views = outcomes.map(([view]) => view);
 		for (const [view, outcome] of outcomes) view.show(this, outcome);

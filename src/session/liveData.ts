@@ -16,7 +16,8 @@ export interface LiveListener<D> {
 	readonly onDropped: () => void;
 	/** As `Backlogged.reportPass`. */
 	readonly onPassed: () => void;
-	/** As `Backlogged.willMarkers` and `touchWill`. */
+	/** As `Backlogged.isScanned`, `willMarkers` and `touchWill`. */
+	readonly isScanned?: () => boolean;
 	readonly willMarkers?: () => object | undefined;
 	readonly onWill?: () => void;
 	/** Its commit is over for it. Must run no code of the game. */
@@ -127,10 +128,17 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	public bequeath(): Bequest | undefined {
 		const { commit, backlog } = this;
 		const of = commit?.stage === "passed" ? backlog.willSize() : 0;
+		// The guarantee stops holding once a will is taken back.
+		if (of === 0 && commit?.isWilled === true) this.reportPass();
 		if (of === 0) return undefined;
 		const { before, base } = this.marks!;
 		commit!.isWilled = true;
-		return { data: (backlog.parkedOf(this) ?? base).data, bases: [before.data, base.data], of, ids: commit!.idsOf(this) };
+		return {
+			data: (backlog.parkedOf(this) ?? base).data,
+			bases: [before.data, base.data],
+			of,
+			ids: commit!.idsOf(this),
+		};
 	}
 
 	// See `CommitView` and `Backlogged`.
@@ -175,6 +183,10 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 
 	public reportPass(): void {
 		this.listener.onPassed();
+	}
+
+	public isScanned(): boolean {
+		return this.listener.isScanned?.() === true;
 	}
 
 	public willMarkers(): object | undefined {

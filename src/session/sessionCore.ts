@@ -73,7 +73,9 @@ export class SessionCore<T extends object>
 				if (backlogOf(platform).willSize() > 0) context.tails?.catchUp();
 				else context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`);
 			},
-			willMarkers: () => (context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined),
+			isScanned: () => context.tails?.scanned.has(context.store.place) !== false,
+			willMarkers: () =>
+				context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined,
 			onWill: () => this.writes.tail.touch(true),
 			onLeft: () => ledger.skipWill(),
 			onStuck: (cause) => this.commits.endure(cause),

@@ -102,7 +102,9 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 				// While tails keep the changes, the next write may be minutes away.
 				this.traffic.warnIfLarge(live.stable);
 				const [tail, bequest] = [this.unsaved.collect(host.state, this.partOf(live.stable)), live.bequeath()];
-				return bequest !== undefined ? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames) : tail;
+				return bequest !== undefined
+					? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames)
+					: tail;
 			},
 			coarse: () => this.unsaved.coarse(),
 			confirm: () => this.unsaved.confirm(),

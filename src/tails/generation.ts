@@ -87,13 +87,20 @@ export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: s
 }
 
 /** What server `jobId` has left to whoever takes its lock of `token`. Pure. */
-export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Pick<Takeover, "tail" | "gap" | "will"> {
+export function leftFor(
+	jobId: string,
+	tails: FoundTails,
+	profile: TailKey,
+	token: string,
+): Pick<Takeover, "tail" | "gap" | "will"> {
 	const { entry, spill, gap } = tails;
 	const tail = tailFor(tails, profile, token);
 	if (tail?.N === undefined) return { tail, gap };
 	const place = rankOf(entry) >= rankOf(spill) ? entry : spill;
 	const all = keysOf(place).map((each) => ({ ...each, tail: tailIn(place, each)! }));
-	const heirs = all.filter((each) => each.tail.N !== undefined).sort((a, b) => `${a.driver} ${a.key}` < `${b.driver} ${b.key}`);
+	const heirs = all
+		.filter((each) => each.tail.N !== undefined)
+		.sort((a, b) => `${a.driver} ${a.key}` < `${b.driver} ${b.key}`);
 	return { tail, gap, will: { id: `${jobId}.${rankOf(place)}`, jobId, heirs } };
 }
 

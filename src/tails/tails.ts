@@ -198,6 +198,11 @@ export class Tails {
 		return true;
 	}
 
+	/** Yields as {@link writeAhead}, until an answered generation has the stable data of all profiles. */
+	public writeAllAhead(): void {
+		if (this.slots.listed.some((slot) => slot.isAhead())) this.writeAhead(true);
+	}
+
 	/**
 	 * Whether a profile's current data and the last generation's other tails make one instant: the profile has not changed
 	 * since, or no other has. Does not yield.
@@ -341,8 +346,8 @@ export class Tails {
 	private writeGeneration(): Outcome {
 		const { slots, entry, round, avoidedUntil } = this;
 		if (entry.hasRival) return { kind: "failed", cause: "copy", detail: "both write the same entry" };
-		this.context.onCollect();
 		this.onCollect.fire();
+		this.context.onCollect();
 		slots.collect();
 		const isSpillDown = !this.spill.isOpen() || round.at < avoidedUntil.spill;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();

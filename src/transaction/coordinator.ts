@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Outcome } from "../record/shape";
+import { withAllIds } from "../record/transactionIds";
 import { err, ok, Result } from "../result";
 import { Commit } from "../session/commit";
 import { Extras } from "../session/extras";
@@ -92,7 +93,7 @@ export class Coordinator {
 			return this.refuse(tooLarge);
 		}
 		this.extras.hand();
-		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.changed.includes(share) ? share.names : undefined]));
+		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
 		onShown?.();
 		// The game goes on with tables that it changes in place, so they count as edited.
 		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
@@ -108,6 +109,12 @@ export class Coordinator {
 		const problem = ending.problem ?? this.refused;
 		if (problem === undefined) this.cleanup.decided();
 		return ending.outcome === "committed" ? ok("committed") : err(aborted(this.participants, problem));
+	}
+
+	/** The ids that a record has once the commit is stored. */
+	private idsOf(share: Share): ReadonlyArray<string> | undefined {
+		if (!this.changed.includes(share)) return undefined;
+		return this.isAlone() ? withAllIds([this.tx.id], share.names ?? []) : share.names;
 	}
 
 	private awaitTurn(): void {

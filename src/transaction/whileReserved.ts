@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
+import { backlogOf } from "../session/backlog";
 import { Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
 import { valueOf } from "../util/noYield";
@@ -8,6 +9,7 @@ import { inOwnThread } from "../util/ownThread";
 
 /** A profile that a trade or transaction can have to itself. */
 export interface Reservable {
+	readonly isLockless?: boolean;
 	/** Why nothing can begin with it; undefined where something can. */
 	reserveError(): BatonError | undefined;
 	/** Reserves it; false where something else has it. */
@@ -89,6 +91,8 @@ export function whileDeciding<R>(
 	what: string,
 	decide: () => R,
 ): R {
+	// Before the function reads any data: a scan runs the game's listeners.
+	if (profiles.some(({ isLockless }) => isLockless !== true)) backlogOf(platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decide);
 	for (const profile of profiles) profile.setPhase("frozen");
