@@ -4,6 +4,7 @@ import { EXCUSES } from "./excuses";
 import { RETRY_SECONDS } from "./holds";
 import { droppedAt, HELD_SECONDS, NOTICE_SECONDS, tooLargeAt } from "./sent";
 import { FAILING, warnsOf } from "./warnings";
+import { needsWill } from "./wills";
 
 /** A timer may wake this much early. */
 const MOMENT_SECONDS = 0.05;
@@ -19,18 +20,18 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	const { server, key, at, take } = edit;
 	const { at: storedAt } = later.landed!;
 	// Those losses are judged by themselves.
-	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(edit) !== undefined) return true;
+	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(court, edit) !== undefined) return true;
 	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
 	// Commits queue behind each other, and the backlog passes all of them once the first is slow.
 	const isOnTop = !court.commits.during(server, at, at, key).isEmpty();
 	const isSlow = !court.commits
 		.during(server, storedAt - HELD_SECONDS + MOMENT_SECONDS, math.min(at, storedAt - HELD_SECONDS))
 		.isEmpty();
-	if (isOnTop && isSlow && warnsOf(server, at, storedAt, ["trade"])) {
+	if (isOnTop && isSlow && !needsWill(court, edit, storedAt) && warnsOf(server, at, storedAt, ["trade"])) {
 		court.excuse(edit, EXCUSES.ownCommit);
 		return true;
 	}
-	if (wayOf(later) !== "save") return false;
+	if (wayOf(later) === "generation") return false;
 	const { ofTails, freezes, stoppedAt } = court.holdsOf(server);
 	const since = at - (RETRY_SECONDS.throttled - RETRY_SECONDS.tails);
 	const isFailing = [...ofTails, ...freezes].some((hold) => hold.from <= storedAt && hold.until >= since);
