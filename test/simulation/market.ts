@@ -143,6 +143,7 @@ export class Market {
 					this.shown(
 						operation,
 						profiles.map(({ key }) => key),
+						!getters.isEmpty(),
 					);
 					const handed = handedRound(
 						all.filter((_, index) => index < changes),
@@ -231,7 +232,7 @@ export class Market {
 	}
 
 	/** Its function is about to return an outcome for these keys. */
-	private shown(operation: Operation, keys = operation.keys): void {
+	private shown(operation: Operation, keys = operation.keys, sends = false): void {
 		const { server, rules } = this.lobby;
 		server.world.trace.note(
 			server.name,
@@ -240,7 +241,7 @@ export class Market {
 		// A call that is repeated after `undecided` is another commit, which may outlast the first.
 		const span = this.spans.get(operation);
 		if (span === undefined || span.isAnswered === true)
-			this.spans.set(operation, rules.book.edits.commits.begin(server, keys));
+			this.spans.set(operation, rules.book.edits.commits.begin(server, keys, sends));
 	}
 
 	private answered(operation: Operation, answer: Answer): void {

@@ -1,3 +1,4 @@
+import { FENCED_SEQ } from "../../src/record/shape";
 import { StoredLock, StoredRecord } from "../../src/record/types";
 import { StoredVersion } from "../../kit/cloud/datastore/key-history";
 import { sameData } from "../../src/util/sameData";
@@ -127,7 +128,7 @@ export class Page {
 		this.record = after;
 		this.writer = version.writer;
 		const holder = before?.Lock;
-		const isTaken = holder !== undefined && holder.Token !== after.Lock?.Token;
+		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
 		this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
 		this.note(after, version);
 		const was = before?.Meta.Turn ?? 0;
@@ -200,6 +201,8 @@ export class Page {
 		const last = before?.Lock;
 		const isSame = last !== undefined && last.Token === lock.Token;
 		const holder = this.book.serverOf(lock.JobId)?.name;
+		// Rule E19: the prepare of a will takes the lock from its holder, and leaves it on the record.
+		if (isSame && lock.Seq === FENCED_SEQ && last.Seq < FENCED_SEQ) return this.judgeTake(last, version);
 		if (holder !== version.writer && !(isSame && lock.Seq <= last.Seq)) {
 			this.broken(`${version.writer} wrote under the lock of ${holder}`);
 		}
@@ -317,6 +320,7 @@ export class Page {
 	/** I2, no steal from the living: a server that lives and beats keeps its locks. */
 	private judgeTake(last: StoredLock, version: StoredVersion): void {
 		const { book } = this;
+		if (last.Seq === FENCED_SEQ) return book.count("taken after its will");
 		const age = (version.time - this.heldTime) / 1000;
 		if (last.Tx === true) {
 			const least = last.Expires ?? TX_LOCK_SECONDS;

@@ -251,7 +251,7 @@ export class PetShop {
 	private shown(act: Act, keys = act.moves.map(({ key }) => key)): void {
 		const { edits } = this.ledger;
 		if (this.spans.has(act)) return;
-		this.spans.set(act, edits.commits.begin(this.server, keys));
+		this.spans.set(act, edits.commits.begin(this.server, keys, keys.size() < act.moves.size()));
 		for (const key of keys) edits.made(this.server, key, act.id, COMMIT);
 	}
 

@@ -9,6 +9,8 @@ export type Answer = Result<unknown> | "put off" | undefined;
 export interface CommitSpan {
 	readonly server: Server;
 	readonly keys: ReadonlyArray<string>;
+	/** Whether it has a lockless key or a message. */
+	readonly reachesOut: boolean;
 	readonly from: number;
 	/** Infinite while the call runs, and after `undecided` until a participant's later edit is stored. */
 	to: number;
@@ -23,8 +25,9 @@ export class CommitSpans {
 	private readonly undecided = new Set<CommitSpan>();
 
 	/** A commit's function has returned an outcome. */
-	public begin(server: Server, keys: ReadonlyArray<string>): CommitSpan {
-		const span = { server, keys, from: server.world.now(), to: math.huge };
+	public begin(server: Server, keys: ReadonlyArray<string>, sends = false): CommitSpan {
+		const reachesOut = sends || keys.some((key) => key.sub(1, 5) === "Guild");
+		const span = { server, keys, reachesOut, from: server.world.now(), to: math.huge };
 		this.all.push(span);
 		return span;
 	}

@@ -53,6 +53,9 @@ export interface Edit {
 	isMarked?: boolean;
 	/** Whether a taker would find it in one of them. */
 	isKept?: boolean;
+	/** If only a will has had it: that one's keys, and when its server has taken it back. */
+	heirs?: ReadonlyArray<string>;
+	revokedAt?: number;
 	/** The first answered write of tails that had it, or else the last one. */
 	carrier?: TraceCall;
 	/** When its own server took it out of the last place that had it, before the record had it. */

@@ -27,9 +27,20 @@ export const EXCUSES = {
 	frozen: { name: "a frozen server: 4 s after it resumes", line: "A server freezes" },
 	lostLock: { name: "a lost lock: until its server's next save", line: "finds that out with its next save" },
 	overruled: { name: "an overruled commit: its server's outage", line: "Another server aborts the commit" },
+	noWill: {
+		name: "a stuck commit that gets no will: its players' play since the call",
+		line: "The commit gets no will",
+	},
+	failedWill: {
+		name: "a will that is not stored: its players' play since the call",
+		line: "The will cannot be stored",
+	},
 	savedAhead: { name: "a save ahead of failing tails: 16 s after they fail", line: "a save has stopped waiting" },
 	tooLarge: { name: "data over 4 MB: that session", line: "A record's data may take 4 MB" },
-	missing: { name: "MemoryStore has lost the entry: since the last save", line: "MemoryStore loses the tails" },
+	missing: {
+		name: "MemoryStore has lost the entry, or fails: since the last save",
+		line: "MemoryStore loses the tails",
+	},
 	unread: { name: "a taker that cannot read tails: since the last save", line: "they ignore tails" },
 	returned: {
 		name: "a holder that returns too late: from 4 s before the taking write",

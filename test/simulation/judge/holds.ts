@@ -18,6 +18,11 @@ export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCal
 	return outcome !== "failed" && failure === undefined && (answeredAt ?? now) - at <= seconds;
 }
 
+/** Whether a call has failed, or was too late to count. */
+export function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
+	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= LATE_SECONDS;
+}
+
 /** Something that puts a deadline off to `until`, if it has begun by that deadline. */
 export interface Hold {
 	readonly from: number;
@@ -114,10 +119,10 @@ export class Holds {
 	}
 
 	/** Each try that has found a key of this kind locked, such as any guild for a guild. */
-	public ofLocked(key: string): Array<Hold> {
+	public ofLocked(key: string, wasLocked: (call: TraceCall) => boolean): Array<Hold> {
 		const kind = `^${key.match("^%a+")[0]}`;
 		const tries = this.calls.filter(
-			(call) => call.op === "UpdateAsync" && !call.wrote && call.key!.find(kind)[0] === 1,
+			(call) => call.op === "UpdateAsync" && !call.wrote && call.key!.find(kind)[0] === 1 && wasLocked(call),
 		);
 		return tries.map((call) => after(call, RETRY_SECONDS.record, EXCUSES.locked));
 	}

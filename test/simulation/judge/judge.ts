@@ -10,6 +10,7 @@ import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
 import { KNOWN_FAULTS } from "./known";
 import { judgeSent } from "./sent";
 import { Reader, Trail } from "./trail";
+import { judgeRevoked } from "./wills";
 
 /** How the search's counts begin. */
 export const EXCUSED = "excused: ";
@@ -106,6 +107,7 @@ export class Judge implements Court {
 				edits.filter((edit) => edit.server === server),
 			);
 		for (const edit of edits) judgeErased(this, edit);
+		for (const edit of edits) judgeRevoked(this, edit);
 		for (const loss of this.losses) judgeLoss(this, loss);
 		verdicts.count(JUDGED, edits.size());
 		for (const [{ name }, excused] of this.excused) verdicts.count(EXCUSED + name, excused.size());

@@ -2,13 +2,17 @@ import { Server } from "../../../kit/cloud/server";
 import { Court } from "./court";
 import { describe, Edit, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
-import { isPrompt } from "./holds";
+import { hasFailed, isPrompt } from "./holds";
 import { hasWarned } from "./warnings";
+import { whyUnexecuted } from "./wills";
 
 /** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
 const PROOF_SECONDS = 4;
 /** How long before it takes a lock a server has asked for its holder's tails. */
 const ASKED_SECONDS = 15;
+
+/** Parts of the warnings by which a taker tells of a loss. */
+const LOSSES = ["may be lost", "edits are dropped"];
 
 /** What a server was given as a record's data. */
 export interface Load {
@@ -73,9 +77,9 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 		return EXCUSES.missing;
 	const isCutOff = court.holdsOf(by).calls.some((call) => {
 		const isLately = call.at <= decidedAt && call.at >= decidedAt - ASKED_SECONDS;
-		return isLately && call.service === "MemoryStore" && call.key === server.jobId && !isPrompt(call, decidedAt);
+		return isLately && call.service === "MemoryStore" && call.key === server.jobId && hasFailed(call, decidedAt);
 	});
-	if (isCutOff && isSpilled !== true) return EXCUSES.unread;
+	if (isCutOff && isSpilled !== true) return EXCUSES.missing;
 	const { ofTails, freezes } = court.holdsOf(server);
 	const wasSilent = [...ofTails, ...freezes].some(
 		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
@@ -96,7 +100,12 @@ function isTold(court: Court, { server, key }: Edit, { by, call, at }: Take): bo
 	const isSwept = server.world.servers.some((other) =>
 		hasWarned(other, 0, `crashed server ${server.jobId}`, "may be lost"),
 	);
-	return isSwept || hasWarned(by!, call.at - ASKED_SECONDS, `"${key}"`);
+	return (
+		isSwept ||
+		LOSSES.some((part) =>
+			server.world.servers.some((any) => hasWarned(any, call.at - ASKED_SECONDS, `"${key}"`, part)),
+		)
+	);
 }
 
 /** Call it at the end of the game, since the warning of a loss may follow the load. */
@@ -105,7 +114,7 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	if (edit.overwrittenAt !== undefined && edit.terms.kind !== "message")
 		return court.excuse(edit, EXCUSES.overwritten);
 	const isInTail = saved === undefined && confirmedAt === undefined && take !== undefined;
-	const excuse = isInTail ? whyUnread(court, edit, take) : undefined;
+	const excuse = isInTail ? (whyUnread(court, edit, take) ?? whyUnexecuted(court, edit, take)) : undefined;
 	const had =
 		landed !== undefined
 			? string.format("was in the %s at %.3f", (saved ?? landed).place, (saved ?? landed).at)
@@ -113,6 +122,9 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	const text = `${describe(edit)} ${had}, and a load on ${load.server.name} lacks it`;
 	if (excuse === undefined) return court.raise({ rule: "kept", at, key, text, server, edit });
 	court.excuse(edit, excuse);
+	// Its own server has warned.
+	if (excuse === EXCUSES.noWill || (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")))
+		return;
 	if (excuse !== EXCUSES.returned && !court.blind.has(take!.by!) && !isTold(court, edit, take!))
 		court.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });
 }

@@ -4,6 +4,7 @@ import { describe, Edit, Terms } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
 import { Hold, putOff, RETRY_SECONDS } from "./holds";
 import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
+import { needsWill } from "./wills";
 
 /** Seconds within which an edit leaves its server, as docs/guarantees.md has them. */
 export const SENT_SECONDS = {
@@ -37,14 +38,17 @@ const SCAN_SECONDS = 3;
 export const HELD_SECONDS = 5;
 
 /** When the edit's server has said that it is dropped with its commit. */
-export function droppedAt({ commits }: Court, { server, key, at, landed }: Edit): number | undefined {
-	if (landed !== undefined || commits.during(server, at, at, key).isEmpty()) return undefined;
+export function droppedAt({ commits }: Court, { server, key, at, landed, heirs }: Edit): number | undefined {
+	if ((landed !== undefined && heirs === undefined) || commits.during(server, at, at, key).isEmpty())
+		return undefined;
 	return warnedAt(server, at, `"${key}"`, "edits are dropped");
 }
 
 /** When its server has said that the data are too large for any record. */
-export function tooLargeAt({ server, key, landed }: Edit): number | undefined {
-	return landed === undefined ? warnedAt(server, 0, `"${key}"`, "is larger than a record's") : undefined;
+export function tooLargeAt({ trail }: Court, { server, key, at, landed }: Edit): number | undefined {
+	// The warning of an earlier session does not count.
+	const since = trail.takeOf(server, key, at)?.at ?? 0;
+	return landed === undefined ? warnedAt(server, since, `"${key}"`, "is larger than a record's") : undefined;
 }
 
 /** The edit's own commits. Each holds it for as long as that commit's calls fail or are slow, and a pause more. */
@@ -94,7 +98,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
 		...within(SENT_SECONDS[isDropIn ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
 		...within(SENT_SECONDS.size, EXCUSES.size, warnsOf(server, at, doneAt, ["size"])),
-		...ownCommits(court, edit, at),
+		...(needsWill(court, edit, doneAt) ? [] : ownCommits(court, edit, at)),
 		// After an outage, the drop-in's scans fall in step with the first generation.
 		...holds.ofTails.map((hold) => (isDropIn ? { ...hold, until: hold.until + SCAN_SECONDS } : hold)),
 		...holds.freezes,
@@ -142,7 +146,9 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 		// A release waits for a transaction's call, also one whose function has refused.
 		...(deadline === closedBy ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.
-		...(terms.kind === "lockless" ? [...holds.ofStores, ...holds.ofLocked(key)] : holds.ofRecord(key)),
+		...(terms.kind === "lockless"
+			? [...holds.ofStores, ...holds.ofLocked(key, (call) => court.trail.wasLocked(call))]
+			: holds.ofRecord(key)),
 		...ownCommits(court, edit, math.huge),
 		...holds.freezes,
 	]);
@@ -182,10 +188,10 @@ function judgeDrop(court: Court, edit: Edit, at: number): void {
 	const isStuck = [...outages, ...freezes].some(({ from, until: to }) => from <= at && to >= span.from);
 	const isCut = (court.holdsOf(server).closingAt ?? math.huge) <= at;
 	const isTaken = span.keys.some((each) => {
-		const take = court.trail.takeOf(server, each);
-		return take?.isRelease === false && take.at <= at;
+		return court.trail.takeOf(server, each, at)?.isRelease === false;
 	});
 	if (isTaken || (!isCut && isStuck)) return court.excuse(edit, EXCUSES.overruled);
+	if (isStuck && !needsWill(court, edit, at)) return court.excuse(edit, EXCUSES.noWill);
 	const text = `${describe(edit)} is dropped with its commit (${isCut ? "the server closes" : span.cause})`;
 	court.raise({ rule: "dropped", at, key, text, server, edit });
 }
@@ -196,7 +202,7 @@ export function judgeSent(court: Court, edit: Edit): void {
 	if (terms.kind !== "session" && terms.kind !== "lockless") return;
 	const { stoppedAt, closingAt, hasClosed } = court.holdsOf(server);
 	let endsAt = math.min(hasClosed ? closingAt! + CLOSE_SECONDS + 1 : stoppedAt, edit.overwrittenAt ?? math.huge);
-	const [dropped, tooLarge] = [droppedAt(court, edit), tooLargeAt(edit)];
+	const [dropped, tooLarge] = [droppedAt(court, edit), tooLargeAt(court, edit)];
 	if (tooLarge !== undefined) return court.excuse(edit, EXCUSES.tooLarge);
 	if (dropped !== undefined) {
 		judgeDrop(court, edit, dropped);

@@ -4,8 +4,8 @@ import { decodeJson } from "../../../kit/cloud/json";
 import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 import { World } from "../../../kit/cloud/world";
-import { shapeOf } from "../../../src/record/shape";
-import { withTail } from "../../../src/record/tail";
+import { FENCED_SEQ, shapeOf } from "../../../src/record/shape";
+import { StoredTail, withTail } from "../../../src/record/tail";
 import { StoredRecord } from "../../../src/record/types";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { decode } from "../../../src/sharing/translate";
@@ -42,6 +42,8 @@ interface Stored {
 
 /** A session may hear of an overwrite so late. */
 const OVERHEARD_SECONDS = 5;
+/** A call may find a version that has been replaced for so long. */
+const CACHE_SECONDS = 4;
 const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 
 /**
@@ -57,8 +59,10 @@ export class Trail {
 	public readonly listed = new Map<string, number>();
 	private readonly ofKey = new Map<string, Array<Edit>>();
 	private readonly stored = new Map<string, Stored>();
-	/** By server and key: the write that has ended that server's last lock. */
-	private readonly takes = new Map<string, Take>();
+	/** By server and key: the writes that have ended that server's locks. */
+	private readonly takes = new Map<string, Array<Take>>();
+	/** By key: when its record had a lock or an undecided commit. */
+	private readonly locks = new Map<string, Array<{ readonly from: number; to: number }>>();
 	/** By JobId: the number of the generation in each place. */
 	private readonly ranks = new Map<string, Record<Place, number>>();
 	/** By JobId: the edits that only tails can have so far. */
@@ -112,9 +116,17 @@ export class Trail {
 		return this.ofKey.get(key) ?? [];
 	}
 
-	/** The write that has ended a server's last lock of a key. */
-	public takeOf({ name }: Server, key: string): Take | undefined {
-		return this.takes.get(`${name} ${key}`);
+	/** The write that has ended a server's last lock of a key, as of `at`. */
+	public takeOf({ name }: Server, key: string, at = math.huge): Take | undefined {
+		return this.takes
+			.get(`${name} ${key}`)
+			?.filter((take) => take.at <= at)
+			.pop();
+	}
+
+	/** Whether a call may have found its record locked, or in a commit. */
+	public wasLocked({ key, at, answeredAt = math.huge }: TraceCall): boolean {
+		return this.locks.get(key!)?.some(({ from, to }) => from <= answeredAt && to >= at - CACHE_SECONDS) === true;
 	}
 
 	/** The edits that wait in a record as messages. */
@@ -143,8 +155,15 @@ export class Trail {
 		const [last, lock] = [before?.record?.Lock, record?.Lock];
 		const isByOther = lock !== undefined && lock.Token === last?.Token && lock.Seq === last.Seq;
 		const by = this.world.servers.find(({ name }) => name === version.writer);
-		const [was, holder] = [before?.holder, lock && (lock.Token === last?.Token ? before!.holder : by)];
+		const was = before?.holder;
+		const holder =
+			lock === undefined || lock.Seq === FENCED_SEQ ? undefined : lock.Token === last?.Token ? was : by;
 		this.stored.set(key, { version, record, holder, heldAt: isByOther ? before!.heldAt : now });
+		const spans = listOf(this.locks, key);
+		const isLocked = lock !== undefined || record?.Pending !== undefined;
+		const open = spans[spans.size() - 1]?.to === math.huge ? spans[spans.size() - 1] : undefined;
+		if (isLocked && open === undefined) spans.push({ from: now, to: math.huge });
+		if (!isLocked && open !== undefined) open.to = now;
 		const call = landingNow(this.world, key, version.writer);
 		const sentAt = call?.decidedAt ?? now;
 		const [ids, waiting] = [this.idsOf(record?.Data), this.waitingIn(key)];
@@ -164,7 +183,7 @@ export class Trail {
 				decidedAt: sentAt,
 				age: now - before!.heldAt,
 			};
-			this.takes.set(`${was.name} ${key}`, take);
+			listOf(this.takes, `${was.name} ${key}`).push(take);
 		}
 		for (const edit of this.editsOf(key)) {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
@@ -197,10 +216,14 @@ export class Trail {
 		const { T } = read();
 		const now = this.world.now();
 		const idsOfKey = new Map<string, ReadonlySet<defined>>();
+		const willed = this.idsInWill(jobId, T);
 		for (const edit of edits) {
-			const ids = idsOfKey.get(edit.key) ?? this.idsWithTail(jobId, edit.key, T);
+			const ids =
+				idsOfKey.get(edit.key) ??
+				this.idsWithTail(jobId, edit.key, [...T].mapFiltered(([, tails]) => tails.get(edit.key))[0]);
 			idsOfKey.set(edit.key, ids);
-			const isThere = ids.has(edit.id);
+			const isWilled = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
+			const isThere = ids.has(edit.id) || isWilled;
 			const wasKept = edit.isKept === true;
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
 			if (place === "entry")
@@ -209,6 +232,10 @@ export class Trail {
 			edit.isKept = edit.isMarked === true || (ranks.entry >= ranks.spill ? edit.isEntered : edit.isSpilled);
 			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit);
 			if (!isThere) continue;
+			edit.revokedAt = undefined;
+			// A will's last keys count. The commit is over once an ordinary tail has the edit.
+			edit.heirs = isWilled ? [...willed].map(([key]) => key) : undefined;
+			if (!isWilled && edit.landed !== undefined) this.onLanded(edit);
 			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
 			if (place === "entry") edit.enteredAt = now;
 			// Its server has the lock again.
@@ -221,11 +248,12 @@ export class Trail {
 	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
 	private erase(edit: Edit): void {
 		if (isAnswered(edit.carrier!)) {
-			edit.erasedAt ??= this.world.now();
+			edit[edit.heirs !== undefined ? "revokedAt" : "erasedAt"] ??= this.world.now();
 			return;
 		}
 		const since = edit.landed?.at ?? math.huge;
 		edit.landed = undefined;
+		edit.heirs = undefined;
 		// The edits of that generation which are saved by now have landed with their saves.
 		for (const other of this.edits) {
 			const { server, landed, saved, carrier } = other;
@@ -234,26 +262,38 @@ export class Trail {
 		}
 	}
 
-	private idsWithTail(jobId: string, key: string, drivers: StoredTails["T"]): ReadonlySet<defined> {
+	private idsWithTail(jobId: string, key: string, tail: StoredTail | undefined): ReadonlySet<defined> {
 		const ids = new Set<defined>();
 		const record = this.stored.get(key)?.record;
 		if (record?.Lock?.JobId !== jobId) return ids;
-		for (const [, tails] of drivers) {
-			// A tail goes on from a committed outcome.
-			for (const Data of record.Pending !== undefined ? [record.Data, record.Pending.Data] : [record.Data]) {
-				const base = { ...record, Data };
-				const newest = withTail(base, record.Lock, tails.get(key));
-				if (newest !== base) for (const id of this.idsOf(newest.Data)) ids.add(id);
-			}
+		// A tail goes on from a committed outcome.
+		for (const Data of record.Pending !== undefined ? [record.Data, record.Pending.Data] : [record.Data]) {
+			const base = { ...record, Data };
+			const newest = withTail(base, record.Lock, tail);
+			if (newest !== base) for (const id of this.idsOf(newest.Data)) ids.add(id);
 		}
 		return ids;
+	}
+
+	/** By key, what a whole will would give the records. */
+	private idsInWill(jobId: string, drivers: StoredTails["T"]): ReadonlyMap<string, ReadonlySet<defined>> {
+		const ids = new Map<string, ReadonlySet<defined>>();
+		let wanted = 0;
+		for (const [, tails] of drivers) {
+			for (const [key, { N }] of tails) {
+				if (N === undefined) continue;
+				ids.set(key, this.idsWithTail(jobId, key, N));
+				wanted = N.Of;
+			}
+		}
+		return ids.size() === wanted ? ids : new Map();
 	}
 
 	private land(edit: Edit, landing: Landing): Landing {
 		if (edit.landed !== undefined) return landing;
 		edit.landed = landing;
 		edit.isAlone ||= edit.server.playerCount() <= 1;
-		this.onLanded(edit);
+		if (edit.heirs === undefined) this.onLanded(edit);
 		return landing;
 	}
 }

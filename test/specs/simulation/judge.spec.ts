@@ -158,7 +158,8 @@ export = () => {
 
 		it("another player's commit holds an edit for 7 s, and its own for 35 s and 4 more without a failed call", () => {
 			const during = (key: string) => (seconds: number, stage: Stage, world: World) => {
-				const span = stage.judge.commits.begin(stage.holder, [key]);
+				// With a message, it gets no will.
+				const span = stage.judge.commits.begin(stage.holder, [key], true);
 				stage.edit();
 				stage.warn("trade");
 				world.wait(seconds);

@@ -1,0 +1,57 @@
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { Court } from "./court";
+import { describe, Edit, Take } from "./edit";
+import { Excuse, EXCUSES } from "./excuses";
+import { FAILING, hasWarned, warnsOf } from "./warnings";
+
+/** A taker tries a step of a will for 10 s, and its last try may hang as long. */
+const FAILED_SECONDS = 25;
+
+/** Whether nothing has kept the commits below an edit from having a will by `at` (rule E15). */
+export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edit, at: number): boolean {
+	const lacksTails = ({ server: of, terms }: Edit): boolean =>
+		of === server && terms.kind === "session" && !terms.hasTails;
+	if (warnsOf(server, madeAt, at, FAILING) || hasWarned(server, 0, "no room for its players' edits")) return false;
+	return commits
+		.during(server, at, madeAt)
+		.every(
+			({ reachesOut, keys, cause = "undecided" }) =>
+				!reachesOut && cause === "undecided" && !keys.some((key) => trail.editsOf(key).some(lacksTails)),
+		);
+}
+
+/** A server that takes its will back says so. */
+export function judgeRevoked(court: Court, edit: Edit): void {
+	const { server, key, revokedAt: at } = edit;
+	if (at === undefined || warnsOf(server, at, at, ["trade"]) || hasWarned(server, edit.at, "edits are dropped"))
+		return;
+	court.raise({ rule: "told", at, key, server, edit, text: `${describe(edit)} has left the will without a warning` });
+}
+
+/** Why a taker could not have stored the will that had this edit. */
+export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | undefined {
+	const { server, heirs, landed, revokedAt } = edit;
+	if (heirs === undefined) return undefined;
+	if (revokedAt !== undefined) return EXCUSES.noWill;
+	const isPreempted = heirs.some((key) => {
+		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
+		if (taken === undefined || taken.at < landed!.at) return false;
+		return taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by);
+	});
+	const { stoppedAt, ofStores } = court.holdsOf(server);
+	const isOfWill = (key = "", store = ""): boolean =>
+		heirs.includes(key) || store === MARKER_STORE || key.sub(1, 6) === "CKTxn_";
+	// Its server was only silent, and has gone on writing.
+	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
+	const hasFailed = server.world.servers.some(
+		(taker) =>
+			taker !== server &&
+			court.holdsOf(taker).ofStores.some(({ call, isSlow }) => {
+				const isLately = call.at <= take.at + FAILED_SECONDS && call.at >= take.at - FAILED_SECONDS;
+				return isLately && isSlow !== true && isOfWill(call.key, call.store);
+			}),
+	);
+	// Its server has withdrawn only some of its flags, so the locks go at different times.
+	const isUnflagged = warnsOf(server, edit.at, stoppedAt, ["heartbeat"]) && take.age > FAILED_SECONDS;
+	return isUnflagged || isPreempted || isAlive || hasFailed ? EXCUSES.failedWill : undefined;
+}
