@@ -2,7 +2,6 @@ import { editing, trade, transaction } from "../../../src";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { failureOf } from "../assertions";
 import { STORE } from "../game";
-import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, GUILD, keyOf, petOf, PetShop, playPets } from "./petShop";
 
 /** Another server has had the record, which has cleared it, and has released it. */
@@ -14,7 +13,7 @@ function takeLock(shop: PetShop, key: string): void {
 }
 
 export = () => {
-	it("rule E7: others wait 5 s for a slow commit, then Baton warns and stores them", () => {
+	it("rule E7: others wait 5 s for a slow commit, then Baton stores them, and warns if it has no will", () => {
 		const causes = new Array<string>();
 		const onMetric = (name: string, _: number, tags: Readonly<Record<string, string>>) => {
 			if (name === "tails.uncovered") causes.push(tags.cause);
@@ -22,7 +21,7 @@ export = () => {
 		playPets(
 			(shop, other, world) => {
 				shop.outage({ key: keyOf(BOB) });
-				shop.begin("trade");
+				shop.begin("send");
 				for (const user of [BOB, CAT]) shop.pay(user);
 				expect(
 					shop.answer(
@@ -270,25 +269,4 @@ export = () => {
 			expect(`${shop.holds(key)} ${other.warned("took the lock")}`).to.equal("true 0");
 		});
 	});
-
-	for (const release of RECENT_RELEASES) {
-		it(`rule E10: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
-			for (const nth of [1, 2]) {
-				playPets(
-					(shop, other) => {
-						shop.outage({ key: keyOf(BOB), nth });
-						shop.begin("trade");
-						for (const user of [ANN, BOB]) shop.pay(user);
-						shop.desert();
-						// A record that is settled takes its edits.
-						expect(shop.warned("edits are dropped")).to.equal(nth === 1 ? 2 : 1);
-						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
-							nth === 1 ? `${ANN} 0` : `${BOB} 1`,
-						);
-					},
-					{ release },
-				);
-			}
-		});
-	}
 };

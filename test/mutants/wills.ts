@@ -1,0 +1,137 @@
+import { FENCED_SEQ } from "../../src/record/shape";
+import { Executor } from "../../src/recovery/executor";
+import { Backlog } from "../../src/session/backlog";
+import { Commit } from "../../src/session/commit";
+import { EarlierChanges } from "../../src/session/earlierChanges";
+import { Ledger } from "../../src/session/ledger";
+import { LiveData } from "../../src/session/liveData";
+import { TailLink } from "../../src/session/tailLink";
+import { Load, RuleMutant } from "./mutant";
+import { classOf, replace, seesRecord, writesRecord } from "./seam";
+
+const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
+const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
+const ledgers = (load: Load) => classOf<Ledger>(load, "src/session/ledger", "Ledger");
+const lives = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
+
+/** Wills, and what else keeps a server's changes in their order. */
+export const wills: ReadonlyArray<RuleMutant> = [
+	{
+		name: "a passed commit gets no will",
+		rules: ["E15"],
+		breaks: (load) => replace(backlogs(load), "willSize", () => () => 0),
+	},
+	{
+		name: "a will has no ids",
+		rules: ["E15"],
+		scriptedOnly: "needs a receipt that Roblox repeats after only a will has stored it",
+		breaks: (load) => replace(commits(load), "idsOf", () => () => undefined),
+	},
+	{
+		name: "a commit with a lockless key or a message gets a will",
+		rules: ["E15"],
+		breaks: (load) => replace(commits(load), "fitsWill", () => () => true),
+	},
+	{
+		name: "a changed will counts as no change",
+		rules: ["E16"],
+		breaks: (load) => {
+			const touched = new WeakSet<object>();
+			replace(lives(load), "touchWill", (touch) => (live) => {
+				if (!touched.has(live)) touch(live);
+				touched.add(live);
+			});
+		},
+	},
+	{
+		name: "a will ends with its commit's next write",
+		rules: ["E17"],
+		breaks: (load) => replace(ledgers(load), "willRanges", () => (ledger) => ledger.ranges()),
+	},
+	{
+		name: "a will counts after its commit",
+		rules: ["E17"],
+		scriptedOnly: "needs tails that fail from the end of a passed commit until a crash, with a save between",
+		breaks: (load) => replace(ledgers(load), "skipWill", () => () => {}),
+	},
+	{
+		name: "a load takes its lock without the will",
+		rules: ["E18"],
+		breaks: (load) =>
+			replace(classOf<Executor>(load, "src/recovery/executor", "Executor"), "execute", () => () => "unfit"),
+	},
+	{
+		name: "a will commits although a record is not prepared",
+		rules: ["E18"],
+		scriptedOnly: "needs one record of a will that the next server cannot write, beside one that it can",
+		breaks: (load) => {
+			const executors = classOf<{ prepare(...args: Array<unknown>): string }>(
+				load,
+				"src/recovery/executor",
+				"Executor",
+			);
+			replace(executors, "prepare", (prepare) => (executor, ...args) => {
+				const step = prepare(executor, ...args);
+				return step === "failing" || step === "unfit" ? "prepared" : step;
+			});
+		},
+	},
+	{
+		name: "the prepare of a will leaves its holder's number",
+		rules: ["E19"],
+		breaks: writesRecord((wanted, before) =>
+			wanted.Lock?.Seq === FENCED_SEQ ? { ...wanted, Lock: before?.Lock } : wanted,
+		),
+	},
+	{
+		name: "a will takes a lock whose flag is withdrawn",
+		rules: ["E19"],
+		scriptedOnly: "needs a living holder that has withdrawn only some flags of a will",
+		breaks: seesRecord((record, { platform }) =>
+			record.Lock?.Presence === false && record.Lock.JobId !== platform.jobId
+				? { ...record, Lock: { ...record.Lock, Presence: true } }
+				: record,
+		),
+	},
+	{
+		name: "a commit that was in a will answers aborted",
+		rules: ["E20"],
+		scriptedOnly: "needs a holder that returns after another server has stored its will",
+		breaks: (load) =>
+			replace(lives(load), "bequeath", (bequeath) => (live) => {
+				const bequest = bequeath(live);
+				if (live.commit !== undefined) live.commit.isWilled = false;
+				return bequest;
+			}),
+	},
+	{
+		name: "a closing server releases the locks of its will",
+		rules: ["E21"],
+		breaks: (load) =>
+			replace(classOf<TailLink>(load, "src/session/tailLink", "TailLink"), "hasBequeathed", () => () => false),
+	},
+	{
+		name: "the prepare of a will drops a pointer without its journal",
+		rules: ["E22"],
+		breaks: seesRecord((record, { platform }) =>
+			record.Lock !== undefined && record.Lock.JobId !== platform.jobId
+				? { ...record, Meta: { ...record.Meta, PendingTransaction: undefined } }
+				: record,
+		),
+	},
+	{
+		name: "commits have nothing scanned",
+		rules: ["E23"],
+		breaks: (load) => replace(backlogs(load), "scan", () => () => {}),
+	},
+	{
+		name: "a message waits for no earlier change",
+		rules: ["9.17"],
+		breaks: (load) =>
+			replace(
+				classOf<EarlierChanges>(load, "src/session/earlierChanges", "EarlierChanges"),
+				"awaitWritten",
+				() => () => {},
+			),
+	},
+];

@@ -1,0 +1,362 @@
+import { DataDriver, trade, transaction } from "../../../src";
+import { FENCED_SEQ } from "../../../src/record/shape";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { Fault } from "../../../kit/cloud/faults";
+import { must, same } from "../assertions";
+import { STORE } from "../game";
+import { RECENT_RELEASES } from "../releases/builds";
+import { ANN, answerOf, BOB, CAT, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
+
+const WILLED = ["trade", "transaction", "purchase"] as const;
+const ENDS = ["crash", "close"] as const;
+const JOURNALS = { keyPrefix: "CKTxn_" };
+
+/** A commit gets stuck. Bob gives his new pet to Cat and earns a coin, and the backlog passes it. */
+function getStuck(shop: PetShop, kind: Kind, where: Partial<Fault> = {}) {
+	const outage = shop.outage(where);
+	const commit = shop.begin(kind);
+	shop.give(BOB, CAT, petOf(kind));
+	shop.pay(BOB);
+	shop.world.wait(8);
+	return { outage, commit };
+}
+
+function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
+	if (how === "crash") shop.server.crash();
+	else shop.desert();
+}
+
+/** Who has the pet, and Bob's coins. */
+function state(other: PetShop, kind: Kind = "trade"): string {
+	return `${other.owners(petOf(kind))} ${other.of(BOB).data.coins}`;
+}
+
+const WHOLE = `${CAT} 1`;
+/** Without the will, Ann has her pet still. */
+const TORN = `${ANN}, ${CAT} 0`;
+
+export = () => {
+	for (const kind of WILLED) {
+		it(`rule E15: the edits on top of a stuck ${kind} outlast a crash or a close`, () => {
+			for (const how of ENDS) {
+				for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
+					playPets((shop, other, world) => {
+						getStuck(shop, kind, { effect });
+						world.wait(52);
+						finish(shop, how);
+						same(state(other, kind), WHOLE, `the data after ${effect} and a ${how}`);
+						same(shop.warned("is slow") + other.warned("edits are dropped"), 0, "the warnings of a loss");
+					});
+				}
+			}
+		});
+	}
+
+	it("rule E15: a purchase that only the will has stored counts once", () => {
+		playPets((shop, other) => {
+			getStuck(shop, "purchase");
+			shop.server.crash();
+			expect(state(other, "purchase")).to.equal(WHOLE);
+			expect(other.answer(other.begin("purchase"))).to.equal("committed");
+			expect(state(other, "purchase")).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E15: one will has all passed commits, also of two stores", () => {
+		playPets((shop, other, world) => {
+			const banks = [shop, other].map(({ server }) =>
+				server.run(() => {
+					const defaults: Pets = { coins: 0, pets: [] };
+					const driver = new DataDriver({ name: "Banks", defaults, platform: server.platform });
+					driver.attach();
+					return driver;
+				}),
+			);
+			const bank = shop.run(() => banks[0].waitForProfile(shop.of(CAT).player!)).unwrap();
+			shop.outage();
+			shop.begin("trade");
+			shop.start(() => transaction([bank], (ctx) => ctx.edit(bank, (data) => (data.coins += 5))));
+			shop.start(() => {
+				shop.of(BOB).edit((data) => data.pets.clear());
+				bank.edit((data) => data.pets.push("dragon"));
+			});
+			world.wait(8);
+			shop.server.crash();
+			expect(other.owners()).to.equal("");
+			const { coins, pets } = other.run(() => banks[1].waitForProfile(other.of(CAT).player!)).unwrap().data;
+			expect(`${coins} ${pets.join()}`).to.equal("5 dragon");
+		});
+	});
+
+	it("rule E15: five trades at once leave no gap for a crash", () => {
+		playPets((shop, other, world) => {
+			const users = [10, 11, 12, 13, 14, 15, 16, 17];
+			for (const user of users) shop.join(user);
+			shop.fault({ effect: "delay", seconds: 0.5 });
+			for (let pair = 0; pair < users.size(); pair += 2) {
+				const [a, b] = [shop.of(users[pair]), shop.of(users[pair + 1])];
+				shop.start(() => trade(a, b, (one, two) => [two, one]));
+				shop.pay(users[pair]);
+			}
+			const last = shop.begin("trade");
+			shop.give(BOB, CAT);
+			shop.leave(CAT);
+			world.waitUntil(() => shop.record(keyOf(CAT))!.Lock === undefined, 30);
+			same(last.answer, undefined, "the answer of the last trade at the crash");
+			shop.server.crash();
+			expect(other.owners()).to.equal(`${CAT}`);
+		});
+	});
+
+	for (const kind of ["guild", "send"] as const) {
+		it(`rule E15: a commit with a ${kind === "guild" ? "lockless key" : "message"} gets no will, and Baton warns`, () => {
+			playPets((shop, other) => {
+				getStuck(shop, kind, { store: MARKER_STORE });
+				shop.server.crash();
+				expect(`${state(other)} ${shop.warned("is slow")} ${other.tips()}`).to.equal(`${TORN} 1 0`);
+			});
+		});
+	}
+
+	it("rule E15: a will that has no room is left out with a warning, and the tails go on", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
+			world.wait(10);
+			shop.pay(CAT);
+			world.wait(4);
+			shop.server.crash();
+			expect(`${state(other)} ${other.of(CAT).data.coins} ${shop.warned("no room")}`).to.equal(`${TORN} 1 1`);
+		});
+	});
+
+	it("rule E16: a gift's receiver is not saved ahead of the will", () => {
+		playPets((shop, other, world) => {
+			shop.outage({ key: keyOf(BOB) });
+			shop.begin("trade");
+			shop.pay(BOB);
+			world.wait(9.2);
+			shop.give(BOB, CAT);
+			shop.save(shop.of(CAT)).unwrap();
+			shop.server.crash();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E17: a will outlasts the writes that its commit sends later", () => {
+		playPets((shop, other, world) => {
+			const { outage } = getStuck(shop, "trade");
+			shop.fault({ ...JOURNALS, nth: 2, effect: "hang" });
+			shop.outage({ service: "MemoryStore", store: "CKTails" });
+			outage.remove();
+			world.waitUntil(() => shop.record(keyOf(BOB))!.Meta.PendingTransaction !== undefined, 20);
+			shop.server.crash();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E17: a will overwrites no answered save", () => {
+		playPets((shop, other) => {
+			const { outage, commit } = getStuck(shop, "purchase");
+			shop.outage({ service: "MemoryStore", store: "CKTails" });
+			shop.outage({ store: "CKTails" });
+			outage.remove();
+			expect(shop.answer(commit)).to.equal("committed");
+			shop.pay(BOB, 10);
+			shop.save(shop.of(BOB)).unwrap();
+			shop.server.crash();
+			expect(`${state(other, "purchase")} ${other.warned("edits are dropped")}`).to.equal(`${CAT} 11 0`);
+		});
+	});
+
+	it("rule E18: takers may race, and crash after any write [long]", () => {
+		for (const kind of WILLED) {
+			for (let nth = 1; nth <= 8; nth++) {
+				playPets((shop, other, world) => {
+					getStuck(shop, kind, kind === "purchase" ? {} : { key: keyOf(BOB), effect: "loseAnswer" });
+					shop.server.crash();
+					const takers = [new PetShop(world), new PetShop(world)];
+					takers[0].fault({ durableOnly: true, nth, effect: "crashAfter" });
+					takers[0].coming(BOB);
+					if (nth % 2 === 0) takers[1].coming(ANN);
+					world.wait(25);
+					for (const { server } of takers) if (server.alive) server.shutdown();
+					same(state(other, kind), WHOLE, `the data of a ${kind} after a crash at write ${nth}`);
+				});
+			}
+		}
+	});
+
+	it("rule E18: a key that fails keeps its partner out for 10 s more, and the will is given up with a warning", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			const [outage, since] = [other.outage({ key: keyOf(ANN) }), world.now()];
+			other.joinUntilIn(BOB);
+			must(world.now() - since < 16 + 10 + 2, `Bob waits ${world.now() - since} s`);
+			outage.remove();
+			expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+		});
+	});
+
+	it("rule E18: a store of markers that fails keeps nobody out", () => {
+		playPets((shop, other) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			other.outage({ store: MARKER_STORE });
+			expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+		});
+	});
+
+	it("rule E18: a will is not given up for an outage of the whole store", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			other.coming(BOB);
+			world.wait(5);
+			const outage = other.outage();
+			world.wait(25);
+			outage.remove();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E18: a will that the next server's check refuses is given up whole", () => {
+		playPets((shop, _, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			const strict = new PetShop(world, { check: (data): data is Pets => (data as Pets).coins === 0 });
+			expect(state(strict)).to.equal(TORN);
+		});
+	});
+
+	it("rule E18: a sweep stores the will of players who never return [long]", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			world.wait(1800);
+			same(other.record(keyOf(BOB))!.Lock, undefined, "Bob's lock");
+			expect(`${other.coins(keyOf(BOB))} ${state(other)}`).to.equal(`1 ${WHOLE}`);
+		});
+	});
+
+	it("rule E18: the loads of one server share the work", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			for (const user of [ANN, BOB]) other.coming(user);
+			world.wait(16);
+			expect(other.ready.size()).to.equal(2);
+			expect(world.trace.count({ server: other.server, store: MARKER_STORE })).to.equal(2);
+		});
+	});
+
+	it("rules E19 and E20: a holder that returns writes nothing under its will, and does not answer aborted", () => {
+		for (const kind of ["trade", "transaction"] as const) {
+			playPets((shop, other, world) => {
+				const { outage, commit } = getStuck(shop, kind);
+				const silence = shop.outage({ service: "MemoryStore" });
+				other.joinUntilIn(BOB);
+				same(shop.record(keyOf(ANN))!.Lock!.Seq, FENCED_SEQ, "the number of Ann's lock");
+				for (const each of [outage, silence]) each.remove();
+				expect(shop.answer(commit)).to.equal("undecided");
+				world.wait(5);
+				same(shop.driver.get(ANN), undefined, "Ann's old profile");
+				expect(state(other)).to.equal(WHOLE);
+			});
+		}
+	});
+
+	it("rule E19: a will takes no lock that says that its holder may live", () => {
+		playPets((shop, other) => {
+			const { outage } = getStuck(shop, "trade");
+			outage.remove();
+			for (const where of [JOURNALS, { key: keyOf(BOB) }]) shop.outage(where);
+			shop.outage({ service: "MemoryStore" });
+			other.joinUntilIn(BOB);
+			const { Presence, Seq } = shop.record(keyOf(ANN))!.Lock!;
+			expect(`${Presence} ${Seq < FENCED_SEQ}`).to.equal("false true");
+		});
+	});
+
+	it("rule E21: a closing server keeps the locks of its will, and warns", () => {
+		playPets((shop, other) => {
+			getStuck(shop, "trade", JOURNALS);
+			shop.desert();
+			expect(`${shop.warned("leaves its later edits")} ${shop.holds(keyOf(ANN))}`).to.equal("2 true");
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E22: a trade is whole from every stage of its journal, and the journal goes", () => {
+		const stages = [JOURNALS, { key: keyOf(BOB) }, { ...JOURNALS, nth: 2 }, { key: keyOf(BOB), nth: 2 }];
+		for (const [index, stage] of pairs(stages)) {
+			for (const how of ENDS) {
+				playPets((shop, other, world) => {
+					getStuck(shop, "trade", stage);
+					finish(shop, how);
+					same(state(other), WHOLE, `the data after stage ${index} and a ${how}`);
+					world.wait(10);
+					const keys = world.store(STORE).keys();
+					same(keys.filter((key) => key.sub(1, 6) === "CKTxn_").size(), 0, "the journals");
+				});
+			}
+		}
+	});
+
+	it("a message that waits for a participant arrives once beside the will", () => {
+		playPets((shop, other) => {
+			other.run(() => other.tip.send(BOB, 100)).unwrap();
+			shop.world.waitUntil(() => shop.of(BOB).data.coins === 100, 10);
+			getStuck(shop, "trade");
+			other.run(() => other.tip.send(BOB, 10)).unwrap();
+			shop.server.crash();
+			expect(state(other)).to.equal(`${CAT} 111`);
+		});
+	});
+
+	for (const release of RECENT_RELEASES) {
+		it(`rule E21: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
+			for (const nth of [1, 2]) {
+				playPets(
+					(shop, other) => {
+						shop.outage({ key: keyOf(BOB), nth });
+						shop.begin("trade");
+						for (const user of [ANN, BOB]) shop.pay(user);
+						shop.desert();
+						// A record that is settled takes its edits.
+						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
+							nth === 1 ? `${ANN} 0` : `${BOB} 1`,
+						);
+					},
+					{ release },
+				);
+			}
+		});
+
+		it(`${release} loads what a will has stored, and grants its purchase once`, () => {
+			for (const isStored of [true, false]) {
+				playPets(
+					(shop, other, world) => {
+						shop.outage();
+						shop.begin("purchase");
+						shop.pay(BOB);
+						const [ann, cat] = [shop.of(ANN), shop.of(CAT)];
+						shop.start(() => answerOf(trade(ann, cat, (a, b) => [b, a])));
+						shop.pay(ANN);
+						world.wait(8);
+						shop.server.crash();
+						if (isStored) new PetShop(world).joinUntilIn(ANN);
+						other.joinUntilIn(BOB);
+						other.joinUntilIn(ANN);
+						expect(other.answer(other.begin("purchase"))).to.equal("committed");
+						expect(`${state(other, "purchase")} ${other.owners()}`).to.equal(
+							isStored ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
+						);
+					},
+					{ release },
+				);
+			}
+		});
+	}
+};
