@@ -46,17 +46,24 @@ export interface TradeFigures extends Pick<CrashFigures, "lostSeconds" | "gifts"
 	crashes: number;
 	/** The longest that edits held up the game's loop. */
 	editSeconds: number;
-	/** Torn gifts of crashes before which Baton reported no pass. */
-	tornUnreported: number;
 	tornTrades: number;
 	/** Trades and saves that answered with an error. */
 	failedCalls: number;
 	/** The rest is of the session with saves. */
 	trades: number;
-	/** How often the other players' changes went past a slow trade. */
-	passes: number;
 	saveP95Seconds: number;
 	saveMaxSeconds: number;
+}
+
+/** What the closes and crashes of a trading server in an outage came to. */
+export interface EndFigures extends Pick<
+	TradeFigures,
+	"lostSeconds" | "gifts" | "torn" | "tornTrades" | "corrupt" | "kicked"
+> {
+	/** The ends with a trade under way. */
+	stuck: number;
+	/** The longest that a player waited on the next server. */
+	waitSeconds: number;
 }
 
 /** What an outage with a stuck trade came to. */

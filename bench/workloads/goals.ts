@@ -4,6 +4,7 @@ import {
 	CrashFigures,
 	EconomyFigures,
 	EconomyPlan,
+	EndFigures,
 	OutageFigures,
 	ScanFigures,
 	TradeFigures,
@@ -71,9 +72,20 @@ export function tradeMisses({ tradesPerMinute }: TradePlan, figures: TradeFigure
 		["seconds of a save, p95", figures.saveP95Seconds, isUsual ? 4 : math.huge],
 		["seconds of the longest save", figures.saveMaxSeconds, 10],
 		["seconds that an edit waited", figures.editSeconds, 0],
-		["torn gifts without a reported pass", figures.tornUnreported, 0],
+		["torn gifts", figures.torn, 0],
 		["torn trades", figures.tornTrades, 0],
 		["failed trades and saves", figures.failedCalls, 0],
+		["kicks", figures.kicked, 0],
+		["players with data that they never had", figures.corrupt, 0],
+	]);
+}
+
+/** The same for servers that end in an outage. */
+export function endMisses(figures: EndFigures): Array<string> {
+	return missed([
+		["seconds lost", figures.lostSeconds, 7],
+		["torn gifts", figures.torn, 0],
+		["torn trades", figures.tornTrades, 0],
 		["kicks", figures.kicked, 0],
 		["players with data that they never had", figures.corrupt, 0],
 	]);

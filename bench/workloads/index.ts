@@ -6,13 +6,14 @@ import { measureChurn } from "./churn";
 import { CrashPlan, LONG_SECONDS, measureWorkload, sessionsOf } from "./crashes";
 import { measureEconomy } from "./economy";
 import { EconomyPlan } from "./figures";
-import { churnMisses, crashMisses, economyMisses, outageMisses, scanMisses, tradeMisses } from "./goals";
+import { churnMisses, crashMisses, economyMisses, endMisses, outageMisses, scanMisses, tradeMisses } from "./goals";
 import { measureOutage, OutagePlan } from "./outage";
 import { measureScans, SCANNED_SERVERS } from "./scans";
-import { measureTrades, TradePlan } from "./trades";
+import { EndPlan, measureEnds, measureTrades, TradePlan } from "./trades";
 
 type Job =
 	| TradePlan
+	| EndPlan
 	| OutagePlan
 	| EconomyPlan
 	| { readonly scanned: string; readonly crashes: number; readonly seed: number }
@@ -29,6 +30,10 @@ export function playJob(text: string, boot: Boot): object {
 	if ("servers" in job) {
 		const figures = measureChurn(job.servers, job.seed);
 		return { ...job, ...figures, misses: churnMisses(figures) };
+	}
+	if ("ends" in job) {
+		const figures = measureEnds(job);
+		return { ...job, ...figures, misses: endMisses(figures) };
 	}
 	if ("tradesPerMinute" in job) {
 		const figures = measureTrades(job);

@@ -1,7 +1,7 @@
 import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
 import { openBaton } from "../../story/cases/host";
-import { TradeFigures } from "./figures";
+import { EndFigures, TradeFigures } from "./figures";
 import { TradingGame, TradingServer } from "./tradingServer";
 import { watchWorstMoment } from "./worstMoment";
 
@@ -9,8 +9,7 @@ const SAVES_PER_MINUTE = 30;
 const GIFTS_PER_MINUTE = 120;
 const SHORT_SECONDS = 60;
 const REJOIN_SECONDS = 3;
-/** A pass excuses the torn gifts of a crash that follows within so many seconds. */
-const EXCUSED_SECONDS = 15;
+const OUTAGE_SECONDS = 60;
 
 /** What to play. */
 export interface TradePlan {
@@ -23,7 +22,12 @@ export interface TradePlan {
 	readonly shortSessions: number;
 }
 
-function startPlay(world: World, plan: TradePlan): TradingServer {
+/** Servers that end after a minute of outage. Every other one closes, and the rest crash. */
+export interface EndPlan extends Pick<TradePlan, "game" | "tradesPerMinute" | "seed"> {
+	readonly ends: number;
+}
+
+function startPlay(world: World, plan: Pick<TradePlan, "game" | "tradesPerMinute">): TradingServer {
 	const market = new TradingServer(world, plan.game);
 	market.atRandom(plan.tradesPerMinute, () => market.trade());
 	market.atRandom(GIFTS_PER_MINUTE, () => market.crowd.give());
@@ -31,16 +35,14 @@ function startPlay(world: World, plan: TradePlan): TradingServer {
 }
 
 /** Crashes the server, and judges what its players find on the next one. */
-function crash(world: World, { host, crowd, passes, exchanges, trades, saves }: TradingServer, figures: TradeFigures) {
+function crash(world: World, { host, crowd, exchanges, trades, saves }: TradingServer, figures: TradeFigures) {
 	host.server.crash();
-	const isExcused = passes.some((at) => at > world.now() - EXCUSED_SECONDS);
 	const back = crowd.comeBack(openBaton(world), REJOIN_SECONDS);
 	figures.crashes += 1;
 	figures.lostSeconds = math.max(figures.lostSeconds, back.lostSeconds);
 	figures.editSeconds = math.max(figures.editSeconds, crowd.longestTickSeconds);
 	figures.gifts += crowd.gifts.size();
 	figures.torn += back.torn.size();
-	if (!isExcused) figures.tornUnreported += back.torn.size();
 	figures.tornTrades += exchanges.filter(back.isTorn).size();
 	figures.corrupt += back.corrupt;
 	figures.kicked += back.kicked + host.server.kicks.size();
@@ -76,7 +78,6 @@ function timeSaves(world: World, plan: TradePlan, figures: TradeFigures): void {
 	figures.saveP95Seconds = seconds[math.ceil(0.95 * seconds.size()) - 1];
 	figures.saveMaxSeconds = seconds[seconds.size() - 1];
 	figures.trades = market.trades.size();
-	figures.passes = market.passes.size();
 	crash(world, market, figures);
 }
 
@@ -88,17 +89,50 @@ export function measureTrades(plan: TradePlan): TradeFigures {
 		editSeconds: 0,
 		gifts: 0,
 		torn: 0,
-		tornUnreported: 0,
 		tornTrades: 0,
 		corrupt: 0,
 		kicked: 0,
 		failedCalls: 0,
 		trades: 0,
-		passes: 0,
 		saveP95Seconds: 0,
 		saveMaxSeconds: 0,
 	};
 	simulate({ seed: plan.seed, profile: "live" }, (world) => timeSaves(world, plan, figures));
 	for (let index = 1; index <= plan.shortSessions; index++) crashTwice(plan, plan.seed + index, figures);
+	return figures;
+}
+
+/** What it costs if a trading server ends while the data stores fail. Latencies are live. */
+export function measureEnds(plan: EndPlan): EndFigures {
+	const figures: EndFigures = {
+		stuck: 0,
+		waitSeconds: 0,
+		lostSeconds: 0,
+		gifts: 0,
+		torn: 0,
+		tornTrades: 0,
+		corrupt: 0,
+		kicked: 0,
+	};
+	for (let index = 0; index < plan.ends; index++) {
+		simulate({ seed: plan.seed + index, profile: "live" }, (world) => {
+			const { host, crowd, exchanges, trades } = startPlay(world, plan);
+			world.wait(world.random.between(5, 15));
+			const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
+			world.wait(OUTAGE_SECONDS);
+			if (trades.some(({ endedAt }) => endedAt === undefined)) figures.stuck += 1;
+			if (index % 2 === 0) host.server.shutdown();
+			else host.server.crash();
+			outage.remove();
+			const back = crowd.comeBack(openBaton(world), REJOIN_SECONDS);
+			figures.waitSeconds = math.max(figures.waitSeconds, back.waitSeconds);
+			figures.lostSeconds = math.max(figures.lostSeconds, back.lostSeconds);
+			figures.gifts += crowd.gifts.size();
+			figures.torn += back.torn.size();
+			figures.tornTrades += exchanges.filter(back.isTorn).size();
+			figures.corrupt += back.corrupt;
+			figures.kicked += back.kicked;
+		});
+	}
 	return figures;
 }

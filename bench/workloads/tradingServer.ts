@@ -27,8 +27,6 @@ export class TradingServer {
 	/** The two updates of each trade. */
 	public readonly exchanges = new Array<Gift>();
 	public readonly saves = new Array<Call>();
-	/** When the other players' changes went past a slow trade. */
-	public readonly passes = new Array<number>();
 	private readonly trading = new Set<Member>();
 
 	/** Yields until all play. */
@@ -36,11 +34,7 @@ export class TradingServer {
 		private readonly world: World,
 		name: TradingGame,
 	) {
-		this.host = openBaton(world, {
-			onMetric: (metric, _, { cause }) => {
-				if (metric === "tails.uncovered" && cause === "trade") this.passes.push(world.now());
-			},
-		});
+		this.host = openBaton(world);
 		const workload = GAMES[name];
 		this.crowd = new Crowd(this.host, { workload, record: firstRecord(openBaton, workload), players: PLAYERS });
 		this.crowd.enter(JOIN_SECONDS);

@@ -101,6 +101,20 @@ function giftInCrash(world: World): Ending {
 	return { outcome, waitSeconds: world.now() - since, lostSeconds: lost, since };
 }
 
+function giftByMail(world: World): Ending {
+	const [here, there] = twoServers(world);
+	const giver = inPlay(here, USER);
+	inPlay(here, SOMEBODY);
+	here.earn(giver, -GIFT);
+	const since = world.now();
+	give(world, here);
+	here.server.crash();
+	const { coins } = joined(there.join(USER)).data;
+	const waitSeconds = world.now() - since;
+	const isOnce = coins === COINS - GIFT && coinsAt(world, there, FRIEND) === GIFT;
+	return { outcome: isOnce ? "delivered" : "refused", waitSeconds, since };
+}
+
 function saleOfflineSeller(world: World): Ending {
 	const [here, there] = twoServers(world);
 	offline(there, FRIEND);
@@ -197,6 +211,13 @@ export const reachCases = [
 		"The friend's server crashes before it has saved the gift: it is there, once",
 		{ outcome: "delivered", fastMaxSeconds: 12, maxSeconds: 13, maxLostSeconds: 3.5 },
 		giftInCrash,
+	),
+	storyCase(
+		"gift-by-mail",
+		GROUP,
+		"A player pays for a gift by mail, and the server crashes: the gift is not copied",
+		{ outcome: "delivered", maxSeconds: 14 },
+		giftByMail,
 	),
 	storyCase(
 		"sale-offline-seller",

@@ -5,7 +5,8 @@ import { GameServer, joined, lostSeconds, playOn } from "./game";
 import { Ending, Outcome, storyCase } from "./story";
 
 const GROUP = "trade";
-const [A, B] = [1, 2];
+const [A, B, FRIEND] = [1, 2, 3];
+const OUTAGE_SECONDS = 20;
 /** What A pays B. */
 const PRICE = 10;
 const STORE = "PlayerData";
@@ -68,6 +69,32 @@ function committed(world: World): Ending {
 	const moved = traders.a.data.coins === 100 - PRICE && traders.b.data.coins === 100 + PRICE;
 	const isDone = result.success && result.value === "committed" && moved;
 	return { outcome: isDone ? "committed" : "refused", waitSeconds: upTo - since, since, upTo };
+}
+
+function closeDuringTrade(world: World): Ending {
+	const traders = twoTraders(world);
+	const { host, b } = traders;
+	const friend = joined(host.join(FRIEND));
+	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
+	world.trace.note("cloud", "the data stores fail");
+	host.server.spawn(() => pay(traders));
+	world.wait(1);
+	const all = b.data.coins;
+	host.server.run(() => [b.increment("coins", -all), friend.increment("coins", all)]);
+	world.trace.note(host.server.name, `${b.key} gives all coins to ${friend.key}`);
+	playOn(host.server, () => b.active && host.play(b));
+	world.wait(OUTAGE_SECONDS);
+	host.server.shutdown();
+	outage.remove();
+	world.trace.note("cloud", "the data stores are back");
+	const since = world.now();
+	const fresh = new GameServer(world);
+	const { data } = joined(fresh.join(B));
+	const waitSeconds = world.now() - since;
+	const [mine, given] = [A, FRIEND].map((user) => joined(fresh.join(user)).data.coins);
+	const isWhole = mine === 100 - PRICE && data.coins === 0 && given === 100 + PRICE;
+	const lost = lostSeconds([{ before: b.data.played, after: data.played }]);
+	return { outcome: isWhole ? "committed" : "refused", waitSeconds, lostSeconds: lost, since };
 }
 
 function duplicateId(world: World): Ending {
@@ -177,6 +204,13 @@ export const tradeCases = [
 		"The server dies between prepare and decision: the taker of the lock settles the trade",
 		{ outcome: "aborted", minSeconds: 9, maxSeconds: 18 },
 		crashTakeover,
+	),
+	storyCase(
+		"close-during-trade",
+		GROUP,
+		"The server closes in an outage, with a trade stuck and its coins given on: nothing is copied or lost",
+		{ outcome: "committed", maxSeconds: 18, maxLostSeconds: 0 },
+		closeDuringTrade,
 	),
 	storyCase(
 		"trade-duplicate-id",

@@ -17,6 +17,7 @@ const LONGEST = [
 	"crash-in-outage",
 	"stalling-hands-over",
 	"transaction-unknown-marker",
+	"close-during-trade",
 	"close-in-outage",
 	"stuck-autosave",
 	"crash-inventory",
@@ -28,6 +29,7 @@ const LONGEST = [
 	"late-request",
 	"trade-crash-takeover",
 	"gift-in-crash",
+	"gift-by-mail",
 ];
 /** These do not fit into five minutes, and ask nothing of the services that `crash-inventory` does not. */
 const LEFT_OUT = ["crash-after-many-servers", "restart-with-notice"];

@@ -1,4 +1,4 @@
-import type { OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
+import type { EndFigures, OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
 import { writeTableTo } from "./document.ts";
 import { markdownTable } from "./show.ts";
@@ -8,6 +8,7 @@ import { type Judged, playJobs } from "./workloads.ts";
 const GAMES = ["coins", "pets"];
 const TRADES_PER_MINUTE = [0, 12, 60];
 const SESSIONS = { savingSeconds: 600, shortSessions: 10 };
+const ENDS = { game: "coins", ends: 50, tradesPerMinute: [2, 12, 30] };
 const OUTAGE_MINUTES = [20, 40, 60];
 
 interface Job {
@@ -17,7 +18,8 @@ interface Job {
 
 type TradeResult = Job & { readonly tradesPerMinute: number } & TradeFigures & Judged;
 type OutageResult = Job & { readonly minutes: ReadonlyArray<number> } & OutageFigures & Judged;
-type Result = TradeResult | OutageResult;
+type EndResult = Job & { readonly tradesPerMinute: number; readonly ends: number } & EndFigures & Judged;
+type Result = TradeResult | EndResult | OutageResult;
 
 export interface TradesOptions {
 	readonly seed: number;
@@ -32,14 +34,26 @@ function titleOf(result: Result): string {
 
 function tradesTable(results: ReadonlyArray<TradeResult>): string {
 	return markdownTable([
-		["20 players", "Lost, s", "Torn gifts", "Save, p95, s", "Save, at most, s", "Trades passed"],
+		["20 players", "Lost, s", "Torn gifts", "Save, p95, s", "Save, at most, s"],
 		...results.map((result) => [
 			titleOf(result),
 			result.lostSeconds.toFixed(1),
 			`${result.torn} of ${result.gifts}`,
 			result.saveP95Seconds.toFixed(1),
 			result.saveMaxSeconds.toFixed(1),
-			`${result.passes} of ${result.trades}`,
+		]),
+	]);
+}
+
+function endsTable(results: ReadonlyArray<EndResult>): string {
+	return markdownTable([
+		["20 players", "Ends in a stuck trade", "Lost, s", "Torn gifts", "Wait, s"],
+		...results.map((result) => [
+			titleOf(result),
+			`${result.stuck} of ${result.ends}`,
+			result.lostSeconds.toFixed(1),
+			`${result.torn} of ${result.gifts}`,
+			result.waitSeconds.toFixed(1),
 		]),
 	]);
 }
@@ -66,7 +80,8 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 		const jobs = GAMES.flatMap((game) =>
 			TRADES_PER_MINUTE.map((tradesPerMinute) => ({ game, tradesPerMinute, seed, ...SESSIONS })),
 		);
-		await playJobs(place, jobs, workers, onResult);
+		const ends = ENDS.tradesPerMinute.map((tradesPerMinute) => ({ ...ENDS, tradesPerMinute, seed }));
+		await playJobs(place, [...jobs, ...ends], workers, onResult);
 		// A VM for each, so that the heap holds nothing of another job.
 		for (const game of GAMES) await playJobs(place, [{ game, seed, minutes: OUTAGE_MINUTES }], 1, onResult);
 	});
@@ -75,8 +90,9 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 		[
 			"docs/cost.md",
 			"the servers of --trades",
-			tradesTable(results.filter((result) => "tradesPerMinute" in result)),
+			tradesTable(results.filter((result) => "saveP95Seconds" in result)),
 		],
+		["docs/cost.md", "the ends of --trades", endsTable(results.filter((result) => "ends" in result))],
 		["docs/cloud.md", "the outage of --trades", outageTable(results.filter((result) => "grownKb" in result))],
 	] as const;
 	for (const [page, what, table] of tables) {

@@ -1,7 +1,7 @@
 import { measureChurn } from "../../../bench/workloads/churn";
 import { CrashPlan, measureWorkload } from "../../../bench/workloads/crashes";
-import { churnMisses, crashMisses, tradeMisses } from "../../../bench/workloads/goals";
-import { measureTrades, TradePlan } from "../../../bench/workloads/trades";
+import { churnMisses, crashMisses, endMisses, tradeMisses } from "../../../bench/workloads/goals";
+import { measureEnds, measureTrades, TradePlan } from "../../../bench/workloads/trades";
 import { Server } from "../../../kit/cloud/server";
 import { openBaton, OpenHost } from "../../../story/cases/host";
 import { workloads } from "../../../story/cases/workloads";
@@ -46,6 +46,11 @@ export = () => {
 		const figures = measureTrades(plan);
 		expect(figures.trades > 0).to.equal(true);
 		expect(tradeMisses(plan, figures).join("; ")).to.equal("");
+	});
+
+	it("a server with 30 trades a minute that closes or crashes in an outage tears no gift [long]", () => {
+		const figures = measureEnds({ game: "coins", tradesPerMinute: 30, seed: 1, ends: 2 });
+		expect(`${figures.stuck} ${endMisses(figures).join("; ")}`).to.equal("2 ");
 	});
 
 	it("servers in a row leave nothing until one crashes [long]", () => {
