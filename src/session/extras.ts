@@ -36,7 +36,7 @@ export class Extras {
 
 	/** @param markers Those of the commit. Without any, no guest can join. */
 	public constructor(
-		private readonly platform: Platform,
+		public readonly platform: Platform,
 		private readonly markers: object | undefined,
 	) {}
 

@@ -92,7 +92,7 @@ export function whileDeciding<R>(
 	decide: () => R,
 ): R {
 	// Before the function reads any data: a scan runs the game's listeners.
-	if (profiles.some(({ isLockless }) => isLockless !== true)) backlogOf(platform).scan();
+	if (profiles.some(({ isLockless }) => isLockless !== true)) backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decide);
 	for (const profile of profiles) profile.setPhase("frozen");

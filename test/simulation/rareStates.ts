@@ -1,5 +1,3 @@
-import { KNOWN } from "./judge/judge";
-import { KNOWN_FAULTS } from "./judge/known";
 import { REACHED } from "./judge/sent";
 
 /**
@@ -71,5 +69,5 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"left locks of the dead",
 	"journals left",
 	"markers left",
-	...KNOWN_FAULTS.map(({ name }) => KNOWN + name),
+	"taken after its will",
 ];

@@ -2,7 +2,6 @@ import type { SeedReport } from "../host/protocol.ts";
 
 /** How the counts of the judge begin, as in `test/simulation/judge/judge.ts`. */
 const EXCUSED = "excused: ";
-const KNOWN = "known fault: ";
 const JUDGED = "edits judged";
 
 /** A failing seed: what broke, what had to go wrong for it, and what happened. */
@@ -32,7 +31,7 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		.filter(
 			(what) =>
 				!rareStates.includes(what) &&
-				!["fault ", EXCUSED, KNOWN, JUDGED].some((start) => what.startsWith(start)),
+				!["fault ", EXCUSED, JUDGED].some((start) => what.startsWith(start)),
 		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
@@ -45,13 +44,12 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		"Whatever else happened:",
 		...others.map(row),
 		"Rare states reached:",
-		...rareStates.filter((what) => !what.startsWith(KNOWN)).map(row),
+		...rareStates.map(row),
 		...linesOf(
 			counts,
 			EXCUSED,
 			`Excuses, by how many edits or waits needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
 		),
-		...linesOf(counts, KNOWN, "Known faults, by the games that have met each:"),
 		`${reports.length} seeds, ${(sum(({ serverSeconds }) => serverSeconds) / 3600).toFixed(1)} simulated server-hours, ` +
 			`${sum(({ writes }) => writes)} durable writes; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");

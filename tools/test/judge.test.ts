@@ -16,22 +16,16 @@ test("each excuse of the judge has a bound in its name, and a line in the guaran
 	assert.deepEqual(wrong, []);
 });
 
-test("the guarantees list as many known faults as the judge", () => {
-	const [, section] = /## Known faults\n([^]*?)\n## /.exec(read("docs/guarantees.md")) ?? [];
-	const known = read("test/simulation/judge/known.ts").match(/^\t\tname: /gm) ?? [];
-	assert.equal(section?.match(/^- /gm)?.length ?? 0, known.length);
-});
-
-test("the search prints the judge's counts under their headings, and a known fault fails no seed", () => {
+test("the search prints the judge's counts under their headings", () => {
 	const source = read("test/simulation/judge/judge.ts");
-	const [excused, known, judged] = ["EXCUSED", "KNOWN", "JUDGED"].map(
+	const [excused, judged] = ["EXCUSED", "JUDGED"].map(
 		(name) => new RegExp(`${name} = "(.*)"`).exec(source)![1]!,
 	);
-	const counts = [`${excused}a lone player: 5 s`, `${known}a fault`, judged!].map((what) => ({ what, times: 3 }));
+	const counts = [`${excused}a lone player: 5 s`, judged!].map((what) => ({ what, times: 3 }));
 	const report: SeedReport = { seed: 1, mood: "calm", serverSeconds: 0, writes: 0, seconds: 0, counts };
 	const text = searchText([report, report], []);
 	assert.match(
 		text,
-		/Excuses.*6 edits were judged.*\n +6 {2}a lone player: 5 s\nKnown faults.*\n +6 {2}a fault\n.*0 failed$/,
+		/Excuses.*6 edits were judged.*\n +6 {2}a lone player: 5 s\n.*0 failed$/,
 	);
 });

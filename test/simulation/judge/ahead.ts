@@ -74,7 +74,7 @@ export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 				continue;
 			const { at, place } = later.landed!;
 			const text = `${describe(edit)} is in no write yet, and the later ${describe(later)} of ${later.key} is in the ${place}`;
-			court.raise({ rule: "ahead", at, key, text, server, edit, later });
+			court.raise({ rule: "ahead", at, key, text, server, edit });
 		}
 		note(edit);
 	}

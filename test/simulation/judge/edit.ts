@@ -83,8 +83,6 @@ export interface Alarm {
 	/** The server of the edit, or the one that waits. */
 	readonly server: Server;
 	readonly edit?: Edit;
-	/** For `ahead`: the later edit that was stored first. */
-	readonly later?: Edit;
 }
 
 export function describe({ id, server, at, terms }: Edit): string {

@@ -7,14 +7,12 @@ import { Alarm, describe, Edit, Terms } from "./edit";
 import { Excuse } from "./excuses";
 import { Holds } from "./holds";
 import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
-import { KNOWN_FAULTS } from "./known";
 import { judgeSent } from "./sent";
 import { Reader, Trail } from "./trail";
 import { judgeRevoked } from "./wills";
 
 /** How the search's counts begin. */
 export const EXCUSED = "excused: ";
-export const KNOWN = "known fault: ";
 export const JUDGED = "edits judged";
 
 /** Where a game's verdicts go. */
@@ -114,15 +112,9 @@ export class Judge implements Court {
 		// One alarm of each rule for a record tells the story.
 		const told = new Set<string>();
 		for (const alarm of this.alarms.sort((a, b) => a.at < b.at || (a.at === b.at && a.text < b.text))) {
-			const known = KNOWN_FAULTS.find(({ is }) => is(alarm, this));
-			const topic = known?.name ?? `${alarm.rule} ${alarm.key}`;
-			if (told.has(topic)) continue;
+			const topic = `${alarm.rule} ${alarm.key}`;
+			if (!told.has(topic)) verdicts.broken(alarm.key, alarm.text, alarm.at);
 			told.add(topic);
-			if (known === undefined) verdicts.broken(alarm.key, alarm.text, alarm.at);
-			else {
-				this.world.trace.note("rule", `KNOWN for ${alarm.key}: ${alarm.text}: ${known.name}`);
-				verdicts.count(KNOWN + known.name);
-			}
 		}
 	}
 
