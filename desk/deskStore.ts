@@ -178,6 +178,8 @@ class NoSessions implements Reach {
 		return false;
 	}
 
+	public awaitEarlier(): void {}
+
 	public look(): void {}
 
 	public save(): boolean {

@@ -37,7 +37,7 @@ export function measureOutage({ game: name, seed, minutes }: OutagePlan): Outage
 		const forget = (): void => {
 			world.forgetPast();
 			crowd.forgetPast();
-			const lists: Array<Array<defined>> = [market.trades, market.exchanges, market.passes, host.server.warnings];
+			const lists: Array<Array<defined>> = [market.trades, market.exchanges, host.server.warnings];
 			for (const list of lists) list.clear();
 		};
 		world.wait(60);

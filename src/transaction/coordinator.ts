@@ -61,7 +61,10 @@ export class Coordinator {
 		}));
 		const staged: ReadonlyArray<Share> = [...listed, ...guests];
 		this.staged = staged;
-		this.commit = new Commit(platform, !sends.isEmpty() || staged.some(({ participant }) => participant.isLockless));
+		this.commit = new Commit(
+			platform,
+			!sends.isEmpty() || staged.some(({ participant }) => participant.isLockless),
+		);
 		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);

@@ -30,8 +30,7 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	const others = [...counts.keys()]
 		.filter(
 			(what) =>
-				!rareStates.includes(what) &&
-				!["fault ", EXCUSED, JUDGED].some((start) => what.startsWith(start)),
+				!rareStates.includes(what) && !["fault ", EXCUSED, JUDGED].some((start) => what.startsWith(start)),
 		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);

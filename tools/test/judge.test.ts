@@ -18,14 +18,9 @@ test("each excuse of the judge has a bound in its name, and a line in the guaran
 
 test("the search prints the judge's counts under their headings", () => {
 	const source = read("test/simulation/judge/judge.ts");
-	const [excused, judged] = ["EXCUSED", "JUDGED"].map(
-		(name) => new RegExp(`${name} = "(.*)"`).exec(source)![1]!,
-	);
+	const [excused, judged] = ["EXCUSED", "JUDGED"].map((name) => new RegExp(`${name} = "(.*)"`).exec(source)![1]!);
 	const counts = [`${excused}a lone player: 5 s`, judged!].map((what) => ({ what, times: 3 }));
 	const report: SeedReport = { seed: 1, mood: "calm", serverSeconds: 0, writes: 0, seconds: 0, counts };
 	const text = searchText([report, report], []);
-	assert.match(
-		text,
-		/Excuses.*6 edits were judged.*\n +6 {2}a lone player: 5 s\n.*0 failed$/,
-	);
+	assert.match(text, /Excuses.*6 edits were judged.*\n +6 {2}a lone player: 5 s\n.*0 failed$/);
 });
