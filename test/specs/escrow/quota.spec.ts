@@ -18,12 +18,12 @@ function every(seconds: number, { server }: Pick<Bazaar, "server">, act: () => u
 	return () => (isOver = true);
 }
 
-/** Four servers deposit into a bank of so many bytes, with pauses. Returns the statuses as they come. */
-function crowd(world: World, bytes: number, pause: number): Array<string> {
+/** So many servers deposit into a bank of so many bytes, with pauses. Returns the statuses as they come. */
+function crowd(world: World, bytes: number, servers: number): Array<string> {
 	const Data = { coins: 0, lots: {}, served: {}, ballast: "x".rep(bytes) };
 	world.store("Counters").set(BANK, { Data, Meta: { Turn: 1, Migrations: [] } });
 	const statuses = new Array<string>();
-	for (const user of $range(2, 5)) {
+	for (const user of $range(2, servers + 1)) {
 		const other = new Bazaar(world);
 		const { server, deposit } = other;
 		const { profile } = other.guest(user);
@@ -31,7 +31,7 @@ function crowd(world: World, bytes: number, pause: number): Array<string> {
 			for (;;) {
 				const result = deposit.run(profile, BANK, { tag: "d", coins: 1 });
 				statuses.push(result.success ? result.value.status : result.error.type);
-				server.task.wait(pause);
+				server.task.wait(1);
 			}
 		});
 	}
@@ -79,7 +79,7 @@ export = () => {
 	for (const bytes of [30_000, 100_000, 300_000]) {
 		it(`rule E13: escrows on a key of ${bytes} bytes leave room for a transaction [long]`, () =>
 			play((shop, world) => {
-				const statuses = crowd(world, bytes, 1);
+				const statuses = crowd(world, bytes, 4);
 				world.wait(70);
 				payByLock(shop, 8);
 				world.wait(70);
@@ -89,6 +89,13 @@ export = () => {
 				must(statuses.filter((each) => each === "committed").size() >= 12, statuses.join());
 			}));
 	}
+
+	it("rule E13: so do servers that come all at once, and have booked no turn [long]", () =>
+		play((shop, world) => {
+			crowd(world, 300_000, 14);
+			world.wait(20);
+			payByLock(shop, 8);
+		}));
 
 	it("rule E13: escrows on a large key drop no edit on top of its transactions [long]", () => {
 		const world = new World({ seed: 1, profile: "live", maxSeconds: 3000 });

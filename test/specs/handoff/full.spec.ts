@@ -1,10 +1,11 @@
 import { fillMemory } from "../../../bench/strain";
 import { World } from "../../../kit/cloud/world";
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
+import { replace } from "../../mutants/seam";
 import { must, same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
 import { Release } from "../releases/builds";
-import { awaitBeat, loseTails } from "./servers";
+import { awaitBeat, loseTails, withoutTails } from "./servers";
 
 /** A holder with 5 unsaved coins in a MemoryStore that is kept full, and that hears no request. */
 function playFull(body: (holder: Game, world: World) => void, release?: Release): void {
@@ -43,17 +44,15 @@ export = () => {
 
 	it("rule T4.7: an old copy of the map, without the holder's heartbeat, proves nothing", () =>
 		playFull((holder, world) => {
-			const other = new Game(world).attach();
-			// The entry stays as it is, and the copy is from before the holder has started.
-			world.faults.add({
-				service: "MemoryStore",
-				op: "GetAsync",
-				store: PRESENCE_MAP,
-				server: other.server,
-				effect: "stale",
-				seconds: 1000,
+			const other = new Game(world);
+			replace(other.server.platform.memoryStores, "GetHashMap", (open) => (service, name) => {
+				const map = open(service, name);
+				if (name === PRESENCE_MAP) replace(map, "GetAsync", () => () => undefined);
+				return map;
 			});
-			world.faults.add({ service: "MemoryStore", store: "CKTails", server: holder.server, effect: "failBefore" });
+			other.attach();
+			// Nor does the holder's entry show that it lives.
+			withoutTails(holder);
 			same(other.arrive().cause?.type, "profile_locked", "the end of the join");
 			must(holder.holds(), "the holder has lost its lock");
 		}));
