@@ -1,4 +1,3 @@
-import { FENCED_SEQ } from "../../src/record/shape";
 import { Executor } from "../../src/recovery/executor";
 import { Backlog } from "../../src/session/backlog";
 import { Commit } from "../../src/session/commit";
@@ -8,6 +7,9 @@ import { LiveData } from "../../src/session/liveData";
 import { TailLink } from "../../src/session/tailLink";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace, seesRecord, writesRecord } from "./seam";
+
+/** As in `src/record/shape.ts`, which Node cannot load. */
+const FENCED_SEQ = 1e9;
 
 const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
 const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
