@@ -37,14 +37,15 @@ export class LoadPace {
 	}
 
 	/**
-	 * As `Store.update`. While the budget is empty and the load is wanted, its timeout stands still: the update is in Roblox's
+	 * As `Store.update`. While the budget is empty or the key throttled, and the load is wanted, its timeout stands still: the update is in Roblox's
 	 * queue, where a second one would only line up behind it.
 	 */
 	public update<R>(key: string, waiting: Waiting, transform: Transform<R>, operation: Operation): Result<Answer<R>> {
 		const { store } = this;
 		const { budget, platform } = store;
 		const spare = WINDOW_SECONDS - this.queuedSeconds;
-		if (budget?.isEmpty() !== true || spare <= 0) return store.update(key, waiting, transform, operation);
+		const isQueued = (): boolean => this.isThrottled || budget?.isEmpty() === true;
+		if (!isQueued() || spare <= 0) return store.update(key, waiting, transform, operation);
 		const ended = new Waiter<undefined>(platform);
 		platform.task.spawn(() => {
 			const [began, seconds] = [platform.clock(), store.timeout(waiting, operation)];
@@ -54,7 +55,7 @@ export class LoadPace {
 			while (!ended.resolved && platform.clock() < began + limit()) {
 				const since = platform.clock();
 				ended.wait(POLL_SECONDS);
-				if (budget.isEmpty()) queued += platform.clock() - since;
+				if (isQueued()) queued += platform.clock() - since;
 			}
 			ended.resolve(undefined);
 		});

@@ -23,6 +23,14 @@ export = () => {
 				same(sent.size(), 1, "the updates that were not refused");
 			}));
 
+		it("waits for its turn at a throttled key too", () =>
+			playWith({ profile: "near" }, (lobby) => {
+				lobby.fault({ key: KEY, effect: "failBefore", message: "KeyThrottled: too many requests", count: 1 });
+				lobby.fault({ key: KEY, op: "UpdateAsync", effect: "delay", seconds: 40 });
+				must(lobby.arrive().profile !== undefined, "the player is kicked");
+				same(lobby.updates({ key: KEY }).size(), 2, "the updates");
+			}));
+
 		it("then gets the profile from a server that still has it", () =>
 			withFewRequests((lobby) => {
 				const holder = new Game(lobby.world).attach();
