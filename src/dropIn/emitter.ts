@@ -13,6 +13,8 @@ class Listener<T extends Array<unknown>> implements RBXScriptConnection {
 
 	public constructor(
 		public readonly callback: (...args: T) => void,
+		/** When it was connected, on the platform's clock. */
+		public readonly since: number,
 		private readonly all: Array<Listener<T>>,
 	) {}
 
@@ -29,11 +31,11 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 	/** The threads of the listeners that have yielded. */
 	private running: ReadonlyArray<thread> = [];
 
-	public constructor(private readonly platform: Pick<Platform, "task">) {}
+	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {}
 
 	public Connect(callback: (...args: T) => void): RBXScriptConnection {
 		if (!typeIs(callback, "function")) error(`Baton: a listener must be a function, not ${typeOf(callback)}`, 2);
-		const listener = new Listener(callback, this.listeners);
+		const listener = new Listener(callback, this.platform.clock(), this.listeners);
 		this.listeners.unshift(listener);
 		return listener;
 	}
@@ -64,9 +66,10 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 		this.fireWhile(() => true, ...args);
 	}
 
-	public fireWhile(goesOn: () => boolean, ...args: T): void {
+	/** `hears` is asked for each listener, with the time of its connection. */
+	public fireWhile(hears: (since: number) => boolean, ...args: T): void {
 		for (const listener of table.clone(this.listeners)) {
-			if (!listener.Connected || !goesOn()) continue;
+			if (!listener.Connected || !hears(listener.since)) continue;
 			const thread = this.platform.task.spawn(listener.callback, ...args);
 			if (isAlive(thread)) this.running = [...this.running.filter(isAlive), thread];
 		}

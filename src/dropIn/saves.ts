@@ -10,8 +10,11 @@ export interface Saver {
 	 * clock. Yields. Returns whether they are stored.
 	 */
 	readonly write: (heardAt: number | undefined) => boolean;
-	/** Tells the game that one save is stored. Does not yield. */
-	readonly tell: () => void;
+	/**
+	 * Tells the game that one save is stored. Listeners that came after `connectedBy`, on the platform's clock, may wait for a
+	 * later one, and are left out. Does not yield.
+	 */
+	readonly tell: (connectedBy?: number) => void;
 	readonly isActive: () => boolean;
 }
 
@@ -57,16 +60,17 @@ export class Saves {
 			const { heardAt } = this;
 			this.heardAt = undefined;
 			written = this.asked;
+			const began = platform.clock();
 			if (!saver.write(heardAt)) this.told = math.max(this.told, written);
 			heldSince ??= platform.clock();
 			const isOverdue = platform.clock() - heldSince >= HOLD_SECONDS;
 			// A listener may save again, and wait for that.
 			while (this.told < written && saver.isActive() && (this.asked === written || isOverdue)) {
 				this.told += 1;
-				saver.tell();
+				saver.tell(this.asked > written ? began : undefined);
 			}
 			if (this.told === written) heldSince = undefined;
-			else this.tellLater(written);
+			else this.tellLater(written, began);
 		}
 	}
 
@@ -74,12 +78,12 @@ export class Saves {
 	 * The next write may fail for long. A signal that is held back then fires after all, as the original's has long since,
 	 * unless a save is asked for meanwhile: only this signal could be taken for that one's. Does not yield.
 	 */
-	private tellLater(written: number): void {
+	private tellLater(written: number, began: number): void {
 		const { platform, saver, asked } = this;
 		platform.task.delay(HOLD_SECONDS, () => {
 			while (this.told < written && this.asked === asked && saver.isActive()) {
 				this.told += 1;
-				saver.tell();
+				saver.tell(began);
 			}
 		});
 	}

@@ -53,7 +53,8 @@ export interface SessionHost extends Tables {
 	onEnded(lostTo?: Stored): void;
 	/** A write was answered with this record. */
 	refresh(stored: Stored, isLast: boolean): void;
-	afterSave(): void;
+	/** As `Saver.tell`. */
+	afterSave(connectedBy?: number): void;
 }
 
 export interface SessionContext {
@@ -102,7 +103,7 @@ export class Session implements Scanned {
 		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
-			tell: () => this.host.afterSave(),
+			tell: (connectedBy) => this.host.afterSave(connectedBy),
 			isActive: () => this.isActive(),
 		});
 		this.late = {

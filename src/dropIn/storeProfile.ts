@@ -119,8 +119,8 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		}
 	}
 
-	public afterSave(): void {
-		this.profile.OnAfterSave.fire(this.profile.LastSavedData);
+	public afterSave(connectedBy = math.huge): void {
+		this.profile.OnAfterSave.fireWhile((since) => since <= connectedBy, this.profile.LastSavedData);
 	}
 
 	private offer(message: GlobalUpdate, handler: Handler): void {

@@ -313,6 +313,22 @@ export = () => {
 				same(heard, 1, "signals after 7 s");
 			}));
 
+		it("confirms no purchase by the signal of an earlier save, however long its own fails", () =>
+			play((lobby, world) => {
+				const profile = lobby.start();
+				const where = { service: "DataStore", store: "Players", op: "UpdateAsync" } as const;
+				world.faults.add({ ...where, nth: 2, effect: "failBefore", until: world.now() + 20 });
+				lobby.server.run(() => {
+					profile.Data.coins = 1;
+					profile.Save();
+					while (saved(lobby).coins !== 1) lobby.server.task.wait();
+					profile.Data.coins = 2;
+					profile.Save();
+					profile.OnAfterSave.Wait();
+				});
+				same(saved(lobby).coins, 2, "the stored coins at the signal");
+			}));
+
 		it("fires after one write while the store steadily takes 8 s", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", effect: "delay", seconds: 8 });
