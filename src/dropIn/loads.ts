@@ -188,6 +188,7 @@ export class Loads {
 			store: driver.id.name,
 			watch,
 			lateFields: driver.lateFields,
+			onEscrow: driver.onEscrow,
 			onClosed: () => {
 				if (sessions.get(key) === session) sessions.delete(key);
 				this.unwatch(key);

@@ -1,8 +1,10 @@
-import { Platform } from "../frontEnd/entry";
+import { GlobalUpdates, Platform } from "../frontEnd/entry";
 import { readView } from "./baseProfile";
+import { Emitter } from "./emitter";
 import { Updates } from "./globalUpdates";
 import { Library } from "./library";
 import { LoadRequest, Takeover } from "./loads";
+import { Mail } from "./mail";
 import { ServiceHost } from "./serviceProfile";
 import {
 	NotReleasedHandler,
@@ -31,11 +33,13 @@ function lockRule(given: Takeover | NotReleasedHandler): LoadRequest["onLocked"]
 
 class Store<T extends object, M> implements ServiceStore<T, M> {
 	public readonly Mock: ServiceStore<T, M>;
+	public readonly OnEscrow: ServiceStore<T, M>["OnEscrow"];
 
 	public constructor(
 		private readonly _baton: StoreContext,
 		mock?: StoreContext,
 	) {
+		this.OnEscrow = _baton.driver.onEscrow as Emitter<[ServiceProfile<T, M>]>;
 		this.Mock = mock !== undefined ? new Store(mock) : this;
 	}
 
@@ -60,11 +64,16 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 		const { platform } = driver.library;
 		driver.checkKey(key);
 		if (!typeIs(handler, "function")) error("Baton: GlobalUpdateProfileAsync needs a function", 2);
-		const posted = records.post(key, (stored) => {
+		const change = (stored: GlobalUpdates): GlobalUpdates => {
 			const updates = new Updates(platform, stored, "sender");
 			handler(updates);
 			return updates.toStored();
-		});
+		};
+		const mail = Mail.current(platform);
+		// A trade cannot depend on a record that it does not hold, so the handler can only add.
+		const posted = mail !== undefined ? change([0, []]) : records.post(key, change);
+		const added = mail && posted![1].map(([, version, isLocked, data]) => [version, isLocked, data]);
+		if (mail?.add(this._baton, key, added!) === false) return undefined;
 		return posted !== undefined ? new Updates(platform, posted, "view") : undefined;
 	}
 

@@ -1,6 +1,8 @@
 import { Platform } from "../frontEnd/entry";
 import { readView } from "./baseProfile";
+import { Emitter } from "./emitter";
 import { Library } from "./library";
+import { Mail } from "./mail";
 import { StoreHost } from "./storeProfile";
 import { StoreContext, storeOpener } from "./stores";
 import {
@@ -17,12 +19,14 @@ import { Versions } from "./versions";
 class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	public readonly Name: string;
 	public readonly Mock: StoreOfProfiles<T, M>;
+	public readonly OnEscrow: StoreOfProfiles<T, M>["OnEscrow"];
 
 	public constructor(
 		private readonly _baton: StoreContext,
 		mock?: StoreContext,
 	) {
 		this.Name = _baton.driver.id.name;
+		this.OnEscrow = _baton.driver.onEscrow as Emitter<[StoreProfile<T, M>]>;
 		this.Mock = mock !== undefined ? new Store(mock) : this;
 	}
 
@@ -42,12 +46,8 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 		const { driver, records } = this._baton;
 		driver.checkKey(key);
 		if (!typeIs(message, "table")) error("Baton: the message of MessageAsync must be a table", 2);
-		const { MAX_MESSAGE_QUEUE } = driver.library.constants;
-		const posted = records.post(key, ([lastId, waiting]) => {
-			const all = [...waiting, [lastId + 1, message]];
-			return [lastId + 1, all.filter((_, index) => index >= all.size() - MAX_MESSAGE_QUEUE)];
-		});
-		return posted !== undefined;
+		const mail = Mail.current(driver.library.platform);
+		return mail !== undefined ? mail.add(this._baton, key, [[message]]) : records.append(key, [[message]]);
 	}
 
 	public GetAsync(key: string, version?: string): StoreProfile<T, M> | undefined {

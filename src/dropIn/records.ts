@@ -4,11 +4,13 @@ import {
 	earlierChangesOf,
 	err,
 	followOutside,
+	GlobalUpdate,
 	GlobalUpdates,
 	hasCommit,
 	inOwnThread,
 	isClosed,
 	ok,
+	POST_ID_LENGTH,
 	RawRecord,
 	recordOf,
 	Result,
@@ -20,6 +22,7 @@ import {
 	Waiting,
 	withId,
 	withoutSession,
+	withUpdates,
 } from "../frontEnd/entry";
 import { copyOf } from "./copy";
 import { Stored } from "./rawStore";
@@ -29,8 +32,6 @@ import { StoreDriver } from "./storeDriver";
 const RETRY = doubling(1, 20);
 /** A session that an overwrite finds within so many seconds of its call counts as one from before, unless its view is as new. */
 const PROMPT_SECONDS = 0.75;
-/** Enough to tell the last posts to one key apart. */
-const ID_LENGTH = 8;
 
 /** What a view has seen of a record's sessions. */
 export interface Seen extends Pick<Stored, "readAt"> {
@@ -66,7 +67,7 @@ export class Records {
 		followOutside(library.platform, "A message", "Send afterwards, or right in the function of TradeAsync");
 		if (library.isClosing) return undefined;
 		// A try whose answer is lost may have landed.
-		const id = library.platform.http.GenerateGUID(false).sub(1, ID_LENGTH);
+		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;
 		let isHeld = true;
 		return this.retrying(key, () => {
@@ -83,6 +84,18 @@ export class Records {
 			this.tellHolder(key, before);
 			return updatesOf(after);
 		});
+	}
+
+	/** As {@link post}, for new updates without their ids. Returns whether they are stored. */
+	public append(key: string, updates: ReadonlyArray<GlobalUpdate>): boolean {
+		const most = this.mostWaiting();
+		return this.post(key, (stored) => withUpdates(stored, updates, most)) !== undefined;
+	}
+
+	/** How many messages a record keeps. Does not yield. */
+	public mostWaiting(): number {
+		const { name, constants } = this.driver.library;
+		return name === "ProfileStore" ? constants.MAX_MESSAGE_QUEUE : math.huge;
 	}
 
 	/**
@@ -171,7 +184,7 @@ export class Records {
 	}
 
 	/** Makes one try. */
-	private write(
+	public write(
 		key: string,
 		waiting: Waiting,
 		change: (record: RawRecord) => RawRecord | undefined,
@@ -186,7 +199,8 @@ export class Records {
 		while (this.driver.sessions.get(key)?.awaitRelease(RETRY.longest!) === false);
 	}
 
-	private tellHolder(key: string, record: RawRecord): void {
+	/** Does not yield. */
+	public tellHolder(key: string, record: RawRecord): void {
 		const session = this.driver.sessions.get(key);
 		if (session?.isActive() === true) session.fetchMessages();
 		else this.driver.core.nudge(record);

@@ -114,6 +114,8 @@ export interface ServiceStore<T extends object, Metadata = unknown> {
 		maxDate?: DateTime | number,
 	): ServiceVersionQuery<T, Metadata>;
 	WipeProfileAsync(key: string): boolean;
+	/** As `OnEscrow` of a `ProfileStore`. The original has no such signal. */
+	readonly OnEscrow: ServiceSignal<[profile: ServiceProfile<T, Metadata>]>;
 	/** As `TradeAsync` of a `ProfileStore`. The original has no such method. */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,

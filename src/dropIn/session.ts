@@ -12,8 +12,10 @@ import {
 	Waiter,
 	withWholeLists,
 } from "../frontEnd/entry";
+import { Emitter } from "./emitter";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
+import { Author, Overwrites } from "./overwrites";
 import { Stored } from "./rawStore";
 import { Saves } from "./saves";
 import { Scanned, Scanner, scannerOf } from "./scanner";
@@ -27,7 +29,9 @@ const ON_SAVE_WARNING =
 
 const ESCROW_WARNING =
 	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +
-	"change, it undoes payments and goods: keep those fields in Data alone";
+	"change, it undoes payments and goods: keep those fields in Data alone, or take them over in the store's OnEscrow";
+
+const ESCROW_CURE = "Take Data over into that copy in the store's OnEscrow, or keep the field in Data alone";
 
 /** Seconds after its call in which a game's changes are in a save for certain: the quickest read of a record in Studio. */
 const LATE_SECONDS = 0.075;
@@ -40,6 +44,7 @@ const TRADE_LISTENER_SECONDS = 2;
 
 /** The profile that the game holds, as its session sees it. No method yields. */
 export interface SessionHost extends Tables {
+	readonly profile: object;
 	/** Whether the game listens to what comes before each save, or after each. */
 	listens(when: "before" | "after"): boolean;
 	/** Puts back the tables that `data` and `fields` have returned. */
@@ -63,6 +68,7 @@ export interface SessionContext {
 	readonly store: string;
 	readonly watch: Watch;
 	readonly lateFields: LateFields;
+	readonly onEscrow: Emitter<[unknown]>;
 	readonly onClosed: () => void;
 }
 
@@ -81,6 +87,7 @@ export class Session implements Scanned {
 	private readonly scanner: Scanner;
 	private readonly snapshots: Snapshots;
 	private readonly changes: SessionChanges;
+	private readonly overwrites: Overwrites;
 	private readonly saves: Saves;
 	private readonly late: LateChanges;
 	private readonly closed: Waiter<true>;
@@ -101,6 +108,7 @@ export class Session implements Scanned {
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
 		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
+		this.overwrites = new Overwrites(library, core.profile.key);
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
 			tell: (connectedBy) => this.host.afterSave(connectedBy),
@@ -138,7 +146,7 @@ export class Session implements Scanned {
 	public save(isAsked = false): void {
 		if (this.phase !== "active") return;
 		this.planSave(1);
-		this.host.beforeSave();
+		this.fill();
 		// The originals make a try for each save, however often the last ones have failed.
 		if (this.isActive()) this.core.retrySoon(this.late);
 		this.saves.ask(isAsked || this.host.listens("after") || this.isScannedAtSaves());
@@ -170,7 +178,7 @@ export class Session implements Scanned {
 		// The game may have filled `Data` for its own call.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
 		this.phase = "parting";
-		this.host.beforeSave(reason);
+		this.fill(reason);
 		this.phase = "ended";
 		this.host.onEnded();
 		const { clock, task: taskLibrary } = this.context.library.platform;
@@ -221,10 +229,11 @@ export class Session implements Scanned {
 				library.warnOnce(ON_SAVE_WARNING);
 				return;
 			}
-			if (this.phase === "active" && !host.isFilling()) host.beforeSave();
+			if (this.phase === "active" && !host.isFilling()) this.fill();
 			if (host.isFilling()) return;
 		}
 		snapshots.take(host);
+		this.lookForOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;
 		if (this.isActive()) this.changes.scanned(snapshots.data);
 		// A listener of each save copies the last actions only now.
@@ -249,16 +258,28 @@ export class Session implements Scanned {
 		return true;
 	}
 
-	/** Stages the outcome of a trade. Returns false if it is too large. */
-	public scanOutcome(): boolean {
+	/** Stages the outcome of a trade. Returns false if it is too large. With `author`, the last snapshot is from before it. */
+	public scanOutcome(author?: Author): boolean {
 		const { host, snapshots } = this;
+		const before = snapshots.data;
 		snapshots.take(host);
+		if (author !== undefined) this.overwrites.note(author, before, snapshots.data, host.data());
 		if (host.listens("before")) {
 			// The trade may have changed what the listener copies. One that yields is too late for it.
 			this.save(true);
 			if (!host.isFilling()) snapshots.take(host);
+			this.lookForOverwrites(snapshots.data);
 		}
 		return !snapshots.isRefused();
+	}
+
+	/** The function of a trade has changed nothing. It may have told a store of the game, which writes `Data` later. */
+	public expectNoChange(author: Author): void {
+		const { snapshots, host } = this;
+		const before = snapshots.data;
+		this.context.library.platform.task.delay(LATE_SECONDS, () => {
+			if (this.phase === "active") this.overwrites.noteLate(author, before, snapshots.peek(host));
+		});
 	}
 
 	/** Notes the game's tables as they are now. The game may also assign other ones. */
@@ -289,6 +310,7 @@ export class Session implements Scanned {
 	public dropOutcome(): void {
 		this.core.unstage();
 		this.snapshots.forget();
+		this.overwrites.forget();
 	}
 
 	/** The open escrow requests that go with the game's tables. */
@@ -298,21 +320,42 @@ export class Session implements Scanned {
 
 	/**
 	 * Lets `change` alter `Data` in place, and return the requests that go with it from then on. If it returns none, or throws,
-	 * `Data` is as before. Does not yield. Throws what it throws.
+	 * `Data` is as before. `by` is the game's function in it. Does not yield. Throws what it throws.
 	 */
-	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined): void {
-		const { library } = this.context;
+	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined, by: Callback): void {
+		const { host, snapshots } = this;
+		const { library, onEscrow } = this.context;
 		const { platform } = library;
-		if (this.host.listens("before")) library.warnOnce(ESCROW_WARNING);
-		const data = this.host.data();
+		if (host.listens("before") && onEscrow.GetListenerCount() === 0) library.warnOnce(ESCROW_WARNING);
+		const data = host.data();
 		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
+		const before = snapshots.peek(host);
+		this.lookForOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
 		const decision = { isUndone: false };
 		const ran = decide(platform, decision, () => change(data));
-		if (ran.ok && ran.value !== undefined) return this.snapshots.setRequests(ran.value);
+		if (ran.ok && ran.value !== undefined) {
+			snapshots.setRequests(ran.value);
+			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host), data);
+			return onEscrow.fire(host.profile);
+		}
 		decision.isUndone = true;
 		checkpoint.restore();
 		valueOf(ran, `the function given to ${what}`, 0);
+	}
+
+	/** Fires the listeners that complete `Data`. What has changed until then is play. */
+	private fill(reason?: LastSaveReason): void {
+		const { host } = this;
+		if (this.overwrites.isWatching() && host.listens("before")) {
+			this.lookForOverwrites(this.snapshots.peek(host));
+			this.overwrites.filling();
+		}
+		host.beforeSave(reason);
+	}
+
+	private lookForOverwrites(snapshot: object): void {
+		if (!this.host.isFilling()) this.overwrites.look(snapshot, this.host.data());
 	}
 
 	private isScannedAtSaves(): boolean {

@@ -1,4 +1,5 @@
 import { checkKey, FrontStore, Store, tableWatchOf } from "../frontEnd/entry";
+import { Emitter } from "./emitter";
 import { LateFields } from "./lateFields";
 import { beforeLeaves } from "./leaves";
 import { Library } from "./library";
@@ -18,6 +19,8 @@ export class StoreDriver {
 	public readonly raw: RawStore;
 	public readonly watches: Watches;
 	public readonly lateFields: LateFields;
+	/** Gets the profile. */
+	public readonly onEscrow: Emitter<[unknown]>;
 	/** To be called when a session begins. */
 	public readonly hearLeavesFirst: () => void;
 	/** From the load until the release is stored. */
@@ -30,6 +33,7 @@ export class StoreDriver {
 	) {
 		const { name, scope, isMock } = id;
 		this.raw = new RawStore(library, id);
+		this.onEscrow = new Emitter(library.platform);
 		this.watches = new Watches(library, name);
 		this.lateFields = new LateFields(library, name);
 		this.hearLeavesFirst = beforeLeaves(library.platform, (player) => {

@@ -87,9 +87,14 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	/** The same in this server's memory. */
 	readonly Mock: StoreOfProfiles<T, Metadata>;
 	readonly Name: string;
+	/** Fires right after an escrow or stock has changed a profile's `Data`. The original has no such signal. */
+	readonly OnEscrow: ProfileSignal<[profile: StoreProfile<T, Metadata>]>;
 	/** Undefined if the load fails, is cancelled, or a newer call takes over. Throws if the key has a session here. */
 	StartSessionAsync(key: string, params?: StartSessionParams): Unchecked<StoreProfile<T, Metadata>>;
-	/** Sends a table to the key's `MessageHandler`. False if it cannot be stored, or the server closes. */
+	/**
+	 * Sends a table to the key's `MessageHandler`. False if it cannot be stored, or the server closes. In the function of
+	 * `TradeAsync` it does not yield, and the message counts only with that trade.
+	 */
 	MessageAsync(key: string, message: defined): boolean;
 	/** The saved profile, without a session. */
 	GetAsync(key: string, version?: string): StoreProfile<T, Metadata> | undefined;

@@ -1,4 +1,5 @@
 import { checkName, DEFAULT_SCOPE } from "../frontEnd/entry";
+import { BoundPosts } from "./boundPosts";
 import { Library } from "./library";
 import { Loads } from "./loads";
 import { Records } from "./records";
@@ -10,6 +11,7 @@ export interface StoreContext {
 	readonly driver: StoreDriver;
 	readonly loads: Loads;
 	readonly records: Records;
+	readonly posts: BoundPosts;
 	readonly template: object;
 }
 
@@ -24,7 +26,8 @@ export function storeOpener(library: Library): (id: StoreId, template: object) =
 		const place = [tostring(isMock), name, scope].join("\n");
 		if (!opened.has(place)) {
 			const driver = new StoreDriver(library, id);
-			opened.set(place, { driver, loads: new Loads(driver), records: new Records(driver) });
+			const records = new Records(driver);
+			opened.set(place, { driver, loads: new Loads(driver), records, posts: new BoundPosts(driver, records) });
 		}
 		return { ...opened.get(place)!, template };
 	};

@@ -9,11 +9,15 @@ import {
 	warnOfBareCommit,
 } from "../frontEnd/entry";
 import { Library } from "./library";
+import { Mail } from "./mail";
+import { Author } from "./overwrites";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scanner";
 import { TradeProblem } from "./storeTypes";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
+
+const CURE = "Have the function change that copy too, or keep the field in Data alone";
 
 function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost> {
 	const usage = "Baton: TradeAsync takes a list of profiles that have had a session, and a function";
@@ -41,10 +45,11 @@ class Trade implements TableChange {
 		private readonly library: Library,
 		private readonly hosts: ReadonlyArray<ProfileHost>,
 		private readonly change: () => unknown,
+		private readonly mail: Mail,
 	) {}
 
 	public readonly run = (extras: Extras): boolean => {
-		const { hosts } = this;
+		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		if (!hosts.every(({ session }) => session!.joinTrade())) return this.stop("busy");
 		// Everything before the trade is stored before it, gifts to and from others included.
@@ -59,15 +64,28 @@ class Trade implements TableChange {
 		};
 		const ran = extras.decide(
 			hosts.map(({ session }) => session!.core.commits()),
-			this.change,
+			() => {
+				mail.open();
+				return change();
+			},
 		);
+		mail.close();
 		if (!ran.ok) this.undo();
 		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
-		if (!hosts.every(({ session }) => session!.scanOutcome())) return this.stop("too_large");
-		if (ran.ok && ran.value === undefined) this.warnIfHalf(before);
+		if (mail.problem !== undefined) return this.stop(mail.problem);
+		const author: Author = { what: "the function of TradeAsync", by: change, cure: CURE };
+		if (!hosts.every(({ session }) => session!.scanOutcome(author))) return this.stop("too_large");
+		const changed = hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
+		// A function that returns nothing, and has changed neither side or one, has probably left early.
+		if (ran.ok && ran.value === undefined && mail.isEmpty() && changed < math.min(hosts.size(), 2))
+			warnOfBareCommit(platform, change, changed, hosts.size());
 		// A pet that is put where Roblox does not store it would be in neither record.
 		if (this.losses() > losses) return this.stop("unstorable");
-		return extras.join() === undefined || this.stop("busy");
+		if (extras.join() !== undefined) return this.stop("busy");
+		if (changed === 0 && mail.isEmpty() && extras.guests.isEmpty())
+			for (const { session } of hosts) session!.expectNoChange(author);
+		if (extras.markers !== undefined) extras.posts = mail.takePosts();
+		return true;
 	};
 
 	public readonly undo = (): void => {
@@ -75,13 +93,6 @@ class Trade implements TableChange {
 		this.restore();
 		for (const { session } of this.hosts) session!.dropOutcome();
 	};
-
-	/** A function that returns nothing, and has changed neither side or one, has probably left early. */
-	private warnIfHalf(before: ReadonlyArray<object>): void {
-		const all = this.hosts.size();
-		const changed = this.hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
-		if (changed < math.min(all, 2)) warnOfBareCommit(this.library.platform, this.change, changed, all);
-	}
 
 	private stop(problem: TradeProblem): false {
 		this.problem = problem;
@@ -100,7 +111,8 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 	followOutside(library.platform, "TradeAsync", NESTED_CURE);
 	if (!hosts.every((host) => host.isActive())) return $tuple(false, "ended");
 	for (const { session } of hosts) session!.completeData();
-	const tables = new Trade(library, hosts, change);
+	const mail = new Mail(library.platform);
+	const tables = new Trade(library, hosts, change, mail);
 	// Records in memory end with their server, all at once.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
@@ -109,6 +121,7 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 		for (const { session } of hosts) session!.commit();
 		extras.hand();
 		extras.end(true);
+		mail.sendRest();
 		return $tuple(true);
 	}
 	const result = tradeTables(
@@ -121,7 +134,10 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 		library.platform.warn(signed(message));
 		return $tuple(false, "too_large");
 	}
-	if (result.value.kind === "committed") return $tuple(true);
+	if (result.value.kind === "committed") {
+		mail.sendRest();
+		return $tuple(true);
+	}
 	if (result.value.kind !== "unfinished") return $tuple(false, tables.problem);
 	library.platform.warn(signed(result.value.cause.message));
 	return $tuple(false, "unfinished");

@@ -1,4 +1,4 @@
-import { isForeign, RawRecord, recordOf, UpdateAnswer } from "../frontEnd/entry";
+import { BoundPost, isForeign, RawRecord, recordOf, UpdateAnswer } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
 
@@ -17,6 +17,9 @@ export class Watches {
 	public readonly byKey = new Map<string, Watch>();
 	/** By key, the templates of failed loads: giving the lock back makes the record, so that a late try finds it. */
 	public readonly abandoned = new Map<string, object>();
+
+	/** Hears of the bound messages in each such record. */
+	public onBound?: (key: string, post: BoundPost) => void;
 
 	public constructor(
 		private readonly library: Library,
@@ -37,6 +40,7 @@ export class Watches {
 		if (recordOf(value).Data !== undefined) this.abandoned.delete(key);
 		if (watch !== undefined && (info?.UpdatedTime ?? -1) >= (watch.stored?.info.UpdatedTime ?? 0)) {
 			watch.stored = { record: recordOf(value), info: info! };
+			for (const post of watch.stored.record.CKBound ?? []) this.onBound?.(key, post);
 		}
 		if ((written?.value as RawRecord | undefined)?.Overwritten === undefined || !isForeign(found.value)) return;
 		library.platform.warn(

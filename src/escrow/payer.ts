@@ -70,8 +70,8 @@ function dropInPayer({ id }: DropInDriver, own: DropInSession): Payer {
 		session,
 		requests: () => own.requests() ?? {},
 		closedError,
-		change: (what, change) => {
-			own.changeWithRequests(what, change);
+		change: (what, change, by = change) => {
+			own.changeWithRequests(what, change, by);
 			return undefined;
 		},
 		startSave: () => own.save(true),

@@ -18,9 +18,10 @@ export { withId } from "../record/transactionIds";
 export { MARKER_STORE } from "../recovery/markerStore";
 export { err, ok, Result } from "../result";
 export { earlierChangesOf } from "../session/earlierChanges";
-export { Extras, tableWatchOf } from "../session/extras";
+export { Extras, Post, tableWatchOf } from "../session/extras";
 export { LateChanges } from "../session/lastLook";
-export { GlobalUpdate, GlobalUpdates, SessionTag, TIMES } from "../sharing/format";
+export { hasPost, POST_ID_LENGTH, withoutPost, withPost, withUpdates } from "../sharing/boundPosts";
+export { BoundPost, GlobalUpdate, GlobalUpdates, SessionTag, TIMES } from "../sharing/format";
 export {
 	hasCommit,
 	holderOf,
@@ -39,11 +40,12 @@ export { NESTED_CURE } from "../transaction/whileReserved";
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
 export { decide, followOutside, stayOutside } from "../util/deciding";
+export { gameLine } from "../util/gameLine";
 export { valueOf } from "../util/noYield";
 export { retried } from "../util/operation";
 export { inOwnThread } from "../util/ownThread";
 export { perPlatform } from "../util/perPlatform";
-export { doubling } from "../util/retry";
+export { doubling, pauseAfter } from "../util/retry";
 export { sameData } from "../util/sameData";
 export { Signal, SignalConnection } from "../util/signal";
 export { DAY_SECONDS, HEARTBEAT, WINDOW_SECONDS } from "../util/timing";

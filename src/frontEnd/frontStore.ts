@@ -10,6 +10,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { withRequestFence } from "../record/openRequests";
 import { Carried, FIELD_CODEC, SHARED_CODEC } from "../record/payload";
+import { Outcome } from "../record/shape";
 import { KeyMemory } from "../recovery/clearing";
 import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
@@ -229,6 +230,13 @@ export class FrontStore {
 			};
 		});
 		return answer.success ? ok(answer.value.report) : answer;
+	}
+
+	/** One try to learn how a transaction has ended. With `aborts`, an undecided one is aborted. Yields. */
+	public outcomeOf(tx: string, aborts: boolean): Outcome | undefined {
+		const { markers } = this.parts.context;
+		const found = aborts ? markers.decide(tx, "aborted", ONE_TRY) : markers.read(tx);
+		return found.success ? found.value : undefined;
 	}
 
 	/** Has the holder of a record look at it again. Does not yield. */

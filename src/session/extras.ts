@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { Result } from "../result";
 import { decide, decidingOf, Decision } from "../util/deciding";
 import { NotReturned, Returned } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
@@ -14,6 +15,12 @@ export interface Guest {
 	readonly show?: (data: object) => void;
 }
 
+/** Messages of a front end to one key, which count if their transaction is committed. Each method makes one try, and yields. */
+export interface Post {
+	readonly bind: (tx: string) => Result<undefined>;
+	readonly settle: (tx: string, isCommitted: boolean) => Result<undefined>;
+}
+
 /**
  * Called before each function, with the sessions that it is meant to change. The result is called after it, and adds what has
  * happened to tables that a front end keeps. Neither yields.
@@ -25,6 +32,7 @@ export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 /** Collects what the functions of one commit do to other profiles, so that it is stored or undone with them. Nothing here yields. */
 export class Extras {
 	public guests: ReadonlyArray<Guest> = [];
+	public posts: ReadonlyArray<Post> = [];
 	/** The guest that was in another commit at the last {@link join}. */
 	public blocker?: CommitSide<object>;
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
@@ -37,7 +45,7 @@ export class Extras {
 	/** @param markers Those of the commit. Without any, no guest can join. */
 	public constructor(
 		public readonly platform: Platform,
-		private readonly markers: object | undefined,
+		public readonly markers: object | undefined,
 	) {}
 
 	/** Runs one function, as `noYield` does. Then call {@link join} or {@link undoLast}. */

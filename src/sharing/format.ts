@@ -8,6 +8,16 @@ export type SessionTag = readonly [placeId: number, jobId: string, sessionId?: s
 export type GlobalUpdate = ReadonlyArray<defined>;
 export type GlobalUpdates = readonly [lastId: number, list: ReadonlyArray<GlobalUpdate>];
 
+/** Messages of a `TradeAsync` that wait for its marker. No library takes them for messages until then. */
+export interface BoundPost {
+	/** The marker's key. */
+	readonly Tx: string;
+	/** Unix seconds on the store's clock. */
+	readonly At: number;
+	/** Each without its id. */
+	readonly Updates: ReadonlyArray<GlobalUpdate>;
+}
+
 export interface ProfileMetaData {
 	readonly ProfileCreateTime?: number;
 	readonly SessionLoadCount?: number;
@@ -27,6 +37,7 @@ export interface SharedRecord extends StoredRecord {
 	readonly GlobalUpdates: GlobalUpdates;
 	/** Ids of the drop-in's last changes to `GlobalUpdates`, by which a retry finds that its change has landed. */
 	readonly CKPosted?: ReadonlyArray<string>;
+	readonly CKBound?: ReadonlyArray<BoundPost>;
 	readonly UserIds?: ReadonlyArray<number>;
 	readonly RobloxMetaData?: object;
 	/** Every write of ProfileStore sets the first, and of ProfileService the second. Every write of Baton removes both. */

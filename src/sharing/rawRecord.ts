@@ -51,8 +51,8 @@ export function recordOf(value: unknown): RawRecord {
 export function withTemplate(record: RawRecord, template: object, now: number): RawRecord {
 	if (record.Data !== undefined && record.Meta?.IsNew !== true) return record;
 	const MetaData = { ProfileCreateTime: math.floor(now), SessionLoadCount: 0, MetaTags: {} };
-	const { Meta, Overwritten, CKSent, CKPosted } = record;
-	return { Data: template, MetaData, GlobalUpdates: updatesOf(record), Meta, Overwritten, CKSent, CKPosted };
+	const { Meta, Overwritten, CKSent, CKPosted, CKBound } = record;
+	return { Data: template, MetaData, GlobalUpdates: updatesOf(record), Meta, Overwritten, CKSent, CKPosted, CKBound };
 }
 
 /** The record with lists whose length spans their gaps. Written back as read, such a list may be cut at a gap. */

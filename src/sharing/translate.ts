@@ -206,7 +206,7 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 		by.isOpaque === true ? asStored : toStored,
 	);
 	const { MetaData, GlobalUpdates: ownUpdates = [0, []] } = fieldsOf(written);
-	const { GlobalUpdates: updates } = fieldsOf(stored);
+	const { GlobalUpdates: updates, CKBound } = fieldsOf(stored);
 	const MetaTags = carried?.MetaTags ?? (asStored(MetaData?.MetaTags ?? {}) as object);
 	const metaData = { ProfileCreateTime: math.floor(by.now), ...MetaData, MetaTags };
 	const isForeign = Lock?.Foreign === true;
@@ -215,6 +215,7 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 		Lock: isForeign ? undefined : Lock,
 		MetaData: isForeign ? metaData : sessionOf(record, before?.Lock, metaData, by),
 		GlobalUpdates: updatesAfter(typeIs(updates, "table") ? updates : ownUpdates, carried ?? {}),
+		CKBound,
 		// The other libraries send this field with each of their writes.
 		UserIds: carried?.UserIds ?? withoutTestPlayers(tags.userIds),
 		RobloxMetaData: carried?.RobloxMetaData ?? tags.metadata,

@@ -13,6 +13,7 @@ import { BoundMessages } from "./boundMessages";
 import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
 import { Participant, Tx } from "./participant";
+import { postShare } from "./postShare";
 import { outcomeProblem, sizeProblem } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
@@ -41,6 +42,7 @@ export class Coordinator {
 	private readonly unchanged: ReadonlyArray<Participant>;
 	private readonly participants: ReadonlyArray<Participant>;
 	private readonly messages: BoundMessages;
+	private readonly posts: ReadonlyArray<TwoPhaseParticipant>;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
 	/** Resolved once the sessions may be written. */
@@ -63,15 +65,18 @@ export class Coordinator {
 		this.staged = staged;
 		this.commit = new Commit(
 			platform,
-			!sends.isEmpty() || staged.some(({ participant }) => participant.isLockless),
+			this.hasMessages() || staged.some(({ participant }) => participant.isLockless),
 		);
 		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
 		this.participants = staged.map(({ participant }) => participant);
-		this.cleanup = new Cleanup(this.participants[0].context.markers, tx.id, this.changed.size() + sends.size());
+		const records = this.changed.size() + sends.size() + extras.posts.size();
+		this.cleanup = new Cleanup(this.participants[0].context.markers, tx.id, records);
 		const { commit, cleanup, failures } = this;
-		this.messages = new BoundMessages({ platform, id: tx.id, commit, cleanup, failures }, sends);
+		const sending = { platform, id: tx.id, commit, cleanup, failures };
+		this.messages = new BoundMessages(sending, sends);
+		this.posts = extras.posts.map((post) => postShare(sending, tx.retry, post));
 	}
 
 	/** Why a record is too large for its writes; undefined if none is. Does not yield. */
@@ -141,7 +146,11 @@ export class Coordinator {
 	}
 
 	private isAlone(): boolean {
-		return this.changed.size() < 2 && this.sends.isEmpty();
+		return this.changed.size() < 2 && !this.hasMessages();
+	}
+
+	private hasMessages(): boolean {
+		return !this.sends.isEmpty() || !this.extras.posts.isEmpty();
 	}
 
 	private blame(part: object, problem: BatonError | undefined): BatonError | undefined {
@@ -188,7 +197,7 @@ export class Coordinator {
 				participant.finish(commit);
 			},
 		}));
-		return [...changing, ...confirming, this.messages];
+		return [...changing, ...confirming, this.messages, ...this.posts];
 	}
 
 	/** One profile at most is changed: what the others had is confirmed first, then one write does it all. */
@@ -250,7 +259,7 @@ export class Coordinator {
 		this.platform.task.spawn(() => {
 			for (;;) {
 				this.commit.pause(backOff.seconds(), cause);
-				if (this.sends.isEmpty() && this.changed.every(({ participant }) => participant.hasEnded())) return;
+				if (!this.hasMessages() && this.changed.every(({ participant }) => participant.hasEnded())) return;
 				const problem = ask();
 				if (problem === undefined) return;
 				backOff.failed(problem.retryable !== false);

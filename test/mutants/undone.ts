@@ -1,8 +1,11 @@
+import { BoundPosts } from "../../src/dropIn/boundPosts";
+import { Overwrites } from "../../src/dropIn/overwrites";
 import { Extras } from "../../src/session/extras";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const extras = (load: Load) => classOf<Extras>(load, "src/session/extras", "Extras");
+const posts = (load: Load) => classOf<BoundPosts>(load, "src/dropIn/boundPosts", "BoundPosts");
 const scriptedOnly = "no function of the search's games does so";
 
 /** What a commit's function does beside changing its own profiles. */
@@ -26,5 +29,26 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			(load("src/util/noYield") as { isUndoable: () => boolean }).isUndoable = () => false;
 		},
+	},
+	{
+		name: "a trade's message is freed before the decision",
+		rules: ["S31"],
+		breaks: (load) =>
+			replace(posts(load), "postOf", (postOf) => (each, key, updates, template) => {
+				const { bind, settle } = postOf(each, key, updates, template);
+				return { bind: (tx) => (bind(tx).success ? settle(tx, true) : bind(tx)), settle };
+			}),
+	},
+	{
+		name: "nobody asks the marker of a crashed trade's message",
+		rules: ["S31"],
+		breaks: (load) => replace(posts(load) as unknown as { watch(): void }, "watch", () => () => {}),
+	},
+	{
+		name: "what the game overwrites is confirmed in silence",
+		rules: ["S32"],
+		scriptedOnly: "the search's games keep their state in Data",
+		breaks: (load) =>
+			replace(classOf<Overwrites>(load, "src/dropIn/overwrites", "Overwrites"), "note", () => () => {}),
 	},
 ];

@@ -37,7 +37,18 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
 	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
-	sellAsync: { page: "docs/moving-over.md", has: /TradeAsync/, exports: ["store", "sellPet"], hasNoScene: true },
+	sellAsync: {
+		page: "docs/moving-over.md",
+		has: /function sellPet/,
+		exports: ["store", "sellPet"],
+		hasNoScene: true,
+	},
+	mailAsync: {
+		page: "docs/moving-over.md",
+		has: /function mailPet/,
+		exports: ["store", "mailPet"],
+		hasNoScene: true,
+	},
 	guildBank: {
 		page: ESCROW,
 		has: /function useBank/,

@@ -21,6 +21,9 @@ if profile then
 	profile:Release() -- refused
 end
 store:StartSessionAsync("1"):EndSession() -- refused
+store.OnEscrow:Connect(function(changed)
+	changed.Data.coins += 1
+end)
 
 local old = Baton.ProfileService.GetProfileStore("Players", template):LoadProfileAsync("1", "ForceLoad")
 if old then

@@ -141,6 +141,7 @@ export class Shop {
 
 	/** Takes something away, and mails it in the same frame. Yields. */
 	public mail(from: number, to: number, side: Side): void {
+		if (side === "coins" && (from + to) % 2 === 1) return this.mailInTrade(from, to);
 		if (!this.earn(from, side)) return;
 		const { edits } = this.town;
 		const [id, key] = [this.town.newId("mail"), keyOfSide(to, side)];
@@ -148,6 +149,18 @@ export class Shop {
 		const send = (): boolean => (side === "coins" ? this.api.send(key, id) : this.gift.send(key, { id }).success);
 		const [isAnswered, isSent] = pcall(send);
 		if (isAnswered && isSent) edits.confirmed(key, [id]);
+	}
+
+	/** The same inside `TradeAsync`, so that both records get the deal or neither. Yields. */
+	private mailInTrade(from: number, to: number): void {
+		if (!this.has(from, "coins")) return;
+		const [sender, key] = [this.guests.get(from)!.coins!, keyOfSide(to, "coins")];
+		const change = (show: (data: Data) => void, id: string) => () => {
+			show(sender.profile.Data);
+			this.api.send(key, id);
+		};
+		this.town.awaitsMail = true;
+		this.commit([keyOfSide(from, "coins")], (show, id) => this.api.trade([sender], change(show, id)), [key]);
 	}
 
 	/** Yields. */
@@ -195,16 +208,17 @@ export class Shop {
 	/** `call` gets the function that makes the outcome. The drop-in answers only whether that is known to be stored. */
 	private commit(
 		keys: ReadonlyArray<string>,
-		call: (show: (...all: Array<Data>) => void) => Result<unknown> | boolean,
+		call: (show: (...all: Array<Data>) => void, id: string) => Result<unknown> | boolean,
+		recipients: ReadonlyArray<string> = [],
 	): void {
 		const { server, town } = this;
 		const { commits } = town.edits;
-		const deal = town.newDeal(keys);
+		const deal = town.newDeal([...keys, ...recipients]);
 		let span: CommitSpan | undefined;
 		const answer = call((...all) => {
 			span ??= commits.begin(server, keys);
 			for (const data of all) enter(data, deal.id);
-		});
+		}, deal.id);
 		const isPlain = typeIs(answer, "boolean");
 		commits.answered(span, isPlain ? (answer ? undefined : "put off") : answer);
 		if (isPlain ? answer : answer.success) deal.told = "committed";

@@ -9,6 +9,8 @@ import { GUILD, GUILDS, keyOfSide, PETS, Shop, Side } from "./shop";
 export const SIDES: ReadonlyArray<Side> = ["coins", "pets"];
 /** A write that hangs, and its pause. */
 const SETTLE_SECONDS = 70;
+/** Three autosaves of ProfileService. */
+const MAIL_SECONDS = 100;
 /** Long enough for a lock to go by age. */
 const JOIN_SECONDS = 800;
 
@@ -31,6 +33,8 @@ export class Town {
 	public readonly edits: Judge;
 	public readonly shops = new Array<Shop>();
 	private readonly users = new Set<number>();
+	/** Whether a deal has a message, which takes effect only some saves after its recipient has joined. */
+	public awaitsMail = false;
 	private readonly deals = new Array<Deal>();
 	private ids = 0;
 
@@ -85,6 +89,7 @@ export class Town {
 		for (const { server } of this.shops) server.shutdown();
 		const users = [...this.users].sort((a, b) => a < b);
 		const last = this.open(users, JOIN_SECONDS);
+		if (this.awaitsMail) world.wait(MAIL_SECONDS);
 		const kept = new Map([[GUILD, idsOf(last.server.run(() => last.guilds.peek(GUILD)).unwrap() as Data)]]);
 		for (const user of users) {
 			for (const side of SIDES) {

@@ -1,0 +1,115 @@
+import { stock } from "../../../src";
+import { copyOf } from "../../../src/dropIn/copy";
+import { create as createService } from "../../../src/dropIn/profileService";
+import { expectText, same } from "../assertions";
+import { Lobby } from "./lobby";
+import { play, Profile, textOf } from "./market";
+import { Data, template } from "./programs";
+
+const warned = (lobby: Lobby) =>
+	lobby.server.warnings.filter((text) => text.find("overwrites.spec", 1, true)[0] !== undefined);
+
+function crownsOf(lobby: Lobby, store: Parameters<typeof stock<Data, undefined, number>>[0] = lobby.store) {
+	return lobby.server.run(() =>
+		stock<Data, undefined, number>(store, "Crown", {
+			count: 5,
+			take: (data) => (data.coins -= 30),
+			give: (data, _, level) => data.pets.push({ level }),
+			refund: (data) => (data.coins += 30),
+		}),
+	);
+}
+
+export = () => {
+	describe("rule S32: what the game overwrites", () => {
+		it("is named if a listener undoes a part of TradeAsync", () =>
+			play(({ lobby, bob, trade, sell }) => {
+				bob.OnSave.Connect(() => (bob.Data.coins = 100));
+				lobby.server.run(() => trade(() => sell()));
+				same(warned(lobby).size(), 1, "warnings");
+				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "b"', "OnSave", "own copy");
+			}));
+
+		it("is named if the function of TradeAsync leaves its change to a later frame", () =>
+			play(({ lobby, trade, sell }) => {
+				lobby.server.run(() => trade(() => lobby.server.task.delay(0.02, sell) !== undefined));
+				same(warned(lobby).size(), 1, "warnings");
+				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "a"', "Change Data in the function");
+			}));
+
+		for (const call of ["TradeAsync", "Crown"]) {
+			it(`is named if the game's own copy replaces Data a minute after ${call}`, () =>
+				play(({ lobby, world, bob, trade, sell }) => {
+					const [crowns, own] = [crownsOf(lobby), copyOf(bob.Data)];
+					lobby.server.run(() => (call === "Crown" ? crowns.run(bob, undefined) : trade(() => sell())));
+					world.wait(60);
+					own.coins += 1;
+					bob.Data = copyOf(own);
+					world.wait(4);
+					expectText(
+						warned(lobby).join(),
+						call,
+						'Data.coins of "b"',
+						call === "Crown" ? "OnEscrow" : "own copy",
+					);
+				}));
+		}
+
+		it("is named if a listener undoes an escrow's payment", () =>
+			play(({ lobby, bob }) => {
+				const crowns = crownsOf(lobby);
+				bob.OnSave.Connect(() => (bob.Data.coins = 100));
+				lobby.server.run(() => crowns.run(bob, undefined));
+				expectText(warned(lobby).join(), '"take" of "Crown"', 'Data.coins of "b"');
+			}));
+
+		it("is no play that goes on from the change, in place or by copies", () =>
+			play(({ lobby, world, ann, bob, trade, sell }) => {
+				const crowns = crownsOf(lobby);
+				ann.OnSave.Connect(() => {});
+				lobby.server.run(() => trade(() => sell()));
+				bob.Data = { ...bob.Data, coins: bob.Data.coins + 100 };
+				world.wait(4);
+				lobby.server.run(() => crowns.run(ann, undefined));
+				ann.Data.coins += 30;
+				ann.Data.pets.clear();
+				lobby.save(ann);
+				same(warned(lobby).join(), "", "warnings");
+			}));
+	});
+
+	describe("OnEscrow", () => {
+		it("lets a game that keeps its own copy take over each step", () =>
+			play(({ lobby, world, bob }) => {
+				let own = copyOf(bob.Data);
+				const seen = new Array<string>();
+				lobby.store.OnEscrow.Connect((profile: Profile) => {
+					own = copyOf(profile.Data);
+					seen.push(`${profile.Key} ${textOf(profile)}`);
+				});
+				bob.OnSave.Connect(() => (bob.Data = copyOf(own)));
+				const crowns = crownsOf(lobby);
+				lobby.server.run(() => crowns.run(bob, undefined));
+				world.wait(10);
+				same(seen.join("; "), "b 70/0; b 70/1", "events");
+				same(textOf({ Data: lobby.save(bob) }), "70/1", "stored");
+				same(
+					lobby.server.warnings.filter((text) => text.find("escrow")[0] !== undefined).size(),
+					0,
+					"warnings",
+				);
+			}));
+
+		it("fires on a store of ProfileService", () =>
+			play(({ lobby }) => {
+				const { server } = lobby;
+				const store = server.run(() => createService(server.platform).GetProfileStore("Service", template()));
+				const profile = server.run(() => store.LoadProfileAsync("c"))!;
+				const seen = new Array<boolean>();
+				store.OnEscrow.Connect((changed) => seen.push(changed === profile));
+				const crowns = crownsOf(lobby, store);
+				server.run(() => crowns.run(profile, undefined));
+				same(seen.map((each) => tostring(each)).join(), "true, true", "events");
+			}));
+	});
+};

@@ -1,0 +1,209 @@
+import { World } from "../../../kit/cloud/world";
+import { create as createService } from "../../../src/dropIn/profileService";
+import { create } from "../../../src/dropIn/profileStore";
+import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
+import { must, same, thrownBy } from "../assertions";
+import { releasedModule } from "../releases/builds";
+import { boot } from "../sharing/scene";
+import { Lobby } from "./lobby";
+import { play, Profile } from "./market";
+import { Data, template } from "./programs";
+
+type Pet = Data["pets"][number];
+
+/** Ann mails her pet to `key`. */
+function mail({ store }: Lobby, ann: Profile, key = "c", also: () => defined = () => true): string {
+	const [isStored, problem] = store.TradeAsync([ann], () => {
+		must(store.MessageAsync(key, ann.Data.pets.pop()!), "it is taken");
+		return also();
+	});
+	return `${isStored} ${problem}`;
+}
+
+function receive(profile: Profile): Profile {
+	profile.MessageHandler<Pet>((pet, processed) => {
+		profile.Data.pets.push(pet);
+		processed();
+	});
+	return profile;
+}
+
+/** The keys of those who have a pet on a new server, once for each. */
+function owners(world: World, keys = ["a", "c"]): string {
+	const fresh = new Lobby(world);
+	const all = keys.map((key) =>
+		fresh.server.run(() => receive(fresh.store.StartSessionAsync(key, { Cancel: () => false }))),
+	);
+	world.wait(10);
+	return all.map(({ Key, Data }) => Key.rep(Data.pets.size())).join("");
+}
+
+function oldStore(world: World, kind: "0.3.0" | "ProfileStore") {
+	const server = world.startServer();
+	const library =
+		kind === "0.3.0"
+			? server.run(() =>
+					(releasedModule("2e3cb52", "dropIn", "profileStore") as { create: typeof create }).create(
+						server.platform,
+					),
+				)
+			: (boot!(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
+	return { server, store: server.run(() => library.New("Players", template())) };
+}
+
+export = () => {
+	describe("rule S31: a message inside TradeAsync", () => {
+		it("arrives once at a player on another server, and leaves nothing behind", () =>
+			play(({ lobby, world, ann }) => {
+				const other = new Lobby(world);
+				const cat = other.server.run(() => receive(other.store.StartSessionAsync("c")));
+				same(
+					lobby.server.run(() => mail(lobby, ann)),
+					"true nil",
+					"the answer",
+				);
+				world.wait(10);
+				same(`${ann.Data.pets.size()} ${cat.Data.pets.size()}`, "0 1", "pets");
+				same(lobby.stored("c").CKBound, undefined, "bound messages");
+				same(world.store("CKMarkers").keys().size(), 0, "markers");
+			}));
+
+		for (const keys of [
+			["a", "c"],
+			["c", "a"],
+		]) {
+			it(`is neither copied nor lost by a crash at any moment, if "${keys[0]}" is back first`, () => {
+				const seen = new Set<string>();
+				for (let seconds = 0; seconds < 3; seconds += 0.15) {
+					play(({ lobby, world, ann }) => {
+						let answer: string | undefined;
+						lobby.server.task.spawn(() => (answer = mail(lobby, ann)));
+						world.wait(seconds);
+						lobby.server.crash();
+						const found = owners(world, keys);
+						must(found === "c" || (found === "a" && answer === undefined), `"${found}" after ${seconds} s`);
+						seen.add(found);
+					});
+				}
+				same(seen.size(), 2, "endings");
+			});
+		}
+
+		it("is not sent by a function that cancels, throws, or sends what cannot be stored", () =>
+			play(({ lobby, world, ann }) => {
+				lobby.server.run(() => {
+					same(
+						mail(lobby, ann, "c", () => false),
+						"false cancelled",
+						"the answer",
+					);
+					thrownBy(() => mail(lobby, ann, "c", () => error("no deal")), "no deal");
+					const odd = () => !lobby.store.MessageAsync("c", { pet: print });
+					same(mail(lobby, ann, "c", odd), "false unstorable", "the answer");
+				});
+				world.wait(5);
+				same(lobby.stored("c"), undefined, "the recipient's record");
+				same(ann.Data.pets.size(), 1, "pets");
+			}));
+
+		for (const effect of ["failBefore", "loseAnswer"] as const) {
+			it(`counts once, and holds the trade, while the recipient's writes ${effect}`, () =>
+				play(({ lobby, world, ann }) => {
+					const fault = world.faults.add({ service: "DataStore", key: "c", effect });
+					let answer: string | undefined;
+					lobby.server.task.spawn(() => (answer = mail(lobby, ann)));
+					world.wait(100);
+					fault.remove();
+					world.waitUntil(() => answer !== undefined, 60);
+					same(answer, "true nil", "the answer");
+					lobby.server.shutdown();
+					same(owners(world), "c", "the owners");
+				}));
+		}
+
+		it("gives a stuck trade no will, which would store the payment without it", () =>
+			play(({ lobby, world, ann }) => {
+				world.wait(20);
+				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "failBefore" });
+				lobby.server.task.spawn(() => mail(lobby, ann));
+				world.wait(30);
+				lobby.server.crash();
+				same(owners(world), "a", "the owners");
+			}));
+
+		it("reaches a participant who leaves meanwhile, and keeps its order", () =>
+			play(({ lobby, world, ann, bob }) => {
+				const { store, server } = lobby;
+				server.task.spawn(() =>
+					store.TradeAsync([ann, bob], () => [1, 2].map((level) => store.MessageAsync("b", { level }))),
+				);
+				server.run(() => bob.EndSession());
+				world.wait(15);
+				const back = server.run(() => receive(store.StartSessionAsync("b")));
+				same(back.Data.pets.map(({ level }) => level).join(), "1, 2", "levels");
+			}));
+
+		it("is taken back after an hour if its trade was never decided", () =>
+			play(({ lobby, world, ann }) => {
+				world.faults.add({ service: "DataStore", server: lobby.server, key: "a", effect: "failBefore" });
+				lobby.server.task.spawn(() => mail(lobby, ann));
+				world.wait(3);
+				lobby.server.crash();
+				same(lobby.stored("c").CKBound!.size(), 1, "bound messages");
+				world.wait(3600);
+				same(owners(world), "a", "the owners");
+				same(lobby.stored("c").CKBound, undefined, "bound messages");
+			}));
+
+		for (const kind of boot !== undefined ? (["0.3.0", "ProfileStore"] as const) : []) {
+			it(`reaches a new player on a server of ${kind}, who starts from the template`, () =>
+				play(({ lobby, world, ann }) => {
+					lobby.server.run(() => mail(lobby, ann));
+					const { server, store } = oldStore(world, kind);
+					const { Data } = server.run(() => receive(store.StartSessionAsync("c")));
+					same(`${Data.coins} ${Data.pets.size()}`, "0 1", "coins and pets");
+				}));
+
+			it(`outlasts a session on a server of ${kind}, if the sender has crashed after the decision`, () =>
+				play(({ lobby, world, ann }) => {
+					lobby.server.task.spawn(() => mail(lobby, ann));
+					world.waitUntil(() => lobby.stored("c")?.CKBound !== undefined, 5);
+					world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "failBefore" });
+					world.wait(3);
+					lobby.server.crash();
+					const { server, store } = oldStore(world, kind);
+					const cat = server.run(() => receive(store.StartSessionAsync("c")));
+					same(cat.Data.pets.size(), 0, "pets there");
+					server.run(() => cat.EndSession());
+					world.wait(5);
+					same(owners(world), "c", "the owners");
+				}));
+		}
+
+		it("works for ProfileService's global updates", () =>
+			play(({ lobby: { server } }) => {
+				const store = server.run(() => createService(server.platform).GetProfileStore("Service", template()));
+				const sender = server.run(() => store.LoadProfileAsync("s"))!;
+				for (const answer of [false, true]) {
+					const send = () => {
+						store.GlobalUpdateProfileAsync("r", (updates) =>
+							updates.AddActiveUpdate({ Type: tostring(answer) }),
+						);
+						return answer;
+					};
+					server.run(() => [store.TradeAsync([sender], send)]);
+				}
+				const active = server.run(() => store.LoadProfileAsync("r"))!.GlobalUpdates.GetActiveUpdates();
+				same(active.map(([id, data]) => `${id} ${data.Type}`).join(), "1 true", "updates");
+			}));
+
+		it("works in Mock", () =>
+			play(({ lobby: { server, store } }) => {
+				const { Mock } = store;
+				const sender = server.run(() => Mock.StartSessionAsync("s"));
+				for (const answer of [false, true])
+					server.run(() => [Mock.TradeAsync([sender], () => Mock.MessageAsync("r", { level: 1 }) && answer)]);
+				same(server.run(() => receive(Mock.StartSessionAsync("r"))).Data.pets.size(), 1, "pets");
+			}));
+	});
+};
