@@ -219,8 +219,8 @@ export class DataGate<T extends object> {
 
 	/**
 	 * Migrates, checks and deep-freezes the data of a record. Numbers that are not finite are replaced, with a warning:
-	 * otherwise no load of that player would ever work. `mend` gets data that are refused, and may return what `admit`
-	 * makes of better ones.
+	 * otherwise no load of that player would ever work. `mend` gets data that are refused or that `fill` fails on, and may
+	 * return what `admit` makes of better ones.
 	 * Errors: `migration_failed`, `invalid_data`. Does not yield.
 	 */
 	public fromRecord(
@@ -232,29 +232,33 @@ export class DataGate<T extends object> {
 		const found = this.payloads.dataOf(payload);
 		const store = this.options.name;
 		const { Migrations } = record.Meta;
-		const migrated = this.current(found, record);
-		if (!migrated.success) {
-			const { type: kind, message } = migrated.error;
-			const text = `Baton: "${key}" in store "${store}" was left as stored: ${message}`;
-			return err(new BatonError(kind, text, { store, key, cause: migrated.error }));
-		}
-		this.receive({ Data: found, Meta: record.Meta });
 		const attached = this.payloads.attachedTo(payload);
-		let whole = migrated.value;
+		const leftAsStored = (cause: BatonError): Err => {
+			const text = `Baton: "${key}" in store "${store}" was left as stored: ${cause.message}`;
+			return err(new BatonError(cause.type, text, { store, key, cause }));
+		};
+		const mendedOr = (failure: Err, refused: unknown): Result<GatedData<T>> => {
+			const data = mend?.(refused, (better) => {
+				const made = this.filled(better);
+				return made.success
+					? this.packed(key, this.letIn(key, made.value, undefined), undefined, attached)
+					: made;
+			});
+			return data !== undefined ? ok({ data }) : failure;
+		};
+		const migrated = this.migrated(found, record);
+		if (!migrated.success) return leftAsStored(migrated.error);
+		const completed = this.completed(migrated.value);
+		if (!completed.success)
+			return mendedOr(leftAsStored(completed.error), reconcile(migrated.value, this.defaults));
+		this.receive({ Data: found, Meta: record.Meta });
+		let whole = completed.value;
 		let admitted = this.letIn(key, whole, found);
 		if (!admitted.success) {
 			const notes = new Array<string>();
 			whole = this.mended(whole, found, notes);
 			if (!notes.isEmpty()) admitted = this.letIn(key, whole, found);
-			if (!admitted.success) {
-				const data = mend?.(whole, (better) => {
-					const made = this.filled(better);
-					return made.success
-						? this.packed(key, this.letIn(key, made.value, undefined), undefined, attached)
-						: made;
-				});
-				return data !== undefined ? ok({ data }) : admitted;
-			}
+			if (!admitted.success) return mendedOr(admitted, whole);
 			const warning =
 				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
 				`From now on ${notes.join(", ")}. ` +
@@ -290,12 +294,6 @@ export class DataGate<T extends object> {
 		return this.filled(reconcile(data, this.defaults));
 	}
 
-	/** The game's data of `record` as this version of the game expects them. */
-	private current(found: unknown, record: StoredRecord): Result<unknown> {
-		const migrated = this.migrated(found, record);
-		return migrated.success ? this.completed(migrated.value) : migrated;
-	}
-
 	/**
 	 * The game's data of `record` after the migrations that they lack. Those get a copy, since they may change it in place,
 	 * and the record may be opened again, or be written as it is if one fails.
@@ -328,9 +326,11 @@ export class DataGate<T extends object> {
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
 		if (format === "outdated" || format === "mismatch") return undefined;
 		const Data = this.payloads.dataOf(this.payloads.open(record.Data));
-		const migrated = this.current(Data, record);
+		const migrated = this.migrated(Data, record);
 		if (!migrated.success) return { text: migrated.error.message };
-		return this.problemWith(this.mended(migrated.value, Data, []), "data", Data);
+		const whole = this.completed(migrated.value);
+		if (!whole.success) return { text: whole.error.message, isUnsure: true };
+		return this.problemWith(this.mended(whole.value, Data, []), "data", Data);
 	}
 
 	/**

@@ -18,7 +18,7 @@ import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
 export interface LoadProblem {
 	/** The reason, as a sentence. */
 	readonly text: string;
-	/** The game's check threw or yielded, so it has said nothing about the data. It may pass them a moment later. */
+	/** The game's `check` or `fill` threw or yielded, so it has said nothing about the data. It may pass them a moment later. */
 	readonly isUnsure?: boolean;
 }
 

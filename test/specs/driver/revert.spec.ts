@@ -209,6 +209,43 @@ export = () => {
 			});
 		}
 
+		it("that throws on what only a tail holds drops no play", () =>
+			playWith<Data>({ driver: OPTIONS.old }, (first, world) => {
+				const { profile } = first.join();
+				world.wait(SETTLE_SECONDS);
+				first.run(() => profile.edit((data) => data.pets.push({ id: "rare" })));
+				world.wait(6);
+				first.server.crash();
+				same((first.record()!.Data as Data).pets.size(), 0, "saved pets");
+				const levels = new Map<string, number>();
+				const byKind = (data: Data): void => {
+					for (const pet of data.pets) pet.level ??= levels.get(pet.id) ?? error("no such kind");
+				};
+				const second = new Game<Data>(world, { driver: { ...OPTIONS.new, fill: byKind } }).attach();
+				for (const _ of $range(1, 2)) {
+					const { player } = second.arrive();
+					second.server.leave(player);
+					world.wait(660);
+				}
+				levels.set("rare", 3);
+				same(second.joinUntilIn().profile.data.pets[0]?.level, 3, "the pet's level");
+				same(second.failed[0].cause.type, "migration_failed", "the first answer");
+			}));
+
+		it("that throws on broken data lets a message mend them", () =>
+			withPet({}, (lobby, world) => {
+				lobby.driver.message<void>("mend", (data) => ({ ...data, pets: [{ id: "b" }] }));
+				const record = recordWith({ pets: 5 });
+				world.store(STORE).set(KEY, record);
+				same(failureOf(lobby.tryLoad()).type, "migration_failed", "the error");
+				lobby.waitUntilFree();
+				const stored = lobby.record()!;
+				world
+					.store(STORE)
+					.set(KEY, { ...stored, Meta: { ...stored.Meta, Inbox: [{ Id: "1", Name: "mend" }] } });
+				same(lobby.load().data.pets[0].level, 1, "the level");
+			}));
+
 		it("is named in Studio if it changes its own result, or anywhere if it returns new data", () => {
 			const grow = (data: Data) => data.pets.forEach((pet) => (pet.level = (pet.level ?? 0) + 1));
 			const heard = (driver: Partial<DriverOptions<Data>>, server = {}): string => {
