@@ -35,6 +35,8 @@ export class Receiver<T extends object> implements Replica<T> {
 	private data?: DeepReadonly<T>;
 	/** The number of the next patch. Undefined while a snapshot is awaited. */
 	private expected?: number;
+	/** Whether it has asked for the snapshot that it awaits. */
+	private hasAsked = false;
 	private readonly changed: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 
 	public constructor(private readonly tasks: TaskLibrary) {
@@ -46,17 +48,19 @@ export class Receiver<T extends object> implements Replica<T> {
 		remote.OnClientEvent.Connect((sequence: number, patch: Patch, owner?: Player) => {
 			if (owner === own && !this.receive(sequence, patch)) remote.FireServer();
 		});
+		this.hasAsked = true;
 		remote.FireServer();
 	}
 
-	/** Returns false if a patch was missed, so that it needs a snapshot. */
+	/** Returns false if a patch or the first snapshot was missed, so that a snapshot has to be asked for. */
 	public receive(sequence: number, patch: Patch): boolean {
 		const isSnapshot = (patch as List).size() === 1;
-		if (!isSnapshot && this.expected === undefined) return true;
+		if (!isSnapshot && this.hasAsked) return true;
 		const previous = this.data;
 		const [fits, data] =
 			isSnapshot || sequence === this.expected ? pcall(patched, previous as defined, patch) : [false];
 		this.expected = fits ? sequence + 1 : undefined;
+		this.hasAsked = !fits;
 		if (!fits) return false;
 		if (isSnapshot && isSame(data, previous)) return true;
 		freeze(data);

@@ -102,6 +102,20 @@ export = () => {
 			same(`${own.got.size() - before} ${other.got.size() - others}`, "2 0", "further events");
 		}));
 
+	it("a client that has missed a newcomer's snapshot asks for it", () =>
+		withTeams(({ lobby, world, network, equip }) => {
+			const { player: bob } = lobby.join(2);
+			const gallery = network.watch(bob);
+			world.wait(0.1);
+			network.endOf(bob).isLosing = true;
+			const { player: ann } = lobby.join(1);
+			world.wait(0.1);
+			network.endOf(bob).isLosing = false;
+			equip(ann, "Rex");
+			world.wait(6);
+			same(gallery.of(ann).get()?.team[0], "Rex", "Ann's pet");
+		}));
+
 	it("the replica of a player who has left keeps its data, and is forgotten", () =>
 		withTeams(({ lobby, world, network, equip }) => {
 			const [ann, bob] = [1, 2].map((user) => lobby.join(user).player);
