@@ -5,7 +5,7 @@ import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { warnOnce } from "../util/warnOnce";
 import { draftOf, fold, Sources } from "./fold";
-import { changedPath, warnOfIgnoredData } from "./slips";
+import { changedPath, warnOfIgnoredData, warnOfSplitChange } from "./slips";
 
 /** The option `fill`. */
 export type Fill = (draft: never) => unknown;
@@ -16,6 +16,7 @@ function run(fill: Fill, data: object, platform: Platform): object {
 	const returned = fill(draft as never);
 	const after = fold(draft, data, sources);
 	if (after === data) warnOfIgnoredData(platform, fill, returned, data);
+	else warnOfSplitChange(platform, fill, returned, draft, data);
 	return after;
 }
 

@@ -22,6 +22,25 @@ export function warnOfIgnoredData(platform: Platform, change: Callback, returned
 	return true;
 }
 
+/** The same where `change` has made `draft` of `data`, and has returned other data still: half of its change is ignored. */
+export function warnOfSplitChange(
+	platform: Platform,
+	change: Callback,
+	returned: unknown,
+	draft: object,
+	data: object,
+): void {
+	// An emptied draft has no fields to know its successor by.
+	if (!looksLikeNewData(returned, draft) || !hasFieldsOf(returned as object, data)) return;
+	const place = gameLine(change);
+	warnOnce(
+		platform,
+		`split ${place}`,
+		`Baton: the function at ${place} changed its draft and returned other data, which are ignored: their ` +
+			`data${tostring(changedPath(returned, draft) ?? "")} is lost. Write all changes to the draft`,
+	);
+}
+
 /** Whether a function that was given `data` seems to have returned their successor. */
 export function looksLikeNewData(returned: unknown, data: object): boolean {
 	return typeIs(returned, "table") && hasFieldsOf(returned, data) && !sameData(returned, data);
@@ -73,7 +92,7 @@ export function warnOfEmptyPurchase(platform: Platform, change: Callback, return
 		platform,
 		`unpaid ${gameLine(change)}`,
 		`Baton: the product's function at ${gameLine(change)} changed nothing, but the purchase is granted, so the player ` +
-			`has paid for nothing. To refuse a purchase, throw. If this is meant, return true`,
+			`has paid for nothing. To refuse a purchase, throw. If this is meant, return true inside editing()`,
 	);
 }
 

@@ -5,7 +5,7 @@ import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
 import { stayOutside } from "../util/deciding";
-import { standingFor } from "../util/gameLine";
+import { gameLine, standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
 import { closedProfile } from "./locklessErrors";
@@ -60,7 +60,9 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 
 	public set(field: string, value: unknown): Result<undefined> {
 		const change = new FieldChange(this, "profile.set", field, value);
-		return this.refusalOf(change) ?? this.shared.update((data) => change.appliedTo(data), change.what);
+		// It runs again at the flush, far from the game's call.
+		const update = standingFor<Change<T>>(gameLine(), (data) => change.appliedTo(data));
+		return this.refusalOf(change) ?? this.shared.update(update, change.what);
 	}
 
 	public update(change: Change<T>): Result<undefined> {

@@ -108,8 +108,13 @@ function process<T extends object>(
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
-	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T =>
-		forOne(given, driver.platform, warnOfEmptyPurchase)(data, receipt);
+	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T => {
+		const run = forOne(given, driver.platform, warnOfEmptyPurchase);
+		const after = run(data, receipt);
+		// That is how the function of `update` refuses.
+		if (run === given && after === data) warnOfEmptyPurchase(driver.platform, given, false);
+		return after;
+	};
 	return grant(profile, id, `the function of ${product}`, standingFor(given, change));
 }
 

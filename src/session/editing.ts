@@ -1,7 +1,7 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange } from "../data/slips";
+import { warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
 import { Platform } from "../platform/platform";
 import { standingFor } from "../util/gameLine";
 import { editTimeOf } from "./editTime";
@@ -66,6 +66,7 @@ export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, s
 	if (platform === undefined) return changed;
 	if (changed !== data) {
 		if (returned === false) warnOfKeptChange(platform, edit.change, changed as object, data as object);
+		else if (typeIs(returned, "table")) warnOfSplitChange(platform, edit.change, returned, draft, data as object);
 	} else if (!warnOfIgnoredData(platform, edit.change, returned, data as object)) {
 		onIdle?.(platform, edit.change, returned, second);
 	}
@@ -90,12 +91,13 @@ export function editedTogether(
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
 	const count = changed.filter((data, index) => data !== all[index]).size();
 	if (returned === undefined && count < fewest) warnOfBareCommit(platform, edit.change, count, all.size());
-	if (typeIs(returned, "table") && count === 0) {
+	if (!typeIs(returned, "table")) return changed;
+	all.forEach((data, index) => {
 		// The function of `ctx.edit` would return one profile's data, the others a list.
-		all.forEach((data, index) =>
-			warnOfIgnoredData(platform, edit.change, rawget(returned, index + 1) ?? returned, data),
-		);
-	}
+		const own = rawget(returned, index + 1) ?? (count === 0 || all.size() === 1 ? returned : undefined);
+		if (count === 0) warnOfIgnoredData(platform, edit.change, own, data);
+		else warnOfSplitChange(platform, edit.change, own, drafts[index], data);
+	});
 	return changed;
 }
 

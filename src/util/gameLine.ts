@@ -2,10 +2,10 @@
 const OWN = debug.info(1, "s")[0].gsub("util.gameLine.*", "")[0];
 
 // The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
-const authors = setmetatable(new Map<Callback, Callback>(), { __mode: "kv" });
+const authors = setmetatable(new Map<Callback, Callback | string>(), { __mode: "kv" });
 
-/** Has warnings about `wrapper` name the game's function behind it. Returns `wrapper`. */
-export function standingFor<F extends Callback>(author: Callback, wrapper: F): F {
+/** Has warnings about `wrapper` name the game's function behind it, or a place of {@link gameLine}. Returns `wrapper`. */
+export function standingFor<F extends Callback>(author: Callback | string, wrapper: F): F {
 	authors.set(wrapper, author);
 	return wrapper;
 }
@@ -19,6 +19,7 @@ export function gameLine(of?: Callback): string {
 	if (of !== undefined) {
 		const [source, line] = debug.info(of, "sl");
 		const author = authors.get(of);
+		if (typeIs(author, "string")) return author;
 		return author !== undefined ? gameLine(author) : (gamesPlace(source, line) ?? gameLine());
 	}
 	let place: string | undefined;

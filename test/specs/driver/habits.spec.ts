@@ -130,6 +130,24 @@ export = () => {
 				same(log.join(), "+7, -7, +7, -7, +7", "calls after the rejoin");
 			}));
 
+		it("begins anew for a user who is back while the last save fails, and ends that session too", () =>
+			play((lobby, world) => {
+				const { log } = observing(lobby, 2);
+				const { player, profile } = lobby.join();
+				world.wait(3);
+				const outage = lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
+				lobby.server.leave(player);
+				world.wait(10);
+				const back = lobby.join();
+				same(back.profile, profile, "the profile");
+				outage.remove();
+				world.wait(60);
+				same(log.join(), "+7, -7, +7", "calls");
+				lobby.server.leave(back.player);
+				lobby.waitUntilFree();
+				same(`${log.join()}: ${lobby.coins()}`, "+7, -7, +7, -7: 2", "calls and coins");
+			}));
+
 		it("needs a function", () =>
 			play((lobby) => thrownBy(() => lobby.driver.observe(5 as never), "driver.observe needs a function")));
 	});

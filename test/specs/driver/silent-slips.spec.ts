@@ -100,6 +100,18 @@ export = () => {
 			key.edit((data) => (data.coins = undefined!));
 			key.save();
 		});
+		for (const isFetched of [true, false]) {
+			check(
+				`by a lockless set, ${isFetched ? "after" : "before"} a fetch`,
+				["data.house.garden"],
+				({ driver }) => {
+					const key = driver.lockless("G").unwrap();
+					if (isFetched) key.fetch();
+					key.set("house", { rooms: 2 });
+					key.save();
+				},
+			);
+		}
 		check(
 			"by an escrow",
 			ERASED,
@@ -204,6 +216,31 @@ export = () => {
 		}
 	});
 
+	describe("a function that pays in its draft and returns the goods is named", () => {
+		const IGNORED = ["changed its draft", "returned other data"];
+		const withPet = (data: Data): Data => ({ ...data, pets: [...data.pets, "Rex"] });
+		const sell = (payer: Data, getter = payer): Data => {
+			payer.coins -= 10;
+			return withPet(getter);
+		};
+		check("as that of an edit", IGNORED, ({ ann }) => ann.edit((data) => sell(data)));
+		check("as that of a product", IGNORED, ({ buy }) => buy(editing((data) => sell(data))));
+		check("as that of ctx.edit", IGNORED, ({ ann }) =>
+			transaction([ann], (ctx) => ctx.edit(ann, (data) => sell(data))),
+		);
+		check("as that of a trade", IGNORED, ({ ann, bob }) =>
+			trade<Data>(
+				ann,
+				bob,
+				editing((a, b) => [a, sell(a, b)]),
+			),
+		);
+	});
+
+	check("a product that refuses as update does, by the same data, is named", ["is granted", "throw"], ({ buy }) =>
+		buy((data) => data),
+	);
+
 	describe("a definition that can only lose is named", () => {
 		check("a stock without give", ['"Crown"', 'no "give"'], ({ driver }, nth) => {
 			if (nth === 1) stock(driver, "Crown", { count: 1, take: () => 1, refund: nothing });
@@ -259,6 +296,15 @@ export = () => {
 				editing(() => true),
 			);
 			transaction([ann, bob], (ctx) => ctx.edit(ann, (data) => (data.coins += ctx.get(bob).coins)));
+			for (const answer of [(a: Data) => a, (a: Data, b: Data) => [a, { ...b }]]) {
+				const pay = editing<Data, void, false>((a, b) => {
+					a.coins -= 1;
+					b.coins += 1;
+					return answer(a, b);
+				});
+				trade<Data>(ann, bob, pay);
+			}
+			driver.message<number>(`same${nth}`, (data) => data).send(USER, 1);
 			transaction([ann], () => true);
 			driver.transaction([ann], (all) => all);
 			escrow(driver, bank, `vote${nth}`, { take: () => 1, decide: (key) => ++key.coins, give: () => {} }).run(
