@@ -216,7 +216,7 @@ export class Shop {
 		const deal = town.newDeal([...keys, ...recipients]);
 		let span: CommitSpan | undefined;
 		const answer = call((...all) => {
-			span ??= commits.begin(server, keys);
+			span ??= commits.begin(server, keys, !recipients.isEmpty());
 			for (const data of all) enter(data, deal.id);
 		}, deal.id);
 		const isPlain = typeIs(answer, "boolean");
