@@ -26,6 +26,8 @@ export interface Acquisition {
 export class Acquirer<T extends object> {
 	/** The locks that are on their way back. */
 	private returning: ReadonlyArray<BackOff> = [];
+	/** The tokens of those that are tried again in the background. Each try reads the whole record. */
+	private readonly retried = new Set<string>();
 	private isClosing = false;
 	private readonly returned: Changes;
 	private readonly hurried: Changes;
@@ -74,7 +76,7 @@ export class Acquirer<T extends object> {
 	 * to have been taken: then it must not be taken later either. Does not yield.
 	 */
 	public giveBack(key: string, token: string, fresh?: GiveBackRequest["fresh"]): void {
-		this.tryUntilDone(key, (value, _, keyInfo) =>
+		this.tryUntilDone(key, token, (value, _, keyInfo) =>
 			giveBack(value, { token, fresh: fresh !== undefined ? { ...fresh, keyInfo } : undefined }),
 		);
 	}
@@ -89,7 +91,7 @@ export class Acquirer<T extends object> {
 		const answer = this.context.store.update(key, "player", asTransform(decide));
 		this.finish(backOff);
 		if (answer.success) return answer.value.report.write !== undefined;
-		if (answer.error.retryable !== false) this.tryUntilDone(key, decide);
+		if (answer.error.retryable !== false && !this.retried.has(token)) this.tryUntilDone(key, token, decide);
 		return true;
 	}
 
@@ -159,10 +161,12 @@ export class Acquirer<T extends object> {
 
 	private tryUntilDone(
 		key: string,
+		token: string,
 		decide: (value: unknown, heldTime?: number, keyInfo?: RecordInfo) => GiveBackDecision,
 	): void {
 		const { store } = this.context;
 		const backOff = this.begin();
+		this.retried.add(token);
 		store.platform.task.spawn(() => {
 			let isReported = false;
 			for (;;) {
@@ -180,6 +184,7 @@ export class Acquirer<T extends object> {
 				}
 				this.hurried.wait(backOff.seconds());
 			}
+			this.retried.delete(token);
 			this.finish(backOff);
 		});
 	}

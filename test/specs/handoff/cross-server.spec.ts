@@ -328,6 +328,20 @@ export = () => {
 			});
 		});
 
+		it("requests for one lock share the retries of a store that fails", () => {
+			withServers({}, (servers, world) => {
+				const { s1, s2 } = servers;
+				s1.fault({ key: KEY, effect: "failBefore" });
+				for (let count = 0; count < 10; count++) {
+					servers.request(s2, s1, "orphan");
+					world.wait(4);
+				}
+				const since = world.now();
+				world.wait(60);
+				expect(world.trace.count({ key: KEY, server: s1.server, since })).to.equal(2);
+			});
+		});
+
 		it("the server itself takes its orphan in place when it loads that key", () => {
 			withServers({}, (servers) => {
 				const { s1, s2 } = servers;
