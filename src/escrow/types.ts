@@ -5,8 +5,9 @@ import { Result } from "../result";
 import { Draft } from "../session/editing";
 import { Profile } from "../session/profile";
 
+// In another order, Luau's new checker infers `T | nil` for a store of ProfileService.
 /** Where the players' data are: a driver, or a store of `ProfileStore` or `ProfileService`. */
-export type EscrowPlayers<T extends object> = DataDriver<T> | StoreOfProfiles<T, unknown> | ServiceStore<T>;
+export type EscrowPlayers<T extends object> = DataDriver<T> | ServiceStore<T> | StoreOfProfiles<T, unknown>;
 
 /** A player's open profile, of those. */
 export type EscrowProfile<T extends object> = Profile<T> | StoreProfile<T, unknown> | ServiceProfile<T>;
