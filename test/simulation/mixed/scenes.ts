@@ -23,7 +23,8 @@ function click(shop: Shop, random: SeededRandom, what: Click, users: ReadonlyArr
 		purchase: () => shop.give(user, "coins", user, "pets"),
 		gift: () => shop.give(user, side, other, otherSide),
 		save: () => shop.save(user, side),
-		mail: () => shop.mail(user, other, side),
+		mail: () =>
+			side === "coins" && (user + other) % 2 === 1 ? shop.mailInTrade(user, other) : shop.mail(user, other, side),
 		trade: () => shop.trade(user, other, side),
 		lock: () => shop.payByLock(user),
 		escrow: () => shop.payByEscrow(user),

@@ -141,7 +141,6 @@ export class Shop {
 
 	/** Takes something away, and mails it in the same frame. Yields. */
 	public mail(from: number, to: number, side: Side): void {
-		if (side === "coins" && (from + to) % 2 === 1) return this.mailInTrade(from, to);
 		if (!this.earn(from, side)) return;
 		const { edits } = this.town;
 		const [id, key] = [this.town.newId("mail"), keyOfSide(to, side)];
@@ -152,14 +151,14 @@ export class Shop {
 	}
 
 	/** The same inside `TradeAsync`, so that both records get the deal or neither. Yields. */
-	private mailInTrade(from: number, to: number): void {
+	public mailInTrade(from: number, to: number): void {
 		if (!this.has(from, "coins")) return;
 		const [sender, key] = [this.guests.get(from)!.coins!, keyOfSide(to, "coins")];
 		const change = (show: (data: Data) => void, id: string) => () => {
 			show(sender.profile.Data);
 			this.api.send(key, id);
 		};
-		this.town.awaitsMail = true;
+		this.town.expectMail(to);
 		this.commit([keyOfSide(from, "coins")], (show, id) => this.api.trade([sender], change(show, id)), [key]);
 	}
 

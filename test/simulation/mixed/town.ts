@@ -34,7 +34,7 @@ export class Town {
 	public readonly shops = new Array<Shop>();
 	private readonly users = new Set<number>();
 	/** Whether a deal has a message, which takes effect only some saves after its recipient has joined. */
-	public awaitsMail = false;
+	private awaitsMail = false;
 	private readonly deals = new Array<Deal>();
 	private ids = 0;
 
@@ -54,6 +54,12 @@ export class Town {
 		const deal = { id: this.newId("deal"), keys };
 		this.deals.push(deal);
 		return deal;
+	}
+
+	/** A deal sends this user a message, so the user joins at the end. */
+	public expectMail(user: number): void {
+		this.users.add(user);
+		this.awaitsMail = true;
 	}
 
 	/** Gives the guild's record so many bytes that nobody changes. */
