@@ -184,9 +184,23 @@ interface Taken {
 }
 
 /**
+ * Why no load would work with `newest`, although one would with `record`. A check that has thrown or yielded refuses
+ * nothing: the difference may be minutes of play. Pure.
+ */
+export function refusalOf(
+	record: StoredRecord,
+	newest: StoredRecord,
+	problemOf: RecordRules["problemOf"],
+): string | undefined {
+	const problem = newest !== record ? problemOf?.(newest) : undefined;
+	const isRefused = problem !== undefined && problem.isUnsure !== true && problemOf?.(record) === undefined;
+	return isRefused ? problem.text : undefined;
+}
+
+/**
  * What a write by this ownership makes of the record: the tail goes with the lock. If no load would work because of the
  * tail, and only because of it, the tail is left out. Nobody was told that it was saved, and the player has to get in.
- * A check that has thrown or yielded refuses nothing: the tail may hold minutes of play. Pure.
+ * Pure.
  */
 export function withTaken(
 	record: StoredRecord,
@@ -203,9 +217,8 @@ export function withTaken(
 			took: { ...took, refusedTail: "the record was edited under the lock, and the changes no longer fit it" },
 		};
 	}
-	const problem = newest !== record ? problemOf?.(newest) : undefined;
-	const isRefused = problem !== undefined && problem.isUnsure !== true && problemOf?.(record) === undefined;
-	if (isRefused) return { record, took: { ...took, refusedTail: problem.text, isRefusedHere: true } };
+	const refusedTail = refusalOf(record, newest, problemOf);
+	if (refusedTail !== undefined) return { record, took: { ...took, refusedTail, isRefusedHere: true } };
 	const isRecovered = newest !== record || owner.lock.Seq === FENCED_SEQ;
 	return { record: newest, took: isRecovered ? { ...took, recovered: newest } : took };
 }

@@ -1,6 +1,6 @@
 import { withoutMessages } from "./inbox/inbox";
 import { Patch, patched } from "../data/patch";
-import { Carried, withCarried } from "./payload";
+import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 
 /** A tail names a token by its first characters. This many are enough to tell the locks of one key apart. */
@@ -89,7 +89,9 @@ export function withTail(record: StoredRecord, lock: StoredLock, tail: StoredTai
 	const { P, C, M = record.Meta.Migrations, I = [] } = tail;
 	// Data that somebody has edited under the lock may not take the patch, and the player has to get in all the same.
 	const [fine, data] = pcall(() => {
-		const newest = P !== undefined ? patched(record.Data as defined, P) : record.Data;
+		// A patch is for the bare list. A commit's outcome may have brought its attachment along.
+		const list = typeIs(record.Data, "table") ? listIn(record.Data) : undefined;
+		const newest = P !== undefined ? patched(list ?? (record.Data as defined), P) : record.Data;
 		return C !== undefined ? withCarried(newest as object, C) : newest;
 	});
 	return fine ? { ...record, Data: data, Meta: { ...withoutMessages(record, I).Meta, Migrations: M } } : record;

@@ -1,4 +1,4 @@
-import { RecordRules } from "./entry";
+import { RecordRules, refusalOf } from "./entry";
 import { Claim, ownershipOf } from "./ownership";
 import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { packPending } from "./sharedPending";
@@ -34,8 +34,8 @@ export interface WillRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 
 export type WillDecision =
 	| { readonly write: StoredRecord }
-	/** `unfit`: the record cannot take its bequest. `lapsed`: the holder may be back. */
-	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "lapsed" }
+	/** `unfit`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
+	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "held" | "lapsed" }
 	/** The old commit has to be decided first. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
@@ -61,7 +61,7 @@ export function prepareWill(value: unknown, heldTime: number | undefined, reques
 	if (claim.holds?.() === false) return { keep: "lapsed" };
 	// It takes no lock that a load could not.
 	const evidence = { silentToken: Lock.Token, stoppedProof: request.isStopped ? proofOf(Lock) : undefined };
-	if (ownershipOf(Lock, heldTime, { ...claim, ...evidence }).verdict === "held") return UNFIT;
+	if (ownershipOf(Lock, heldTime, { ...claim, ...evidence }).verdict === "held") return { keep: "held" };
 	if (Pending !== undefined) return { keep: "pending", id: Pending.Id };
 	const pointer = Meta.PendingTransaction;
 	if (pointer !== undefined && (trade === undefined || !isPointerTo(pointer, trade.pointer)))
@@ -70,7 +70,7 @@ export function prepareWill(value: unknown, heldTime: number | undefined, reques
 	// The patches no longer fit if somebody has edited the record under the lock.
 	if (willed === record || (newest === record && countsFor(tail, Lock))) return UNFIT;
 	const before = pointer !== undefined ? afterTrade(newest, trade!) : newest;
-	if ([before, willed].some((each) => problemOf?.(each) !== undefined)) return UNFIT;
+	if ([before, willed].some((each) => refusalOf(record, each, problemOf) !== undefined)) return UNFIT;
 	const parts = packPending({ migrations: willed.Meta.Migrations, names: bequest.Ids ?? [] });
 	const prepared = { Id: id, Data: willed.Data, JobId: jobId, ...parts };
 	return { write: { ...before, Pending: prepared, Lock: { ...Lock, Seq: FENCED_SEQ } } };

@@ -82,6 +82,8 @@ export interface ClearingRequest {
 	readonly operation?: Operation;
 	/** Whether its caller asks the holders of session locks for them. */
 	readonly asksHolder?: boolean;
+	/** Whether no player waits, so that it gives up no will that can be stored later. */
+	readonly sparesWill?: boolean;
 	/** What its caller knows that lets the next try take another server's lock. Does not yield. */
 	readonly takeover?: () => Takeover | undefined;
 	/** Asked before every further try. May yield, unless that is to come `atOnce`. Returns the error to end with. */
@@ -157,7 +159,8 @@ export class Clearing<T extends object> {
 		const will = takeover?.will;
 		if (will === undefined || will.id === this.executed?.id) return undefined;
 		const execution = executorOf(context.store.platform).execute({ ...takeover!, will }, context.markers);
-		if (execution === "lapsed") return err(unresolvedTransaction(context.store.name, request.key));
+		const isPutOff = execution === "lapsed" || (execution === "failing" && request.sparesWill === true);
+		if (isPutOff) return err(unresolvedTransaction(context.store.name, request.key));
 		this.executed = { id: will.id, execution };
 		if (isOutcome(execution)) request.memory.decisions.find(will.id, execution);
 	}

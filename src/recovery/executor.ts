@@ -15,7 +15,7 @@ import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 
-/** Why a will has no decision: a record cannot take it, a store fails, or its server may be back. */
+/** Why a will has no decision: a record cannot take it, a step fails for now, or its server may be back. */
 type Hindrance = "unfit" | "failing" | "lapsed";
 
 /** How far a server has got with a will. */
@@ -106,6 +106,7 @@ export class Executor {
 		if (!answer.success) return answer.error.retryable === false ? "unfit" : "failing";
 		const { report } = answer.value;
 		if (report.write !== undefined) return "prepared";
+		if (report.keep === "held") return "failing";
 		if (report.keep !== "pending" && report.keep !== "pointer") return report.keep;
 		if (report.keep === "pending") {
 			const outcome = markers.decide(report.id, "aborted", STEPS);

@@ -60,6 +60,7 @@ export function finishRecord<T extends object>(
 		purpose: "load",
 		memory: new KeyMemory(context),
 		token: "",
+		sparesWill: !isWanted,
 		takeover: () => proved,
 		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});

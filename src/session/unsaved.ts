@@ -63,7 +63,7 @@ export class Unsaved {
 		const P = isMade ? patch : ([bare(data)] as const);
 		const C = bare(data) !== data ? carriedIn(data) : undefined;
 		const N = { L: this.ledger.willRanges(), P, C, M: isMigrated ? migrations : undefined, Of, Ids };
-		return { ...(tail ?? { L: this.ledger.ranges() }), N };
+		return { ...(tail ?? { L: this.ledger.ranges(), W: this.playedWeek?.() }), N };
 	}
 
 	/** The newest tail, with a patch of form 1. */

@@ -1,0 +1,220 @@
+import { transaction } from "../../../src";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { Fault } from "../../../kit/cloud/faults";
+import { simulate } from "../../../kit/cloud/simulate";
+import { must, same } from "../assertions";
+import { Lobby } from "../dropIn/lobby";
+import { AFTER, loaded, play } from "../dropIn/market";
+import { canonical } from "../dropIn/programs";
+import { Arena, SUNDAY } from "../leaderboard/arena";
+import { ANN, BOB, CAT, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
+
+/** A commit gets stuck. Bob gives his new pet to Cat and earns a coin, and the backlog passes it. */
+function getStuck(shop: PetShop, kind: Kind = "trade", where: Partial<Fault> = {}) {
+	const outage = shop.outage(where);
+	const commit = shop.begin(kind);
+	shop.give(BOB, CAT, petOf(kind));
+	shop.pay(BOB);
+	shop.world.wait(8);
+	return { outage, commit };
+}
+
+/** Who has the pet, and Bob's coins. */
+const state = (other: PetShop, pet = "dragon") => `${other.owners(pet)} ${other.of(BOB).data.coins}`;
+const WHOLE = `${CAT} 1`;
+
+export = () => {
+	it("rule E18: a check that throws on a server that has just started costs no will", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop);
+			shop.server.crash();
+			let isReady = true;
+			const check = (_: unknown): _ is Pets => isReady || error("the list of pets is not loaded yet");
+			const early = new PetShop(world, { check });
+			isReady = false;
+			early.coming(BOB);
+			world.wait(20);
+			same(early.ready.size(), 0, "the players who are in");
+			early.server.shutdown();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E18: a sweep, for which nobody waits, gives up no will for a key that fails [long]", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop);
+			shop.server.crash();
+			const outage = other.outage({ key: keyOf(ANN) });
+			world.wait(1500);
+			outage.remove();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E18: nor for a lock that is not stale yet [long]", () => {
+		playPets(
+			(shop, other, world) => {
+				world.wait(500);
+				shop.pay(BOB, 10);
+				shop.save(shop.of(BOB)).unwrap();
+				getStuck(shop);
+				shop.server.crash();
+				world.waitUntil(() => other.record(keyOf(BOB))!.Lock === undefined, 6000);
+				expect(state(other)).to.equal(`${CAT} 11`);
+			},
+			{ driver: { lockTtlSeconds: 900 }, maxSeconds: 8000 },
+		);
+	});
+
+	it("rule E15: a will too large for the entry costs other players no play while the data store hangs", () => {
+		const losses = new Array<number>();
+		for (const seconds of [6, 10, 14, 20, 30, 44]) {
+			playPets((shop, other, world) => {
+				getStuck(shop, "trade", { effect: "hang" });
+				shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
+				for (let count = 0; count < seconds; count++) {
+					shop.pay(CAT);
+					world.wait(1);
+				}
+				shop.server.crash();
+				losses.push(seconds - other.joinUntilIn(CAT).profile.data.coins);
+			});
+		}
+		must(math.max(...losses) <= 7, `Cat loses ${losses.join()} s`);
+	});
+
+	it("rule E15: a will in the spill is stored", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade", { key: keyOf(BOB) });
+			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
+			world.wait(10);
+			shop.server.crash();
+			expect(`${state(other)} ${other.of(BOB).data.plot!.size()}`).to.equal(`${WHOLE} 20000`);
+		});
+	});
+
+	it("rule E15: a second will of a server rests on the commit of the first", () => {
+		playPets((shop, other) => {
+			const { outage, commit } = getStuck(shop);
+			outage.remove();
+			expect(shop.answer(commit)).to.equal("committed");
+			getStuck(shop, "purchase");
+			shop.server.crash();
+			expect(`${other.owners()} ${state(other, "phoenix")}`).to.equal(`${CAT} ${CAT} 2`);
+		});
+	});
+
+	it("rule E15: a migration that only the will has stored runs once", () => {
+		const migrations = [
+			{ name: "bonus", migrate: (data: unknown) => ({ ...(data as Pets), coins: (data as Pets).coins + 10 }) },
+		];
+		playPets(
+			(shop, other) => {
+				getStuck(shop);
+				shop.server.crash();
+				expect(`${state(other)} ${other.of(ANN).data.coins}`).to.equal(`${CAT} 11 10`);
+			},
+			{ driver: { migrations } },
+		);
+	});
+
+	it("rule E18: the will of large records keeps nobody out [long]", () => {
+		for (const kilobytes of [700, 1200]) {
+			playPets(
+				(shop, other, world) => {
+					world.wait(70);
+					getStuck(shop);
+					shop.server.crash();
+					const since = world.now();
+					other.joinUntilIn(BOB);
+					must(world.now() - since < 20, `Bob waits ${world.now() - since} s with ${kilobytes} KB`);
+					expect(state(other)).to.equal(WHOLE);
+				},
+				{ kilobytes },
+			);
+		}
+	});
+
+	it("rule E18: a will brings no erased user back", () => {
+		playPets((shop, other) => {
+			getStuck(shop);
+			shop.server.crash();
+			other.run(() => other.driver.erase(ANN)).unwrap();
+			other.joinUntilIn(BOB);
+			same(other.record(keyOf(ANN)), undefined, "Ann's record");
+		});
+	});
+
+	it("rule E21: a driver that closes on a living server lets its players go once the store is back", () => {
+		playPets((shop, other, world) => {
+			const { outage } = getStuck(shop);
+			shop.run(() => shop.driver.close());
+			world.wait(20);
+			outage.remove();
+			const since = world.now();
+			expect(state(other)).to.equal(WHOLE);
+			must(world.now() - since < 30, `they wait ${world.now() - since} s`);
+		});
+	});
+
+	it("rule E15: a weekly board gets what only a will has stored", () => {
+		const midnight = SUNDAY + 3600;
+		simulate({ startTime: midnight - 100, maxSeconds: math.huge }, (world) => {
+			const arena = new Arena(world, { weekly: true });
+			const { profile } = arena.join(7);
+			world.wait(40);
+			world.faults.add({ service: "DataStore", server: arena.server, effect: "failBefore" });
+			arena.start(() => transaction([profile], (ctx) => ctx.edit(profile, (data) => (data.coins += 1))));
+			arena.set(profile, 290).unwrap();
+			world.wait(10);
+			arena.server.crash();
+			world.wait(60);
+			const monday = new Arena(world, { weekly: true });
+			same(monday.joinUntilIn(7).profile.data.coins, 290, "the coins");
+			world.wait(130);
+			expect(monday.places(100, 1)).to.equal("7: 290");
+		});
+	});
+
+	it("rule E15: the will of a TradeAsync is stored", () => {
+		for (const where of [{}, { store: MARKER_STORE }]) {
+			for (const effect of ["failBefore", "loseAnswer"] as const) {
+				play(({ lobby, world, trade }) => {
+					world.faults.add({ service: "DataStore", server: lobby.server, effect, ...where });
+					lobby.server.spawn(() => trade());
+					world.wait(12);
+					lobby.server.crash();
+					same(loaded(world), AFTER, `the data after ${effect}`);
+				});
+			}
+		}
+	});
+
+	for (const isStuck of [true, false]) {
+		it(`${isStuck ? "a will" : "a tail"} fits a list whose committed TradeAsync carries a field`, () => {
+			play(({ lobby, world, ann, bob, trade }) => {
+				const list = ["axe", "bow", "cap", "dagger"].map((name) => name.rep(30));
+				ann.Data = list as never;
+				lobby.server.run(() => ann.AddUserId(7));
+				lobby.save(ann);
+				const fault = { service: "DataStore", server: lobby.server } as const;
+				if (isStuck) world.faults.add({ ...fault, store: MARKER_STORE, effect: "loseAnswer" });
+				else world.faults.add({ ...fault, key: "a", nth: 2, effect: "failBefore" });
+				lobby.server.spawn(() =>
+					trade(() => {
+						list.push("egg");
+						bob.Data.coins -= 1;
+						ann.AddUserId(8);
+						return true;
+					}),
+				);
+				world.wait(3);
+				list.push("fan");
+				world.wait(12);
+				lobby.server.crash();
+				const { Data, UserIds } = new Lobby(world).start("a");
+				same(canonical([Data, UserIds]), canonical([list, [7, 8]]), "the list and the user ids");
+			});
+		});
+	}
+};
