@@ -1,13 +1,15 @@
-import { transaction } from "../../../src";
+import { DataDriver, editing, escrow, httpBackend, receipts, transaction } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
 import { must, same } from "../assertions";
+import { RecordServer } from "../backend/recordServer";
 import { Lobby } from "../dropIn/lobby";
 import { AFTER, loaded, play } from "../dropIn/market";
 import { canonical } from "../dropIn/programs";
 import { Arena, SUNDAY } from "../leaderboard/arena";
-import { ANN, BOB, CAT, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
+import { ANN, BOB, CAT, DAN, GUILD, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
 
 /** A commit gets stuck. Bob gives his new pet to Cat and earns a coin, and the backlog passes it. */
 function getStuck(shop: PetShop, kind: Kind = "trade", where: Partial<Fault> = {}) {
@@ -154,6 +156,80 @@ export = () => {
 			const since = world.now();
 			expect(state(other)).to.equal(WHOLE);
 			must(world.now() - since < 30, `they wait ${world.now() - since} s`);
+		});
+	});
+
+	it("rule E15: a will has the guests of a purchase, also those of a drop-in", () => {
+		playPets((shop, other, world) => {
+			const open = ({ server }: PetShop) =>
+				server.run(() =>
+					create(server.platform).New<Pets>("Old", { coins: 0, pets: [] }).StartSessionAsync("a"),
+				);
+			const [old, cat] = [open(shop), shop.of(CAT)];
+			const grant = editing((data: Pets) => {
+				data.pets.push("phoenix");
+				cat.edit((guest) => (guest.coins += 5));
+				old.Data.coins += 7;
+			});
+			shop.outage();
+			shop.start(() =>
+				receipts(shop.driver, { 1: grant })({ PlayerId: BOB, ProductId: 1, PurchaseId: "p" } as ReceiptInfo),
+			);
+			world.wait(10);
+			shop.server.crash();
+			expect(open(other).Data.coins).to.equal(7);
+			expect(`${other.owners("phoenix")} ${other.of(CAT).data.coins}`).to.equal(`${BOB} 5`);
+			expect(`${other.answer(other.begin("purchase"))} ${other.owners("phoenix")}`).to.equal(`committed ${BOB}`);
+		});
+	});
+
+	it("rule E15: an escrow request that only the will has stored counts once", () => {
+		playPets((shop, other, world) => {
+			const [here, there] = [shop, other].map(({ server, driver }) =>
+				server.run(() => {
+					const defaults: Pets = { coins: 0, pets: [] };
+					const guilds = new DataDriver({ name: "Guilds", defaults, platform: server.platform });
+					const deposit = escrow(driver, guilds, "deposit", {
+						take: (data, _: true) => data.pets.pop(),
+						decide: (guild, pet) => guild.pets.push(pet!) > 0,
+						refund: (data, pet) => void data.pets.push(pet!),
+					});
+					return { guilds, deposit };
+				}),
+			);
+			shop.outage();
+			shop.begin("trade");
+			shop.start(() => here.deposit.run(shop.of(BOB), GUILD, true));
+			world.wait(10);
+			shop.server.crash();
+			expect(other.owners()).to.equal("");
+			world.wait(30);
+			const deposited = other.run(() => there.guilds.peek(GUILD)).unwrap()?.pets ?? [];
+			expect(`${other.owners()} ${deposited.size()}`).to.equal(`${BOB} 0`);
+		});
+	});
+
+	it("rule 9.17: a message that an edit on top has paid for waits for the will", () => {
+		playPets((shop, other) => {
+			shop.outage({ key: keyOf(BOB) });
+			shop.begin("trade");
+			shop.run(() => [shop.of(BOB).edit((data) => data.pets.clear()), shop.tip.send(DAN, 100).unwrap()]);
+			shop.server.crash();
+			expect(`${other.owners()} ${other.tips()}`).to.equal(" 100");
+		});
+	});
+
+	it("rule E18: a will is stored over HTTP", () => {
+		const url = "https://data.example.com/v1";
+		simulate({ profile: "live" }, (world) => {
+			world.services.web.serve(url, new RecordServer().handle);
+			const [shop, other] = [1, 2].map(() => new PetShop(world, { backend: httpBackend({ url }) }));
+			world.wait(10);
+			for (const user of [ANN, BOB, CAT]) shop.join(user);
+			shop.run(() => shop.of(ANN).edit((data) => data.pets.push("dragon")));
+			getStuck(shop, "trade", { service: "Http" });
+			shop.server.crash();
+			expect(state(other)).to.equal(WHOLE);
 		});
 	});
 
