@@ -191,8 +191,8 @@ export = () => {
 					const guilds = new DataDriver({ name: "Guilds", defaults, platform: server.platform });
 					const deposit = escrow(driver, guilds, "deposit", {
 						take: (data, _: true) => data.pets.pop(),
-						decide: (guild, pet) => guild.pets.push(pet!) > 0,
-						refund: (data, pet) => void data.pets.push(pet!),
+						decide: (guild, pet) => guild.pets.push(pet) > 0,
+						refund: (data, pet) => data.pets.push(pet),
 					});
 					return { guilds, deposit };
 				}),
