@@ -160,7 +160,8 @@ export class Trail {
 			lock === undefined || lock.Seq === FENCED_SEQ ? undefined : lock.Token === last?.Token ? was : by;
 		this.stored.set(key, { version, record, holder, heldAt: isByOther ? before!.heldAt : now });
 		const spans = listOf(this.locks, key);
-		const isLocked = lock !== undefined || record?.Pending !== undefined;
+		// An update may get the version before the newest.
+		const isLocked = (lock ?? last ?? record?.Pending ?? before?.record?.Pending) !== undefined;
 		const open = spans[spans.size() - 1]?.to === math.huge ? spans[spans.size() - 1] : undefined;
 		if (isLocked && open === undefined) spans.push({ from: now, to: math.huge });
 		if (!isLocked && open !== undefined) open.to = now;
