@@ -14,8 +14,13 @@ export const PRESENCE_MAP = "CKPresence";
 const FIRST_NUMBER = 100_000_000;
 
 /** The map, as far as presence needs it. */
-export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove"> &
-	Partial<Pick<MemoryDriver<number>, "update">>;
+export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove"> & {
+	update?(
+		key: string,
+		transform: (value: number | undefined) => number | undefined,
+		ttlSeconds?: number,
+	): Result<number | undefined>;
+};
 
 /** @deprecated The answer of `Handoff.read`. `untrusted` is an empty read that proves nothing. */
 export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
