@@ -9,7 +9,6 @@ import { inOwnThread } from "../util/ownThread";
 
 /** A profile that a trade or transaction can have to itself. */
 export interface Reservable {
-	readonly isLockless?: boolean;
 	/** Why nothing can begin with it; undefined where something can. */
 	reserveError(): BatonError | undefined;
 	/** Reserves it; false where something else has it. */
@@ -92,7 +91,7 @@ export function whileDeciding<R>(
 	decide: () => R,
 ): R {
 	// Before the function reads any data: a scan runs the game's listeners.
-	if (profiles.some(({ isLockless }) => isLockless !== true)) backlogOf(extras.platform).scan();
+	backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decide);
 	for (const profile of profiles) profile.setPhase("frozen");
