@@ -140,11 +140,12 @@ class Fair {
 	}
 
 	/** Runs a trade or transaction of these users. Yields. */
-	private commit({ server }: Bazaar, guests: ReadonlyArray<Guest>, call: () => unknown): void {
+	private commit({ server }: Bazaar, guests: ReadonlyArray<Guest>, call: () => unknown, hasSharedKey = false): void {
 		const { commits } = this.edits;
 		const span = commits.begin(
 			server,
 			guests.map(({ user }) => keyOf(user)),
+			hasSharedKey,
 		);
 		call();
 		commits.answered(span, "put off");
@@ -162,7 +163,7 @@ class Fair {
 			server.spawn(() => this.commit(bazaar, [guest, other], () => bazaar.trade(guest, other, 3)));
 		else if (draw < 0.2) server.spawn(() => guest.replace(() => {}));
 		else if (draw < 0.3 && "attach" in bazaar.players)
-			server.spawn(() => this.commit(bazaar, [guest], () => this.payByLock(bazaar, guest)));
+			server.spawn(() => this.commit(bazaar, [guest], () => this.payByLock(bazaar, guest), true));
 		const clicks = random.chance(0.25) ? random.integer(2, 10) : 1;
 		for (const click of $range(0, clicks - 1)) {
 			const request = this.drawRequest(bazaar, guest);

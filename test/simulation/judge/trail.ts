@@ -205,7 +205,9 @@ export class Trail {
 
 	/** A tail has landed with what a taker would make of it at that instant. */
 	private pushTails(jobId: string, place: Place, rank: number, read: () => StoredTails): void {
-		const ranks = { entry: 0, spill: 0, ...this.ranks.get(jobId), [place]: rank };
+		const earlier = { entry: 0, spill: 0, ...this.ranks.get(jobId) };
+		const isNewer = rank > math.max(earlier.entry, earlier.spill);
+		const ranks = { ...earlier, [place]: rank };
 		this.ranks.set(jobId, ranks);
 		const edits = this.unsaved
 			.get(jobId)
@@ -231,7 +233,7 @@ export class Trail {
 				edit.isMarked = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
 			// Rule T5.7: the higher generation counts alone.
 			edit.isKept = edit.isMarked === true || (ranks.entry >= ranks.spill ? edit.isEntered : edit.isSpilled);
-			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit);
+			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit, isNewer);
 			if (!isThere) continue;
 			edit.revokedAt = undefined;
 			// A will's last keys count. The commit is over once an ordinary tail has the edit.
@@ -247,8 +249,9 @@ export class Trail {
 	}
 
 	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
-	private erase(edit: Edit): void {
-		if (isAnswered(edit.carrier!)) {
+	private erase(edit: Edit, isByNewer: boolean): void {
+		// A newer generation without the will keeps the other edits of an unanswered one.
+		if (isAnswered(edit.carrier!) || (isByNewer && edit.heirs !== undefined)) {
 			edit[edit.heirs !== undefined ? "revokedAt" : "erasedAt"] ??= this.world.now();
 			return;
 		}
