@@ -71,6 +71,8 @@ export function judgeErased(court: Court, edit: Edit): void {
 function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	const { server, landed, enteredAt = math.huge, isSpilled } = edit;
 	const { by, decidedAt } = take;
+	// Its release had failed, the player had come back, and then it has landed after all.
+	if (take.isRelease && take.call?.failure !== undefined && take.call.at <= edit.at) return EXCUSES.lateRelease;
 	if (by === undefined || take.isRelease) return undefined;
 	if (court.blind.has(by)) return EXCUSES.unread;
 	if (isSpilled !== true && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at))
@@ -123,6 +125,7 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	if (excuse === undefined) return court.raise({ rule: "kept", at, key, text, server, edit });
 	court.excuse(edit, excuse);
 	// Its own server has warned.
+	if (excuse === EXCUSES.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
 	if (excuse === EXCUSES.noWill || (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")))
 		return;
 	if (excuse !== EXCUSES.returned && !court.blind.has(take!.by!) && !isTold(court, edit, take!))

@@ -38,6 +38,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [59000084], "a closed server's calls are refused before it is torn down"],
 	["everyday", [59000475], "an edit is made between an erasure and its session's end"],
 	["main", [54000791], "a flush that only ever gets the version before the newest waits for as long as that lasts"],
+	["impatient", [65000192], "a release that had failed lands after its player's rejoin, and its server crashes"],
 	["main", [60000319], "a closing server is torn down while it is frozen"],
 	["main", [60000533], "an edit waits for a slow commit, with its warning, while a spill hangs too"],
 	["main", [60000567], "a profile goes on after its release has landed, and the check of a cancel finds that out"],
