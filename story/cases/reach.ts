@@ -104,7 +104,6 @@ function giftInCrash(world: World): Ending {
 function giftByMail(world: World): Ending {
 	const [here, there] = twoServers(world);
 	const giver = inPlay(here, USER);
-	inPlay(here, SOMEBODY);
 	here.earn(giver, -GIFT);
 	const since = world.now();
 	give(world, here);

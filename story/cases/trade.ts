@@ -77,6 +77,7 @@ function closeDuringTrade(world: World): Ending {
 	const friend = joined(host.join(FRIEND));
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 	world.trace.note("cloud", "the data stores fail");
+	world.trace.note(host.server.name, `${traders.a.key} pays ${b.key} ${PRICE} coins by a trade`);
 	host.server.spawn(() => pay(traders));
 	world.wait(1);
 	const all = b.data.coins;

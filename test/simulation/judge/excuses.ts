@@ -46,7 +46,10 @@ export const EXCUSES = {
 		name: "a holder that returns too late: from 4 s before the taking write",
 		line: "from 4 s before another server",
 	},
-	lateRelease: { name: "a failed release that lands after a rejoin: since that rejoin", line: "because the release did land" },
+	lateRelease: {
+		name: "a failed release that lands after a rejoin: since that rejoin",
+		line: "because the release did land",
+	},
 	overwritten: { name: "an overwrite from outside: since its read", line: "replaces what it has not read" },
 	throttled: {
 		name: "a join while MemoryStore is throttled: 11 minutes",

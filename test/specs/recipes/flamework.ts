@@ -2,7 +2,10 @@ import { DataDriver } from "../../../src/driver/dataDriver";
 import { DriverOptions } from "../../../src/driver/options";
 import { OnInit, OnStart, Service } from "./flameworkCore";
 
-export const options: DriverOptions<{ readonly coins: number }> = { name: "PlayerData", defaults: { coins: 0 } };
+export const options: DriverOptions<{ readonly coins: number; readonly hasStarted: boolean }> = {
+	name: "PlayerData",
+	defaults: { coins: 0, hasStarted: false },
+};
 
 @Service()
 export class PlayerData implements OnStart {
@@ -15,12 +18,12 @@ export class PlayerData implements OnStart {
 }
 
 @Service()
-export class DailyCoins implements OnInit {
+export class StartingCoins implements OnInit {
 	public constructor(private readonly playerData: PlayerData) {}
 
 	public onInit(): void {
 		this.playerData.driver.onReady.connect((_player, profile) => {
-			profile.update((data) => ({ ...data, coins: data.coins + 10 }));
+			profile.update((data) => (data.hasStarted ? data : { ...data, coins: data.coins + 10, hasStarted: true }));
 		});
 	}
 }

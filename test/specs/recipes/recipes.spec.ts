@@ -6,7 +6,7 @@ import { Network } from "../replication/network";
 import { alerts } from "./alerts";
 import { bind, sourceOf, useReplica } from "./bindings";
 import { Features, SHARES } from "./features";
-import { DailyCoins, options, PlayerData } from "./flamework";
+import { StartingCoins, options, PlayerData } from "./flamework";
 import { unmount } from "./libraries";
 import { atomOf } from "./ownDataClient";
 import { preview } from "./preview";
@@ -88,7 +88,7 @@ export = () => {
 				const player = server.join(1);
 				const profile = server.run(() => {
 					const playerData = new PlayerData();
-					new DailyCoins(playerData).onInit();
+					new StartingCoins(playerData).onInit();
 					playerData.onStart();
 					return playerData.driver.waitForProfile(player).unwrap();
 				});
