@@ -290,12 +290,12 @@ export = () => {
 
 	it("rule E22: a trade is whole from every stage of its journal, and the journal goes", () => {
 		const stages = [JOURNALS, { key: keyOf(BOB) }, { ...JOURNALS, nth: 2 }, { key: keyOf(BOB), nth: 2 }];
-		for (const [index, stage] of pairs(stages)) {
+		for (const stage of stages) {
 			for (const how of ENDS) {
 				playPets((shop, other, world) => {
 					getStuck(shop, "trade", stage);
 					finish(shop, how);
-					same(state(other), WHOLE, `the data after stage ${index} and a ${how}`);
+					same(state(other), WHOLE, `the data after stage ${stages.indexOf(stage) + 1} and a ${how}`);
 					world.wait(10);
 					const keys = world.store(STORE).keys();
 					same(keys.filter((key) => key.sub(1, 6) === "CKTxn_").size(), 0, "the journals");
