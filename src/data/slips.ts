@@ -66,8 +66,19 @@ export function changedPath(after: unknown, before: unknown, except?: false, dep
 	return undefined;
 }
 
-/** `change` has returned false, which cancels nothing, and has made `after` of `before`. */
-export function warnOfKeptChange(platform: Platform, change: Callback, after: object, before: object): void {
+/** Whether a function has returned what refuses a trade, or a receipt in Roblox's own callback. */
+export function isRefusal(returned: unknown): boolean {
+	return returned === false || (returned !== undefined && returned === Enum.ProductPurchaseDecision.NotProcessedYet);
+}
+
+/** `change` has returned a refusal, which cancels nothing, and has made `after` of `before`. */
+export function warnOfKeptChange(
+	platform: Platform,
+	change: Callback,
+	returned: unknown,
+	after: object,
+	before: object,
+): void {
 	// `(data) => (data.music = false)` returns false by accident.
 	const path = changedPath(after, before, false);
 	if (path === undefined) return;
@@ -75,14 +86,16 @@ export function warnOfKeptChange(platform: Platform, change: Callback, after: ob
 	warnOnce(
 		platform,
 		`kept ${place}`,
-		`Baton: the function at ${place} returned false, which cancels only trades and transactions: its change of ` +
+		`Baton: the function at ${place} returned ${returned}, which cancels nothing here: its change of ` +
 			`data${tostring(path)} is kept. Check before you write, or throw`,
 	);
 }
 
 /** Whether a function that has changed nothing seems to have refused. One without parameters is empty on purpose. */
 export function seemsToRefuse(change: Callback, returned: unknown): boolean {
-	return returned === false || (returned === undefined && debug.info(change, "a")[0] > 0);
+	return (
+		isRefusal(returned) || typeIs(returned, "string") || (returned === undefined && debug.info(change, "a")[0] > 0)
+	);
 }
 
 /** The function of a product has changed nothing. */

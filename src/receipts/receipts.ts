@@ -1,5 +1,6 @@
 import { DataDriver } from "../driver/dataDriver";
 import { forOne } from "../session/editing";
+import { extrasOf } from "../session/extras";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError, signed } from "../errors";
@@ -109,10 +110,14 @@ function process<T extends object>(
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
 	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T => {
-		const run = forOne(given, driver.platform, warnOfEmptyPurchase);
+		// A product may be for another player alone.
+		const isForOthers = (): boolean => extrasOf(driver.platform)?.hasChangedOthers() === true;
+		const run = forOne(given, driver.platform, (platform, idle, returned) => {
+			if (returned !== undefined || !isForOthers()) warnOfEmptyPurchase(platform, idle, returned);
+		});
 		const after = run(data, receipt);
 		// That is how the function of `update` refuses.
-		if (run === given && after === data) warnOfEmptyPurchase(driver.platform, given, false);
+		if (run === given && after === data && !isForOthers()) warnOfEmptyPurchase(driver.platform, given, false);
 		return after;
 	};
 	return grant(profile, id, `the function of ${product}`, standingFor(given, change));

@@ -1,7 +1,7 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
+import { isRefusal, warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
 import { Platform } from "../platform/platform";
 import { standingFor } from "../util/gameLine";
 import { editTimeOf } from "./editTime";
@@ -65,7 +65,7 @@ export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, s
 	const changed = fold(draft, data as object, sources) as D;
 	if (platform === undefined) return changed;
 	if (changed !== data) {
-		if (returned === false) warnOfKeptChange(platform, edit.change, changed as object, data as object);
+		if (isRefusal(returned)) warnOfKeptChange(platform, edit.change, returned, changed as object, data as object);
 		else if (typeIs(returned, "table")) warnOfSplitChange(platform, edit.change, returned, draft, data as object);
 	} else if (!warnOfIgnoredData(platform, edit.change, returned, data as object)) {
 		onIdle?.(platform, edit.change, returned, second);

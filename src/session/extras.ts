@@ -62,6 +62,12 @@ export class Extras {
 		return ran;
 	}
 
+	/** Whether the running function has changed another profile so far. */
+	public hasChangedOthers(): boolean {
+		// The first undo is that of the run itself.
+		return this.undos.size() > this.kept + 1;
+	}
+
 	/** Whether a session can be a participant. */
 	public admits(side: CommitSide<object>): boolean {
 		return side.context.markers === this.markers;

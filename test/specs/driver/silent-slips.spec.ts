@@ -81,6 +81,26 @@ export = () => {
 	const check = (title: string, parts: Array<string>, body: Parameters<typeof warningsOf>[0]) =>
 		it(title, () => slip(title, parts, body));
 
+	describe("a product that refuses as Roblox's own callback would", () => {
+		const { NotProcessedYet } = Enum.ProductPurchaseDecision;
+		for (const refusal of [NotProcessedYet, "inventory full"])
+			check(`by ${refusal}`, ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => refusal) as never));
+		check("after a write", ["NotProcessedYet", "data.coins"], ({ buy }) =>
+			buy(editing<Data>((data) => (data.coins += 1) && NotProcessedYet) as never),
+		);
+
+		it("is not one that changes only another profile", () => {
+			const heard = warningsOf(({ buy, bob }) => {
+				buy(
+					editing<Data>((_) => {
+						bob.increment("coins", 5);
+					}) as never,
+				);
+			});
+			same(heard.join("\n"), "", "the warnings");
+		});
+	});
+
 	describe("a field that is dropped, and that defaults would refill, is named", () => {
 		const ERASED = ["erased data.pets", "keep"];
 		check("by update", ERASED, ({ ann }) => ann.update(withoutPets));
