@@ -12,7 +12,7 @@ const PROOF_SECONDS = 4;
 const ASKED_SECONDS = 15;
 
 /** Parts of the warnings by which a taker tells of a loss. */
-const LOSSES = ["may be lost", "edits are dropped"];
+const LOSSES = ["may be lost", "may lack", "edits are dropped"];
 
 /** What a server was given as a record's data. */
 export interface Load {
