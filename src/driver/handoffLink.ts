@@ -45,7 +45,7 @@ export class HandoffLink<T extends object> {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
-		executorOf(context.store.platform).drivers.set(context.store.place, context as never);
+		executorOf(context.store.platform).drivers.set(context.store.place, context);
 		context.observer!.sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 
@@ -111,7 +111,7 @@ export class HandoffLink<T extends object> {
 				if (context.isClosing) for (const session of slots.sessions()) session.lock.mark();
 			},
 			onTakenForDead: () => {
-				for (const session of this.parts.slots.sessions()) session.writes.queue.renewNow();
+				for (const session of this.parts.slots.sessions()) session.lock.doubt();
 			},
 		});
 		used.start(scheduler);

@@ -23,6 +23,9 @@ export interface LockHost {
 
 /** A session's lock, as handoff deals with it. A method yields only if it says so. */
 export class SessionLock {
+	/** When its server last found that others had taken it for dead, on the platform's clock. */
+	private doubtedAt = -math.huge;
+
 	public constructor(private readonly host: LockHost) {}
 
 	public token(): string {
@@ -54,6 +57,13 @@ export class SessionLock {
 		if (this.isFlaggedWrongly()) this.host.writes.queue.renewNow();
 	}
 
+	/** Others have taken its server for dead, and may have the lock. It is written anew, which voids their proofs. */
+	public doubt(): void {
+		const { context, writes } = this.host;
+		this.doubtedAt = context.store.platform.clock();
+		writes.queue.renewNow();
+	}
+
 	/** Gives up the lock in the next generation, since the release is not answered. Returns false if that cannot be. */
 	public mark(): boolean {
 		const { state, name, context, live, writes } = this.host;
@@ -67,7 +77,7 @@ export class SessionLock {
 			this.host.dispatch({ kind: "mark" });
 		if (this.host.state === state) return false;
 		// A generation that is answered much later may come after the lock was taken.
-		if (writes.tail.isWritten()) writes.handedOn = live.stable;
+		if (writes.tail.isWritten()) this.handOn(live.stable);
 		return true;
 	}
 
@@ -84,7 +94,13 @@ export class SessionLock {
 		if (host.context.handoff?.reachesMemory() !== true || !this.mark()) return false;
 		const marked = host.live.stable;
 		if (!host.writes.tail.writeMark()) return false;
-		host.writes.handedOn = marked;
+		this.handOn(marked);
 		return true;
+	}
+
+	/** A mark gives nothing to a server that has taken the lock before it. */
+	private handOn(data: object): void {
+		const { writes } = this.host;
+		if (writes.ledger.lastWritten > this.doubtedAt) writes.handedOn = data;
 	}
 }

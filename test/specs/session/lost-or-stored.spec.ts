@@ -76,6 +76,21 @@ export = () => {
 		});
 	}
 
+	it("a mark that a server makes after it was taken for dead hides no loss", () => {
+		play((lobby, world) => {
+			const { profile } = lobby.join();
+			const elsewhere = new Game(world).attach();
+			world.wait(20);
+			lobby.set(profile, 50);
+			lobby.server.pause();
+			expect(elsewhere.joinUntilIn().profile.data.coins).to.equal(0);
+			lobby.fault({ key: KEY, effect: "delay", seconds: 3 });
+			lobby.server.resume();
+			world.wait(30);
+			same(lobby.warned("last changes are not known to be saved"), 1, "warnings");
+		});
+	});
+
 	/** The player leaves with 50 unsaved coins while `trouble` lasts, and must find `coins` on another server. */
 	function warningsAfterHop(coins: number, trouble: (lobby: Game, till: number) => void, comesBack = false): number {
 		let warnings = 0;
