@@ -84,9 +84,14 @@ export = () => {
 	describe("a product that refuses as Roblox's own callback would", () => {
 		const { NotProcessedYet } = Enum.ProductPurchaseDecision;
 		for (const refusal of [NotProcessedYet, "inventory full"])
-			check(`by ${refusal}`, ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => refusal) as never));
+			check(`by ${refusal}`, ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => refusal)));
 		check("after a write", ["NotProcessedYet", "data.coins"], ({ buy }) =>
-			buy(editing<Data>((data) => (data.coins += 1) && NotProcessedYet) as never),
+			buy(
+				editing<Data>((data) => {
+					data.coins += 1;
+					return NotProcessedYet;
+				}),
+			),
 		);
 
 		it("is not one that changes only another profile", () => {
@@ -94,7 +99,7 @@ export = () => {
 				buy(
 					editing<Data>((_) => {
 						bob.increment("coins", 5);
-					}) as never,
+					}),
 				);
 			});
 			same(heard.join("\n"), "", "the warnings");
