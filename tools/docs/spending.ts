@@ -96,8 +96,8 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// Only defines a message, which the desk sends.
 	{ page: "docs/outside.md", has: /"grant"/ },
-	// The README's bonus again, in a form that needs Flamework.
-	{ page: "docs/recipes.md", has: /DailyCoins/ },
+	// A bonus in a form that needs Flamework. A spec of the recipes plays it.
+	{ page: "docs/recipes.md", has: /StartingCoins/ },
 ];
 
 const CHANGES_DATA =
