@@ -21,7 +21,7 @@ function settled(world: World): BatonHost {
 	return host;
 }
 
-/** The calls whose paths `docs/architecture.md` shows. */
+/** The calls whose paths `docs/internals/architecture.md` shows. */
 export const paths: ReadonlyArray<Path> = [
 	{
 		title: "a join with a free key",

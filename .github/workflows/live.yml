@@ -28,7 +28,7 @@ jobs:
                       echo "found=true" >> "$GITHUB_OUTPUT"
                       exit 0
                   fi
-                  text="Nothing has run on Roblox: the secret ROBLOX_OPEN_CLOUD_API_KEY is not set. See docs/live-check.md."
+                  text="Nothing has run on Roblox: the secret ROBLOX_OPEN_CLOUD_API_KEY is not set. See docs/internals/live-check.md."
                   echo "::warning::$text"
                   echo "$text" >> "$GITHUB_STEP_SUMMARY"
                   # Whoever starts it by hand expects a run.

@@ -85,6 +85,6 @@ export function runLiveCheck(): void {
 			? `All ${written} keys that it wrote are removed.`
 			: `${kept} of ${written} keys could not be removed: the next run does that.`;
 	tell(`${report(isStopped ? "stopped after" : "done after")}\n\n${cleaned}`);
-	print("To keep this report, copy each of its boxes from the screen to the end of docs/live-check.md.");
+	print("To keep this report, copy each of its boxes from the screen to the end of docs/internals/live-check.md.");
 	isTold = true;
 }

@@ -93,7 +93,11 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 			tradesTable(results.filter((result) => "saveP95Seconds" in result)),
 		],
 		["docs/cost.md", "the ends of --trades", endsTable(results.filter((result) => "ends" in result))],
-		["docs/cloud.md", "the outage of --trades", outageTable(results.filter((result) => "grownKb" in result))],
+		[
+			"docs/internals/cloud.md",
+			"the outage of --trades",
+			outageTable(results.filter((result) => "grownKb" in result)),
+		],
 	] as const;
 	for (const [page, what, table] of tables) {
 		if (write === true) writeTableTo(page, what, table);

@@ -103,7 +103,7 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const headline = headlineTable(crashes);
 	if (headline !== undefined) show(headline, "the pet game of --workloads", "README.md");
 	const churn = results.find((result) => "servers" in result);
-	if (churn !== undefined) show(churnTable(churn), "the leftovers of --churn", "docs/crashes.md");
+	if (churn !== undefined) show(churnTable(churn), "the leftovers of --churn", "docs/internals/crashes.md");
 	if (given.json === true) print(JSON.stringify(results));
 	return results.every(({ misses }) => misses.length === 0);
 }

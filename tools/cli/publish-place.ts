@@ -10,7 +10,9 @@ try {
 	const versionType = process.argv.includes("--saved") ? "Saved" : "Published";
 	const place = await makeExamplePlace();
 	const version = await step("upload", () => new OpenCloud(target).upload(place, versionType));
-	print(`Place ${target.place} has version ${version} (${versionType}). docs/live-check.md tells what to try there.`);
+	print(
+		`Place ${target.place} has version ${version} (${versionType}). docs/internals/live-check.md tells what to try there.`,
+	);
 } catch (error) {
 	note(textOf(error));
 	process.exitCode = 1;

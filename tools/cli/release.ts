@@ -13,7 +13,7 @@ import {
 import { type Artifact, buildRelease, manifest } from "../release/release.ts";
 
 const USAGE = `npm run release -- --dry-run   builds all that is published into build/release, and publishes nothing
-npm run release                builds it and publishes it; docs/releasing.md says what that needs`;
+npm run release                builds it and publishes it; docs/internals/releasing.md says what that needs`;
 
 function line({ path, bytes, use }: Artifact): string {
 	return `${relative(root, path).padEnd(42)} ${`${Math.ceil(bytes / 1024)} KB`.padStart(8)}   ${use}`;

@@ -20,8 +20,11 @@ export const GROWING_PAGE = "docs/getting-started.md";
 
 /** The pages of the documentation, from the repository's root. */
 export function pages(): ReadonlyArray<string> {
-	const docs = readdirSync(fromRoot("docs")).filter((name) => name.endsWith(".md"));
-	return ["README.md", ...docs.map((name) => `docs/${name}`)];
+	const within = (folder: string): Array<string> =>
+		readdirSync(fromRoot(folder))
+			.filter((name) => name.endsWith(".md"))
+			.map((name) => `${folder}/${name}`);
+	return ["README.md", ...within("docs"), ...within("docs/internals")];
 }
 
 /** The blocks of a page's text in one language. A block may have a title: ```ts [TypeScript]. */

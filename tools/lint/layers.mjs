@@ -1,6 +1,6 @@
 /**
  * The folders of src/, from the ground up: none imports one that comes after it, so that each can be read without the
- * ones above it. docs/architecture.md tells what each holds.
+ * ones above it. docs/internals/architecture.md tells what each holds.
  */
 export const LAYERS = [
 	"platform",

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { posix } from "node:path";
 import { test } from "node:test";
 import { blocksOf, pages } from "../docs/blocks.ts";
 import { problemsIn } from "../docs/check.ts";
@@ -110,8 +111,8 @@ void test("a link to a part of a page leads to a heading of that page", () => {
 			.trim()
 			.replaceAll(" ", "-");
 	for (const page of pages()) {
-		for (const [link, name, part] of read(page).matchAll(/\]\((?:docs\/)?([\w-]*(?:\.md)?)#([\w-]+)\)/g)) {
-			const target = read(name === "" ? page : `docs/${name}`);
+		for (const [link, name, part] of read(page).matchAll(/\]\(([\w./-]*)#([\w-]+)\)/g)) {
+			const target = read(name === "" ? page : posix.join(posix.dirname(page), name!));
 			const headings = [...target.matchAll(/^#+ (.*)$/gm)].map((match) => slug(match[1]!));
 			assert.ok(headings.includes(part!), `${page}: ${link}`);
 		}
@@ -125,7 +126,7 @@ void test("comments of the package name no document that its readers do not have
 
 void test("the docs say how many games the specs play", () => {
 	const [, seeds] = /const SEEDS = (\d+);/.exec(read("test/specs/simulation/games.ts"))!;
-	assert.ok(read("docs/cloud.md").includes(`\`npm test\` plays ${seeds} seeds`));
+	assert.ok(read("docs/internals/cloud.md").includes(`\`npm test\` plays ${seeds} seeds`));
 });
 
 void test("the recipes of the docs are those that the specs play", () => {
