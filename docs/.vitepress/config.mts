@@ -1,102 +1,119 @@
 import { defineConfig } from "vitepress";
+import { writeForwards } from "./forwards.ts";
 import { labelTables } from "./tableLabels.ts";
+
+const MANUAL = [
+	{
+		text: "Ship a game",
+		items: [
+			{ text: "1. Getting started", link: "/getting-started" },
+			{ text: "2. Changing data", link: "/editing" },
+			{ text: "3. Purchases", link: "/receipts" },
+			{ text: "4. Trades", link: "/trades" },
+			{ text: "5. Defaults and updates", link: "/data" },
+			{ text: "6. Before you ship", link: "/ship" },
+		],
+	},
+	{
+		text: "One player",
+		items: [
+			{ text: "Showing data", link: "/client" },
+			{ text: "Edits in depth", link: "/drafts" },
+			{ text: "Values and checks", link: "/values" },
+			{ text: "Sessions and teleports", link: "/sessions" },
+			{ text: "Recipes", link: "/recipes" },
+		],
+	},
+	{
+		text: "Many players",
+		items: [
+			{ text: "Messages", link: "/reach" },
+			{ text: "Transactions", link: "/transactions" },
+			{ text: "Play during a trade", link: "/during-commits" },
+			{ text: "Lockless profiles", link: "/lockless" },
+			{ text: "Escrows and limited items", link: "/escrow" },
+			{ text: "Leaderboards", link: "/leaderboards" },
+		],
+	},
+	{
+		text: "Test",
+		items: [
+			{ text: "Testing your game", link: "/testing" },
+			{ text: "Chaos testing", link: "/chaos" },
+		],
+	},
+	{
+		text: "Switch",
+		items: [
+			{ text: "From ProfileStore", link: "/moving-over" },
+			{ text: "Wrappers and type names", link: "/wrappers" },
+			{ text: "Importing", link: "/importing" },
+		],
+	},
+	{
+		text: "Operate",
+		items: [
+			{ text: "Support and erasure", link: "/support" },
+			{ text: "The desk", link: "/outside" },
+			{ text: "After an exploit", link: "/incidents" },
+			{ text: "Backends", link: "/backends" },
+			{ text: "The record server", link: "/record-server" },
+		],
+	},
+	{
+		text: "Look up",
+		items: [
+			{ text: "Reference", link: "/reference" },
+			{ text: "API", link: "/api/" },
+			{ text: "Limits", link: "/guarantees" },
+			{ text: "Errors and warnings", link: "/troubleshooting" },
+			{ text: "Benchmarks", link: "/cost" },
+			{ text: "Glossary", link: "/glossary" },
+			{ text: "Upgrading", link: "/upgrading" },
+			{ text: "Changelog", link: "/changelog" },
+		],
+	},
+	{ text: "For maintainers", items: [{ text: "Internals", link: "/internals/" }] },
+];
+
+const INTERNALS = [
+	{ text: "Back to the manual", link: "/getting-started" },
+	{
+		text: "Internals",
+		items: [
+			{ text: "Overview and terms", link: "/internals/" },
+			{ text: "Architecture", link: "/internals/architecture" },
+			{ text: "Protocol rules", link: "/internals/protocol" },
+			{ text: "Session locks", link: "/internals/session-locks" },
+			{ text: "Lock handoff", link: "/internals/lock-handoff" },
+			{ text: "Crash recovery", link: "/internals/crashes" },
+			{ text: "Commit protocols", link: "/internals/recovery" },
+			{ text: "The inbox", link: "/internals/inbox" },
+			{ text: "The escrow protocol", link: "/internals/escrow-protocol" },
+			{ text: "Shared records", link: "/internals/shared-records" },
+			{ text: "Stored formats", link: "/internals/names" },
+			{ text: "Testing Baton", link: "/internals/cloud" },
+			{ text: "How the benchmarks measure", link: "/internals/benchmarks" },
+			{ text: "Check on Roblox", link: "/internals/live-check" },
+			{ text: "Releasing", link: "/internals/releasing" },
+		],
+	},
+];
 
 export default defineConfig({
 	title: "Baton",
 	description: "Player data for Roblox servers",
 	lastUpdated: false,
 	markdown: { config: labelTables },
+	// A signpost for readers of the repository. The site forwards that address.
+	srcExclude: ["live-check.md"],
+	buildEnd: ({ outDir }) => writeForwards(outDir),
 	themeConfig: {
 		search: { provider: "local" },
 		nav: [
 			{ text: "Guide", link: "/getting-started" },
 			{ text: "API", link: "/api/" },
 		],
-		sidebar: [
-			{
-				text: "Start",
-				items: [
-					{ text: "Getting started", link: "/getting-started" },
-					{ text: "Guarantees and limits", link: "/guarantees" },
-					{ text: "Moving over", link: "/moving-over" },
-					{ text: "Wrappers and type names", link: "/wrappers" },
-				],
-			},
-			{
-				text: "One player",
-				items: [
-					{ text: "Changing data", link: "/editing" },
-					{ text: "Showing data", link: "/client" },
-					{ text: "Data and migrations", link: "/data" },
-					{ text: "Sessions", link: "/sessions" },
-					{ text: "Receipts", link: "/receipts" },
-					{ text: "Recipes", link: "/recipes" },
-				],
-			},
-			{
-				text: "Many players",
-				items: [
-					{ text: "Trades", link: "/trades" },
-					{ text: "Transactions", link: "/transactions" },
-					{ text: "Play during a trade", link: "/during-commits" },
-					{ text: "Messages", link: "/reach" },
-					{ text: "Lockless profiles", link: "/lockless" },
-					{ text: "Escrows and limited items", link: "/escrow" },
-					{ text: "Leaderboards", link: "/leaderboards" },
-				],
-			},
-			{
-				text: "Test",
-				items: [
-					{ text: "Testing your game", link: "/testing" },
-					{ text: "Chaos testing", link: "/chaos" },
-				],
-			},
-			{
-				text: "Operate",
-				items: [
-					{ text: "Support and erasure", link: "/support" },
-					{ text: "The desk", link: "/outside" },
-					{ text: "After an exploit", link: "/incidents" },
-					{ text: "Backends and Studio", link: "/backends" },
-					{ text: "The record server", link: "/record-server" },
-				],
-			},
-			{
-				text: "Look up",
-				items: [
-					{ text: "Reference", link: "/reference" },
-					{ text: "Glossary", link: "/glossary" },
-					{ text: "API", link: "/api/" },
-					{ text: "Errors and warnings", link: "/troubleshooting" },
-					{ text: "Benchmarks", link: "/cost" },
-					{ text: "Upgrading", link: "/upgrading" },
-					{ text: "Changelog", link: "/changelog" },
-				],
-			},
-			{
-				text: "Internals",
-				items: [
-					{ text: "Protocol rules", link: "/internals/protocol" },
-					{ text: "Session locks", link: "/internals/session-locks" },
-					{ text: "Lock handoff", link: "/internals/lock-handoff" },
-					{ text: "Crash recovery", link: "/internals/crashes" },
-					{ text: "Commit protocols", link: "/internals/recovery" },
-					{ text: "The inbox", link: "/internals/inbox" },
-					{ text: "The escrow protocol", link: "/internals/escrow-protocol" },
-					{ text: "Shared records", link: "/internals/shared-records" },
-					{ text: "Stored formats", link: "/internals/names" },
-				],
-			},
-			{
-				text: "Contribute",
-				items: [
-					{ text: "Architecture", link: "/internals/architecture" },
-					{ text: "Testing Baton", link: "/internals/cloud" },
-					{ text: "Check on Roblox", link: "/internals/live-check" },
-					{ text: "Releasing", link: "/internals/releasing" },
-				],
-			},
-		],
+		sidebar: { "/internals/": INTERNALS, "/": MANUAL },
 	},
 });

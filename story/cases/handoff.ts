@@ -208,7 +208,7 @@ export const handoffRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "other-server-stalling",
-		title: "Another server alive, saves and tails failing past the lock's age: it keeps its lock",
+		title: "Another server alive, all data writes failing past the lock's age: it keeps its lock",
 		promised: { outcome: "kicked", minSeconds: 15, maxSeconds: 16.5 },
 		body: otherServerStalling,
 	},

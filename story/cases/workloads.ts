@@ -260,7 +260,7 @@ function rounds(everySeconds: number, bytes: number): Workload {
 	);
 }
 
-/** The workloads by name. docs/cost.md describes them. */
+/** The workloads by name. docs/internals/benchmarks.md describes them. */
 export const workloads = {
 	obby,
 	petsCalm: workload(startPets, () => [earn(1), hatch(30, 1), trainPets]),

@@ -15,8 +15,11 @@ export type Program = ReadonlyArray<CodeBlock>;
 
 export type Language = "ts" | "luau" | "js" | "txt";
 
-/** The page whose blocks are one program that grows. */
+/** The page whose server blocks are one program that grows. */
 export const GROWING_PAGE = "docs/getting-started.md";
+
+/** The page whose first block ends that program. */
+export const GROWN_PAGE = "docs/trades.md";
 
 /** The pages of the documentation, from the repository's root. */
 export function pages(): ReadonlyArray<string> {
@@ -52,16 +55,26 @@ export function blocksIn(page: string, language: Language): ReadonlyArray<CodeBl
 	return blocksOf(page, readFileSync(fromRoot(page), "utf8"), language);
 }
 
+function growingBlocks(language: Language): Program {
+	const isOfServer = ({ code }: CodeBlock): boolean => !/^(\/\/|--) In a LocalScript/.test(code);
+	return [...blocksIn(GROWING_PAGE, language).filter(isOfServer), blocksIn(GROWN_PAGE, language)[0]!];
+}
+
+/** Whether a block is a step of the program that grows. */
+function isGrowing({ page, line }: CodeBlock, language: Language): boolean {
+	return growingBlocks(language).some((step) => step.page === page && step.line === line);
+}
+
 /** The program of {@link GROWING_PAGE} as it is after each step. */
 export function growingPrograms(language: Language): ReadonlyArray<Program> {
-	const blocks = blocksIn(GROWING_PAGE, language);
+	const blocks = growingBlocks(language);
 	return blocks.map((_, index) => blocks.slice(0, index + 1));
 }
 
 /** All other blocks of the documentation: each stands for itself. */
 export function singleBlocks(language: Language): ReadonlyArray<Program> {
-	const others = pages().filter((page) => page !== GROWING_PAGE);
-	return others.flatMap((page) => blocksIn(page, language)).map((block) => [block]);
+	const blocks = pages().flatMap((page) => blocksIn(page, language));
+	return blocks.filter((block) => !isGrowing(block, language)).map((block) => [block]);
 }
 
 /** The text of the file into which the blocks are pasted. */

@@ -9,7 +9,7 @@ import { comparisonOf } from "./comparison.ts";
 /** The case of the story that the picture shows. */
 const CASE = "crash-play-kept";
 
-/** The seconds of play that docs/guarantees.md lets a crash cost. */
+/** The seconds of play that docs/ship.md lets a crash cost. */
 const MOST_LOST = { usual: 4, alone: 5, trading: 7 } as const;
 
 /** What a crash did to a player, in whole seconds: so a small change of the trace leaves the picture as it is. */

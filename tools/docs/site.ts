@@ -1,8 +1,9 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { StepFailure } from "../lib/failure.ts";
 import { runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 import { BEHIND_OVERLOADS } from "../release/luauTypes.ts";
+import { gamesFirst, wiringNames } from "./apiIndex.ts";
 
 async function run(what: string, script: ReadonlyArray<string>, args: ReadonlyArray<string>): Promise<void> {
 	const { code, output } = await runNode([fromRoot("node_modules", ...script), ...args]);
@@ -24,9 +25,9 @@ function writeEntry(): string {
 }
 
 /** Writes the API's reference from the doc comments, as pages of the site. */
-export function writeApi(): Promise<void> {
+export async function writeApi(): Promise<void> {
 	const folder = writeEntry();
-	return run(
+	await run(
 		"the API's reference could not be written",
 		["typedoc", "bin", "typedoc"],
 		[
@@ -43,6 +44,9 @@ export function writeApi(): Promise<void> {
 			`${folder}/index.ts`,
 		],
 	);
+	const index = fromRoot("docs", "api", "index.md");
+	const wiring = wiringNames(readFileSync(fromRoot("src", "index.ts"), "utf8"));
+	writeFileSync(index, gamesFirst(readFileSync(index, "utf8"), wiring));
 }
 
 /** Builds the site; a link that leads nowhere fails it. */

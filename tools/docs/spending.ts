@@ -1,5 +1,5 @@
 import { StepFailure } from "../lib/failure.ts";
-import { type CodeBlock, GROWING_PAGE, growingPrograms, singleBlocks, textOfProgram } from "./blocks.ts";
+import { type CodeBlock, GROWING_PAGE, growingPrograms, GROWN_PAGE, singleBlocks, textOfProgram } from "./blocks.ts";
 
 /** Names a block in both languages. */
 interface Place {
@@ -31,7 +31,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	indexBonus: { page: "docs/index.md", has: /onReady/ },
 	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
 	buyPet: { page: GROWING_PAGE, has: /function buyPet/ },
-	sellPet: { page: GROWING_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
+	sellPet: { page: GROWN_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
 	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
 	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
 	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
@@ -73,7 +73,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
 	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
 	receipts: { page: "docs/receipts.md", has: /ProcessReceipt/ },
-	boundReceipts: { page: "docs/receipts.md", has: /boundReceipts/ },
+	boundReceipts: { page: RECIPES, has: /boundReceipts/ },
 	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
 	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
 	saveSlots: {
@@ -84,13 +84,12 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	},
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
-	tradeSword: { page: "docs/trades.md", has: /"sword"/, clickFrom: WHOLE },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 };
 
 const NOT_PLAYED: ReadonlyArray<Place> = [
 	// These neither spend nor give.
-	{ page: "docs/data.md", has: /hotbar/ },
+	{ page: "docs/values.md", has: /hotbar/ },
 	{ page: "docs/editing.md", has: /"steps"/ },
 	{ page: "docs/recipes.md", has: /SHARES/ },
 	{ page: "docs/support.md", has: /bannedUntil/ },
@@ -123,6 +122,6 @@ export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample
 			throw new StepFailure(
 				`${name} of tools/docs/spending.ts matches ${found.length} ${language} blocks of ${example.page}`,
 			);
-		return { ...example, name, code: textOfProgram(example.page === GROWING_PAGE ? growing : found) };
+		return { ...example, name, code: textOfProgram(growing.includes(found[0]!) ? growing : found) };
 	});
 }

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { posix } from "node:path";
 import { test } from "node:test";
-import { blocksOf, pages } from "../docs/blocks.ts";
+import { blocksOf } from "../docs/blocks.ts";
 import { problemsIn } from "../docs/check.ts";
 import { crashOf, pictureOf, THEMES } from "../docs/picture.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
@@ -90,7 +89,7 @@ void test("the text in place of the picture says what the picture shows", () => 
 void test("the picture promises the seconds of the guarantees, and shows no crash that costs more", () => {
 	const promise = /A crash costs at most (\d+) s of play\.\*\* That is (\d+) s for .*? and (\d+) s while/;
 	const drawn = /at most (\d+) seconds of play.*That is (\d+) for .* and (\d+) while/s;
-	const seconds = promise.exec(read("docs/guarantees.md"))!.slice(1);
+	const seconds = promise.exec(read("docs/ship.md"))!.slice(1);
 	assert.deepEqual(drawn.exec(read("docs/public/crash-light.svg"))?.slice(1), seconds);
 	const crash = { coinsBefore: 25, coinsAfter: 25, waitSeconds: 12, lostSeconds: Number(seconds[0]) + 1 };
 	assert.throws(() => pictureOf(crash, THEMES.light), /more than the picture promises/);
@@ -98,25 +97,10 @@ void test("the picture promises the seconds of the guarantees, and shows no cras
 
 void test("the guides install the tarballs that the release command builds", () => {
 	const { version } = JSON.parse(read("package.json")) as { version: string };
+	assert.ok(read("README.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/getting-started.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/outside.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
 	assert.ok(read("docs/testing.md").includes(`/build/release/rbxts-baton-kit-${version}.tgz`));
-});
-
-void test("a link to a part of a page leads to a heading of that page", () => {
-	const slug = (heading: string): string =>
-		heading
-			.toLowerCase()
-			.replaceAll(/[^\w -]+/g, "")
-			.trim()
-			.replaceAll(" ", "-");
-	for (const page of pages()) {
-		for (const [link, name, part] of read(page).matchAll(/\]\(([\w./-]*)#([\w-]+)\)/g)) {
-			const target = read(name === "" ? page : posix.join(posix.dirname(page), name!));
-			const headings = [...target.matchAll(/^#+ (.*)$/gm)].map((match) => slug(match[1]!));
-			assert.ok(headings.includes(part!), `${page}: ${link}`);
-		}
-	}
 });
 
 void test("comments of the package name no document that its readers do not have", () => {

@@ -11,7 +11,9 @@ const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 test("each excuse of the judge has a bound in its name, and a line in the guarantees", async () => {
 	const path = pathToFileURL(fromRoot("test", "simulation", "judge", "excuses.ts")).href;
 	const { EXCUSES } = (await import(path)) as { EXCUSES: Record<string, { name: string; line: string }> };
-	const guarantees = read("docs/guarantees.md");
+	const guarantees = ["ship", "guarantees", "during-commits", "moving-over", "support"]
+		.map((page) => read(`docs/${page}.md`))
+		.join("\n");
 	const wrong = Object.values(EXCUSES).filter(({ name, line }) => !name.includes(": ") || !guarantees.includes(line));
 	assert.deepEqual(wrong, []);
 });

@@ -77,12 +77,5 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 	},
 	receipts: coinPack,
 	boundReceipts: coinPack,
-	tradeSword: {
-		ann: { coins: 120 },
-		bob: { items: ["sword"] },
-		mayWait: true,
-		look: ({ ann, bob }) => [ann.coins, ann.items.size(), bob.coins, bob.items.size()],
-		wanted: [70, 1, 50, 0],
-	},
 	deposit: { ann: { coins: 50 }, mayWait: true, look: ({ ann, banked }) => [ann.coins, banked], wanted: [20, 30] },
 };

@@ -2,7 +2,7 @@
 export interface Excuse {
 	/** With its bound. The search counts the edits that needed it under this name. */
 	readonly name: string;
-	/** A part of its line in docs/guarantees.md. */
+	/** A part of its line in the manual's limits: `tools/test/judge.test.ts` lists their pages. */
 	readonly line: string;
 }
 
@@ -11,14 +11,14 @@ export const EXCUSES = {
 	alone: { name: "a lone player: 5 s", line: "5 s for a player who is alone" },
 	slowSave: { name: "a lone player's slow save: 6 s", line: "a lone player's save is not answered" },
 	commit: { name: "behind a commit: 7 s, or 9 s for the drop-in", line: "7 s while trades are being stored" },
-	size: { name: "tails of over 150 KB: 14 s", line: "the tails exceed 150 KB" },
+	size: { name: "tails of over 150 KB: 14 s", line: "the unsaved play exceeds 150 KB" },
 	ownCommit: {
 		name: "on top of a slow commit: 39 s after a failed call",
 		line: "and so are commits with edits on top",
 	},
 	tails: {
 		name: "a failed heartbeat or generation: 4 or 5 s after it, 16 s if throttled, and 3 s more for the drop-in",
-		line: "Tails are tried again",
+		line: "write of unsaved play is tried again",
 	},
 	slowTails: { name: "a save behind slow tails: 14 s more", line: "up to 14 s while they are slow" },
 	budget: { name: "a save that leaves the last requests to commits: 20 s more", line: "saves wait up to 20 s" },
@@ -29,19 +29,22 @@ export const EXCUSES = {
 	overruled: { name: "an overruled commit: its server's outage", line: "Another server aborts the commit" },
 	noWill: {
 		name: "a stuck commit that gets no will: its players' play since the call",
-		line: "The commit gets no will",
+		line: "The commit cannot be left to the next server",
 	},
 	failedWill: {
 		name: "a will that is not stored: its players' play since the call",
-		line: "The will cannot be stored",
+		line: "The next server cannot store it",
 	},
 	savedAhead: { name: "a save ahead of failing tails: 16 s after they fail", line: "a save has stopped waiting" },
 	tooLarge: { name: "data over 4 MB: that session", line: "A record's data may take 4 MB" },
 	missing: {
 		name: "MemoryStore has lost the entry, or fails: since the last save",
-		line: "MemoryStore loses the tails",
+		line: "MemoryStore loses the unsaved play",
 	},
-	unread: { name: "a taker that cannot read tails: since the last save", line: "they ignore tails" },
+	unread: {
+		name: "a taker that cannot read tails: since the last save",
+		line: "they ignore a crashed server's unsaved play",
+	},
 	returned: {
 		name: "a holder that returns too late: from 4 s before the taking write",
 		line: "from 4 s before another server",

@@ -6,7 +6,7 @@ import { Hold, putOff, RETRY_SECONDS } from "./holds";
 import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
 import { needsWill } from "./wills";
 
-/** Seconds within which an edit leaves its server, as docs/guarantees.md has them. */
+/** Seconds within which an edit leaves its server, as docs/ship.md has them. */
 export const SENT_SECONDS = {
 	usual: 4,
 	alone: 5,

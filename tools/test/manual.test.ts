@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { existsSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { test } from "node:test";
+import ts from "typescript";
+import { addressNow } from "../../docs/.vitepress/moved.ts";
+import { gamesFirst, wiringNames } from "../docs/apiIndex.ts";
+import { pages } from "../docs/blocks.ts";
+import { fromRoot } from "../lib/root.ts";
+
+const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
+
+const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
+const withoutBlocks = (page: string): string => read(page).replace(/^\s*```[^]*?^\s*```/gm, "");
+
+/** Without code, which has options and the texts of warnings, and without the addresses of links. */
+const proseOf = (page: string): string => withoutBlocks(page).replace(/`[^`\n]*`|\]\([^)]*\)/g, "");
+
+const found = (where: ReadonlyArray<string>, words: RegExp): Array<string> =>
+	where.flatMap((page) => [...proseOf(page).matchAll(words)].map(([word]) => `${page}: ${word}`));
+
+const forUsers = pages().filter((page) => !page.startsWith("docs/internals/"));
+
+function exists(file: string, section?: string): boolean {
+	if (!existsSync(fromRoot(file))) return false;
+	const slug = (heading: string): string =>
+		heading
+			.toLowerCase()
+			.replaceAll(/[^\w -]+/g, "")
+			.trim()
+			.replaceAll(" ", "-");
+	return (
+		section === undefined || [...withoutBlocks(file).matchAll(/^#+ (.*)$/gm)].some((h) => slug(h[1]!) === section)
+	);
+}
+
+void test("every link leads to a page, and to a heading of that page", () => {
+	const dead = pages().flatMap((page) =>
+		[...withoutBlocks(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)]
+			.filter(([, name, section]) => !exists(name === "" ? page : posix.join(page, "..", name!), section))
+			.map(([link]) => `${page}: ${link}`),
+	);
+	assert.deepEqual(dead, []);
+});
+
+void test("every page of a release, and every section that one links to, still leads somewhere", () => {
+	const dead = read("tools/docs/releasedAddresses.txt")
+		.match(/\S+/g)!
+		.filter((address) => {
+			const [page, section] = addressNow(address).split("#");
+			return !exists(`docs/${page!}.md`, section);
+		});
+	assert.deepEqual(dead, [], "enter these in docs/.vitepress/moved.ts");
+	// The released place for the check on Roblox prints this file's name.
+	assert.match(read("docs/live-check.md"), /\]\(internals\/live-check\.md\)/);
+});
+
+void test("the sidebar begins with the six pages to ship, and has every page", () => {
+	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
+	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
+	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
+	assert.deepEqual(unlisted, ["README.md", "docs/index.md", "docs/live-check.md"]);
+});
+
+void test("the pages to ship stay short, and use no private term", () => {
+	const six = TO_SHIP.map((name) => `docs/${name}.md`);
+	const words = six.flatMap((page) => read(page).match(/\S+/g)!).length;
+	assert.ok(words <= 5500, `they have ${words} words`);
+	const terms =
+		/\b(records?|locks?|sessions?|drafts?|commits?|lockless|flush|escrows?|inbox|drop-in|handoff|heartbeat)\b/gi;
+	assert.deepEqual(found(six, terms), []);
+});
+
+void test("only the internals have the names of the protocol, and the numbers of rules and seeds", () => {
+	const names =
+		/\b(tails?|spills?|journals?|markers?|generations?|roster|presence|backlog|bequest|sweeps?|wills|(a|no|the) will)\b/gi;
+	assert.deepEqual(found(forUsers, names), []);
+	assert.deepEqual(found(forUsers, /\b(rules? [A-Z]?\d|seeds? \d)|\b(T\d+a?\.\d+|[EIX]\d+)\b/g), []);
+});
+
+void test("only Upgrading, the changelog and the stored formats name a release", () => {
+	const others = pages().filter((page) => !/\/(upgrading|changelog|names)\.md$/.test(page));
+	const releases = /\b0\.[1-4]\.0\b|\b(Baton|release|version|of|by|an?) 0\.[1-3]\b(?![.\d]| (s|µs|ms|to|%)(?!\w))/g;
+	assert.deepEqual(found(others, releases), []);
+});
+
+void test("the reference has every call of the kit", () => {
+	const reference = read("docs/reference.md").split(/^## /m);
+	const tables = reference.find((section) => section.startsWith("The kit"))!.split(/\r?\n\r?\n/);
+	for (const [file, heading] of [
+		["cloud", "Cloud"],
+		["gameServer", "Server"],
+		["client", "Client"],
+	] as const) {
+		const source = ts.createSourceFile(file, read(`kit/api/${file}.ts`), ts.ScriptTarget.ESNext, true);
+		const names = source.statements
+			.filter(ts.isClassDeclaration)
+			.flatMap(({ members }) => [...members])
+			.filter((member) => /^public (?!constructor)/.test(member.getText()))
+			.filter((member) => !member.getFullText().includes("@internal"))
+			.map((member) => member.name!.getText());
+		const table = tables.find((each) => each.startsWith(`| ${heading} `))!;
+		assert.ok(names.length > 0);
+		assert.deepEqual(
+			names.filter((name) => !new RegExp(`\`${name}[(\`]`).test(table)),
+			[],
+		);
+	}
+});
+
+void test("the index of the API lists what games use first", () => {
+	const index =
+		"# Baton\n\n## Classes\n\n- [Scheduler](s.md)\n- [DataDriver](d.md)\n\n## Functions\n\n- [trade](t.md)\n";
+	assert.deepEqual(
+		gamesFirst(index, wiringNames(read("src/index.ts")))
+			.trim()
+			.split("\n\n"),
+		[
+			...["# API", "## For games", "### Classes", "- [DataDriver](d.md)", "### Functions", "- [trade](t.md)"],
+			...["## For tests and custom wiring", "### Classes", "- [Scheduler](s.md)"],
+		],
+	);
+});
