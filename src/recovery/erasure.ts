@@ -3,7 +3,7 @@ import { Store } from "../backend/store";
 import { ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { DEFAULT_RETRY } from "../util/retry";
-import { COMMIT, DAY_SECONDS } from "../util/timing";
+import { DAY_SECONDS } from "../util/timing";
 import { isAnyJournal, Journal, JournalDecision } from "./journal";
 import { changeJournal } from "./journalStore";
 import { Recovery } from "./recovery";
@@ -51,9 +51,7 @@ export function eraseCopies(
 	const named = keys.filter((key) => journal.Entries[key] !== undefined);
 	const copies = named.filter((key) => !isBlank(journal, key));
 	for (const key of copies) {
-		const erased = changeJournal(store, journalKey, COMMIT.recovery, (value) =>
-			eraseFromJournal(value, key, userId),
-		);
+		const erased = changeJournal(store, journalKey, (value) => eraseFromJournal(value, key, userId));
 		if (!erased.success) return erased;
 	}
 	if (!named.isEmpty() && isDayOld(found.value!, store.now())) {

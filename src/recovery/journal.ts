@@ -22,6 +22,8 @@ export interface Journal {
 	/** The trade's id. */
 	readonly Id: string;
 	readonly State: JournalState;
+	/** Which try has made it, from the second on. An earlier one may still land, and make it anew once it is gone. */
+	readonly Try?: number;
 	/** By the keys of the records. */
 	readonly Entries: Readonly<Record<string, JournalEntry>>;
 	/** The records that are done. */
@@ -80,15 +82,23 @@ export function isAllSettled(journal: Journal): boolean {
  * Write 1: makes the journal.
  *
  * Harmless when it crashes, runs again or lands late: nothing points at it before it is answered, a second run finds
- * its own token, and one that lands after the journal is gone leaves a record that nothing points at.
+ * its own token, and one that lands after the journal is gone leaves a record that nothing points at or commits.
  */
 export function createJournal(value: unknown, journal: Journal): JournalDecision {
 	if (value === undefined) return { write: journal };
-	return isJournal(value, journal.Token) ? { keep: "as it is", journal: value } : { keep: "missing" };
+	if (!isJournal(value, journal.Token)) return { keep: "missing" };
+	const isEarlier = value.State === "Preparing" && (value.Try ?? 1) < (journal.Try ?? 1);
+	return isEarlier ? { write: journal } : { keep: "as it is", journal: value };
+}
+
+/** Write 4, by the coordinator: commits only the journal that its answered try has `made` (rule 5.5). Pure. */
+export function commitJournal(value: unknown, made: Journal): JournalDecision {
+	const isAnew = isJournal(value, made.Token) && value.Try !== made.Try;
+	return isAnew ? { keep: "missing" } : decideJournal(value, made.Token, "Committed");
 }
 
 /**
- * Write 4, and recovery's first: the one compare-and-set that decides a trade. Only an undecided journal takes a
+ * The one compare-and-set that decides a trade. Only an undecided journal takes a
  * decision, and none is ever made here.
  *
  * Harmless when it crashes, runs again or lands late: a decision that is there stays, whoever made it.

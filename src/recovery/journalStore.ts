@@ -3,26 +3,30 @@ import { Store } from "../backend/store";
 import { ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { quickFor } from "../util/retry";
+import { COMMIT } from "../util/timing";
 import { JournalDecision } from "./journal";
 
-/**
- * Changes a journal, which is kept in the profiles' own store. Tries until the store answers or `seconds` have passed.
- * Its writes carry both owners' ids. Yields.
- */
+/** One try to change a journal, which is kept in the profiles' own store. It carries both owners' ids. Yields. */
+export function tryJournal(
+	store: Store,
+	key: string,
+	decide: (value: unknown) => JournalDecision,
+): Result<JournalDecision> {
+	const answer = store.update<JournalDecision>(key, "caller", (value) => {
+		const decision = decide(value);
+		if (decision.write === undefined) return { report: decision };
+		return { write: decision.write, userIds: decision.write.Meta.UserIds, metadata: {}, report: decision };
+	});
+	return answer.success ? ok(answer.value.report) : answer;
+}
+
+/** The same as a step of recovery, which is tried for 10 s. Yields. */
 export function changeJournal(
 	store: Store,
 	key: string,
-	seconds: number,
 	decide: (value: unknown) => JournalDecision,
 ): Result<JournalDecision> {
-	const answer = retried(store.platform, quickFor(seconds), () =>
-		store.update<JournalDecision>(key, "caller", (value) => {
-			const decision = decide(value);
-			if (decision.write === undefined) return { report: decision };
-			return { write: decision.write, userIds: decision.write.Meta.UserIds, metadata: {}, report: decision };
-		}),
-	);
-	return answer.success ? ok(answer.value.report) : answer;
+	return retried(store.platform, quickFor(COMMIT.recovery), () => tryJournal(store, key, decide));
 }
 
 /** Removes a journal that nobody can need. Yields. */

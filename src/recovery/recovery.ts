@@ -191,7 +191,7 @@ export class Recovery {
 	}
 
 	private journal(key: string, decide: (value: unknown) => JournalDecision): Result<JournalDecision> {
-		return changeJournal(this.store, key, COMMIT.recovery, decide);
+		return changeJournal(this.store, key, decide);
 	}
 
 	/** A journal that is gone may have been finished meanwhile: only the same pointer, still there, is a failure. */

@@ -2,11 +2,20 @@ import { BatonError } from "../errors";
 import { Outcome, shapeOf } from "../record/shape";
 import { hasId } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
-import { createJournal, decideJournal, Journal, JOURNAL_KIND } from "../recovery/journal";
-import { changeJournal, readRecord, removeJournal } from "../recovery/journalStore";
+import {
+	commitJournal,
+	createJournal,
+	decideJournal,
+	Journal,
+	JOURNAL_KIND,
+	JournalDecision,
+} from "../recovery/journal";
+import { readRecord, removeJournal, tryJournal } from "../recovery/journalStore";
 import { err, ok, Result } from "../result";
 import { Commit } from "../session/commit";
 import { SessionContext } from "../session/context";
+import { retried } from "../util/operation";
+import { quickFor } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { tradeError } from "./txErrors";
 import { TradeParticipant } from "./tradeParticipant";
@@ -21,20 +30,31 @@ export interface Trading<T extends object> {
 	readonly participants: readonly [TradeParticipant<T>, TradeParticipant<T>];
 }
 
+const [OPENINGS, DECISIONS] = [quickFor(COMMIT.write), quickFor(COMMIT.decision)];
+
 /** A trade's journal, as its own coordinator decides it. */
 export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRecord {
+	const first = journalOf(trading);
+	let [last, tries] = [first, 0];
+	const nextTry = (): Journal => {
+		tries += 1;
+		last = tries > 1 ? { ...first, Try: tries } : first;
+		return last;
+	};
 	return {
-		open: () => open(trading),
-		commit: () => commit(trading),
+		open: () => open(trading, nextTry),
+		commit: () => commit(trading, last),
 		abort: () => abort(trading),
 	};
 }
 
-function open<T extends object>(trading: Trading<T>): BatonError | undefined {
+function open<T extends object>(trading: Trading<T>, nextTry: () => Journal): BatonError | undefined {
 	const { context, pointer, participants } = trading;
-	const journal = journalOf(trading);
 	const created = trading.commit.insist(() =>
-		changeJournal(context.store, pointer.Key, COMMIT.write, (value) => createJournal(value, journal)),
+		retried(context.store.platform, OPENINGS, () => {
+			const journal = nextTry();
+			return tryJournal(context.store, pointer.Key, (value) => createJournal(value, journal));
+		}),
 	);
 	if (!created.success) {
 		// Nothing points at it, whether it landed or not.
@@ -49,13 +69,9 @@ function open<T extends object>(trading: Trading<T>): BatonError | undefined {
 	return tradeError("released", cut.profile, "the server closes; nobody's data were changed");
 }
 
-function commit<T extends object>(trading: Trading<T>): Result<Outcome> {
-	const { context, pointer, participants } = trading;
-	const decided = trading.commit.insist(() =>
-		changeJournal(context.store, pointer.Key, COMMIT.decision, (value) =>
-			decideJournal(value, pointer.Token, "Committed"),
-		),
-	);
+function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Outcome> {
+	const { participants } = trading;
+	const decided = trading.commit.insist(() => decide(trading, (value) => commitJournal(value, made)));
 	if (!decided.success) return decided;
 	const decision = decided.value;
 	if (decision.write === undefined && decision.keep === "missing") {
@@ -68,15 +84,18 @@ function commit<T extends object>(trading: Trading<T>): Result<Outcome> {
 
 /** Durably, before anything else: a prepare may have landed without an answer. */
 function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
-	const { context, pointer } = trading;
 	const decided = trading.commit.insist(
-		() =>
-			changeJournal(context.store, pointer.Key, COMMIT.decision, (value) =>
-				decideJournal(value, pointer.Token, "Aborted"),
-			),
+		() => decide(trading, (value) => decideJournal(value, trading.pointer.Token, "Aborted")),
 		() => trading.commit.hasEditsOnTop(),
 	);
 	return decided.success ? ok("aborted") : decided;
+}
+
+function decide<T extends object>(
+	{ context: { store }, pointer }: Trading<T>,
+	change: (value: unknown) => JournalDecision,
+): Result<JournalDecision> {
+	return retried(store.platform, DECISIONS, () => tryJournal(store, pointer.Key, change));
 }
 
 function journalOf<T extends object>({ id, pointer, participants }: Trading<T>): Journal {

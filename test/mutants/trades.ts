@@ -60,6 +60,16 @@ export const trades: ReadonlyArray<RuleMutant> = [
 		}),
 	},
 	{
+		name: "a journal does not tell which try has made it",
+		rules: ["5.5"],
+		scriptedOnly:
+			"needs a late journal of a frozen server whose trade others have recovered: one seed in thousands",
+		breaks: (load) => {
+			const module = load("src/recovery/journal") as Writable<typeof import("../../src/recovery/journal")>;
+			module.commitJournal = (value, { Token }) => module.decideJournal(value, Token, "Committed");
+		},
+	},
+	{
 		name: "recovery leaves the lock that it passed",
 		rules: ["5.6"],
 		breaks: writesRecord((wanted, before, { platform }) => {

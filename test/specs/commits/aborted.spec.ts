@@ -1,6 +1,22 @@
 import { ANN, BOB, keyOf, playPets } from "./petShop";
 
 export = () => {
+	it("rule 5.5: a journal that a late write has made anew takes no decision", () => {
+		playPets((shop, other, world) => {
+			const journals = { keyPrefix: "CKTxn_", op: "UpdateAsync", count: 1 };
+			shop.fault({ ...journals, effect: "landLate", seconds: 20 });
+			const trading = shop.begin("trade");
+			world.waitUntil(() => shop.record(keyOf(BOB))!.Meta.PendingTransaction !== undefined, 30);
+			const decision = shop.fault({ ...journals, effect: "failBefore" });
+			world.waitUntil(() => decision.hits > 0, 30);
+			shop.server.pause();
+			for (const user of [ANN, BOB]) other.joinUntilIn(user);
+			world.wait(5);
+			shop.server.resume();
+			expect(`${shop.answer(trading)} ${other.of(ANN).data.pets.join()}`).to.equal("undecided dragon");
+		});
+	});
+
 	it("rule T2.2: the write that ends an aborted trade stores the play that its lost prepare had", () => {
 		playPets((shop, other, world) => {
 			shop.pay(BOB, 7);
