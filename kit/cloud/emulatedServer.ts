@@ -257,6 +257,11 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 				});
 			}
 		};
+		// First, since any handler may be the server's last step.
+		this.onDeath.push(() => {
+			if (!over) this.world.scheduler.defer(wake);
+			over = true;
+		});
 		if (order === "removingFirst") removeAll();
 		if (order === "interleaved") {
 			const half = leaving.size() / 2;
@@ -275,10 +280,6 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			};
 			scheduler.after(0.05, removeLater);
 		}
-		this.onDeath.push(() => {
-			if (!over) this.world.scheduler.defer(wake);
-			over = true;
-		});
 		coroutine.yield();
 	}
 

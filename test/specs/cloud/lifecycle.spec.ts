@@ -169,6 +169,15 @@ export = () => {
 			});
 		});
 
+		it("that a crash ends in its first step has not closed the server", () => {
+			simulate({}, (world) => {
+				const { server } = watched(world);
+				server.crashAtStep(1);
+				server.shutdown({ order: "closeOnly" });
+				expect(`${world.now()} ${server.tornDown}`).to.equal("0 false");
+			});
+		});
+
 		it("that the server does not survive still ends", () => {
 			simulate({}, (world) => {
 				const { server } = watched(world);
