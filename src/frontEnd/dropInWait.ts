@@ -4,7 +4,7 @@ import { ClearingContext } from "../recovery/context";
 import { LockWaiter } from "../session/lockWait";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
-import { tailFor } from "../tails/generation";
+import { leftFor } from "../tails/generation";
 import { HANDOFF, PROOF } from "../util/timing";
 
 /**
@@ -77,9 +77,9 @@ export class DropInWait implements LockWaiter {
 		if (!found.success) return { proof, holds, gap: found.error.message };
 		const { entry, gap } = found.value;
 		return {
+			...leftFor(JobId, found.value, { driver: this.foreign.store.place, key: this.key }, Token),
 			proof,
 			holds,
-			tail: tailFor(found.value, { driver: this.foreign.store.place, key: this.key }, Token),
 			gap: gap ?? (entry === undefined ? "its entry in MemoryStore cannot be read" : undefined),
 		};
 	}

@@ -63,12 +63,16 @@ export class Executor {
 		const isWhole = heirs.every(
 			({ driver, tail }) => tail.N?.Of === heirs.size() && this.drivers.get(driver)?.markers === markers,
 		);
-		if (!isWhole) return "unfit";
+		// An overdue lock tells nothing of its holder's others.
+		if (!isWhole || found.proof?.isOverdue === true) return "unfit";
 		const steps = new Array<Hindrance | "prepared">();
 		runAll(
 			this.platform,
 			heirs.map(({ driver, key, tail }) => () => {
-				steps.push(this.prepare(found, driver, key, tail, {}));
+				const prepare = (): Hindrance | "prepared" => this.prepare(found, driver, key, tail, {});
+				const step = prepare();
+				// Giving a will up is final, and only a second cancel is sure to be checked (rule 0.4).
+				steps.push(step === "unfit" ? prepare() : step);
 			}),
 		);
 		if (steps.includes("lapsed")) return "lapsed";

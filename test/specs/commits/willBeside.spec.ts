@@ -3,6 +3,7 @@ import { create } from "../../../src/dropIn/profileStore";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
+import { hasWarned } from "../../simulation/judge/warnings";
 import { must, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Lobby } from "../dropIn/lobby";
@@ -66,6 +67,34 @@ export = () => {
 			},
 			{ driver: { lockTtlSeconds: 900 }, maxSeconds: 8000 },
 		);
+	});
+
+	it("rule E18: a will is not given up for an old version of a record", () => {
+		playPets(
+			(shop, other) => {
+				getStuck(shop);
+				shop.server.crash();
+				expect(state(other)).to.equal(WHOLE);
+			},
+			{ switches: { updateBase: "older" } },
+		);
+	});
+
+	it("rule E18: a drop-in that takes an overdue lock warns of its will, and takes no other lock for it [long]", () => {
+		play(({ lobby, world, trade }) => {
+			const fault = { server: lobby.server, effect: "failBefore" } as const;
+			const silence = world.faults.add({ ...fault, service: "MemoryStore" });
+			world.wait(15);
+			silence.remove();
+			world.faults.add({ ...fault, service: "DataStore" });
+			lobby.server.spawn(() => trade());
+			world.wait(12);
+			lobby.server.crash();
+			const fresh = new Lobby(world);
+			fresh.start("a", { Cancel: () => false });
+			same(world.trace.count({ server: fresh.server, key: "b", op: "UpdateAsync" }), 0, "the updates of b");
+			must(hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "no warning");
+		});
 	});
 
 	it("rule E15: a will too large for the entry costs other players no play while the data store hangs", () => {
