@@ -90,12 +90,13 @@ export class Store {
 		if (ended?.resolved === true) return this.unanswered("the update", key, began);
 		const mine: { readonly at: number; ended?: Waiter<true> } = { at: platform.clock() };
 		sending.set(key, mine);
-		// A read may check a cancel (rule 0.4), and takes about as long as it took to get there.
+		// A read may check a cancel (rule 0.4). It takes about as long as it took to get there, or as the last answer.
 		let checkSeconds: number | undefined;
 		const armed: Transform<R> = (value, info) => {
 			// Nobody hears what a late run reports.
 			const change = operation?.isOver === true ? { report: undefined as R } : transform(value, info);
-			if (change.write === undefined) checkSeconds ??= platform.clock() - mine.at;
+			if (change.write === undefined)
+				checkSeconds ??= math.max(platform.clock() - mine.at, this.pace.lastLimit());
 			return change;
 		};
 		const call = (): Result<Answer<R>> => {

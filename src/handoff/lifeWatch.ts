@@ -101,13 +101,18 @@ export class LifeWatch {
 	public verdict(seconds = PROOF.verdict): Death | "alive" | undefined {
 		const { clock, task: taskLibrary } = this.platform;
 		const stop = this.wait(() => {});
-		const deadline = clock() + seconds;
-		const isLate = (): boolean => clock() >= deadline + PROOF_READS * this.presence.pace.lag();
+		const since = clock();
+		const isLate = (): boolean => clock() >= since + this.stretch(seconds);
 		while (this.death === undefined && !this.isBeating() && !isLate()) {
 			taskLibrary.wait(PROOF.poll);
 		}
 		stop();
 		return this.isBeating() ? "alive" : this.death;
+	}
+
+	/** How long a proof takes now that commonly takes `seconds`: more while MemoryStore is slow. Does not yield. */
+	public stretch(seconds: number): number {
+		return seconds + PROOF_READS * this.presence.pace.lag();
 	}
 
 	/**

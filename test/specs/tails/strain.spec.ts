@@ -51,6 +51,33 @@ export = () => {
 		});
 	}
 
+	for (const stage of ["arrive", "respond"] as const) {
+		it(`rule 0.4: a cancel and its check, each 4 s late to ${stage}, do not count as unanswered`, () => {
+			simulate({ profile: "live", switches: { updateCache: "off" } }, (world) => {
+				const [holder, other] = [new Game(world), new Game(world)];
+				holder.run(() => holder.driver.load("a")).unwrap();
+				world.wait(SETTLE_SECONDS);
+				slowDown(world, "DataStore", 4, stage);
+				other.run(() => other.driver.load("b")).unwrap();
+				const answers = [1, 2, 3].map(() => other.run(() => other.driver.load("a")));
+				expect(answers.map((each) => (each.success ? "in" : each.error.type)).join()).to.equal(
+					"profile_locked, profile_locked, profile_locked",
+				);
+			});
+		});
+	}
+
+	it("a load outlasts a proof that slow services draw out [long]", () => {
+		withSpill((town, world) => {
+			slowDown(world, "MemoryStore", 1.9, "arrive");
+			slowDown(world, "DataStore", 3.7, "arrive");
+			town.server.crash();
+			const taker = new Town(world);
+			taker.joinUntilIn(1);
+			expect(taker.warned("profile_locked")).to.equal(0);
+		});
+	});
+
 	it("a crowd gets its spilled tails although data stores are 4 s late [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "DataStore", 4);
