@@ -135,7 +135,10 @@ export class Tails {
 	/** A session has ended, and its slot is not used again. `isErased`: its record is gone. Does not yield. */
 	public leave(slot: TailSlot, isErased = false): void {
 		// An older release's erasure closes the spill, and a sweep's grace counts from then. A spill in use finds out itself.
-		if (isErased && this.made.place !== "spill") this.spill.invalidate();
+		if (isErased && this.made.place !== "spill") {
+			this.spill.invalidate();
+			if (this.context.isBeating() && !this.entry.hasRival) this.spill.keepOpen();
+		}
 		this.slots.remove(slot);
 		this.markBytes.delete(slot);
 	}
