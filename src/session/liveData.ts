@@ -20,8 +20,8 @@ export interface LiveListener<D> {
 	readonly isScanned?: () => boolean;
 	readonly willMarkers?: () => object | undefined;
 	readonly onWill?: () => void;
-	/** Its commit is over for it. Must run no code of the game. */
-	readonly onLeft?: () => void;
+	/** Writes may have newer data from now on than a will of its last commit. Must run no code of the game. */
+	readonly onPastWill?: () => void;
 	/** As `CommitView.reportStuck`. */
 	readonly onStuck: (cause: BatonError) => void;
 }
@@ -55,6 +55,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	/** During a commit: the data before it, and those that edits go on from, which are its outcome until an undo. */
 	private marks?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
 	private hasUntoldDrop = false;
+	/** Whether it has left a commit, and its stable data are still those of then. */
+	private hasJustLeft = false;
 	private waits: Array<StableWait> = [];
 	private readonly backlog: Backlog;
 
@@ -120,8 +122,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		if (kept !== base || !canSave) this.rollBack(kept);
 		this.commit = undefined;
 		this.marks = undefined;
+		this.hasJustLeft = true;
 		this.backlog.leave(this);
-		this.listener.onLeft?.();
 	}
 
 	/** Its part of the will, if there is one. From then on its commit counts as willed. Does not yield. */
@@ -146,6 +148,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	public show(commit: Commit, outcome: object): void {
 		const before: Snapshot<D> = { data: this.latest, version: this.version };
 		const base = outcome === before.data ? before : { data: outcome as D, version: before.version + 1 };
+		this.passWill();
 		this.commit = commit;
 		this.marks = { before, base };
 		this.setLatest(base);
@@ -167,6 +170,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const hasNewData = data !== this.stable;
 		this.stable = data as D;
 		this.stableVersion = version;
+		this.passWill();
 		this.listener.onStable(hasNewData, isLate);
 	}
 
@@ -199,6 +203,12 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 
 	public reportStuck(cause: BatonError): void {
 		this.listener.onStuck(cause);
+	}
+
+	/** No sooner: a write that ends the will would end it for its partners, whose edits may be nowhere else (rule E17). */
+	private passWill(): void {
+		if (this.hasJustLeft) this.listener.onPastWill?.();
+		this.hasJustLeft = false;
 	}
 
 	private rollBack(to: Snapshot<D>): void {

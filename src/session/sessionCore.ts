@@ -77,7 +77,7 @@ export class SessionCore<T extends object>
 			willMarkers: () =>
 				context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined,
 			onWill: () => this.writes.tail.touch(true),
-			onLeft: () => ledger.skipWill(),
+			onPastWill: () => ledger.skipWill(),
 			onStuck: (cause) => this.commits.endure(cause),
 		});
 		this.profile = new OpenProfile(this, userIds);

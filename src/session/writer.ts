@@ -293,8 +293,9 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const { ledger, unsaved } = this;
 		backlogOf(this.host.context.store.platform).awaitEditor();
 		const needsNew = isAwaited || unsaved.confirmed === undefined || ledger.isStored(unsaved.confirmed.data);
-		// Data that the record may have already need not be written ahead.
-		const allowed = ledger.mayHold(this.live.stable) ? "current" : this.tail.writeAhead(needsNew);
+		// Data that the record may have already need not be written ahead, unless their release would end a will (rule E16).
+		const isKnown = ledger.mayHold(this.live.stable) && !this.tail.hasBequeathed();
+		const allowed = isKnown ? "current" : this.tail.writeAhead(needsNew);
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
 		unsaved.supersede();
 		return older ?? this.partOf(this.live.stable);

@@ -46,6 +46,16 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
+		name: "a will ends with the first write after its commit",
+		rules: ["E17"],
+		scriptedOnly: "needs a save that is due as a passed commit ends, and a crash before the next generation",
+		breaks: (load) =>
+			replace(lives(load), "leaveCommit", (leave) => (live, canSave) => {
+				leave(live, canSave);
+				(live as unknown as { passWill(): void }).passWill();
+			}),
+	},
+	{
 		name: "a will ends with its commit's next write",
 		rules: ["E17"],
 		breaks: (load) => replace(ledgers(load), "willRanges", () => (ledger) => ledger.ranges()),

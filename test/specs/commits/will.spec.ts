@@ -143,6 +143,34 @@ export = () => {
 		});
 	});
 
+	it("rule E16: a participant's release waits for the generation that replaces the will", () => {
+		playPets((shop, other, world) => {
+			const { outage } = getStuck(shop, "transaction", { store: MARKER_STORE });
+			shop.leave(ANN);
+			world.wait(4);
+			shop.outage({ service: "MemoryStore", store: "CKTails", effect: "delay", seconds: 0.8 });
+			outage.remove();
+			world.waitUntil(() => shop.lock(keyOf(ANN)) === undefined, 30);
+			shop.server.crash();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E17: a save that was due before the commit's end leaves the will [long]", () => {
+		playPets((shop, other, world) => {
+			const { outage, commit } = getStuck(shop, "transaction", { store: MARKER_STORE });
+			shop.outage({ service: "MemoryStore" });
+			world.wait(8);
+			outage.remove();
+			shop.fault({ key: keyOf(BOB), op: "UpdateAsync", nth: 2, effect: "hang" });
+			expect(shop.answer(commit)).to.equal("committed");
+			world.wait(1);
+			shop.server.crash();
+			world.wait(700);
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
 	it("rule E17: a will outlasts the writes that its commit sends later", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop, "trade");
