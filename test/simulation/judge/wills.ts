@@ -12,12 +12,13 @@ export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edi
 	const lacksTails = ({ server: of, terms }: Edit): boolean =>
 		of === server && terms.kind === "session" && !terms.hasTails;
 	if (warnsOf(server, madeAt, at, FAILING) || hasWarned(server, 0, "no room for its players' edits")) return false;
-	return commits
-		.during(server, at, madeAt)
-		.every(
-			({ reachesOut, keys, cause = "undecided" }) =>
-				!reachesOut && cause === "undecided" && !keys.some((key) => trail.editsOf(key).some(lacksTails)),
-		);
+	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
+		const isOut = (key: string): boolean => {
+			const take = trail.takeOf(server, key, at);
+			return (take?.isRelease === false && take.at >= from) || trail.editsOf(key).some(lacksTails);
+		};
+		return !reachesOut && cause === "undecided" && !keys.some(isOut);
+	});
 }
 
 /** A server that takes its will back says so. */
