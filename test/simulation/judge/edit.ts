@@ -29,8 +29,8 @@ export interface Take {
 	readonly call?: TraceCall;
 	/** When its transform last ran. */
 	readonly decidedAt: number;
-	/** Seconds since the holder's last write. */
-	readonly age: number;
+	/** The holder's keys, this one too, whose locks had to go by their age then, and were too young for that. */
+	readonly young: ReadonlyArray<string>;
 }
 
 /** One change of one record, and what the cloud has seen of it. */

@@ -44,6 +44,8 @@ interface Stored {
 const OVERHEARD_SECONDS = 5;
 /** A call may find a version that has been replaced for so long. */
 const CACHE_SECONDS = 4;
+/** Rule T3.4, and the time between a will's prepare and the taking write. */
+const STALE_SECONDS = { claiming: 600 + 25, other: 240 + 25 };
 const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 
 /**
@@ -182,7 +184,7 @@ export class Trail {
 				isOverwrite: overwrite !== undefined,
 				call,
 				decidedAt: sentAt,
-				age: now - before!.heldAt,
+				young: this.youngLocks(key, before!),
 			};
 			listOf(this.takes, `${was.name} ${key}`).push(take);
 		}
@@ -194,6 +196,16 @@ export class Trail {
 			if (take !== undefined && edit.server === was) edit.take ??= take;
 			if (isThere) edit.saved = this.land(edit, { at: now, place: "record", sentAt });
 		}
+	}
+
+	/** Only a lock that claims a heartbeat goes by a proof, and a taker has one only if its own lock does. */
+	private youngLocks(key: string, taken: Stored): ReadonlyArray<string> {
+		const claims = ({ record }: Stored): boolean => record?.Lock?.Presence === true;
+		const isYoung = (each: Stored): boolean =>
+			each.holder === taken.holder &&
+			!(claims(each) && claims(taken)) &&
+			this.world.now() - each.heldAt < STALE_SECONDS[claims(each) ? "claiming" : "other"];
+		return [[key, taken] as const, ...this.stored].filter(([, each]) => isYoung(each)).map(([name]) => name);
 	}
 
 	private pushSpill(jobId: string, { deleted, packed }: StoredVersion): void {

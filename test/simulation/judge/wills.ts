@@ -52,7 +52,7 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 				return isLately && isSlow !== true && isOfWill(call.key, call.store);
 			}),
 	);
-	// Its server has withdrawn only some of its flags, so the locks go at different times.
-	const isUnflagged = warnsOf(server, edit.at, stoppedAt, ["heartbeat"]) && take.age > FAILED_SECONDS;
+	// Its server has withdrawn some of its flags, so the locks go at different times.
+	const isUnflagged = heirs.some((key) => take.young.includes(key));
 	return isUnflagged || isPreempted || isAlive || hasFailed ? EXCUSES.failedWill : undefined;
 }
