@@ -6,6 +6,7 @@ import { DataDriver } from "../../src/driver/dataDriver";
 import { Leaderboard, leaderboard } from "../../src/leaderboard/leaderboard";
 import { Message } from "../../src/message/message";
 import { ownedTasks } from "../../src/platform/ownedTasks";
+import { Result } from "../../src/result";
 import { Profile } from "../../src/session/profile";
 import { trade } from "../../src/transaction/trade";
 import { Judge, Verdicts } from "./judge/judge";
@@ -165,11 +166,12 @@ export class EverydayGame {
 		const { driver, server } = place;
 		const earn = (data: Coins): Coins => ({ ...data, coins: data.coins + more });
 		const other = USERS.mapFiltered((id) => driver.get(id)).find((each) => each !== profile);
-		const commit = (call: () => unknown): void => {
+		const commit = (call: () => Result<unknown>): void => {
 			const span = this.edits.commits.begin(server, [profile.key, other!.key]);
-			// If the caller's script is destroyed before the answer, a later edit ends the span.
+			// If the caller's script is destroyed before the answer, a later edit ends the span, and it may have been aborted.
 			this.edits.commits.answered(span, "put off");
-			call();
+			span.cause = "unheard";
+			this.edits.commits.answered(span, call());
 		};
 		this.call(place, () => this.edit(server, profile, earn));
 		const calls: ReadonlyArray<() => unknown> = [
