@@ -156,15 +156,15 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a save that was due before the commit's end leaves the will [long]", () => {
+	it("rule E17: a partner's save of the outcome leaves the will while tails fail [long]", () => {
 		playPets((shop, other, world) => {
 			const { outage, commit } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.outage({ service: "MemoryStore" });
 			world.wait(8);
 			outage.remove();
-			shop.fault({ key: keyOf(BOB), op: "UpdateAsync", nth: 2, effect: "hang" });
+			shop.outage({ key: keyOf(BOB) });
 			expect(shop.answer(commit)).to.equal("committed");
-			world.wait(1);
+			world.wait(5);
 			shop.server.crash();
 			world.wait(700);
 			expect(state(other)).to.equal(WHOLE);
