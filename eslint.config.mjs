@@ -33,6 +33,7 @@ export default tseslint.config(
 			"server/out/**",
 			"kit/out/**",
 			"out/**",
+			"client/**",
 			"build/**",
 			"include/**",
 			"test/consumer/**",

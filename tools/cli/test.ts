@@ -62,7 +62,7 @@ async function placeLane(): Promise<void> {
 	await tally.guard("packed games", () =>
 		whilePacked(async (packed) => {
 			await tally.check("consumer", (progress) => checkConsumer(packed, testPlace, progress));
-			await tally.check("example", (progress) => checkExample(packed, progress));
+			await tally.check("example", (progress) => checkExample(packed, testPlace, progress));
 			await tally.check("examples with an impatient player", (progress) =>
 				checkImpatientPlayer(packed, progress),
 			);

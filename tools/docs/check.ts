@@ -18,6 +18,7 @@ const SETTINGS = {
 		baseUrl: ".",
 		paths: {
 			"@rbxts/baton": ["repository/src/index"],
+			"@rbxts/baton/client": ["repository/src/client/index"],
 			"@rbxts/baton/out/client": ["repository/src/client/index"],
 			"@rbxts/baton-kit": ["repository/kit/api/index"],
 		},

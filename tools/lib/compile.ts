@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { makeClientPart } from "./clientPart.ts";
 import { StepFailure } from "./failure.ts";
 import { runNode } from "./process.ts";
 import { fromRoot } from "./root.ts";
@@ -13,10 +14,11 @@ export async function compile(what: string, args: ReadonlyArray<string>): Promis
 	if (code !== 0) throw new StepFailure(`${what} does not compile`, output);
 }
 
-/** Compiles the package into `out`. */
-export function compilePackage(): Promise<void> {
+/** Compiles the package into `out`, and copies what clients need of it into `client`. */
+export async function compilePackage(): Promise<void> {
 	removeStale(fromRoot("src"), fromRoot("out"));
-	return compile("the package", ["-p", fromRoot("tsconfig.json"), "--type", "package"]);
+	await compile("the package", ["-p", fromRoot("tsconfig.json"), "--type", "package"]);
+	makeClientPart(fromRoot("out"), fromRoot("client"));
 }
 
 /** The folders beside `src` that are compiled into the test place. */

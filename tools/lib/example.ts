@@ -1,8 +1,10 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { runLuauProgram } from "../host/runProgram.ts";
 import { makeGame, type Packed, runKit, whilePacked } from "./packedGame.ts";
 import { compilePackage } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
+import { checkReplicated } from "./replicated.ts";
 import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
@@ -37,12 +39,15 @@ const MOST_GAMES = 300;
 const SOUND_GAMES = 6;
 
 /** Runs the example's own specs in it, with the packed package and the packed kit, and plays it through random faults. */
-export async function checkExample(packed: Packed, progress: (text: string) => void): Promise<void> {
+export async function checkExample(packed: Packed, testPlace: string, progress: (text: string) => void): Promise<void> {
 	const sources = PITFALLS.map(({ module }): [string, string] => {
 		const text = readFileSync(fromRoot("test", "pitfalls", `${module}.ts`), "utf8");
 		return [`server/${module}Pitfall.ts`, text];
 	});
-	const { game } = await makeGame(packed, ["example"], progress, Object.fromEntries(sources));
+	const { game, place } = await makeGame(packed, ["example"], progress, Object.fromEntries(sources));
+	progress("client");
+	checkReplicated(place);
+	await runLuauProgram({ places: [testPlace, place], program: "exampleClient" });
 	progress("specs");
 	const kit = (...args: ReadonlyArray<string>) => runKit(game, ...args);
 	const specs = await kit("test");

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
 import { withoutComments } from "./comments.ts";
-import { checksLibrary, RUNTIME } from "./luauPackage.ts";
+import { RUNTIME } from "./luauPackage.ts";
 
 const IMPORT = /TS\.import\(script, game:GetService\("\w+"\)((?:, "[^"]+")+)\)/g;
 const HEADER = /^local TS = require\(.*\)\n/m;
@@ -24,10 +24,7 @@ function sourceOf(compiled: string, path: string): string {
 
 /** The desk with all that it needs, as one Luau chunk. `compiled` is where the test place was compiled to. */
 export function deskBundle(compiled: string): string {
-	const modules = new Map<string, string>([
-		["runtime", RUNTIME],
-		["include/node_modules/@rbxts/t/lib/ts", checksLibrary()],
-	]);
+	const modules = new Map<string, string>([["runtime", RUNTIME]]);
 	const add = (path: string): void => {
 		if (modules.has(path)) return;
 		// Before those that it imports: two modules may import each other's types.

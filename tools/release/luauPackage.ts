@@ -25,16 +25,7 @@ end
 return runtime
 `;
 
-/** `@rbxts/services`, as far as the compiled code uses it. */
-const SERVICES = `return setmetatable({}, {
-	__index = function(_, name)
-		return game:GetService(name)
-	end,
-})
-`;
-
 const IMPORT = /TS\.import\(script, (script(?:\.Parent)*)((?:, "\w+")*)\)/g;
-const LIBRARY = /TS\.import\(script, TS\.getModule\(script, "@rbxts", "(\w+)"\)[\w.]*\)/g;
 
 /** A compiled module that needs no runtime library of roblox-ts. `depth`: how many folders it is below the top one. */
 function standalone(source: string, depth: number, file: string): string {
@@ -42,21 +33,12 @@ function standalone(source: string, depth: number, file: string): string {
 	const code = withoutComments(source)
 		.replace(/^local TS = _G\[script\]\n/m, "")
 		.replace(IMPORT, (_, from: string, names: string) => `require(${from}${pathOf(names)})`)
-		.replace(LIBRARY, (_, name: string) => `require(${top}.vendor.${name})`)
 		.replace(/TS\.instanceof\(/g, `require(${top}.vendor.runtime).instanceof(`);
 	const rest = /\bTS\b.*/.exec(code);
 	if (rest !== null) throw new StepFailure(`${file} needs more of the runtime library: ${rest[0]}`);
 	// Such as `--!native`, which counts only before all code.
 	const directives = /^(?:--!.*\n)*/.exec(source)![0];
 	return directives + code;
-}
-
-/** The source of `@rbxts/t`, with its license. */
-export function checksLibrary(): string {
-	const library = fromRoot("node_modules", "@rbxts", "t");
-	const license = readFileSync(join(library, "LICENSE"), "utf8");
-	const checks = withoutComments(readFileSync(join(library, "lib", "ts.lua"), "utf8"));
-	return `--[[\n${license}]]\n${checks}`;
 }
 
 /** Makes the Luau package of what is compiled in `out`: a folder that works by itself, with a typed entry. */
@@ -73,8 +55,6 @@ export function makeLuauPackage(folder: string): void {
 	const vendor = join(folder, "vendor");
 	mkdirSync(vendor, { recursive: true });
 	writeFileSync(join(vendor, "runtime.luau"), RUNTIME);
-	writeFileSync(join(vendor, "services.luau"), SERVICES);
-	writeFileSync(join(vendor, "t.luau"), checksLibrary());
 	writeFileSync(join(folder, "data", "firstIndex.luau"), "return { FIRST_INDEX = 1 }\n");
 	makeLuauClient(folder);
 	const entry = luauEntry(readFileSync(join(compiled, "init.luau"), "utf8"));

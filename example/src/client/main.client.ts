@@ -1,4 +1,4 @@
-import { fromStored, replica, replicas, Stored } from "@rbxts/baton/out/client";
+import { fromStored, replica, replicas, Stored } from "@rbxts/baton/client";
 import { MarketplaceService, Players, ReplicatedStorage } from "@rbxts/services";
 
 const player = Players.LocalPlayer;

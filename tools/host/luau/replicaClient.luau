@@ -1,10 +1,12 @@
--- Runs the client module that `replicate` has put into ReplicatedStorage. The host has no LocalScripts, so a client gets a
--- DataModel of its own, without Baton's server code, and bridges to the server's RemoteEvents.
+-- Runs a game's client code. The host starts no LocalScripts, so a client gets a DataModel of its own, without what stays on
+-- the server, and bridges to the server's RemoteEvents.
 
 local servers = import("servers")
 
 export type Client = {
 	model: any,
+	-- The place as it was downloaded.
+	downloaded: any,
 	-- Hands the client what the server has sent since.
 	deliver: () -> (),
 }
@@ -32,16 +34,23 @@ local function trickle(server: any, module: any)
 	end)
 end
 
--- A client of `player`. `service` is where the place has Baton's model.
-return function(place: number, server: any, model: any, player: any, service: string): Client
+-- A client of `player`. `service` is where the place has Baton's model, whose client module `replicate` copies out.
+return function(place: number, server: any, model: any, player: any, service: string?): Client
 	local bridges: { { remote: any, delivered: number, handler: (...any) -> () } } = {}
 	local storage = {}
-	local players = { LocalPlayer = player, PlayerRemoving = server.platform.players.PlayerRemoving }
+	local all = model.game:GetService("Players")
+	local players = { LocalPlayer = player, PlayerAdded = all.PlayerAdded, PlayerRemoving = all.PlayerRemoving }
+	function players.GetPlayers(): { any }
+		return all:GetPlayers()
+	end
 	local client = servers.model(place, server, print, { ReplicatedStorage = storage, Players = players })
+	local downloaded = servers.model(place, server, print)
 	local module = server:run(function(): any
-		local baton = client.find(service, "Baton")
-		local copy = baton.BatonClient:Clone()
-		baton:Destroy()
+		local copy = service and downloaded.find(service, "Baton").BatonClient:Clone()
+		for _, each in { client, downloaded } do
+			each.game:GetService("ServerScriptService"):ClearAllChildren()
+			each.game:GetService("ServerStorage"):ClearAllChildren()
+		end
 		return copy
 	end)
 
@@ -49,9 +58,12 @@ return function(place: number, server: any, model: any, player: any, service: st
 		while model.find("ReplicatedStorage", name) == nil do
 			server.task.wait()
 		end
-		if name == module.Name then
+		if module and name == module.Name then
 			trickle(server, module)
 			return module
+		end
+		if not model.find("ReplicatedStorage", name):IsA("RemoteEvent") then
+			return downloaded.find("ReplicatedStorage", name)
 		end
 		local remote = model.find("ReplicatedStorage", name)
 		local bridge = { OnClientEvent = {} }
@@ -75,5 +87,5 @@ return function(place: number, server: any, model: any, player: any, service: st
 			end
 		end
 	end
-	return { model = client, deliver = deliver }
+	return { model = client, downloaded = downloaded, deliver = deliver }
 end
