@@ -5,7 +5,8 @@ import { makeTestPlace } from "../lib/testPlace.ts";
 import { listCases, playStory } from "../story/play.ts";
 import { failuresText, storyJson, storyText } from "../story/show.ts";
 
-const USAGE = `npm start                    plays all cases on the emulated cloud
+const USAGE = `npm start                    plays all cases on the emulated cloud, and tells five
+npm start -- --all           shows all of them in a table
 npm start -- <case>          tells one case step by step
 npm start -- <case> --near   the same with the delays of Roblox's servers
 npm start -- <case> --live   the same with the delays of Studio
@@ -26,6 +27,7 @@ function readArguments() {
 		return parseArgs({
 			allowPositionals: true,
 			options: {
+				all: { type: "boolean" },
 				json: { type: "boolean" },
 				list: { type: "boolean" },
 				near: { type: "boolean" },

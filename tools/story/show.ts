@@ -7,6 +7,7 @@ import {
 	keepsPromise,
 } from "../../story/results/case.ts";
 import { traceHash } from "../../story/results/traceHash.ts";
+import { HIGHLIGHTS } from "./highlights.ts";
 import { stepsOf } from "./steps.ts";
 
 const isColoured = process.stdout.isTTY && process.env.NO_COLOR === undefined;
@@ -112,6 +113,27 @@ function comparison(played: PlayedCase, profile: Profile): Array<string> {
 	];
 }
 
+/** What a case is about, and each run in which it has broken its promise. */
+function details(played: PlayedCase, width: number): Array<string> {
+	const broken = PROFILES.flatMap((profile) => (isKeptIn(played, profile) ? [] : comparison(played, profile)));
+	return [grey(`    ${wrap(played.title, width, 4)}`), ...broken.map((line) => `    ${line}`)];
+}
+
+/** A few cases in plain words, and every case that has broken its promise. Throws if one of the few was not played. */
+function highlightsText(cases: ReadonlyArray<PlayedCase>, width: number): string {
+	const intro =
+		`Baton has played ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers. ` +
+		`Among them, with ${SERVICES.near}:`;
+	const kept = HIGHLIGHTS.flatMap(({ id, event, ending }) => {
+		const played = cases.find((one) => one.id === id);
+		if (played === undefined) throw new Error(`the story has no case ${id}`);
+		if (!played.ok) return [];
+		return [`${mark(true)} ${bold(wrap(event, width, 2))}`, `  ${wrap(ending(played.near.measured), width, 2)}`];
+	});
+	const broken = cases.flatMap((one) => (one.ok ? [] : [`${mark(false)} ${one.id}`, ...details(one, width)]));
+	return `${wrap(intro, width)}\n\n${[...kept, ...broken].join("\n")}`;
+}
+
 /** All cases: what each is about, how it ended, and how long that took. */
 function overviewText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
@@ -131,12 +153,7 @@ function overviewText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 			lost.length === 0 ? "" : Math.max(...lost).toFixed(1),
 		];
 	};
-	const below = (played: PlayedCase): Array<string> => [
-		grey(`    ${wrap(played.title, width, 4)}`),
-		...PROFILES.flatMap((profile) => (isKeptIn(played, profile) ? [] : comparison(played, profile))).map(
-			(line) => `    ${line}`,
-		),
-	];
+	const below = (played: PlayedCase): Array<string> => details(played, width);
 	return `${wrap(intro, width)}\n\n${table(cases, ["outcome", ...PROFILES, "limit", "lost"], cellsOf, below)}`;
 }
 
@@ -192,6 +209,7 @@ export interface View {
 	readonly seed: number;
 	/** The id of the one case to tell. */
 	readonly only?: string;
+	readonly all?: boolean;
 	readonly near?: boolean;
 	readonly live?: boolean;
 	readonly trace?: boolean;
@@ -202,6 +220,11 @@ function profileOf({ near, live }: View): Profile {
 	return live === true ? "live" : near === true ? "near" : "fast";
 }
 
+/** The other delays and the counts stand only in the tables. */
+function isBrief({ only, all, near, live, counts }: View): boolean {
+	return only === undefined && ![all, near, live, counts].includes(true);
+}
+
 /** The commands that show more of the same run. */
 function hintsText(view: View): string {
 	const { only, seed, trace, counts } = view;
@@ -209,6 +232,7 @@ function hintsText(view: View): string {
 	const start = `npm start -- ${seed === 1 ? "" : `--seed=${seed} `}`;
 	const same = only === undefined ? start : `${start}${only} `;
 	const hints: Array<string> = [];
+	if (isBrief(view)) hints.push(`All cases:       ${start}--all`);
 	if (only === undefined) hints.push(`One case:        ${start}<case>, such as limited-drop`);
 	else {
 		if (profile === "fast") hints.push(`Other delays:    ${same}--near or --live`);
@@ -218,14 +242,17 @@ function hintsText(view: View): string {
 	return hints.join("\n");
 }
 
-/** The story for people: all cases or one, the verdict, and how to see more. */
+/** The story for people: a few cases, all or one, the verdict, and how to see more. */
 export function storyText(cases: ReadonlyArray<PlayedCase>, view: View): string {
 	const { only, trace, counts, width } = view;
 	const single = cases.find(({ id }) => id === only);
 	const parts: Array<string> = [];
 	if (single !== undefined) parts.push(caseText(single, profileOf(view), trace === true, width));
 	if (counts === true) parts.push(countsText(cases, width));
-	else if (single === undefined) parts.push(overviewText(cases, width));
+	else if (single === undefined) parts.push((isBrief(view) ? highlightsText : overviewText)(cases, width));
+	const keptCount = cases.filter(({ ok }) => ok).length;
+	if (isBrief(view) && keptCount < cases.length)
+		parts.push(`${keptCount} of ${cases.length} cases keep their promise.`);
 	return [...parts, verdictText(cases, width), hintsText(view)].join("\n\n").trimEnd();
 }
 

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
 import { type Measured, type PlayedCase, type TimelineEntry, keepsPromise } from "../../story/results/case.ts";
 import { traceHash } from "../../story/results/traceHash.ts";
+import { HIGHLIGHTS } from "../story/highlights.ts";
 import { type View, storyJson, storyText } from "../story/show.ts";
 import { stepsOf } from "../story/steps.ts";
 
@@ -96,7 +97,7 @@ const PLAYED: PlayedCase = {
 };
 
 function shown(view: Partial<View>, played: PlayedCase = PLAYED): string {
-	return stripVTControlCharacters(storyText([played], { width: 80, seed: 1, ...view }));
+	return stripVTControlCharacters(storyText([played], { width: 80, seed: 1, all: true, ...view }));
 }
 
 test("the steps of a case name a player one way, count repeats, and leave out loads and bookkeeping", () => {
@@ -148,4 +149,34 @@ test("a case names the trace of its latency profile, and shows all of it when as
 	assert.doesNotMatch(shown({ only }), /UpdateAsync/);
 	const traced = shown({ only, trace: true });
 	for (const { text } of TIMELINE) assert.ok(traced.includes(text.replace(/^[\d.]+ S1 /, "")), text);
+});
+
+/** Sixty cases, the highlights among them. */
+const STORY = Array.from({ length: 60 }, (_, index) => ({ ...PLAYED, id: HIGHLIGHTS[index]?.id ?? `case-${index}` }));
+
+function told(cases: ReadonlyArray<PlayedCase>, view: Partial<View> = {}): string {
+	return stripVTControlCharacters(storyText(cases, { width: 80, seed: 1, ...view }));
+}
+
+test("without a flag, five cases and the count of all fit one screen of 80 by 24", () => {
+	const text = told(STORY);
+	assert.ok(text.split("\n").length <= 22, text);
+	for (const line of text.split("\n")) assert.ok(line.length <= 80, line);
+	assert.equal(text.match(/^✔/gm)?.length, 5);
+	assert.match(text, /is in after 11\.5 s[^]*in all 60 cases\.\n\n.*npm start -- --all\n/);
+	assert.throws(() => told(STORY.slice(1)), /has no case/);
+});
+
+test("that screen shows each case that has broken its promise, and tells no good ending of it", () => {
+	const fast = { measured: { ...MEASURED, waitSeconds: 12.5 }, timeline: [] };
+	const broken = ["receipt-crash", "case-40"];
+	const text = told(STORY.map((one) => (broken.includes(one.id) ? { ...one, fast, ok: false } : one)));
+	for (const id of broken) assert.match(text, new RegExp(`✖ ${id}\\n[^✔]*?happened: joined after 12\\.50 s`));
+	assert.doesNotMatch(text, /exactly once/);
+	assert.match(text, /58 of 60 cases keep their promise\.\n\nA promise is broken: receipt-crash, case-40\./);
+});
+
+test("--all, and the delays without a case, show the table of all cases", () => {
+	for (const view of [{ all: true }, { near: true }, { live: true }])
+		assert.equal(told(STORY, view).match(/^✔/gm)?.length, 60);
 });

@@ -1,0 +1,40 @@
+import type { Measured } from "../../story/results/case.ts";
+
+/** A case that `npm start` tells in a game owner's words. */
+export interface Highlight {
+	readonly id: string;
+	readonly event: string;
+	/** What comes of it, if its promise is kept. */
+	readonly ending: (measured: Measured) => string;
+}
+
+const seconds = (value = 0): string => `${value.toFixed(1)} s`;
+
+export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
+	{
+		id: "other-server-connected",
+		event: "A player joins a second server before the first has let go.",
+		ending: ({ waitSeconds }) => `The player is in after ${seconds(waitSeconds)}, with the latest data.`,
+	},
+	{
+		id: "crash-play-kept",
+		event: "A server crashes in the middle of play.",
+		ending: ({ waitSeconds, lostSeconds }) =>
+			`The player is back after ${seconds(waitSeconds)}, and has lost ${seconds(lostSeconds)} of play.`,
+	},
+	{
+		id: "close-in-outage",
+		event: "A server shuts down while the data stores fail.",
+		ending: ({ lostSeconds }) => `The player goes on elsewhere, and has lost ${seconds(lostSeconds)} of play.`,
+	},
+	{
+		id: "trade-interrupted-5",
+		event: "A server crashes halfway through saving a trade.",
+		ending: () => "Both players have what they traded for. Nothing is copied or lost.",
+	},
+	{
+		id: "receipt-crash",
+		event: "A server crashes during a purchase, and Roblox reports it again.",
+		ending: () => "The buyer gets the coins exactly once.",
+	},
+];
