@@ -2,7 +2,9 @@ import { trade } from "../src/transaction/trade";
 import { transaction } from "../src/transaction/transaction";
 import { DataDriver } from "../src/driver/dataDriver";
 import { LocklessProfile } from "../src/lockless/locklessProfile";
+import { Draft } from "../src/session/editing";
 import { Bag } from "../story/cases/bag";
+import { GameData } from "../story/cases/game";
 import { BatonHost, Host, openBaton } from "../story/cases/host";
 import { Library } from "./library";
 
@@ -19,10 +21,16 @@ function openBank({ server }: Host): LocklessProfile<Bank> {
 	return server.run(open).unwrap();
 }
 
+/** The manual's `fill`, on things that have their levels already: what every load but a player's first costs. */
+function giveLevels({ bag }: Draft<GameData>): void {
+	for (const [, section] of pairs(bag ?? {})) for (const [, thing] of pairs(section)) thing.level ??= 1;
+}
+
 /** Baton, in the story's game. */
 export const baton: Library = {
 	name: "Baton",
 	open: openBaton,
+	openFilling: (world) => openBaton(world, { fill: giveLevels }),
 	lacks: {},
 	openShared: (host) => {
 		const bank = openBank(host);

@@ -24,6 +24,7 @@ const PLAY_SECONDS = 10;
 
 /** What a library lacks that has no figures in a row. */
 const LACKS: Readonly<Record<string, string>> = {
+	"cpu-load-fill": "no fill",
 	"cpu-trade": "no trades",
 	"cpu-crowd-trade": "no trades",
 	"cpu-flush": "no shared keys",
@@ -43,6 +44,7 @@ const row = (id: string, title: string, points: ReadonlyArray<string>): Row => (
 /** What is measured, in the order of the table. */
 export const cpuRows: ReadonlyArray<Row> = [
 	row("cpu-load", "Load, by the size of the data", sizes),
+	row("cpu-load-fill", "The same with a `fill` that looks at each thing", sizes),
 	row("cpu-update", "Update of one thing among them", sizes),
 	row("cpu-save", "Save after it", sizes),
 	row("cpu-stretch", "Longest stretch of it between two yields, with 1 MB", STRETCHES),
@@ -194,9 +196,17 @@ function measureTrades(
 	note(figures, id, micros);
 }
 
+const runsFor = (bytes: number): number => (bytes < 500000 ? 21 : 7);
+
+function measureFill(world: World, library: Library, bytes: number, figures: Figures): void {
+	if (library.openFilling === undefined) return;
+	const [host, meter] = open(world, { ...library, open: library.openFilling });
+	note(figures, "cpu-load-fill", measureLoads(world, host, meter, 1, bytes, runsFor(bytes)));
+}
+
 function measureSize(world: World, library: Library, bytes: number, figures: Figures): void {
 	const [host, meter] = open(world, library);
-	const times = bytes < 500000 ? 21 : 7;
+	const times = runsFor(bytes);
 	note(figures, "cpu-load", measureLoads(world, host, meter, 1, bytes, times));
 	const sessions = [joinFilled(host, 2, bytes), joinFilled(host, 3, bytes)];
 	const change = changer(sessions[0], bytes);
@@ -288,6 +298,7 @@ export function measureCpu(library: Library, cpuClock: CpuClock, emit: (cell: Ce
 		measureStretches(world, library, figures),
 	);
 	for (const [, bytes] of SIZES) run((world) => measureSize(world, library, bytes, figures));
+	for (const [, bytes] of SIZES) run((world) => measureFill(world, library, bytes, figures));
 	for (const players of CROWDS) run((world) => measureCrowd(world, library, players, figures));
 	for (const { id } of cpuRows) {
 		const cell = { row: id, library: library.name };

@@ -1,3 +1,4 @@
+import { DriverOptions } from "../../src/driver/options";
 import { Profile } from "../../src/session/profile";
 import { MetricHandler } from "../../src/util/metrics";
 import { Server } from "../../kit/cloud/server";
@@ -79,7 +80,7 @@ export interface BatonHost extends Host {
 }
 
 /** The story's game on a fresh server. Yields. */
-export function openBaton(world: World, options: HostOptions = {}): BatonHost {
+export function openBaton(world: World, options: HostOptions & Pick<DriverOptions<GameData>, "fill"> = {}): BatonHost {
 	const baton = new GameServer(world, world.startServer(), options);
 	const { server } = baton;
 	const store = "PlayerData";
