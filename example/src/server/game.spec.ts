@@ -105,7 +105,7 @@ export = () => {
 		cloud.wait(5);
 		dan.leave();
 		cloud.wait(3);
-		expectAnswer(send(bob, "give", "x"), "needs");
+		for (const nobody of ["x", 1e300, -1e300, 0 / 0]) expectAnswer(send(bob, "give", nobody), "needs");
 		expectAnswer(send(bob, "give", 4), "You gave your item away");
 		expectAnswer(send(cid, "sell", -1), "no price");
 		expectAnswer(send(cid, "sell", 10), "for sale");

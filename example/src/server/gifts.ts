@@ -3,7 +3,9 @@ import { gift, playerData } from "./data";
 
 /** Gives the player's first item to a friend, who may be offline. */
 export function give(player: Player, friendId: unknown): string {
-	if (!typeIs(friendId, "number") || friendId === player.UserId) return "give needs a friend's user id";
+	// A client may send any number, such as 1e300 or NaN.
+	const isUserId = typeIs(friendId, "number") && math.abs(friendId) < 2 ** 53;
+	if (!isUserId || friendId === player.UserId) return "give needs a friend's user id";
 	const mine = playerData.profileOf(player);
 	if (mine === undefined) return "Your data are not here";
 	// The item leaves the player and reaches the friend, or neither happens.
