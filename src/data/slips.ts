@@ -105,7 +105,8 @@ export function warnOfEmptyPurchase(platform: Platform, change: Callback, return
 		platform,
 		`unpaid ${gameLine(change)}`,
 		`Baton: the product's function at ${gameLine(change)} changed nothing, but the purchase is granted, so the player ` +
-			`has paid for nothing. To refuse a purchase, throw. If this is meant, return true inside editing()`,
+			`has paid for nothing. To refuse a purchase, throw. If this is meant, as for a donation, return true inside ` +
+			`editing: editing(() => true), or in Luau Baton.editing(function() return true end)`,
 	);
 }
 
@@ -121,13 +122,28 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	);
 }
 
-/** The function of a trade or transaction has returned nothing, and has changed fewer profiles than such a one does. */
-export function warnOfBareCommit(platform: Platform, change: Callback, changed: number, all: number): void {
+/** What the function of a trade or transaction has done. */
+export interface Deed {
+	readonly returned: unknown;
+	/** How many profiles its call lists, and how many of those it has changed. */
+	readonly listed: number;
+	readonly changed: number;
+	readonly hasChangedOthers: boolean;
+}
+
+/**
+ * Warns if the function of a trade or transaction has probably left early: it has returned nothing after changing fewer than
+ * `fewest` profiles, or a text after changing one side at most.
+ */
+export function warnOfEarlyReturn(platform: Platform, change: Callback, deed: Deed, fewest: number): void {
+	const { returned, listed, changed, hasChangedOthers } = deed;
+	const enough = returned === undefined ? fewest : typeIs(returned, "string") ? 2 : 0;
+	if (changed + (hasChangedOthers ? 1 : 0) >= math.min(enough, listed)) return;
 	const place = gameLine(change);
 	warnOnce(
 		platform,
 		`bare ${place}`,
-		`Baton: the function at ${place} returned nothing after changing ${changed} of ${all} profiles, and that commits ` +
-			`its trade or transaction. Return false to cancel, or true if this is meant`,
+		`Baton: the function at ${place} returned ${returned === undefined ? "nothing" : "a text"} after changing ${changed} ` +
+			`of ${listed} profiles, and that commits its trade or transaction. Return false to cancel, or true if this is meant`,
 	);
 }

@@ -6,7 +6,7 @@ import {
 	TableChange,
 	tradeTables,
 	valueOf,
-	warnOfBareCommit,
+	warnOfEarlyReturn,
 } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Mail } from "./mail";
@@ -76,9 +76,15 @@ class Trade implements TableChange {
 		const author: Author = { what: "the function of TradeAsync", by: change, cure: CURE };
 		if (!hosts.every(({ session }) => session!.scanOutcome(author))) return this.stop("too_large");
 		const changed = hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
-		// A function that returns nothing, and has changed neither side or one, has probably left early.
-		if (ran.ok && ran.value === undefined && mail.isEmpty() && changed < math.min(hosts.size(), 2))
-			warnOfBareCommit(platform, change, changed, hosts.size());
+		if (ran.ok && mail.isEmpty()) {
+			const { hasChangedOthers } = extras;
+			warnOfEarlyReturn(
+				platform,
+				change,
+				{ returned: ran.value, listed: hosts.size(), changed, hasChangedOthers },
+				2,
+			);
+		}
 		// A pet that is put where Roblox does not store it would be in neither record.
 		if (this.losses() > losses) return this.stop("unstorable");
 		if (extras.join() !== undefined) return this.stop("busy");

@@ -9,7 +9,7 @@ export { MAX_DEPTH } from "../data/check/sizeInfo";
 export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
 export { draftOf, Sources, tryFold } from "../data/fold";
 export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } from "../data/oddValues";
-export { warnOfBareCommit } from "../data/slips";
+export { warnOfEarlyReturn } from "../data/slips";
 export { BatonError, ErrorType, signed } from "../errors";
 export { KeyInfo, Platform, Store, TransformReturn, VersionInfo, VersionPages } from "../platform/platform";
 export { gameDataIn, OpenRequests, requestsIn, withRequests } from "../record/openRequests";

@@ -5,7 +5,7 @@ import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError, signed } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfEmptyPurchase } from "../data/slips";
+import { isRefusal, warnOfEmptyPurchase } from "../data/slips";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
 import { standingFor } from "../util/gameLine";
@@ -14,7 +14,8 @@ import { grant } from "./grant";
 
 /**
  * Gets the buyer's data and returns the new data, with what the buyer has paid for. Must not yield. It may edit other
- * profiles, but nothing else, because it may run again for the same purchase. To refuse the purchase, it throws.
+ * profiles, but nothing else, because it may run again for the same purchase. To refuse the purchase, it throws. A
+ * product that gives nothing, such as a donation, is `editing(() => true)`.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
@@ -36,7 +37,7 @@ export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptH
  */
 export function receipts<T extends object>(
 	driver: DataDriver<T>,
-	handlers: ReceiptHandlers<T>,
+	handlers: ReceiptHandlers<NoInfer<T>>,
 ): (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision {
 	checkHandlers(handlers);
 	const { PurchaseGranted, NotProcessedYet } = Enum.ProductPurchaseDecision;
@@ -50,7 +51,7 @@ export function receipts<T extends object>(
  */
 export function boundReceipts<T extends object>(
 	driver: DataDriver<T>,
-	handlers: ReceiptHandlers<T> | ReceiptHandler<T>,
+	handlers: ReceiptHandlers<NoInfer<T>> | ReceiptHandler<NoInfer<T>>,
 ): (receipt: ReceiptInfo) => Enum.ReceiptDecision {
 	if (!typeIs(handlers, "function")) checkHandlers(handlers);
 	return (receipt) => {
@@ -111,13 +112,17 @@ function process<T extends object>(
 	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
 	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T => {
 		// A product may be for another player alone.
-		const isForOthers = (): boolean => extrasOf(driver.platform)?.hasChangedOthers() === true;
+		const warnUnlessForOthers = (idle: Callback, returned: unknown): void =>
+			extrasOf(driver.platform)?.onReturn((isForOthers) => {
+				if (!isForOthers) warnOfEmptyPurchase(driver.platform, idle, returned);
+			});
 		const run = forOne(given, driver.platform, (platform, idle, returned) => {
-			if (returned !== undefined || !isForOthers()) warnOfEmptyPurchase(platform, idle, returned);
+			if (isRefusal(returned)) warnOfEmptyPurchase(platform, idle, returned);
+			else warnUnlessForOthers(idle, returned);
 		});
 		const after = run(data, receipt);
 		// That is how the function of `update` refuses.
-		if (run === given && after === data && !isForOthers()) warnOfEmptyPurchase(driver.platform, given, false);
+		if (run === given && after === data) warnUnlessForOthers(given, false);
 		return after;
 	};
 	return grant(profile, id, `the function of ${product}`, standingFor(given, change));

@@ -1,10 +1,11 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
-import { isRefusal, warnOfBareCommit, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
+import { isRefusal, warnOfEarlyReturn, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
 import { Platform } from "../platform/platform";
 import { standingFor } from "../util/gameLine";
 import { editTimeOf } from "./editTime";
+import { extrasOf } from "./extras";
 
 /** `T` with all its fields writable, also those of tables inside it: what the function of `edit` gets. */
 export type Draft<T> = T extends string | number | boolean | undefined | buffer
@@ -74,15 +75,15 @@ export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, s
 }
 
 /**
- * Several data after one edit, which `call` runs on their drafts; false if it returns false. If it returns nothing and
- * changes fewer than `fewest`, it has probably left early, and `platform` warns.
+ * Several data after one edit, which `call` runs on their drafts; false if it returns false. `fewest` is given for the
+ * whole function of a commit: see {@link warnOfEarlyReturn}.
  */
 export function editedTogether(
 	edit: Edit,
 	all: ReadonlyArray<object>,
 	call: (drafts: Array<object>) => unknown,
 	platform: Platform,
-	fewest = 0,
+	fewest?: number,
 ): Array<object> | false {
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
@@ -90,7 +91,12 @@ export function editedTogether(
 	if (returned === false) return false;
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
 	const count = changed.filter((data, index) => data !== all[index]).size();
-	if (returned === undefined && count < fewest) warnOfBareCommit(platform, edit.change, count, all.size());
+	if (fewest !== undefined) {
+		const deed = { returned, listed: all.size(), changed: count };
+		extrasOf(platform)?.onReturn((hasChangedOthers) =>
+			warnOfEarlyReturn(platform, edit.change, { ...deed, hasChangedOthers }, fewest),
+		);
+	}
 	if (!typeIs(returned, "table")) return changed;
 	all.forEach((data, index) => {
 		// The function of `ctx.edit` would return one profile's data, the others a list.

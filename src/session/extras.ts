@@ -35,6 +35,9 @@ export class Extras {
 	public posts: ReadonlyArray<Post> = [];
 	/** The guest that was in another commit at the last {@link join}. */
 	public blocker?: CommitSide<object>;
+	/** Whether the last function has changed a profile that its call does not list. */
+	public hasChangedOthers = false;
+	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
 	private undos = new Array<() => void>();
 	/** How many of those belong to earlier functions. */
@@ -52,20 +55,23 @@ export class Extras {
 	public decide<R>(listed: ReadonlyArray<object>, change: () => R): Returned<R> | NotReturned {
 		const run = new Run(this);
 		this.joins = [];
+		this.checks = [];
 		this.onUndo(() => (run.isUndone = true));
+		const undosBefore = this.undos.size();
 		const look = tableWatchOf(this.platform).watch?.(this, listed);
 		for (const { show, data } of this.guests) show?.(data);
 		const ran = decide(this.platform, run, change);
 		// Others see the outcome only with that of the commit.
 		for (const { show, side } of this.guests) show?.(side.live.latest);
 		look?.();
+		this.hasChangedOthers = this.undos.size() > undosBefore;
+		for (const check of this.checks) check(this.hasChangedOthers);
 		return ran;
 	}
 
-	/** Whether the running function has changed another profile so far. */
-	public hasChangedOthers(): boolean {
-		// The first undo is that of the run itself.
-		return this.undos.size() > this.kept + 1;
+	/** `check` is called when the running function has returned. Only then are changes of a front end's tables known. */
+	public onReturn(check: (hasChangedOthers: boolean) => void): void {
+		this.checks.push(check);
 	}
 
 	/** Whether a session can be a participant. */

@@ -1,6 +1,6 @@
 import { Draft, editedTogether, EditPath, readEdit } from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfBareCommit } from "../data/slips";
+import { warnOfEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
@@ -68,6 +68,8 @@ export class Staging implements TransactionContext {
 	public readonly sends = new Array<StagedSend>();
 	private readonly staged = new Map<object, object>();
 	private isOver = false;
+	/** Whether the function of an `edit` has returned what no early return does, as `(data) => (data.level = 5)`. */
+	private hasWholeEdit = false;
 
 	public constructor(
 		private readonly participants: ReadonlyArray<Participant>,
@@ -91,12 +93,12 @@ export class Staging implements TransactionContext {
 		// Nothing will be committed, and refused data may have a cycle.
 		if (this.refused !== undefined || this.isCancelled) return;
 		const staged = this.staged.get(handle);
-		const changed = editedTogether(
-			edit,
-			[this.get(profile)],
-			([draft]) => edit.change(draft),
-			context.store.platform,
-		);
+		const call = ([draft]: Array<object>): unknown => {
+			const returned = edit.change(draft);
+			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
+			return returned;
+		};
+		const changed = editedTogether(edit, [this.get(profile)], call, context.store.platform);
 		if (this.staged.get(handle) !== staged)
 			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		if (changed === false) this.isCancelled = true;
@@ -126,13 +128,15 @@ export class Staging implements TransactionContext {
 		else this.refused ??= envelope.error;
 	}
 
-	/** The function has ended. `isBare`: it has returned nothing, which commits. */
-	public finish(isBare: boolean): void {
+	/** The function has ended. `returned` is false if it has thrown. */
+	public finish(returned: unknown, hasChangedOthers: boolean): void {
 		this.isOver = true;
-		if (!isBare || this.isCancelled || this.refused !== undefined || !this.sends.isEmpty()) return;
+		if (typeIs(returned, "boolean") || this.isCancelled || this.refused !== undefined || !this.sends.isEmpty())
+			return;
 		const { participants } = this;
-		if (participants.every((each) => (this.staged.get(each.handle) ?? each.data()) === each.data()))
-			warnOfBareCommit(participants[0].context.store.platform, this.process, 0, participants.size());
+		const changed = participants.filter((each) => (this.staged.get(each.handle) ?? each.data()) !== each.data());
+		const deed = { returned, listed: participants.size(), changed: changed.size(), hasChangedOthers };
+		warnOfEarlyReturn(participants[0].context.store.platform, this.process, deed, this.hasWholeEdit ? 0 : 1);
 	}
 
 	/**

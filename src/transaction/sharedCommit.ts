@@ -95,7 +95,7 @@ export class SharedCommit {
 		const [fine, decided] = pcall(() =>
 			whileDeciding(this.extras, participants, "the function of a transaction", () => process(staging)),
 		);
-		staging.finish(fine && decided === undefined);
+		staging.finish(fine && decided, this.extras.hasChangedOthers);
 		if (!fine) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
 		// It has waited for the room of one write only, or saves have gone on while the locks were taken.

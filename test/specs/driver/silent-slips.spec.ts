@@ -1,4 +1,5 @@
 import { DataDriver, editing, escrow, Migration, Profile, receipts, stock, trade, transaction } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { Game, KEY, playWith, recordWith, STORE, USER } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
@@ -64,6 +65,12 @@ function slip(title: string, parts: Array<string>, body: Parameters<typeof warni
 
 const withoutPets = (data: object) => ({ ...data, pets: undefined }) as unknown as Data;
 const nothing = (_data: unknown): void => {};
+
+/** Two profiles of the drop-in on that server. */
+function dropInOf({ server }: Game<Data>, nth: number) {
+	const store = create(server.platform).New(`Tables${nth}`, { coins: 0 });
+	return { store, a: store.StartSessionAsync("a"), b: store.StartSessionAsync("b") };
+}
 
 function migrated(stored: object, migrations: Array<Migration>): ReadonlyArray<string> {
 	let warnings: ReadonlyArray<string> = [];
@@ -241,6 +248,64 @@ export = () => {
 		}
 	});
 
+	describe("a text is named where it refuses nothing", () => {
+		const COMMITS = ["returned a text", "1 of 2", "Return false"];
+		const pay = (data: { coins: number }) => {
+			data.coins -= 10;
+			return "the bag is full";
+		};
+		check("a text in a trade", COMMITS, ({ ann, bob }) =>
+			same(trade<Data>(ann, bob, editing(pay)).unwrap(), "committed", "the answer"),
+		);
+		check("a text in a transaction", COMMITS, ({ ann, bob }) =>
+			transaction([ann, bob], (ctx) => {
+				ctx.edit(ann, pay);
+				return "the bag is full" as never;
+			}),
+		);
+		check("a text in driver.transaction", COMMITS, ({ driver, ann, bob }) =>
+			driver.transaction(
+				[ann, bob],
+				editing<Array<Data>>(([a]) => pay(a)),
+			),
+		);
+		check("a text in TradeAsync", COMMITS, ({ lobby }, nth) => {
+			const { store, a, b } = dropInOf(lobby, nth);
+			store.TradeAsync([a, b], () => pay(a.Data));
+		});
+	});
+
+	describe("a function that changes a profile beside its own gets no warning", () => {
+		const quiet = (title: string, body: (scene: Scene, dropIn: ReturnType<typeof dropInOf>) => unknown) =>
+			it(title, () => {
+				const heard = warningsOf((scene, nth) => {
+					const dropIn = dropInOf(scene.lobby, nth);
+					body(scene, dropIn);
+					same(dropIn.b.Data.coins, 1, "the other's coins");
+				});
+				same(heard.join("\n"), "", "the warnings");
+			});
+		quiet("a product in editing", ({ buy }, { b }) => buy(editing((_) => nothing((b.Data.coins += 1)))));
+		quiet("a product without", ({ buy }, { b }) =>
+			buy((data) => {
+				b.Data.coins += 1;
+				return data;
+			}),
+		);
+		quiet("a trade", ({ ann, bob }, { b }) =>
+			trade<Data>(
+				ann,
+				bob,
+				editing((mine) => {
+					mine.coins -= 1;
+					b.Data.coins += 1;
+				}),
+			),
+		);
+		quiet("a transaction", ({ ann }, { b }) => transaction([ann], () => nothing((b.Data.coins += 1))));
+		quiet("TradeAsync", (_, { store, a, b }) => store.TradeAsync([a], () => nothing((b.Data.coins += 1))));
+	});
+
 	describe("a function that pays in its draft and returns the goods is named", () => {
 		const IGNORED = ["changed its draft", "returned other data"];
 		const withPet = (data: Data): Data => ({ ...data, pets: [...data.pets, "Rex"] });
@@ -262,9 +327,21 @@ export = () => {
 		);
 	});
 
-	check("a product that refuses as update does, by the same data, is named", ["is granted", "throw"], ({ buy }) =>
-		buy((data) => data),
+	check(
+		"a product that returns the same data is named, with the way to write a donation",
+		["is granted", "throw", "donation", "editing(() => true)"],
+		({ buy }) => buy((data) => data),
 	);
+
+	it("a donation, and an edit that sets what is set already, get no warning", () => {
+		const heard = warningsOf(({ buy, driver, ann }) => {
+			receipts(driver, { [PRODUCT]: editing(() => true) });
+			buy(editing(() => true));
+			transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.music = true)));
+			transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.coins = 100)));
+		});
+		same(heard.join("\n"), "", "the warnings");
+	});
 
 	describe("a definition that can only lose is named", () => {
 		check("a stock without give", ['"Crown"', 'no "give"'], ({ driver }, nth) => {
