@@ -23,15 +23,16 @@ const forUsers = pages().filter((page) => !page.startsWith("docs/internals/"));
 
 function exists(file: string, section?: string): boolean {
 	if (!existsSync(fromRoot(file))) return false;
-	const slug = (heading: string): string =>
+	const headings = [...withoutBlocks(file).matchAll(/^#+ (.*)$/gm)].map((match) => match[1]!.toLowerCase());
+	// Within a word, GitHub drops a sign and the site makes a hyphen of it. A link has to work on both.
+	const slugs = (heading: string): Array<string> => [
 		heading
-			.toLowerCase()
 			.replaceAll(/[^\w -]+/g, "")
 			.trim()
-			.replaceAll(" ", "-");
-	return (
-		section === undefined || [...withoutBlocks(file).matchAll(/^#+ (.*)$/gm)].some((h) => slug(h[1]!) === section)
-	);
+			.replaceAll(" ", "-"),
+		heading.match(/\w+/g)!.join("-"),
+	];
+	return section === undefined || headings.some((heading) => slugs(heading).every((slug) => slug === section));
 }
 
 void test("every link leads to a page, and to a heading of that page", () => {
