@@ -39,7 +39,8 @@ export = () => {
 				const { sendGift } = recipeOn(first);
 				expect(first.run(() => sendGift(ann.player, 2))).to.equal("cancelled");
 				for (const _ of $range(1, 2)) expect(ann.buy(7654321, "P1")).to.equal("PurchaseGranted");
-				for (const id of NO_AMOUNTS) expect(first.run(() => sendGift(ann.player, id))).to.equal("invalid");
+				for (const id of [...NO_AMOUNTS, 1e300])
+					expect(first.run(() => sendGift(ann.player, id))).to.equal("invalid");
 				first.crashAtWrite(crashAt);
 				for (const _ of $range(1, 2)) first.server.spawn(() => sendGift(ann.player, 2));
 				cloud.wait(10);
