@@ -10,6 +10,8 @@ const SLACK_SECONDS = 5;
 const SAVE_SECONDS = 2;
 /** A key's quota of bytes counts a minute. */
 const QUOTA_SECONDS = 60;
+/** A save, a request, a release, and one more of a server in between. */
+const MOST_LARGE_WRITES = 4;
 /** After so many seconds ProfileStore takes a lock whose holder does not answer. */
 const STEAL_SECONDS = 40;
 /** The same from the start of a load, with its first pause. */
@@ -98,6 +100,11 @@ export class Comparer {
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
 		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);
+		// The original may have lost what makes the record large, or not have stored it yet.
+		const ahead = dropIn.largeWrites.filter(
+			({ key, at }) => key === wait.key && at > wait.from - QUOTA_SECONDS && at < to,
+		);
+		allow(true, EXCUSES.large, wanted + QUOTA_SECONDS * math.min(ahead.size(), MOST_LARGE_WRITES));
 		if (seconds <= most + SLACK_SECONDS) return;
 		this.alarms.push({ name: `${id} waits longer`, detail: string.format("%.1f s, not %.1f s", seconds, wanted) });
 	}

@@ -11,6 +11,7 @@ import { Data, idOfMessage, idsOf } from "./apis";
 export const RETRY_SECONDS = 20;
 /** A call without a fault takes longer only if it waits for a quota. */
 const WAITED_SECONDS = 3;
+const LARGE_BYTES = 2_000_000;
 
 /** A session, from its load on. */
 export interface Visit {
@@ -59,14 +60,17 @@ export class Ledger {
 		readonly from: number;
 		readonly to: number;
 	}>();
+	/** The writes of which a key's quota takes only one a minute. */
+	public readonly largeWrites = new Array<{ readonly key: string; readonly at: number }>();
 	public writes = 0;
 
 	public constructor(
 		public readonly world: World,
 		isDropIn: boolean,
 	) {
-		world.dataStores.onStored = ({ name }, key, { writer }) => {
+		world.dataStores.onStored = ({ name }, key, { writer, packed }) => {
 			if (name === STORE) this.written(key, `${writer}`);
+			if (name === STORE && packed.bytes > LARGE_BYTES) this.largeWrites.push({ key, at: world.now() });
 		};
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: isDropIn ? [STORE] : [], idsOf, idOfMessage }, this.findings);
