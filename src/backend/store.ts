@@ -92,11 +92,12 @@ export class Store {
 		sending.set(key, mine);
 		// A read may check a cancel (rule 0.4). It takes about as long as it took to get there, or as the last answer.
 		let checkSeconds: number | undefined;
+		const seconds = this.timeout(waiting, operation);
+		const least = math.min(this.pace.lastLimit(), seconds);
 		const armed: Transform<R> = (value, info) => {
 			// Nobody hears what a late run reports.
 			const change = operation?.isOver === true ? { report: undefined as R } : transform(value, info);
-			if (change.write === undefined)
-				checkSeconds ??= math.max(platform.clock() - mine.at, this.pace.lastLimit());
+			if (change.write === undefined) checkSeconds ??= math.clamp(platform.clock() - mine.at, least, seconds);
 			return change;
 		};
 		const call = (): Result<Answer<R>> => {
@@ -108,7 +109,7 @@ export class Store {
 			mine.ended?.resolve(true);
 			return answer;
 		};
-		const heard = answerWithin(platform, this.timeout(waiting, operation), call, ended, () => checkSeconds);
+		const heard = answerWithin(platform, seconds, call, ended, () => checkSeconds);
 		if (heard !== undefined) return heard;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);

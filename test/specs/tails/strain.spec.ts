@@ -3,7 +3,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { DataDriver } from "../../../src";
 import { playUnderStrain, Strain } from "../../simulation/strained";
 import { must } from "../assertions";
-import { Game, SETTLE_SECONDS } from "../game";
+import { Game, KEY, SETTLE_SECONDS } from "../game";
 import { Town, withSpill, withTown } from "./town";
 
 const NONE: Strain = {
@@ -66,6 +66,22 @@ export = () => {
 			});
 		});
 	}
+
+	it("rule 0.4: a freeze before a cancel does not lengthen the wait for its check", () => {
+		simulate({ profile: "live" }, (world) => {
+			const [holder, other] = [new Game(world), new Game(world)];
+			holder.load();
+			world.wait(SETTLE_SECONDS);
+			other.fault({ op: "UpdateAsync", effect: "delay", stage: "respond", seconds: 45, count: 1 });
+			const loading = other.start(() => other.driver.load(KEY));
+			world.wait(0.05);
+			other.server.pause();
+			world.wait(50);
+			other.server.resume();
+			world.wait(15);
+			expect(loading.answer?.success).to.equal(false);
+		});
+	});
 
 	it("a load outlasts a proof that slow services draw out [long]", () => {
 		withSpill((town, world) => {
