@@ -34,7 +34,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	sellPet: { page: GROWN_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
 	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
 	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
-	sellById: { page: "docs/editing.md", has: /function sellPet/, call: 'sellPet(owner, "Rex")' },
+	sellById: { page: "docs/editing.md", has: /function cashIn/, call: 'cashIn(owner, "Rex")' },
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
 	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
 	sellAsync: {
