@@ -63,7 +63,7 @@ function grantReserved<T extends object>(
 	// Stamped also where the data are the same: what this purchase gives has been decided.
 	const share = { participant, data: admitted.value, isStamped: true };
 	// A marker's key is fresh for each attempt.
-	const coordinator = extras.guests.isEmpty()
+	const coordinator = !extras.needsMarker()
 		? new Coordinator(platform, { id, retry }, [share], extras)
 		: new Coordinator(
 				platform,

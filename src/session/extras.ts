@@ -74,6 +74,16 @@ export class Extras {
 		this.checks.push(check);
 	}
 
+	/** Whether updates of lockless profiles wait for the outcome. */
+	public holdsUpdates(): boolean {
+		return !this.endings.isEmpty();
+	}
+
+	/** Whether the commit has to run by marker, which can be asked also when its sessions are gone (rule E24). */
+	public needsMarker(): boolean {
+		return !this.guests.isEmpty() || this.holdsUpdates();
+	}
+
 	/** Whether a session can be a participant. */
 	public admits(side: CommitSide<object>): boolean {
 		return side.context.markers === this.markers;
@@ -102,7 +112,7 @@ export class Extras {
 		this.joins.push(step);
 	}
 
-	/** `ending` is called once: when the function is undone, or the commit's call answers. */
+	/** `ending` is called once: when the function is undone, or the commit's outcome is known. */
 	public onEnd(ending: (isStored: boolean) => void): void {
 		const { endings } = this;
 		endings.push(ending);
@@ -144,14 +154,22 @@ export class Extras {
 		for (const side of this.reserved) side.setPhase("frozen");
 	}
 
+	/** The outcome is not known yet. Call the result once it is: {@link end} no longer tells the endings. */
+	public postpone(): (isStored: boolean) => void {
+		const { endings } = this;
+		this.endings = [];
+		return (isStored) => {
+			for (const ending of endings) ending(isStored);
+		};
+	}
+
 	/** The commit's call answers. `isStored`: it is committed, or may be. Only the first call counts. */
 	public end(isStored: boolean): void {
 		this.undoAll();
-		const { reserved, endings } = this;
+		const [reserved, tell] = [this.reserved, this.postpone()];
 		this.reserved = [];
-		this.endings = [];
 		for (const side of reserved) side.unreserve();
-		for (const ending of endings) ending(isStored);
+		tell(isStored);
 	}
 }
 

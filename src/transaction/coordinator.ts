@@ -43,6 +43,7 @@ export class Coordinator {
 	private readonly participants: ReadonlyArray<Participant>;
 	private readonly messages: BoundMessages;
 	private readonly posts: ReadonlyArray<TwoPhaseParticipant>;
+	private readonly holdsUpdates: boolean;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
 	/** Resolved once the sessions may be written. */
@@ -71,6 +72,7 @@ export class Coordinator {
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
 		this.participants = staged.map(({ participant }) => participant);
+		this.holdsUpdates = extras.holdsUpdates() && !this.changed.isEmpty();
 		const records = this.changed.size() + sends.size() + extras.posts.size();
 		this.cleanup = new Cleanup(this.participants[0].context.markers, tx.id, records);
 		const { commit, cleanup, failures } = this;
@@ -146,7 +148,12 @@ export class Coordinator {
 	}
 
 	private isAlone(): boolean {
-		return this.changed.size() < 2 && !this.hasMessages();
+		return this.changed.size() < 2 && !this.hasDependents();
+	}
+
+	/** Whether anything but its participants waits for the outcome. */
+	private hasDependents(): boolean {
+		return this.hasMessages() || this.holdsUpdates;
 	}
 
 	private hasMessages(): boolean {
@@ -240,10 +247,12 @@ export class Coordinator {
 		const open = undecided(this.participants, cause);
 		for (const { participant } of this.changed) participant.suspend(open);
 		this.messages.leave();
+		const tell = this.extras.postpone();
 		this.retry(cause, () => {
 			const decided = this.participants[0].context.markers.decide(this.tx.id, "committed", ONE_TRY);
 			if (!decided.success) return decided.error;
 			if (decided.value === "aborted") this.commit.undo();
+			tell(decided.value === "committed" || this.commit.isWilled);
 			runAll(
 				this.platform,
 				this.shares().map((share) => () => share.settle(decided.value)),
@@ -253,13 +262,13 @@ export class Coordinator {
 		return err(open);
 	}
 
-	/** Asks in the background, until the answer is there, or every profile is closed and no message waits for it. */
+	/** Asks in the background, until the answer is there, or every profile is closed and nothing else waits for it. */
 	private retry(cause: BatonError, ask: () => BatonError | undefined): void {
 		const backOff = new BackOff({ ...this.tx.retry, backgroundSeconds: COMMIT.undecided });
 		this.platform.task.spawn(() => {
 			for (;;) {
 				this.commit.pause(backOff.seconds(), cause);
-				if (!this.hasMessages() && this.changed.every(({ participant }) => participant.hasEnded())) return;
+				if (!this.hasDependents() && this.changed.every(({ participant }) => participant.hasEnded())) return;
 				const problem = ask();
 				if (problem === undefined) return;
 				backOff.failed(problem.retryable !== false);

@@ -130,7 +130,7 @@ function tradeReserved<T extends object>(
 	const byMarker = coordinatorOf(trading, guid, extras);
 	// A marker holds up the backlog for two rounds of writes, a journal for four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
-	if (!isHurried && extras.guests.isEmpty() && !isTooLargeForJournal(trading)) {
+	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));
 		extras.hand();

@@ -1,5 +1,6 @@
 import { DataDriver, editing, memoryBackend, receipts, stock, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { expectText, must, same, thrownBy } from "../assertions";
 import { ANN, answerOf, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./petShop";
 
@@ -119,6 +120,31 @@ export = () => {
 				shop.run(() => guild.close());
 				same(`${shop.of(ANN).data.coins} ${(shop.record(GUILD)!.Data as Pets).coins}`, "0 0", "coins");
 			}));
+
+		for (const kind of ["purchase", "trade", "transaction"] as const) {
+			it(`of a lockless profile counts once if an outage leaves the commit open, and its player leaves: ${kind}`, () => {
+				const decisions = kind === "trade" ? [{ keyPrefix: "CKTxn_", nth: 2 }] : [];
+				for (const where of [{ key: keyOf(BOB) }, { store: MARKER_STORE }, ...decisions]) {
+					for (const effect of ["failBefore", "loseAnswer"] as const) {
+						playPets((shop, other, world) => {
+							const [commit, guild] = [commitOf(shop, kind), shop.guild()];
+							const outage = shop.outage({ ...where, effect });
+							shop.answer(
+								shop.start(() => commit(() => guild.increment("coins", 1))),
+								300,
+							);
+							shop.leave(BOB);
+							world.wait(20);
+							if ("key" in where) outage.remove();
+							const bought = other.joinUntilIn(BOB).profile.data.pets.size();
+							outage.remove();
+							shop.run(() => guild.close());
+							same((shop.record(GUILD)!.Data as Pets).coins, bought, `coins after ${effect}`);
+						});
+					}
+				}
+			});
+		}
 
 		it("has a purchase wait for a profile in another commit, and a transaction answer busy", () =>
 			playPets((shop) => {
