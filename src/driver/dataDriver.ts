@@ -280,11 +280,13 @@ export class DataDriver<T extends object> {
 		if (at !== undefined) checkMoment('driver.peek: option "at"', at, this.platform.time(), 3);
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
+		if (at === undefined && savesFirst !== true) return peek(this.parts, named.value);
+		if (at === undefined) stayOutside(this.platform, "driver.peek", "Read before it");
+		const { store } = this.parts.context;
+		// Restores and messages make the same reads, so those do not give way by themselves (rule X21).
+		if (store.budget?.giveWayToAll() === false) return store.throttled(named.value);
 		if (at !== undefined) return peekAt(this.parts.context, named.value, at);
-		if (savesFirst === true) {
-			stayOutside(this.platform, "driver.peek", "Read before it");
-			inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
-		}
+		inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
 		return peek(this.parts, named.value);
 	}
 
