@@ -3,7 +3,7 @@ import { Library } from "./library";
 
 type Table = ReadonlyMap<defined, unknown>;
 
-/** So many values of a profile are watched at once. */
+/** So many fields of each table are watched after a change, and so many values of earlier changes. */
 const MOST_WATCHED = 20;
 
 /** A function of the game whose change Baton confirms. */
@@ -29,8 +29,12 @@ interface Watched extends Difference {
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
 
+function firstOf<V extends defined>(all: ReadonlyArray<V>): ReadonlyArray<V> {
+	return all.filter((_, index) => index < MOST_WATCHED);
+}
+
 function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, before: unknown, after: unknown): void {
-	if (found.size() >= MOST_WATCHED || sameData(before, after)) return;
+	if (sameData(before, after)) return;
 	if (!hasFields(before) || !hasFields(after)) {
 		found.push({ keys, before, after });
 		return;
@@ -38,7 +42,7 @@ function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, 
 	const names = new Array<string>();
 	for (const [name, value] of before) if (value !== after.get(name)) names.push(name as string);
 	for (const [name] of after) if (!before.has(name)) names.push(name as string);
-	for (const name of names.sort()) addDifferences(found, [...keys, name], before.get(name), after.get(name));
+	for (const name of firstOf(names.sort())) addDifferences(found, [...keys, name], before.get(name), after.get(name));
 }
 
 function differences(before: object, after: object): ReadonlyArray<Difference> {
@@ -74,13 +78,15 @@ function isBack(now: unknown, { before, after }: Difference): boolean {
 
 /**
  * Warns if a game whose truth is outside `Data` writes over what a trade or an escrow has changed there. Play may undo a change
- * too, so only a listener or an assigned table counts. It takes snapshots of `Data`, and `data` are the game's tables. Nothing
- * here yields.
+ * too, so only a listener, an assigned table or a change at the player's leave counts. It takes snapshots of `Data`, and `data`
+ * are the game's tables. Nothing here yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
 	/** Whether listeners have run since the last look. */
 	private isFilled = false;
+	/** Whether its player has left since the last change of a function, so that no other change is play. */
+	private hasLeft = false;
 
 	public constructor(
 		private readonly library: Library,
@@ -99,12 +105,18 @@ export class Overwrites {
 			author,
 			tables: tablesAt(data, each.keys),
 		}));
-		this.watched = [...added, ...kept].filter((_, index) => index < MOST_WATCHED);
+		this.watched = [...added, ...firstOf(kept)];
+		this.hasLeft = false;
 	}
 
 	/** Listeners of `OnSave` are about to run. */
 	public filling(): void {
 		this.isFilled = true;
+	}
+
+	/** The game is about to hear that the player leaves. */
+	public leaving(): void {
+		this.hasLeft = true;
 	}
 
 	/** Baton itself has put tables back. */
@@ -118,9 +130,10 @@ export class Overwrites {
 		this.isFilled = false;
 		if (!this.isWatching()) return;
 		const isKept = ({ keys, after }: Watched): boolean => sameData(valueAt(snapshot, keys), after);
-		const written = this.watched.filter(({ keys, tables }) => {
-			const now = tablesAt(data, keys);
-			return isFilled || tables.some((each, index) => each !== now[index]);
+		const written = this.watched.filter((each) => {
+			if (isFilled || (this.hasLeft && !isKept(each))) return true;
+			const now = tablesAt(data, each.keys);
+			return each.tables.some((known, index) => known !== now[index]);
 		});
 		this.watched = this.watched.filter((each) => !written.includes(each) && isKept(each));
 		// Then the assigned table was made of `Data`.

@@ -165,7 +165,11 @@ export class Session implements Scanned {
 		const isInKey = this.core.profile.key.match(`%f[%d]${math.abs(UserId)}%f[%D]`)[0] !== undefined;
 		const { UserIds } = host.fields();
 		const isOwn = isInKey || (typeIs(UserIds, "table") && UserIds.includes(UserId));
-		if (isOwn && this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(host), false);
+		if (!isOwn) return;
+		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(host), false);
+		if (this.phase !== "active" || !this.overwrites.isWatching()) return;
+		this.lookForOverwrites(this.snapshots.peek(host));
+		this.overwrites.leaving();
 	}
 
 	private awaitsLeave(): boolean {

@@ -14,6 +14,7 @@ import { Author } from "./overwrites";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scanner";
 import { TradeProblem } from "./storeTypes";
+import { authors } from "./unlisted";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
 
@@ -74,6 +75,7 @@ class Trade implements TableChange {
 		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		const author: Author = { what: "the function of TradeAsync", by: change, cure: CURE };
+		authors.set(extras, author);
 		if (!hosts.every(({ session }) => session!.scanOutcome(author))) return this.stop("too_large");
 		const changed = hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
 		if (ran.ok && mail.isEmpty()) {

@@ -1,6 +1,10 @@
 import { Extras, Platform } from "../frontEnd/entry";
+import { Author } from "./overwrites";
 import { scannerOf } from "./scanner";
 import { Session } from "./session";
+
+/** The function of each `TradeAsync`, for the warnings of rule S32. */
+export const authors = new WeakMap<Extras, Author>();
 
 /** A `TableWatch`: a profile of the drop-in that a commit's function changes takes part in that commit. Does not yield. */
 export function watchUnlisted(platform: Platform, extras: Extras, listed: ReadonlyArray<object>): () => void {
@@ -18,7 +22,7 @@ export function watchUnlisted(platform: Platform, extras: Extras, listed: Readon
 			const side = session.core.commits();
 			if (!extras.admits(side)) continue;
 			extras.onJoin(() => {
-				const data = session.scanOutcome() ? session.core.unstage() : undefined;
+				const data = session.scanOutcome(authors.get(extras)) ? session.core.unstage() : undefined;
 				if (data !== undefined) extras.stage(side, data);
 			});
 		}

@@ -30,6 +30,50 @@ export = () => {
 				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "b"', "OnSave", "own copy");
 			}));
 
+		it("is named if the trade has also moved many items", () =>
+			play(({ lobby, bob, trade, sell }) => {
+				const bag = new Map<string, number>();
+				(bob.Data as Data & { bag: object }).bag = bag;
+				bob.OnSave.Connect(() => (bob.Data.coins = 100));
+				lobby.server.run(() =>
+					trade(() => {
+						for (const item of $range(1, 30)) bag.set(`item${item}`, 1);
+						return sell();
+					}),
+				);
+				expectText(warned(lobby).join(), "TradeAsync", 'Data.coins of "b"');
+			}));
+
+		it("is named for a profile that TradeAsync does not list", () =>
+			play(({ lobby, ann, bob, sell }) => {
+				bob.OnSave.Connect(() => (bob.Data.coins = 100));
+				lobby.server.run(() => [lobby.store.TradeAsync([ann], () => sell())]);
+				expectText(warned(lobby).join(), "TradeAsync", 'Data.coins of "b"');
+			}));
+
+		for (const isPutBack of [true, false]) {
+			it(`is ${isPutBack ? "named if the game copies a field back" : "no play right before"} as its player leaves`, () =>
+				play(({ lobby, world, bob, trade, sell }) => {
+					const { server } = lobby;
+					const player = server.join(7);
+					bob.AddUserId(7);
+					server.run(() =>
+						server.platform.players.PlayerRemoving.Connect(() => {
+							if (isPutBack) bob.Data.coins = 100;
+							bob.EndSession();
+						}),
+					);
+					// A game connects before its loads.
+					lobby.start("c");
+					server.run(() => trade(() => sell()));
+					world.wait(60);
+					if (!isPutBack) bob.Data.coins = 100;
+					server.leave(player);
+					world.wait(5);
+					same(warned(lobby).size(), isPutBack ? 1 : 0, "warnings");
+				}));
+		}
+
 		it("is named if the function of TradeAsync leaves its change to a later frame", () =>
 			play(({ lobby, trade, sell }) => {
 				lobby.server.run(() => trade(() => lobby.server.task.delay(0.02, sell) !== undefined));
