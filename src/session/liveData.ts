@@ -57,6 +57,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	private hasUntoldDrop = false;
 	/** Whether it has left a commit, and its stable data are still those of then. */
 	private hasJustLeft = false;
+	/** Whether a will of its last commit has had other data of it than the outcome. */
+	private hasWilledEdits = false;
 	private waits: Array<StableWait> = [];
 	private readonly backlog: Backlog;
 
@@ -135,8 +137,10 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		if (of === 0) return undefined;
 		const { before, base } = this.marks!;
 		commit!.isWilled = true;
+		const { data } = backlog.parkedOf(this) ?? base;
+		this.hasWilledEdits ||= data !== base.data;
 		return {
-			data: (backlog.parkedOf(this) ?? base).data,
+			data,
 			bases: [before.data, base.data],
 			of,
 			ids: commit!.idsOf(this),
@@ -149,6 +153,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const before: Snapshot<D> = { data: this.latest, version: this.version };
 		const base = outcome === before.data ? before : { data: outcome as D, version: before.version + 1 };
 		this.passWill();
+		this.hasWilledEdits = false;
 		this.commit = commit;
 		this.marks = { before, base };
 		this.setLatest(base);
@@ -170,7 +175,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const hasNewData = data !== this.stable;
 		this.stable = data as D;
 		this.stableVersion = version;
-		this.passWill();
+		// Tables that a game changes in place count as edited also if they are not (rule E12).
+		if (hasNewData || this.hasWilledEdits) this.passWill();
 		this.listener.onStable(hasNewData, isLate);
 	}
 

@@ -1,4 +1,5 @@
 import { DataDriver, trade, transaction } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Fault } from "../../../kit/cloud/faults";
@@ -168,6 +169,38 @@ export = () => {
 			shop.server.crash();
 			world.wait(700);
 			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
+	it("rule E17: so does that of a partner in TradeAsync [long]", () => {
+		playPets((shop, other, world) => {
+			const enter = (host: PetShop) =>
+				host.run(() => {
+					const store = create(host.server.platform).New<Pets>("Old", { coins: 0, pets: [] });
+					const start = (key: string) => store.StartSessionAsync(key, { Cancel: () => false });
+					return { store, all: ["a", "b", "c"].map(start) };
+				});
+			const { store, all } = enter(shop);
+			const [a, b, c] = all;
+			a.Data.pets.push("dragon");
+			world.wait(8);
+			const outage = shop.outage({ store: MARKER_STORE });
+			const commit = shop.start(
+				() => `${store.TradeAsync([a, b], () => b.Data.pets.push(a.Data.pets.pop()!))[0]}`,
+			);
+			c.Data.pets.push(b.Data.pets.pop()!);
+			world.wait(14);
+			shop.outage({ service: "MemoryStore" });
+			world.wait(8);
+			outage.remove();
+			shop.outage({ key: "b" });
+			expect(shop.answer(commit)).to.equal("true");
+			shop.start(() => a.Save());
+			world.wait(5);
+			shop.server.crash();
+			world.wait(700);
+			const owners = enter(other).all.map(({ Key, Data }) => Key.rep(Data.pets.size()));
+			expect(owners.join("")).to.equal("c");
 		});
 	});
 
