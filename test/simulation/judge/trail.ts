@@ -246,7 +246,8 @@ export class Trail {
 			// Rule T5.7: the higher generation counts alone.
 			edit.isKept = edit.isMarked === true || (ranks.entry >= ranks.spill ? edit.isEntered : edit.isSpilled);
 			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit, isNewer);
-			if (!isThere) continue;
+			// A write that lands behind a newer generation is never read.
+			if (!isThere || edit.isKept !== true) continue;
 			edit.revokedAt = undefined;
 			// A will's last keys count. The commit is over once an ordinary tail has the edit.
 			edit.heirs = isWilled ? [...willed].map(([key]) => key) : undefined;
