@@ -104,7 +104,8 @@ export class Holds {
 			const isBehind = follows && call.outcome === "cancelled" && this.checks.has(last);
 			const isTroubled = isBehind || !isPrompt(call, this.stoppedAt);
 			if (call.key === jobId) {
-				if (call.op === "GetAsync" || !(isTroubled || call.outcome === "cancelled")) continue;
+				const isRead = call.op === "GetAsync" && !this.checks.has(call);
+				if (isRead || !(isTroubled || call.outcome === "cancelled")) continue;
 				const isThrottled = call.service === "MemoryStore" && call.failure?.find("Throttled")[0] !== undefined;
 				const place = call.service === "DataStore" ? "spill" : "tails";
 				this.ofTails.push(after(call, RETRY_SECONDS[isThrottled ? "throttled" : place], EXCUSES.tails));
