@@ -20,7 +20,8 @@ import { grant } from "./grant";
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
 	receipt: Readonly<ReceiptInfo>,
-) => DeepReadonly<T> | T;
+	// Otherwise a function of `editing` would make `T` read-only, and the driver would no longer fit.
+) => NoInfer<DeepReadonly<T> | T>;
 
 /** A function for each product, by the id of the product. */
 export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptHandler<T>>>;
@@ -37,7 +38,7 @@ export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptH
  */
 export function receipts<T extends object>(
 	driver: DataDriver<T>,
-	handlers: ReceiptHandlers<NoInfer<T>>,
+	handlers: ReceiptHandlers<T>,
 ): (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision {
 	checkHandlers(handlers);
 	const { PurchaseGranted, NotProcessedYet } = Enum.ProductPurchaseDecision;
@@ -51,7 +52,7 @@ export function receipts<T extends object>(
  */
 export function boundReceipts<T extends object>(
 	driver: DataDriver<T>,
-	handlers: ReceiptHandlers<NoInfer<T>> | ReceiptHandler<NoInfer<T>>,
+	handlers: ReceiptHandlers<T> | ReceiptHandler<T>,
 ): (receipt: ReceiptInfo) => Enum.ReceiptDecision {
 	if (!typeIs(handlers, "function")) checkHandlers(handlers);
 	return (receipt) => {

@@ -1,4 +1,15 @@
-import { DataDriver, editing, escrow, Migration, Profile, receipts, stock, trade, transaction } from "../../../src";
+import {
+	boundReceipts,
+	DataDriver,
+	editing,
+	escrow,
+	Migration,
+	Profile,
+	receipts,
+	stock,
+	trade,
+	transaction,
+} from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { Game, KEY, playWith, recordWith, STORE, USER } from "../game";
@@ -335,7 +346,12 @@ export = () => {
 
 	it("a donation, and an edit that sets what is set already, get no warning", () => {
 		const heard = warningsOf(({ buy, driver, ann }) => {
+			// These two have to compile.
 			receipts(driver, { [PRODUCT]: editing(() => true) });
+			boundReceipts(
+				driver,
+				editing(() => true),
+			);
 			buy(editing(() => true));
 			transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.music = true)));
 			transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.coins = 100)));
