@@ -2,6 +2,8 @@ import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 import { Excuse, EXCUSES } from "./excuses";
 
+/** The map in which servers queue for a lockless key. */
+const LINES = "CKLines";
 /** Seconds that no call takes unless a fault or a queue holds it up. */
 const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };
 /** Seconds after which a server no longer waits for a call. */
@@ -119,12 +121,14 @@ export class Holds {
 		return this.ofStores.filter(({ call }) => call.key === key);
 	}
 
-	/** Each try that has found a key of this kind locked, such as any guild for a guild. */
+	/** Each try, or look at the line, while a key of this kind was locked, such as any guild for a guild. */
 	public ofLocked(key: string, wasLocked: (call: TraceCall) => boolean): Array<Hold> {
 		const kind = `^${key.match("^%a+")[0]}`;
-		const tries = this.calls.filter(
-			(call) => call.op === "UpdateAsync" && !call.wrote && call.key!.find(kind)[0] === 1 && wasLocked(call),
-		);
+		const asTry = (call: TraceCall): TraceCall | undefined => {
+			if (call.store === LINES) return { ...call, key: call.key!.match("[^/]*$")[0] as string };
+			return call.op === "UpdateAsync" && !call.wrote ? call : undefined;
+		};
+		const tries = this.calls.mapFiltered(asTry).filter((call) => call.key!.find(kind)[0] === 1 && wasLocked(call));
 		return tries.map((call) => after(call, RETRY_SECONDS.record, EXCUSES.locked));
 	}
 
