@@ -60,6 +60,11 @@ function growingBlocks(language: Language): Program {
 	return [...blocksIn(GROWING_PAGE, language).filter(isOfServer), blocksIn(GROWN_PAGE, language)[0]!];
 }
 
+/** The step of that program which shows the data to the player. */
+export function showingStep(language: Language): string {
+	return `${growingBlocks(language).find(({ code }) => code.includes("replicate("))!.code}\n`;
+}
+
 /** Whether a block is a step of the program that grows. */
 function isGrowing({ page, line }: CodeBlock, language: Language): boolean {
 	return growingBlocks(language).some((step) => step.page === page && step.line === line);

@@ -4,7 +4,7 @@ import { StepFailure } from "../lib/failure.ts";
 import { writeGame } from "../lib/kitGames.ts";
 import { fromRoot } from "../lib/root.ts";
 import { runKitSources } from "../lib/tutorials.ts";
-import { blocksOf, growingPrograms, textOfProgram } from "./blocks.ts";
+import { blocksOf, growingPrograms, showingStep, textOfProgram } from "./blocks.ts";
 
 /** What docs/chaos.md describes in words: the driver's module, and the remote that calls `give`. */
 const DATA = `local playerData = require(script.Parent.Baton).DataDriver.new({ name = "PlayerData", defaults = { coins = 100 } })
@@ -52,7 +52,7 @@ async function followTesting(game: string): Promise<void> {
 	writeGame(game, { "src/main.server.luau": first, "src/coins.spec.luau": coinsSpec! });
 	await expectKit(page, ["test", projectOf(game)], 1, 'got "Ann has 20 coins"');
 	writeGame(game, {
-		"src/main.server.luau": fixed! + luauOf("docs/client.md")[0]!,
+		"src/main.server.luau": fixed! + showingStep("luau"),
 		"src/screen.spec.luau": screenSpec!,
 	});
 	await expectKit(page, ["test", projectOf(game), "--strict"], 0, "2 passed, 0 failed");

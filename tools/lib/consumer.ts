@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { blocksOf, growingPrograms, textOfProgram } from "../docs/blocks.ts";
+import { blocksOf, growingPrograms, showingStep, textOfProgram } from "../docs/blocks.ts";
 import { runLuauProgram } from "../host/runProgram.ts";
 import { compile } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
@@ -38,7 +38,7 @@ async function checkSpecs(game: string, failure: string): Promise<void> {
 	if (code !== 1 || !isSaid) throw new StepFailure("docs/testing.md says otherwise", output);
 }
 
-/** Follows the rest of docs/testing.md: with its fix and the calls of docs/client.md, both its specs pass. */
+/** Follows the rest of docs/testing.md: with its fix and the calls that show the data, both its specs pass. */
 async function checkGreenEnd(game: string): Promise<void> {
 	const blocks = (page: string) =>
 		blocksOf(page, readFileSync(fromRoot(page), "utf8")).map(({ code }) => `${code}\n`);
@@ -46,7 +46,7 @@ async function checkGreenEnd(game: string): Promise<void> {
 	const server = join(game, "src", "server");
 	// It expects the coins of each join.
 	rmSync(join(server, "coming-back.spec.ts"));
-	writeFileSync(join(server, "main.server.ts"), fixed! + blocks("docs/client.md")[0]!);
+	writeFileSync(join(server, "main.server.ts"), fixed! + showingStep("ts"));
 	writeFileSync(join(server, "screen.spec.ts"), screenSpec!);
 	await compile("the mended game", ["-p", game, "--rojo", join(game, "default.project.json")]);
 	const { code, output } = await runKit(game, "test", "--strict");
