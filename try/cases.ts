@@ -19,7 +19,7 @@ export interface ShownCase {
 
 const ONE_INSTANT = "All are in, as they were at one instant. No gift is doubled or gone.";
 
-const interrupted = ["the journal", "A's prepare", "B's prepare", "the decision", "A's settle", "B's settle"];
+const interrupted = ["its note", "A's first save", "B's first save", "the decision", "A's last save", "B's last save"];
 
 /** The cases in the order of the list, by group. */
 export const groups: ReadonlyArray<{ readonly title: string; readonly cases: ReadonlyArray<ShownCase> }> = [
@@ -202,14 +202,14 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "transaction-crash-before-marker",
-				name: "Guild bank: crash before the marker",
+				name: "Guild bank: crash before the decision",
 				danger: "The server is about to crash while a player pays into the guild's bank.",
 				lead: 0.3,
 				speed: 1,
 			},
 			{
 				id: "transaction-crash-after-marker",
-				name: "Guild bank: crash after the marker",
+				name: "Guild bank: crash after the decision",
 				danger: "The server is about to crash while a player pays into the guild's bank.",
 				lead: 0.3,
 				speed: 1,

@@ -19,10 +19,10 @@ function lazy<T extends object>(load: () => Factory): T {
 	});
 }
 
-/** ProfileStore's API on Baton's locks and tails. Servers on the original can use the same records. */
+/** ProfileStore's API, with Baton's locks and crash recovery. Servers on the original can use the same records. */
 export const ProfileStore: ProfileStoreModule = lazy(() => TS.import(script, script.Parent, "profileStore"));
 
-/** ProfileService's API on Baton's locks and tails. Servers on the original can use the same records. */
+/** ProfileService's API, with Baton's locks and crash recovery. Servers on the original can use the same records. */
 export const ProfileService: ProfileServiceModule = lazy(() => TS.import(script, script.Parent, "profileService"));
 
 /** The type names of `@rbxts/profile-store`. */

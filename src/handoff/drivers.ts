@@ -4,7 +4,7 @@ import { Metric } from "../util/metrics";
 export interface HandoffDriver {
 	/** The store's name, with `/` and its scope if it has one. */
 	readonly name: string;
-	/** If there is a scope: the store's name alone, which servers of the first release send and expect. */
+	/** If there is a scope: the store's name alone, which older servers send and expect. */
 	readonly unscopedName?: string;
 	/**
 	 * Another server asks for a key; `token` is that of the lock it saw. `isForNobody`: no player has joined there. May

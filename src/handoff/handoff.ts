@@ -136,7 +136,7 @@ export class Handoff {
 		this.parts.requests.request(driverName, key, holder, token, isForNobody);
 	}
 
-	/** The same by the driver's unscoped name, if it has one, for a holder that may be of the first release. Yields. */
+	/** The same by the driver's unscoped name, if it has one, for a holder that may know only that. Yields. */
 	public requestUnscoped(driverName: string, key: string, holder: string, token: string, isForNobody = false): void {
 		this.parts.requests.requestUnscoped(driverName, key, holder, token, isForNobody);
 	}

@@ -2,6 +2,8 @@
 const WIRING =
 	/^\.\/(backend\/(?!http)|handoff\/|platform\/(?!user)|recovery\/|driver\/kernel|util\/scheduler|compat\/types01)/;
 
+const TERMS = "These pages use [the terms of the internals](../internals/index.md#terms).";
+
 /** Their names, from the text of the package's entry. */
 export function wiringNames(entry: string): ReadonlySet<string> {
 	const exports = [...entry.matchAll(/export \{([^}]*)\} from "(.*)"/g)];
@@ -16,6 +18,6 @@ export function gamesFirst(index: string, wiring: ReadonlySet<string>): string {
 			const links = [...kind.matchAll(/^- \[~*(\w+).*$/gm)].filter((match) => wiring.has(match[1]!) === isWiring);
 			return links.length > 0 ? [`### ${kind.split("\n")[0]!}`, links.map(([link]) => link).join("\n")] : [];
 		});
-	const parts = ["# API", "## For games", ...part(false), "## For tests and custom wiring", ...part(true)];
+	const parts = ["# API", "## For games", ...part(false), "## For tests and custom wiring", TERMS, ...part(true)];
 	return `${parts.join("\n\n")}\n`;
 }

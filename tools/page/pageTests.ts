@@ -238,7 +238,7 @@ async function words({ open }: PageSetting): Promise<void> {
 	// A tap elsewhere closes it.
 	await meaning.waitFor({ state: "hidden", timeout: 2000 });
 	const wide = await open("");
-	await wide.getByRole("button", { name: "Presence", exact: true }).hover();
+	await wide.getByRole("button", { name: "Heartbeats", exact: true }).hover();
 	assert.match(await wide.locator(".meaning:not([hidden])").innerText(), /still runs/);
 }
 

@@ -118,7 +118,9 @@ void test("the index of the API lists what games use first", () => {
 			.split("\n\n"),
 		[
 			...["# API", "## For games", "### Classes", "- [DataDriver](d.md)", "### Functions", "- [trade](t.md)"],
-			...["## For tests and custom wiring", "### Classes", "- [Scheduler](s.md)"],
+			"## For tests and custom wiring",
+			"These pages use [the terms of the internals](../internals/index.md#terms).",
+			...["### Classes", "- [Scheduler](s.md)"],
 		],
 	);
 });

@@ -45,7 +45,7 @@ export function Stage({ recording, range, at, isCalm }: Props) {
 			<div class="middle">
 				<div class="card presence">
 					<h3>
-						<Word of="presence">Presence</Word>
+						<Word of="presence">Heartbeats</Word>
 					</h3>
 					{beats.map(({ server, left, sinceBeat }) => (
 						<div class="beat" key={server} data-anchor={presenceAnchor(server)} data-server={server}>
