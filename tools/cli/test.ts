@@ -21,6 +21,7 @@ import { checkStudioScript } from "../lib/studio.ts";
 import { checkLuau } from "../release/checkLuau.ts";
 import { makePlaceWithReleases } from "../lib/testPlace.ts";
 import { checkTutorials } from "../lib/tutorials.ts";
+import { checkHighlights } from "../story/checkHighlights.ts";
 import { finish } from "../suite/finish.ts";
 import { runNodeTests } from "../suite/nodeTests.ts";
 import { checkSpecs, selectionOf } from "../suite/specs.ts";
@@ -45,6 +46,7 @@ async function placeLane(): Promise<void> {
 	if (testPlace === undefined) return;
 	await tally.check("cost tables of the docs", (progress) => checkCostTable(testPlace, progress));
 	await tally.check("picture of a crash", () => checkPictures(testPlace));
+	await tally.check("cases that npm start tells", () => checkHighlights(testPlace));
 	await tally.check("Studio script", checkStudioScript);
 	await tally.check("specs by way of Open Cloud's double", () => checkCloudRun(testPlace));
 	await tally.check("specs within Roblox's script timeout", checkScriptTimeout);

@@ -8,7 +8,10 @@ export interface Highlight {
 	readonly ending: (measured: Measured) => string;
 }
 
-const seconds = (value = 0): string => `${value.toFixed(1)} s`;
+function seconds(value: number | undefined): string {
+	if (value === undefined) throw new Error("a case that npm start tells has not measured its time");
+	return `${value.toFixed(1)} s`;
+}
 
 export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
 	{

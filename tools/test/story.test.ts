@@ -152,7 +152,11 @@ test("a case names the trace of its latency profile, and shows all of it when as
 });
 
 /** Sixty cases, the highlights among them. */
-const STORY = Array.from({ length: 60 }, (_, index) => ({ ...PLAYED, id: HIGHLIGHTS[index]?.id ?? `case-${index}` }));
+const STORY = Array.from({ length: 60 }, (_, index) => ({
+	...PLAYED,
+	id: HIGHLIGHTS[index]?.id ?? `case-${index}`,
+	near: { ...PLAYED.near, measured: { ...PLAYED.near.measured, lostSeconds: 2 } },
+}));
 
 function told(cases: ReadonlyArray<PlayedCase>, view: Partial<View> = {}): string {
 	return stripVTControlCharacters(storyText(cases, { width: 80, seed: 1, ...view }));
@@ -165,6 +169,7 @@ test("without a flag, five cases and the count of all fit one screen of 80 by 24
 	assert.equal(text.match(/^✔/gm)?.length, 5);
 	assert.match(text, /is in after 11\.5 s[^]*in all 60 cases\.\n\n.*npm start -- --all\n/);
 	assert.throws(() => told(STORY.slice(1)), /has no case/);
+	assert.throws(() => told(STORY.map((one) => ({ ...one, near: PLAYED.near }))), /has not measured/);
 });
 
 test("that screen shows each case that has broken its promise, and tells no good ending of it", () => {
