@@ -192,9 +192,10 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 			? { kind: "adopt", record }
 			: { kind: "lost", why: "unlocked", record };
 	}
-	const isFenced = lock.Seq === FENCED_SEQ;
-	if (!isFenced && isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
-	if (isFenced || lock.Token !== id.token || lock.Turn !== id.turn)
+	// A fenced lock names the server that has lost it, and not the taker.
+	if (lock.Seq === FENCED_SEQ) return { kind: "lost", why: "taken", record };
+	if (isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
+	if (lock.Token !== id.token || lock.Turn !== id.turn)
 		return { kind: "lost", why: "taken", holder: holderOf(lock), record };
 	if (lock.Seq === id.seq) return { kind: "mine", record, lock };
 	if (lock.Seq > id.seq) return { kind: "superseded", record, lock };

@@ -35,7 +35,8 @@ export function lostLock(
 	changes: LostChanges,
 	wasReleased: boolean,
 ): BatonError {
-	const what = why === "taken" ? `server ${holder?.jobId} holds it now` : LOST[why];
+	const taker = holder !== undefined ? `server ${holder.jobId}` : "another server";
+	const what = why === "taken" ? `${taker} holds it now` : LOST[why];
 	const message = wasReleased
 		? `Baton: ${named(name)} cannot be taken back after its release: ${what}. What was released is stored; nothing ` +
 			`was written now.`

@@ -317,12 +317,15 @@ export = () => {
 			playPets((shop, other, world) => {
 				const { outage, commit } = getStuck(shop, kind);
 				const silence = shop.outage({ service: "MemoryStore" });
+				const told = new Array<string>();
+				shop.run(() => shop.of(ANN).onLockLost.connect(({ message }) => told.push(message)));
 				other.joinUntilIn(BOB);
 				same(shop.record(keyOf(ANN))!.Lock!.Seq, FENCED_SEQ, "the number of Ann's lock");
 				for (const each of [outage, silence]) each.remove();
 				expect(shop.answer(commit)).to.equal("undecided");
 				world.wait(5);
 				same(shop.driver.get(ANN), undefined, "Ann's old profile");
+				expect(told.join().find("another server holds it", 1, true)[0]).to.be.ok();
 				expect(state(other)).to.equal(WHOLE);
 			});
 		}
