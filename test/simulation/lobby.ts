@@ -3,6 +3,7 @@ import { Profile } from "../../src/session/profile";
 import { SessionEndReason } from "../../src/driver/sessionEnd";
 import { BatonError } from "../../src/errors";
 import { Message } from "../../src/message/message";
+import { FENCED_SEQ } from "../../src/record/shape";
 import { SeededRandom } from "../../kit/cloud/random";
 import { Server, ServerOptions } from "../../kit/cloud/server";
 import { isHeld } from "../../src/session/state";
@@ -393,7 +394,9 @@ export class Lobby {
 		const record = this.rules.book.page(key).record;
 		this.server.world.trace.note(this.server.name, `${key} lost under ${short(token)}: ${cause.type}`);
 		// The same token under another turn is a late landing of its acquire: somebody had the record in between.
-		if (record?.Lock !== undefined && coreOf(profile).writes.ledger.holdsLock(record.Lock))
+		// A will's prepare takes a lock, and leaves its token (rule E19).
+		const lock = record?.Lock?.Seq !== FENCED_SEQ ? record?.Lock : undefined;
+		if (lock !== undefined && coreOf(profile).writes.ledger.holdsLock(lock))
 			this.broken(key, "a profile whose lock is on the record was told it is lost");
 		if (record?.Lock === undefined && record?.Meta.ReleasedToken === token) {
 			this.broken(key, "a profile was told that its lock is lost, and nobody had the record since");
