@@ -116,6 +116,8 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	if (edit.overwrittenAt !== undefined && edit.terms.kind !== "message")
 		return court.excuse(edit, EXCUSES.overwritten);
 	const isInTail = saved === undefined && confirmedAt === undefined && take !== undefined;
+	// Its own server has had to warn of that, whatever became of the tails afterwards.
+	if (isInTail && edit.revokedAt !== undefined) return court.excuse(edit, EXCUSES.noWill);
 	const excuse = isInTail ? (whyUnread(court, edit, take) ?? whyUnexecuted(court, edit, take)) : undefined;
 	const had =
 		landed !== undefined
@@ -126,8 +128,7 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	court.excuse(edit, excuse);
 	// Its own server has warned.
 	if (excuse === EXCUSES.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
-	if (excuse === EXCUSES.noWill || (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")))
-		return;
+	if (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")) return;
 	if (excuse !== EXCUSES.returned && !court.blind.has(take!.by!) && !isTold(court, edit, take!))
 		court.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });
 }

@@ -31,9 +31,8 @@ export function judgeRevoked(court: Court, edit: Edit): void {
 
 /** Why a taker could not have stored the will that had this edit. */
 export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | undefined {
-	const { server, heirs, landed, revokedAt } = edit;
+	const { server, heirs, landed } = edit;
 	if (heirs === undefined) return undefined;
-	if (revokedAt !== undefined) return EXCUSES.noWill;
 	const isPreempted = heirs.some((key) => {
 		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
 		if (taken === undefined || taken.at < landed!.at) return false;
