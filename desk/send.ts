@@ -71,6 +71,6 @@ export function send(
 	if (!fine) return err(new BatonError("invalid_data", tostring(result)));
 	if (result.success || result.error === used) return ok(seen.sent!);
 	if (result.error.type !== "unknown_outcome" || seen.hasWritten === true) return result;
-	const cause = (result.error.cause?.message ?? "").split("; the data may be stored all the same").join("");
+	const cause = (result.error.cause?.message ?? "").split("; that write may be stored all the same").join("");
 	return err(new BatonError("roblox", `Baton: nothing was sent. ${cause}`, { ...details, retryable: true }));
 }

@@ -23,7 +23,7 @@ export interface StoreCall {
 /** The error of a call that failed: which call, what the service said, what it means. */
 export function storeError(call: StoreCall, kind: RobloxErrorKind, text: string): BatonError {
 	const { backend, store, key, what } = call;
-	const landed = kind === "retryable" && what === "the update" ? "; the data may be stored all the same" : "";
+	const landed = kind === "retryable" && what === "the update" ? "; that write may be stored all the same" : "";
 	// Some services end their sentences, others do not.
 	const [reason] = text.gsub("%.$", "");
 	const message =
