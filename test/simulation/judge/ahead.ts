@@ -39,7 +39,9 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	const toldBy = storedAt + (later.landed!.place === "mark" ? NOTICE_SECONDS : 0);
 	const isMended =
 		isFailing && later.landed!.place === "mark" && math.min(edit.landed?.at ?? math.huge, stoppedAt) <= toldBy;
-	if (!isMended && !warnsOf(server, at, toldBy, isFailing ? FAILING : ["size"])) return false;
+	// The generation that ends the failure leaves the will out, and warns of that.
+	const causes = isOnTop && later.landed!.place === "mark" ? [...FAILING, "trade" as const] : FAILING;
+	if (!isMended && !warnsOf(server, at, toldBy, isFailing ? causes : ["size"])) return false;
 	court.excuse(edit, EXCUSES.savedAhead);
 	return true;
 }
