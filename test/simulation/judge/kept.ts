@@ -51,12 +51,7 @@ export function checkLoad(court: Court, load: Load): Array<Loss> {
 /** Kept at every instant, so also without a crash: a server's tails have an edit until its record does. */
 export function judgeErased(court: Court, edit: Edit): void {
 	const { key, server, erasedAt: at } = edit;
-	// An erasure takes the tail out first.
-	if (
-		at === undefined ||
-		court.trail.overwrites.some((each) => each.key === key && each.from <= at && each.to >= edit.at)
-	)
-		return;
+	if (at === undefined || court.trail.isOverwritten(edit, at)) return;
 	court.raise({
 		rule: "kept",
 		at,

@@ -126,6 +126,11 @@ export class Trail {
 			.pop();
 	}
 
+	/** Whether an overwrite of the edit's record had begun by `at`. An erasure takes the tail out first. */
+	public isOverwritten(edit: Edit, at: number): boolean {
+		return this.overwrites.some(({ key, from, to }) => key === edit.key && from <= at && to >= edit.at);
+	}
+
 	/** Whether a call may have found its record locked, or in a commit. */
 	public wasLocked({ key, at, answeredAt = math.huge }: TraceCall): boolean {
 		return this.locks.get(key!)?.some(({ from, to }) => from <= answeredAt && to >= at - CACHE_SECONDS) === true;

@@ -24,8 +24,8 @@ export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edi
 /** A server that takes its will back says so. */
 export function judgeRevoked(court: Court, edit: Edit): void {
 	const { server, key, revokedAt: at } = edit;
-	if (at === undefined || warnsOf(server, at, at, ["trade"]) || hasWarned(server, edit.at, "edits are dropped"))
-		return;
+	if (at === undefined || court.trail.isOverwritten(edit, at)) return;
+	if (warnsOf(server, at, at, ["trade"]) || hasWarned(server, edit.at, "edits are dropped")) return;
 	court.raise({ rule: "told", at, key, server, edit, text: `${describe(edit)} has left the will without a warning` });
 }
 
