@@ -1,9 +1,8 @@
 import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
+import { LINES_MAP } from "../../../src/lockless/turnstile";
 import { Excuse, EXCUSES } from "./excuses";
 
-/** The map in which servers queue for a lockless key. */
-const LINES = "CKLines";
 /** Seconds that no call takes unless a fault or a queue holds it up. */
 const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };
 /** Seconds after which a server no longer waits for a call. */
@@ -125,7 +124,7 @@ export class Holds {
 	public ofLocked(key: string, wasLocked: (call: TraceCall) => boolean): Array<Hold> {
 		const kind = `^${key.match("^%a+")[0]}`;
 		const asTry = (call: TraceCall): TraceCall | undefined => {
-			if (call.store === LINES) return { ...call, key: call.key!.match("[^/]*$")[0] as string };
+			if (call.store === LINES_MAP) return { ...call, key: call.key!.match("[^/]*$")[0] as string };
 			return call.op === "UpdateAsync" && !call.wrote ? call : undefined;
 		};
 		const tries = this.calls.mapFiltered(asTry).filter((call) => call.key!.find(kind)[0] === 1 && wasLocked(call));

@@ -2,37 +2,21 @@ import { DataDriver, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { Fault } from "../../../kit/cloud/faults";
 import { must, same } from "../assertions";
 import { STORE } from "../game";
 import { RECENT_RELEASES } from "../releases/builds";
-import { ANN, answerOf, BOB, CAT, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
+import { ANN, answerOf, BOB, CAT, keyOf, Pets, PetShop, playPets } from "./petShop";
+import { getStuck, state, WHOLE } from "./stuckShop";
 
 const WILLED = ["trade", "transaction", "purchase"] as const;
 const ENDS = ["crash", "close"] as const;
 const JOURNALS = { keyPrefix: "CKTxn_" };
-
-/** A commit gets stuck. Bob gives his new pet to Cat and earns a coin, and the backlog passes it. */
-function getStuck(shop: PetShop, kind: Kind, where: Partial<Fault> = {}) {
-	const outage = shop.outage(where);
-	const commit = shop.begin(kind);
-	shop.give(BOB, CAT, petOf(kind));
-	shop.pay(BOB);
-	shop.world.wait(8);
-	return { outage, commit };
-}
 
 function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
 	if (how === "crash") shop.server.crash();
 	else shop.desert();
 }
 
-/** Who has the pet, and Bob's coins. */
-function state(other: PetShop, kind: Kind = "trade"): string {
-	return `${other.owners(petOf(kind))} ${other.of(BOB).data.coins}`;
-}
-
-const WHOLE = `${CAT} 1`;
 /** Without the will, Ann has her pet still. */
 const TORN = `${ANN}, ${CAT} 0`;
 

@@ -1,7 +1,6 @@
 import { DataDriver, editing, escrow, httpBackend, receipts, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
 import { hasWarned } from "../../simulation/judge/warnings";
 import { must, same } from "../assertions";
@@ -10,21 +9,8 @@ import { Lobby } from "../dropIn/lobby";
 import { AFTER, loaded, play } from "../dropIn/market";
 import { canonical } from "../dropIn/programs";
 import { Arena, SUNDAY } from "../leaderboard/arena";
-import { ANN, BOB, CAT, DAN, GUILD, keyOf, Kind, Pets, petOf, PetShop, playPets } from "./petShop";
-
-/** A commit gets stuck. Bob gives his new pet to Cat and earns a coin, and the backlog passes it. */
-function getStuck(shop: PetShop, kind: Kind = "trade", where: Partial<Fault> = {}) {
-	const outage = shop.outage(where);
-	const commit = shop.begin(kind);
-	shop.give(BOB, CAT, petOf(kind));
-	shop.pay(BOB);
-	shop.world.wait(8);
-	return { outage, commit };
-}
-
-/** Who has the pet, and Bob's coins. */
-const state = (other: PetShop, pet = "dragon") => `${other.owners(pet)} ${other.of(BOB).data.coins}`;
-const WHOLE = `${CAT} 1`;
+import { ANN, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./petShop";
+import { getStuck, state, WHOLE } from "./stuckShop";
 
 export = () => {
 	it("rule E18: a check that throws on a server that has just started costs no will", () => {
@@ -131,7 +117,7 @@ export = () => {
 			expect(shop.answer(commit)).to.equal("committed");
 			getStuck(shop, "purchase");
 			shop.server.crash();
-			expect(`${other.owners()} ${state(other, "phoenix")}`).to.equal(`${CAT} ${CAT} 2`);
+			expect(`${other.owners()} ${state(other, "purchase")}`).to.equal(`${CAT} ${CAT} 2`);
 		});
 	});
 
