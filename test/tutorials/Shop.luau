@@ -29,4 +29,13 @@ function Shop.open(profiles: { [Player]: any }, grant: (profile: any, purchaseId
 	end
 end
 
+-- The sum of one field over all stored players, for a rule of chaos.
+function Shop.sumOf(calm: any, field: string): number
+	local sum = 0
+	for _, stored in calm:all("Players") do
+		sum += stored.data[field]
+	end
+	return sum
+end
+
 return Shop

@@ -2,13 +2,7 @@
 
 local Shop = require(script.Parent.Shop)
 
-local function sumOf(calm: any, field: string): number
-	local sum = 0
-	for _, stored in calm:all("Players") do
-		sum += stored.data[field]
-	end
-	return sum
-end
+local isOnBaton = script.Parent:FindFirstChild("Baton") ~= nil
 
 return {
 	products = { 1 },
@@ -22,8 +16,9 @@ return {
 	end,
 	rules = {
 		["each purchase gives one gem"] = function(calm: any): string?
-			return calm:same("gems", sumOf(calm, "Gems"), #calm.purchases)
+			return calm:same("gems", Shop.sumOf(calm, "Gems"), #calm.purchases)
 		end,
 	},
-	sumOf = sumOf,
+	-- ProfileStore registers a session, and yields before it hands that over. A player who is back by then meets this.
+	expectedErrors = if isOnBaton then nil else { "is already loaded in this session" },
 }
