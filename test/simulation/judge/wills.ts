@@ -33,9 +33,12 @@ export function judgeRevoked(court: Court, edit: Edit): void {
 export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	const { server, heirs, landed } = edit;
 	if (heirs === undefined) return undefined;
+	// Its server has withdrawn some of its flags, so the locks go at different times. The first take ends the will.
+	const isEarly = ({ young }: Take): boolean => heirs.some((key) => young.includes(key));
 	const isPreempted = heirs.some((key) => {
 		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
 		if (taken === undefined || taken.at < landed!.at) return false;
+		if (isEarly(taken)) return true;
 		return taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by);
 	});
 	const { stoppedAt, ofStores } = court.holdsOf(server);
@@ -51,7 +54,5 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 				return isLately && isSlow !== true && isOfWill(call.key, call.store);
 			}),
 	);
-	// Its server has withdrawn some of its flags, so the locks go at different times.
-	const isUnflagged = heirs.some((key) => take.young.includes(key));
-	return isUnflagged || isPreempted || isAlive || hasFailed ? EXCUSES.failedWill : undefined;
+	return isEarly(take) || isPreempted || isAlive || hasFailed ? EXCUSES.failedWill : undefined;
 }
