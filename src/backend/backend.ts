@@ -24,7 +24,12 @@ export type Change<R> =
 			readonly metadata: object;
 			readonly report: R;
 	  }
-	| { readonly write?: undefined; readonly report: R };
+	| {
+			readonly write?: undefined;
+			readonly report: R;
+			/** The caller gives something up for good on this report, so it is worth a request to be sure of it. */
+			readonly isFinal?: boolean;
+	  };
 
 /**
  * Decides a change from what is stored. The store may run it several times, and also after the caller has got an error.

@@ -208,10 +208,12 @@ class DataStoreBackend implements Backend {
 		// The answer is a copy, so a run of the transform that comes late cannot change it.
 		const written = answered && value !== undefined ? { value, info } : undefined;
 		const mayBeCached = ended(written?.info ?? last?.found.info, busySeconds) && !isMock && runs === 1;
+		const change = last?.change;
+		const isFinal = change !== undefined && "isFinal" in change && change.isFinal === true && !isMock;
 		return {
 			last,
 			mayHaveWritten,
-			isUnchecked: answered && mayBeCached && last !== undefined && last.change?.write === undefined,
+			isUnchecked: answered && (mayBeCached || isFinal) && last !== undefined && change?.write === undefined,
 			written,
 			failure: answered ? undefined : tostring(value),
 		};

@@ -204,7 +204,7 @@ export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decid
  * of a record comes through here, so that no write by somebody else makes a lock young again, and so that each
  * counts against the key's quota. `bytesOf` measures the write, for writers that may change the record's size.
  */
-export function asTransform<D extends { readonly write?: StoredRecord }>(
+export function asTransform<D extends { readonly write?: StoredRecord; readonly isFinal?: boolean }>(
 	decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D,
 	userIds?: ReadonlyArray<number>,
 	bytesOf?: (written: StoredRecord) => number,
@@ -217,7 +217,7 @@ export function asTransform<D extends { readonly write?: StoredRecord }>(
 		looked = { value, shape };
 		const decision = decide(value, stored !== undefined ? holderWroteAt(stored, updatedTime) : updatedTime, info);
 		looked = undefined;
-		if (decision.write === undefined) return { report: decision };
+		if (decision.write === undefined) return { report: decision, isFinal: decision.isFinal };
 		checkWrite(stored, decision.write);
 		const fenced = withRequestFence(decision.write);
 		const write = withTraffic(fenced, stored?.Meta.Traffic, updatedTime, bytesOf?.(decision.write));

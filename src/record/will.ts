@@ -35,12 +35,12 @@ export interface WillRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 export type WillDecision =
 	| { readonly write: StoredRecord }
 	/** `unfit`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
-	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "held" | "lapsed" }
+	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "held" | "lapsed"; readonly isFinal?: true }
 	/** The old commit has to be decided first. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
 
-const UNFIT: WillDecision = { keep: "unfit" };
+const UNFIT: WillDecision = { keep: "unfit", isFinal: true };
 
 /**
  * Phase one of a will (rule E19): the record gets what a load would make of it without the will, and its bequest as

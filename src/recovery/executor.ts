@@ -68,12 +68,11 @@ export class Executor {
 		const steps = new Array<Hindrance | "prepared">();
 		runAll(
 			this.platform,
-			heirs.map(({ driver, key, tail }) => () => {
-				const prepare = (): Hindrance | "prepared" => this.prepare(found, driver, key, tail, {});
-				const step = prepare();
-				// Giving a will up is final, and only a second cancel is sure to be checked (rule 0.4).
-				steps.push(step === "unfit" ? prepare() : step);
-			}),
+			heirs.map(
+				({ driver, key, tail }) =>
+					() =>
+						steps.push(this.prepare(found, driver, key, tail, {})),
+			),
 		);
 		if (steps.includes("lapsed")) return "lapsed";
 		if (steps.includes("unfit") || steps.size() < heirs.size()) return "unfit";
