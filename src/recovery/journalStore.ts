@@ -20,13 +20,14 @@ export function tryJournal(
 	return answer.success ? ok(answer.value.report) : answer;
 }
 
-/** The same as a step of recovery, which is tried for 10 s. Yields. */
+/** The same with retries for `seconds`. Yields. */
 export function changeJournal(
 	store: Store,
 	key: string,
 	decide: (value: unknown) => JournalDecision,
+	seconds = COMMIT.recovery,
 ): Result<JournalDecision> {
-	return retried(store.platform, quickFor(COMMIT.recovery), () => tryJournal(store, key, decide));
+	return retried(store.platform, quickFor(seconds), () => tryJournal(store, key, decide));
 }
 
 /** Removes a journal that nobody can need. Yields. */

@@ -10,7 +10,7 @@ import {
 	JOURNAL_KIND,
 	JournalDecision,
 } from "../recovery/journal";
-import { readRecord, removeJournal, tryJournal } from "../recovery/journalStore";
+import { changeJournal, readRecord, removeJournal, tryJournal } from "../recovery/journalStore";
 import { err, ok, Result } from "../result";
 import { Commit } from "../session/commit";
 import { SessionContext } from "../session/context";
@@ -30,7 +30,7 @@ export interface Trading<T extends object> {
 	readonly participants: readonly [TradeParticipant<T>, TradeParticipant<T>];
 }
 
-const [OPENINGS, DECISIONS] = [quickFor(COMMIT.write), quickFor(COMMIT.decision)];
+const OPENINGS = quickFor(COMMIT.write);
 
 /** A trade's journal, as its own coordinator decides it. */
 export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRecord {
@@ -95,7 +95,7 @@ function decide<T extends object>(
 	{ context: { store }, pointer }: Trading<T>,
 	change: (value: unknown) => JournalDecision,
 ): Result<JournalDecision> {
-	return retried(store.platform, DECISIONS, () => tryJournal(store, pointer.Key, change));
+	return changeJournal(store, pointer.Key, change, COMMIT.decision);
 }
 
 function journalOf<T extends object>({ id, pointer, participants }: Trading<T>): Journal {
