@@ -98,9 +98,9 @@ export class SessionLock {
 		return true;
 	}
 
-	/** A mark gives nothing to a server that has taken the lock before it. */
+	/** A mark gives nothing to a server that has taken the lock before it, or has found it released by a late write. */
 	private handOn(data: object): void {
 		const { writes } = this.host;
-		if (writes.ledger.lastWritten > this.doubtedAt) writes.handedOn = data;
+		if (writes.ledger.lastWritten > this.doubtedAt && !writes.ledger.isAdopting()) writes.handedOn = data;
 	}
 }

@@ -127,6 +127,24 @@ export = () => {
 		same(warningsAfterHop(50, trouble), 0, "warnings");
 	});
 
+	it("a loss is told if a release from before a rejoin lands after the second leave, so that the mark counts no more", () => {
+		play((lobby, world) => {
+			const elsewhere = new Game(world).attach();
+			const { player } = lobby.join();
+			world.wait(25);
+			lobby.fault({ effect: "landLate", seconds: 5, key: KEY, until: world.now() + 40 });
+			lobby.server.leave(player);
+			world.wait(2);
+			const again = lobby.join();
+			lobby.set(again.profile, 50);
+			world.wait(3.5);
+			lobby.server.leave(again.player);
+			same(elsewhere.joinUntilIn().profile.data.coins, 0, "coins");
+			world.wait(120);
+			same(lobby.warned("not known to be saved"), 1, "warnings");
+		});
+	});
+
 	it("a loss is told if the mark has never reached MemoryStore", () => {
 		const trouble = (lobby: Game, till: number) => {
 			lobby.fault({ effect: "failBefore", key: KEY, until: till });
