@@ -4,7 +4,7 @@ import { Changes } from "../util/changes";
 import { frameShare } from "../util/frameShare";
 import { Metric } from "../util/metrics";
 import { Signal } from "../util/signal";
-import { MOMENT_SECONDS, TAILS } from "../util/timing";
+import { HEARTBEAT, MOMENT_SECONDS, TAILS } from "../util/timing";
 import { MOST_SPILL_BYTES, roomFor, STEADY_SPILL_BYTES, WriteBudget } from "./budget";
 import { Coverage, GapCause } from "./coverage";
 import { EntryContext, OwnEntry, TailStore } from "./entry";
@@ -80,6 +80,8 @@ export class Tails {
 	/** The last answered generation, and the last round whose tails it holds. */
 	private confirmed: { readonly place: Place; readonly G: number } = { place: "entry", G: 0 };
 	private confirmedRound = 0;
+	/** When the last round began that has kept all play, and the last failure since. */
+	private covered: { readonly at: number; failure?: { readonly cause: GapCause; readonly detail?: string } };
 	/** Whether a later generation was sent, and may have landed. */
 	private isInDoubt = false;
 	private failures = 0;
@@ -105,6 +107,7 @@ export class Tails {
 	) {
 		this.onCollect = new Signal(platform.task);
 		this.changes = new Changes(platform);
+		this.covered = { at: platform.clock() };
 		this.slots = new TailSlots(platform);
 		this.budget = new WriteBudget(platform.clock);
 		this.coverage = new Coverage(platform, context.metric);
@@ -155,6 +158,7 @@ export class Tails {
 		this.round = { number: this.round.number + 1, at: now, hasBeaten, isAwaited: this.next.isAwaited };
 		this.next = { at: math.huge, isAwaited: false };
 		if (this.isEnabled && hasBeaten && !this.entry.hasRival) this.spill.keepOpen();
+		if (this.isEnabled) this.reportIfLasting();
 		this.phase = "generation";
 		const [fine, result] = pcall(() => this.writeGeneration());
 		const outcome: Outcome = fine ? result : { kind: "failed", cause: "error", detail: tostring(result) };
@@ -459,19 +463,26 @@ export class Tails {
 			this.failures += 1;
 			if (this.failures === 1 && made.place === "spill") this.schedule(RETRY_SECONDS);
 			if (this.failures >= MOST_FAILURES && this.isEnabled) coverage.report(outcome.cause, outcome.detail);
-			else if (this.isEnabled) this.reportIfLasting(outcome);
-		}
+			this.covered.failure = outcome;
+		} else if (outcome.kind !== "postponed") this.covered = { at: this.round.at };
 		this.changes.tell();
 		const isTooLarge = outcome.kind === "failed" && outcome.cause === "size" && this.failures >= MOST_FAILURES;
 		if (outcome.kind === "stored" || isTooLarge) this.budget.relieve(slots.listed, made.bytes, made.players);
 	}
 
-	/** The next generation may hang, and its failure would then warn too late. Does not yield. */
-	private reportIfLasting({ cause, detail }: Extract<Outcome, { readonly kind: "failed" }>): void {
-		const { platform, confirmedRound } = this;
-		platform.task.delay(math.max(0, this.round.at + TAILS.lasting - platform.clock()), () => {
-			const isUntold = this.confirmedRound === confirmedRound && this.failures < MOST_FAILURES;
-			if (isUntold && !this.isStopped) this.coverage.report(cause, detail);
+	/** A generation may hang, and its failure would then warn too late. Does not yield. */
+	private reportIfLasting(): void {
+		const { platform, covered } = this;
+		// After a freeze or a failed heartbeat, the round that ends the gap has its time.
+		const at = math.max(covered.at + TAILS.lasting, this.round.at + HEARTBEAT.period);
+		platform.task.delay(at - platform.clock(), () => {
+			const isUntold = (this.isInDoubt || this.failures > 0) && this.failures < MOST_FAILURES;
+			if (this.covered !== covered || !isUntold || this.isStopped) return;
+			const { cause, detail } = covered.failure ?? {
+				cause: this.made.place,
+				detail: "the write is not answered",
+			};
+			this.coverage.report(cause, detail);
 		});
 	}
 

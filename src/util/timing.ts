@@ -96,8 +96,8 @@ export const TAILS = {
 	hold: { entry: 1.2, spill: 5 },
 	/** A call of the entry takes two round trips, and so long at most with all its tries. */
 	entryCall: 6,
-	/** A generation that has failed is reported once no other has been stored for so long since it began. */
-	lasting: 2 * PERIOD + USUAL_SECONDS,
+	/** Failing generations are reported once the last one that was stored is so old. */
+	lasting: 3 * PERIOD + USUAL_SECONDS,
 	/** Generations may be missing for so long before their profiles are saved every minute (rule T3.4). */
 	grace: 10,
 	/** A place that has failed is avoided for so long, as is a lone player's save in place of a generation (rule T5.8). */

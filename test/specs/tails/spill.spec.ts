@@ -207,6 +207,21 @@ export = () => {
 		});
 	});
 
+	it("rule T5.8: a generation that hangs behind a slow heartbeat is warned of within 10 s of the last one", () => {
+		withTown(2, (town, world) => {
+			awaitBeat(town.server);
+			world.wait(0.2);
+			town.build(6, 0);
+			const memory = { service: "MemoryStore", server: town.server } as const;
+			world.faults.add({ ...memory, op: "SetAsync", effect: "delay", seconds: 2.5, count: 1 });
+			world.faults.add({ ...memory, op: "UpdateAsync", effect: "hang" });
+			world.wait(9);
+			expect(town.gaps.join()).to.equal("");
+			world.wait(0.8);
+			expect(town.gaps.join()).to.equal("entry");
+		});
+	});
+
 	it("rule T5.8: a slow spill that begins to hang is warned of at its first failure [long]", () => {
 		withSpill((town, world) => {
 			let coins = 5;
