@@ -37,6 +37,11 @@ const SCAN_SECONDS = 3;
 /** The backlog holds a bystander's change for so long. */
 export const HELD_SECONDS = 5;
 
+/** Whether the lock has ended behind its holder's back: by another, or by a release from before the profile went on. */
+function isUnawares({ take, at }: Edit): boolean {
+	return take !== undefined && (!take.isRelease || (take.call ?? take).at <= at);
+}
+
 /** When the edit's server has said that it is dropped with its commit. */
 export function droppedAt({ commits }: Court, { server, key, at, landed, heirs }: Edit): number | undefined {
 	if ((landed !== undefined && heirs === undefined) || commits.during(server, at, at, key).isEmpty())
@@ -86,7 +91,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const { server, key, at, landed, take } = edit;
 	const holds = court.holdsOf(server);
 	// No tail counts without the lock.
-	const doneAt = math.min(landed?.sentAt ?? endsAt, endsAt, take?.isRelease === false ? take.at : math.huge);
+	const doneAt = math.min(landed?.sentAt ?? endsAt, endsAt, isUnawares(edit) ? take!.at : math.huge);
 	if (take !== undefined && take.at <= at) return;
 	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
 		applies ? [{ from: at, until: at + seconds, excuse }] : [];
@@ -129,14 +134,13 @@ function periodOf({ hasTails, saveSeconds }: Terms, isCovered: boolean): number 
 
 /** The edit is in its record within a period of saves, or its server has found out that the lock is gone. */
 function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
-	const { server, key, at, terms, landed, saved, take } = edit;
+	const { server, key, at, terms, landed, saved } = edit;
 	const holds = court.holdsOf(server);
 	// A server cannot know that its tails count no more.
-	const isCovered = landed !== undefined ? landed.place !== "record" : take?.isRelease === false && terms.hasTails;
+	const isCovered = landed !== undefined ? landed.place !== "record" : isUnawares(edit) && terms.hasTails;
 	const closedBy = math.max(at, holds.closingAt ?? math.huge) + CLOSING_SECONDS;
 	const deadline = math.min(at + periodOf(terms, isCovered) + SAVING_SECONDS, closedBy);
-	// A profile can go on without knowing that its release has landed.
-	const foundOutAt = take !== undefined && (!take.isRelease || take.at <= at) ? foundOut(court, edit) : undefined;
+	const foundOutAt = isUnawares(edit) ? foundOut(court, edit) : undefined;
 	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
 	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => [
 		...(holds.ofTails.some((hold) => hold.from <= deadline && hold.until >= at)
