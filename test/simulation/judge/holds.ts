@@ -97,8 +97,8 @@ export class Holds {
 			this.ofTails.push({ from: at, until: at + RETRY_SECONDS.tails, excuse: EXCUSES.tails });
 		const lastOf = new Map<string, TraceCall>();
 		for (const call of this.calls) {
-			const last = lastOf.get(`${call.store} ${call.key}`);
-			lastOf.set(`${call.store} ${call.key}`, call);
+			const last = lastOf.get(`${call.service} ${call.store} ${call.key}`);
+			lastOf.set(`${call.service} ${call.store} ${call.key}`, call);
 			const follows = last?.answeredAt === call.at;
 			if (follows && call.op === "GetAsync" && last.op === "UpdateAsync") this.checks.add(call);
 			// The update has started again, and has got the older version once more.
@@ -106,7 +106,9 @@ export class Holds {
 			const isTroubled = isBehind || !isPrompt(call, this.stoppedAt);
 			if (call.key === jobId) {
 				const isRead = call.op === "GetAsync" && !this.checks.has(call);
-				if (isRead || !(isTroubled || call.outcome === "cancelled")) continue;
+				// A spill that could not be opened is opened once it is needed, and only then written.
+				const isRetry = call.service === "DataStore" && last?.failure !== undefined;
+				if (isRead || !(isTroubled || isRetry || call.outcome === "cancelled")) continue;
 				const isThrottled = call.service === "MemoryStore" && call.failure?.find("Throttled")[0] !== undefined;
 				const place = call.service === "DataStore" ? "spill" : "tails";
 				this.ofTails.push(after(call, RETRY_SECONDS[isThrottled ? "throttled" : place], EXCUSES.tails));
