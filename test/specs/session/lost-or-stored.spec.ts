@@ -137,7 +137,7 @@ export = () => {
 			world.wait(2);
 			const again = lobby.join();
 			lobby.set(again.profile, 50);
-			world.wait(3.5);
+			elsewhere.fault({ effect: "delay", seconds: 4, key: KEY, nth: 2, count: 1 });
 			lobby.server.leave(again.player);
 			same(elsewhere.joinUntilIn().profile.data.coins, 0, "coins");
 			world.wait(120);
