@@ -68,6 +68,8 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		}
 	}
 	for (const page of book.pages) judgeLeft(world, book, page);
+	// Every record may be free already, in the frame in which the last player leaves.
+	awaitTrue(world, 1, () => alive.every((lobby) => !lobby.server.alive || lobby.stillActive().isEmpty()));
 	for (const lobby of alive) {
 		if (!lobby.server.alive) continue;
 		for (const key of lobby.stillActive())
