@@ -185,7 +185,10 @@ class DataStoreBackend implements Backend {
 		let last: Run<R> | undefined;
 		let [runs, busySeconds] = [0, 0];
 		let mayHaveWritten = false as boolean;
+		let isAnswered = false;
 		const run = (stored: unknown, storedInfo?: KeyInfo): TransformReturn => {
+			// The caller has been told that nothing is written, and may act on that.
+			if (isAnswered) return $tuple(undefined);
 			runs += 1;
 			if (runs === 1 && storedInfo !== undefined && this.cached.isOutdated(key, storedInfo)) {
 				// Writing it back is bound to lose the race, and Roblox then hands over what is stored.
@@ -205,6 +208,7 @@ class DataStoreBackend implements Backend {
 		};
 		const ended = this.cached.begin(key);
 		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
+		isAnswered = answered && value === undefined;
 		// The answer is a copy, so a run of the transform that comes late cannot change it.
 		const written = answered && value !== undefined ? { value, info } : undefined;
 		const mayBeCached = ended(written?.info ?? last?.found.info, busySeconds) && !isMock && runs === 1;

@@ -239,6 +239,16 @@ export = () => {
 			same(cause?.type ?? profile!.data.coins, 1, "the load");
 		}));
 
+	it("rule 0.4: a call that was answered as cancelled writes nothing when it is run again", () =>
+		withBank({ updateCache: "off", updateBase: "older" }, (bank, world, server) => {
+			bank.read("k", true);
+			world.store("Bank").set("k", 12);
+			world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "duplicate", seconds: 2, count: 1 });
+			same(bank.update("k", withdraw).unwrap().report, 12, "what it has found");
+			server.task.wait(10);
+			same(world.store("Bank").get("k"), 7, "what is left");
+		}));
+
 	it("rule 0.4: the next update goes on where a slow one has stopped", () =>
 		withBank({ updateBase: "older" }, (bank, world) => {
 			bank.read("k", true);
