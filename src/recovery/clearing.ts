@@ -410,8 +410,7 @@ export class Clearing<T extends object> {
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
 		// An abort tears nothing, since the marker keeps the first decision. But it drops the edits on top of the commit.
-		const isAbandoned = context.isClosing && request.purpose === "flush" && pending.JobId === context.jobId;
-		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld || isAbandoned) {
+		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}
 		return retried(store.platform, retry, reads);

@@ -1,4 +1,4 @@
-import { transaction } from "../../../src";
+import { escrow, transaction } from "../../../src";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { must, same } from "../assertions";
 import { STORE } from "../game";
@@ -187,6 +187,26 @@ export = () => {
 				expect(shop.run(() => shop.driver.peek(GUILD)).unwrap()?.coins).to.equal(closes ? 11 : 1);
 			});
 		}
+	});
+
+	it("rule E14: nor does an escrow of its own server when that closes", () => {
+		playPets((shop, other, world) => {
+			const guild = shop.guild();
+			const donate = shop.run(() =>
+				escrow(shop.driver, shop.driver, "donate", {
+					take: (_, coins: number) => coins,
+					decide: (data, coins) => (data.coins += coins) > 0,
+					refund: () => {},
+				}),
+			);
+			shop.outage({ key: keyOf(BOB), effect: "delay", seconds: 5, count: 1 });
+			const commit = shop.begin("guild");
+			shop.start(() => donate.run(shop.of(CAT), guild.key, 10));
+			world.wait(1);
+			shop.give(BOB, CAT);
+			shop.server.shutdown();
+			expect(`${commit.answer} ${other.owners()}`).to.equal(`committed ${CAT}`);
+		});
 	});
 
 	it("rule E14: a server's own fetch aborts none of its commits, however long that takes", () => {
