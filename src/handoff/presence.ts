@@ -90,7 +90,7 @@ export class Presence {
 		if (this.isStopped()) return undefined;
 		if (this.beating !== undefined) {
 			this.settle();
-			return this.lastAnswer === "replaced" ? "replaced" : undefined;
+			return this.lastAnswer;
 		}
 		const beating = new Waiter<true>(this.platform);
 		this.beating = beating;

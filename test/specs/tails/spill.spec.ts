@@ -207,6 +207,20 @@ export = () => {
 		});
 	});
 
+	it("rule T1.2: a generation follows a heartbeat that was due while a retry made its key anew", () => {
+		withTown(2, (town, world) => {
+			awaitBeat(town.server);
+			world.wait(0.2);
+			const beat = { service: "MemoryStore", server: town.server, op: "SetAsync" } as const;
+			world.faults.add({ ...beat, effect: "failBefore", until: world.now() + 5 });
+			world.wait(5);
+			loseMap(world);
+			world.faults.add({ ...beat, effect: "delay", seconds: 0.6, count: 1 });
+			world.wait(2.5);
+			expect(town.entry()).to.be.ok();
+		});
+	});
+
 	it("rule T5.8: a generation that hangs behind a slow heartbeat is warned of within 10 s of the last one", () => {
 		withTown(2, (town, world) => {
 			awaitBeat(town.server);
