@@ -26,6 +26,9 @@ export function judgeRevoked(court: Court, edit: Edit): void {
 	const { server, key, revokedAt: at } = edit;
 	if (at === undefined || court.trail.isOverwritten(edit, at)) return;
 	if (warnsOf(server, at, at, ["trade"]) || hasWarned(server, edit.at, "edits are dropped")) return;
+	// A partner's save or mark does not wait for tails that fail.
+	const isFailing = court.holdsOf(server).ofTails.some((hold) => hold.from <= at && hold.until >= at);
+	if (isFailing && warnsOf(server, at, at, FAILING)) return;
 	court.raise({ rule: "told", at, key, server, edit, text: `${describe(edit)} has left the will without a warning` });
 }
 
