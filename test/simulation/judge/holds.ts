@@ -122,15 +122,19 @@ export class Holds {
 		return this.ofStores.filter(({ call }) => call.key === key);
 	}
 
-	/** Each try, or look at the line, while a key of this kind was locked, such as any guild for a guild. */
+	/** Each look at the line, or try while it was locked, of a key of this kind, such as any guild for a guild. */
 	public ofLocked(key: string, wasLocked: (call: TraceCall) => boolean): Array<Hold> {
 		const kind = `^${key.match("^%a+")[0]}`;
-		const asTry = (call: TraceCall): TraceCall | undefined => {
-			if (call.store === LINES_MAP) return { ...call, key: call.key!.match("[^/]*$")[0] as string };
-			return call.op === "UpdateAsync" && !call.wrote ? call : undefined;
-		};
-		const tries = this.calls.mapFiltered(asTry).filter((call) => call.key!.find(kind)[0] === 1 && wasLocked(call));
-		return tries.map((call) => after(call, RETRY_SECONDS.record, EXCUSES.locked));
+		const isOfKind = (name: string): boolean => name.find(kind)[0] === 1;
+		const isTry = (call: TraceCall): boolean =>
+			call.store === LINES_MAP
+				? isOfKind(call.key!.match("[^/]*$")[0] as string)
+				: call.op === "UpdateAsync" && !call.wrote && isOfKind(call.key!) && wasLocked(call);
+		// Each ticket of a crashed server holds the line up, whether the key is locked or not.
+		return this.calls.filter(isTry).map((call) => {
+			const hold = after(call, RETRY_SECONDS.record, EXCUSES.locked);
+			return call.store === LINES_MAP ? { ...hold, isSlow: false } : hold;
+		});
 	}
 
 	/** Seconds for which it has run in this time. Nobody plays on a frozen server. */
