@@ -17,7 +17,7 @@ function wayOf({ terms, landed }: Edit): string {
 
 /** Whether the guarantees let `later` be stored without `edit`. */
 function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
-	const { server, key, at, take } = edit;
+	const { server, key, at, lapse: take = edit.take } = edit;
 	const { at: storedAt } = later.landed!;
 	// Those losses are judged by themselves.
 	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(court, edit) !== undefined) return true;

@@ -62,6 +62,8 @@ export interface Edit {
 	erasedAt?: number;
 	/** Set once the record is no longer locked by its server. */
 	take?: Take;
+	/** An earlier such write, after which its server has got the lock back. */
+	lapse?: Take;
 	/** When a call has told that it is stored. */
 	confirmedAt?: number;
 	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */

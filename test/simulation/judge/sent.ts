@@ -38,7 +38,7 @@ const SCAN_SECONDS = 3;
 export const HELD_SECONDS = 5;
 
 /** Whether the lock has ended behind its holder's back: by another, or by a release from before the profile went on. */
-function isUnawares({ take, at }: Edit): boolean {
+function isUnawares({ take, at }: Pick<Edit, "take" | "at">): boolean {
 	return take !== undefined && (!take.isRelease || (take.call ?? take).at <= at);
 }
 
@@ -88,10 +88,10 @@ function expectBy(
 
 /** With tails, the edit is in a generation or a save within seconds. Otherwise its server warns. */
 function judgeTails(court: Court, edit: Edit, endsAt: number): void {
-	const { server, key, at, landed, take } = edit;
+	const { server, key, at, landed, lapse: take = edit.take } = edit;
 	const holds = court.holdsOf(server);
 	// No tail counts without the lock.
-	const doneAt = math.min(landed?.sentAt ?? endsAt, endsAt, isUnawares(edit) ? take!.at : math.huge);
+	const doneAt = math.min(landed?.sentAt ?? endsAt, endsAt, isUnawares({ take, at }) ? take!.at : math.huge);
 	if (take !== undefined && take.at <= at) return;
 	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
 		applies ? [{ from: at, until: at + seconds, excuse }] : [];

@@ -260,6 +260,7 @@ export class Trail {
 			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
 			if (place === "entry") edit.enteredAt = now;
 			// Its server has the lock again.
+			edit.lapse ??= edit.take;
 			edit.take = undefined;
 			const isMark = place === "entry" && edit.isMarked === true;
 			this.land(edit, { at: now, place: isMark ? "mark" : place, sentAt: call.decidedAt ?? now });
