@@ -154,6 +154,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "the tails of a server that has stopped are read, and not closed",
 		rules: ["T4.2"],
+		scriptedOnly: "only a holder that seemed dead and returns can tell, and the guarantees allow it to tear a gift",
 		breaks: onTransforms((transform, key, jobId) => (entry) => {
 			const changed = transform(entry);
 			return key === jobId || changed === undefined ? changed : { ...changed, X: undefined };

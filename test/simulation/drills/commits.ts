@@ -70,6 +70,18 @@ function aborted(stage: Stage): void {
 		stage.book.broken(keyOf(1), "an aborted trade has dropped later edits");
 }
 
+/** A trade's last write of one record gets no answer, and the server crashes before it knows more. */
+function unsettled(stage: Stage): void {
+	const { random, holder } = stage;
+	const { server } = holder;
+	holder.earn(holder.playersOf(2)[0]);
+	stage.keepDoing(holder, 1, () => holder.earn(holder.playersOf(3)[0]));
+	stage.fail(30, { service: "DataStore", op: "UpdateAsync", server, key: keyOf(2), nth: 2, effect: "loseAnswer" });
+	begin(stage, random.chance(0.7));
+	stage.wait(3, 12);
+	server.crash();
+}
+
 /** Letters arrive while a slow commit holds everybody's changes back, and then the server crashes. */
 function heldLetters(stage: Stage): void {
 	const { random, holder } = stage;
@@ -102,6 +114,7 @@ export const COMMIT_DRILLS: ReadonlyArray<Drill> = [
 	{ name: "an undecided commit", play: undecided },
 	{ name: "an overruled commit", play: overruled },
 	{ name: "an aborted trade", play: aborted },
+	{ name: "a crash before a commit's last answer", play: unsettled },
 	{ name: "letters behind a commit", play: heldLetters },
 	{ name: "a closing server beside a commit", play: passerBy },
 ];
