@@ -70,14 +70,24 @@ function aborted(stage: Stage): void {
 		stage.book.broken(keyOf(1), "an aborted trade has dropped later edits");
 }
 
-/** A trade's last write of one record gets no answer, and the server crashes before it knows more. */
+/** A commit's last write of one record gets no answer, and the server crashes before it knows more. */
 function unsettled(stage: Stage): void {
-	const { random, holder } = stage;
+	const { holder } = stage;
 	const { server } = holder;
+	const kind = stage.pick(["purchase", "alone", "alone", "trade"] as const);
 	holder.earn(holder.playersOf(2)[0]);
 	stage.keepDoing(holder, 1, () => holder.earn(holder.playersOf(3)[0]));
-	stage.fail(30, { service: "DataStore", op: "UpdateAsync", server, key: keyOf(2), nth: 2, effect: "loseAnswer" });
-	begin(stage, random.chance(0.7));
+	const write = {
+		service: "DataStore",
+		op: "UpdateAsync",
+		server,
+		key: keyOf(2),
+		nth: kind === "trade" ? 2 : 1,
+	} as const;
+	stage.fail(30, { ...write, effect: "loseAnswer" });
+	if (kind === "trade") begin(stage, true);
+	else if (kind === "purchase") server.spawn(() => holder.market.buy(2));
+	else server.spawn(() => holder.market.transactOnce([stage.profileOf(holder, 2)!], 1, {}));
 	stage.wait(3, 12);
 	server.crash();
 }

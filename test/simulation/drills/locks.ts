@@ -94,10 +94,9 @@ function returning(stage: Stage): void {
 	const since = world.now();
 	const isClosed = () => world.trace.select({ server: other.server, op: "UpdateAsync", key: server.jobId, since });
 	while (isClosed().isEmpty() && world.now() - since < 15) world.wait(0.05);
-	// The second try may take twice as long as the first.
-	const [from, seconds] = random.chance(0.6) ? [5.5, random.between(7, 10)] : [0, random.between(0, 15)];
-	stage.fail(from + 2, { service: "DataStore", store: WALLETS, server: other.server, effect: "delay", seconds });
-	stage.wait(from, from + 3);
+	const seconds = random.between(0, 15);
+	stage.fail(2, { service: "DataStore", store: WALLETS, server: other.server, effect: "delay", seconds });
+	stage.wait(0, 3);
 	// A renewal of the lock would void the proof.
 	if (random.chance(0.6)) stage.fail(20, { service: "DataStore", store: WALLETS, server, effect: "failBefore" });
 	server.resume();

@@ -134,6 +134,27 @@ function seemsDead(town: Town, random: SeededRandom): void {
 	stop();
 }
 
+/** One trade of the drop-in, with nothing on top. A record fails for long, or another server takes it from a frozen holder. */
+function lastTrade(town: Town, random: SeededRandom): void {
+	const { world } = town;
+	const [holder, taker] = [town.open([1, 2]), town.open([])];
+	const { server } = holder;
+	const [key, freezes] = [keyOfSide(2, "coins"), random.chance(0.5)];
+	world.wait(15);
+	const failing = world.faults.add({ service: "DataStore", server, key, effect: "failBefore" });
+	server.spawn(() => holder.trade(1, 2, "coins"));
+	world.wait(freezes ? random.between(0, 8) : random.between(10, 120));
+	if (freezes) {
+		server.pause();
+		taker.join(2);
+		world.wait(random.between(15, 30));
+		server.resume();
+	}
+	failing.remove();
+	world.wait(40);
+	if (!freezes) town.expectCommitted();
+}
+
 /** Long enough for the saves that come by the clock: with tails, without them, and while MemoryStore is down. */
 function longVisit(town: Town, random: SeededRandom): void {
 	const { world } = town;
@@ -154,4 +175,5 @@ export const SCENES: ReadonlyArray<readonly [name: string, play: (town: Town, ra
 	["a large key", largeKey],
 	["a holder that seems dead", seemsDead],
 	["a long visit", longVisit],
+	["a last trade", lastTrade],
 ];

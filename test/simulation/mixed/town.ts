@@ -56,6 +56,12 @@ export class Town {
 		return deal;
 	}
 
+	/** No other server has been in the way of any deal so far, and none has a time limit. */
+	public expectCommitted(): void {
+		for (const { id, keys, told } of this.deals)
+			if (told !== "committed") this.findings.broken(keys[0], `${id} is not committed after its outage`);
+	}
+
 	/** A deal sends this user a message, so the user joins at the end. */
 	public expectMail(user: number): void {
 		this.users.add(user);
