@@ -237,12 +237,17 @@ export class Trail {
 		const now = this.world.now();
 		const idsOfKey = new Map<string, ReadonlySet<defined>>();
 		const willed = this.idsInWill(jobId, T);
+		// Nobody can store a will whose server had lost one of its locks before.
+		const isWhole = [...willed].every(([key]) => this.stored.get(key)?.holder?.jobId === jobId);
 		for (const edit of edits) {
 			const ids =
 				idsOfKey.get(edit.key) ??
 				this.idsWithTail(jobId, edit.key, [...T].mapFiltered(([, tails]) => tails.get(edit.key))[0]);
 			idsOfKey.set(edit.key, ids);
-			const isWilled = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
+			const isWilled =
+				!ids.has(edit.id) &&
+				willed.get(edit.key)?.has(edit.id) === true &&
+				(isWhole || edit.heirs !== undefined);
 			const isThere = ids.has(edit.id) || isWilled;
 			const wasKept = edit.isKept === true;
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
