@@ -22,6 +22,11 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	// Those losses are judged by themselves.
 	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(court, edit) !== undefined) return true;
 	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
+	// Its server cannot know that yet. Sent wants the warning once it does.
+	if ((edit.overruledAt ?? math.huge) <= storedAt) {
+		court.excuse(edit, EXCUSES.overruled);
+		return true;
+	}
 	// Commits queue behind each other, and the backlog passes all of them once the first is slow.
 	const isOnTop = !court.commits.during(server, at, at, key).isEmpty();
 	const isSlow = !court.commits

@@ -56,6 +56,8 @@ export interface Edit {
 	/** If only a will has had it: that one's keys, and when its server has taken it back. */
 	heirs?: ReadonlyArray<string>;
 	revokedAt?: number;
+	/** When it was first in a will that nobody could store, since another server had taken one of its locks. */
+	overruledAt?: number;
 	/** The first answered write of tails that had it, or else the last one. */
 	carrier?: TraceCall;
 	/** When its own server took it out of the last place that had it, before the record had it. */

@@ -244,10 +244,9 @@ export class Trail {
 				idsOfKey.get(edit.key) ??
 				this.idsWithTail(jobId, edit.key, [...T].mapFiltered(([, tails]) => tails.get(edit.key))[0]);
 			idsOfKey.set(edit.key, ids);
-			const isWilled =
-				!ids.has(edit.id) &&
-				willed.get(edit.key)?.has(edit.id) === true &&
-				(isWhole || edit.heirs !== undefined);
+			const isBequeathed = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
+			const isWilled = isBequeathed && (isWhole || edit.heirs !== undefined);
+			if (isBequeathed && !isWilled) edit.overruledAt ??= now;
 			const isThere = ids.has(edit.id) || isWilled;
 			const wasKept = edit.isKept === true;
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
