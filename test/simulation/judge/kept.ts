@@ -70,18 +70,18 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	if (take.isRelease && take.call?.failure !== undefined && take.call.at <= edit.at) return EXCUSES.lateRelease;
 	if (by === undefined || take.isRelease) return undefined;
 	if (court.blind.has(by)) return EXCUSES.unread;
+	const { ofTails, freezes } = court.holdsOf(server);
+	const wasSilent = [...ofTails, ...freezes].some(
+		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
+	);
+	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXCUSES.returned;
 	if (isSpilled !== true && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at))
 		return EXCUSES.missing;
 	const isCutOff = court.holdsOf(by).calls.some((call) => {
 		const isLately = call.at <= decidedAt && call.at >= decidedAt - ASKED_SECONDS;
 		return isLately && call.service === "MemoryStore" && call.key === server.jobId && hasFailed(call, decidedAt);
 	});
-	if (isCutOff && isSpilled !== true) return EXCUSES.missing;
-	const { ofTails, freezes } = court.holdsOf(server);
-	const wasSilent = [...ofTails, ...freezes].some(
-		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
-	);
-	return wasSilent && landed!.at > decidedAt - PROOF_SECONDS ? EXCUSES.returned : undefined;
+	return isCutOff && isSpilled !== true ? EXCUSES.missing : undefined;
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
