@@ -1,5 +1,6 @@
 import { runSeed } from "../../simulation/runSeed";
 
+/** The game `any` stands for all games of the seed. */
 type Found = readonly [game: string, seeds: ReadonlyArray<number>, what: string];
 
 /** Seeds whose alarm was false, and why. The judge allows each of these cases since. */
@@ -53,12 +54,28 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["everyday", [61000835], "a join races with an erasure, and its session finds that out with its next save"],
 	["main", [1000361], "a note takes an unanswered generation back, one of whose edits is saved by then"],
 	["impatient", [847, 1351], "a server that closes in an outage loses lockless edits, and says so"],
+	["any", [66000300], "a commit that has lost a participant gets no will"],
+	["any", [65301085, 66000090], "a will is given up for a lock that is too young to go by its age"],
+	["everyday", [66000165], "an aborted commit gets no will"],
+	["any", [66100783], "a generation lands behind a newer one"],
+	["any", [66100863], "the check of a cancelled write of the spill fails"],
+	["any", [66300058, 67200132], "a flush stands in line, also behind the tickets of crashed servers"],
+	["main", [66300352], "a will's prepare fences a lock, and its holder is told"],
+	["any", [66300927, 66301190], "a server takes its will back, and says so"],
+	["any", [66301150, 66301225], "an erasure takes its player out of a will"],
+	["any", [67000181, 67001666], "a release lands late, and ends the lock of a session that went on"],
+	["any", [67100112], "a generation has to open the spill, whose first opening has failed"],
+	["any", [67002896], "a partner's mark ends a will while tails fail"],
+	["any", [67200539], "an edit is made without its lock, which its server then gets back"],
+	["any", [67201908, 67203293], "a frozen server writes a will, and has lost one of its locks before"],
+	["impatient", [182, 1000484], "the same will lets a later edit of a bystander go first"],
+	["main", [67202507], "a cut-off holder's mark lands just before the taking write"],
 ];
 
 export = () => {
 	for (const [name, seeds, what] of FALSE_ALARMS) {
 		it(`${what} [long]`, () => {
-			for (const seed of seeds) runSeed(seed, name);
+			for (const seed of seeds) runSeed(seed, name === "any" ? undefined : name);
 		});
 	}
 };
