@@ -9,6 +9,8 @@ const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };
 const GIVEN_UP_SECONDS = 30;
 /** From so many seconds on, a heartbeat counts as failed although it lands. */
 const LATE_SECONDS = 2.9;
+/** How long before it takes a lock a server has asked for its holder's tails. */
+export const ASKED_SECONDS = 15;
 /** Seconds from a failed call to the end of the next try. A throttled server leaves its entry alone for 12 s, and a lone player spills every 4.2 s. */
 export const RETRY_SECONDS = { tails: 4, spill: 5, throttled: 16, record: 35 };
 
@@ -20,7 +22,7 @@ export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCal
 }
 
 /** Whether a call has failed, or was too late to count. */
-export function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
+function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
 	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= LATE_SECONDS;
 }
 
@@ -134,6 +136,14 @@ export class Holds {
 		return this.calls.filter(isTry).map((call) => {
 			const hold = after(call, RETRY_SECONDS.record, EXCUSES.locked);
 			return call.store === LINES_MAP ? { ...hold, isSlow: false } : hold;
+		});
+	}
+
+	/** Whether MemoryStore has failed to tell it of `holder`, just before it took a lock from that server. */
+	public wasCutOff({ jobId }: Server, takenAt: number): boolean {
+		return this.calls.some((call) => {
+			const isLately = call.at <= takenAt && call.at >= takenAt - ASKED_SECONDS;
+			return isLately && call.service === "MemoryStore" && call.key === jobId && hasFailed(call, takenAt);
 		});
 	}
 

@@ -2,14 +2,12 @@ import { Server } from "../../../kit/cloud/server";
 import { Court } from "./court";
 import { describe, Edit, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
-import { hasFailed, isPrompt } from "./holds";
+import { ASKED_SECONDS, isPrompt } from "./holds";
 import { hasWarned } from "./warnings";
 import { whyUnexecuted } from "./wills";
 
 /** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
 const PROOF_SECONDS = 4;
-/** How long before it takes a lock a server has asked for its holder's tails. */
-const ASKED_SECONDS = 15;
 
 /** Parts of the warnings by which a taker tells of a loss. */
 const LOSSES = ["may be lost", "may lack", "edits are dropped"];
@@ -77,11 +75,7 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXCUSES.returned;
 	if (isSpilled !== true && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at))
 		return EXCUSES.missing;
-	const isCutOff = court.holdsOf(by).calls.some((call) => {
-		const isLately = call.at <= decidedAt && call.at >= decidedAt - ASKED_SECONDS;
-		return isLately && call.service === "MemoryStore" && call.key === server.jobId && hasFailed(call, decidedAt);
-	});
-	return isCutOff && isSpilled !== true ? EXCUSES.missing : undefined;
+	return isSpilled !== true && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */

@@ -38,11 +38,14 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 	if (heirs === undefined) return undefined;
 	// Its server has withdrawn some of its flags, so the locks go at different times. The first take ends the will.
 	const isEarly = ({ young }: Take): boolean => heirs.some((key) => young.includes(key));
+	const hasDropIn = court.trail.edits.some((each) => each.server === server && each.terms.isDropIn === true);
 	const isPreempted = heirs.some((key) => {
 		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
 		if (taken === undefined || taken.at < landed!.at) return false;
 		if (isEarly(taken)) return true;
-		return taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by);
+		if (taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by)) return true;
+		// ProfileStore's API takes an overdue lock, which proves nothing of the others.
+		return hasDropIn && court.holdsOf(taken.by).wasCutOff(server, taken.decidedAt);
 	});
 	const { stoppedAt, ofStores } = court.holdsOf(server);
 	const isOfWill = (key = "", store = ""): boolean =>

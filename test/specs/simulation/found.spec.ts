@@ -70,6 +70,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["any", [67201908, 67203293], "a frozen server writes a will, and has lost one of its locks before"],
 	["impatient", [182, 1000484], "the same will lets a later edit of a bystander go first"],
 	["main", [67202507], "a cut-off holder's mark lands just before the taking write"],
+	["economy", [67311272], "a drop-in takes an overdue lock, and gives up the will that it finds in the spill"],
 ];
 
 export = () => {
