@@ -1,5 +1,6 @@
 import { ServiceName } from "../../../kit/cloud/latency";
 import { Excuse, EXCUSES } from "../judge/excuses";
+import { warnedAt } from "../judge/warnings";
 import { PERIOD_SECONDS } from "./game";
 import { Ledger, RETRY_SECONDS, Wait } from "./ledger";
 import { Program } from "./program";
@@ -100,6 +101,9 @@ export class Comparer {
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
 		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);
+		// The original's save has just escaped the change that no record can take.
+		const refusedAt = warnedAt(wait.server, wait.from, `"${wait.key}"`, "is larger than a record's") ?? math.huge;
+		allow(id.sub(1, 3) === "buy" && refusedAt <= wait.from + wanted + SAVE_SECONDS, EXCUSES.tooLarge, seconds);
 		// The original may have lost what makes the record large, or not have stored it yet.
 		const ahead = dropIn.largeWrites.filter(
 			({ key, at }) => key === wait.key && at > wait.from - QUOTA_SECONDS && at < to,
