@@ -3,19 +3,21 @@
  *
  * - `tails`: a generation, and so every save of the server.
  * - `player`: a player who joins. Another try commonly helps more than waiting on.
+ * - `patient`: a player who joins a game that is used to waiting for any answer, however slow.
  * - `save`: somebody who waits for a save. The next try overtakes it, and counts if either lands.
  * - `closing`: the same on a server that closes, and has no time to see whether the store is still slow.
  * - `caller`: a call of the game, or a step of one.
  * - `nobody`: it runs in the background, or is not repeated.
  * - `forever`: somebody who can neither repeat it nor call it failed.
  */
-export type Waiting = "tails" | "player" | "save" | "closing" | "caller" | "nobody" | "forever";
+export type Waiting = "tails" | "player" | "patient" | "save" | "closing" | "caller" | "nobody" | "forever";
 
 /** In seconds. `growth` is the factor for each timeout in a row. */
 const TIMEOUTS: Record<Waiting, { readonly least: number; readonly most: number; readonly growth?: number }> = {
 	tails: { least: 2, most: 7 },
 	// Ten times what Roblox commonly takes, and a third of a join's wait.
 	player: { least: 5, most: 30, growth: 2 },
+	patient: { least: 20, most: 30, growth: 2 },
 	save: { least: 5, most: 30, growth: 1.25 },
 	closing: { least: 5, most: 30, growth: 1.25 },
 	caller: { least: 10, most: 30 },

@@ -129,7 +129,7 @@ export class FrontStore {
 		const { context } = this.parts;
 		context.waiterOf = (key) => new DropInWait(context, this.sharing.foreign, key);
 		// The originals wait for any answer, so tries that are given up would make a load slower than theirs.
-		context.loadsWait = "nobody";
+		context.loadsWait = "patient";
 		this.times = this.sharing.times;
 		this.onNudge = this.sharing.onNudge;
 		const { place } = context.store;

@@ -46,6 +46,14 @@ export = () => {
 			same(canonical(lobby.start().Data), canonical(template()), "the data");
 		}));
 
+	it("a load whose write hangs takes 20 s longer", () =>
+		play((lobby, world) => {
+			const since = world.now();
+			world.faults.add({ service: "DataStore", key: "a", effect: "hang", count: 1 });
+			same(lobby.start().IsActive(), true, "whether it is active");
+			expect(world.now() - since).to.be.near(21, 1);
+		}));
+
 	describe("a message counts once", () => {
 		it("if its write is slow", () =>
 			play((lobby, world) => {
