@@ -266,11 +266,8 @@ export class CommitSide<T extends object> {
 		this.hasWarned = true;
 		const isAged = platform.clock() - ledger.lastWritten > context.ttlSeconds / 3;
 		// A step of its own that is being retried renews the lock as well.
-		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking()) {
-			platform.task.spawn(() =>
-				queue.take(() => this.send({ body: unsaved.withoutData(session.state, live.stable) })),
-			);
-		}
+		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking())
+			this.sendAside({ body: unsaved.withoutData(session.state, live.stable) });
 		live.dismiss(stuck);
 		queue.dismiss("saves")(err(stuck));
 	}
@@ -284,7 +281,16 @@ export class CommitSide<T extends object> {
 		if (queue.isWorking()) return;
 		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(willed) : undefined;
 		const body = part !== undefined ? saving(part) : unsaved.withoutData(session.state, live.stable);
-		context.store.platform.task.spawn(() => queue.take(() => this.send({ body, part })));
+		this.sendAside({ body, part });
+	}
+
+	/** One try of a write between the commit's steps, for which nobody waits. */
+	private sendAside(write: SessionWrite): void {
+		this.context.store.platform.task.spawn(() => {
+			const answer = this.session.writes.queue.take(() => this.send(write));
+			if (!answer.success || answer.value.write !== undefined || this.hasEnded()) return;
+			if (answer.value.keep === "lost") this.lose(answer.value);
+		});
 	}
 
 	/** Why a session that is no longer held takes no step. A save may have been the first to find its lock gone. */

@@ -79,6 +79,21 @@ export = () => {
 		);
 	});
 
+	it("a session in a stuck commit ends once the renewal of its lock finds that gone", () => {
+		playPets(
+			(shop, _, world) => {
+				shop.outage({ store: MARKER_STORE });
+				shop.begin("transaction");
+				shop.give(BOB, CAT);
+				world.wait(10);
+				takeLock(shop, keyOf(ANN));
+				world.wait(200);
+				expect(shop.ended.join()).to.equal(`${ANN} lock_lost`);
+			},
+			{ driver: { handoff: false } },
+		);
+	});
+
 	for (const kind of ["purchase", "transaction"] as const) {
 		it(`rule E8: a ${kind} that has answered undecided still takes edits, and a release waits for them`, () => {
 			playPets((shop, other, world) => {
