@@ -34,10 +34,10 @@ export class Decisions {
 		for (const { onClean } of seen) onClean();
 	}
 
-	/** No further write of the profile will be made. Does not yield. */
+	/** The profile is closed, so nobody waits for its writes. If it is taken back, they still name these. Does not yield. */
 	public giveUp(): void {
 		const left = this.noted;
-		this.noted = [];
+		this.noted = left.map((each) => ({ ...each, onClean: nobody, onGivenUp: nobody }));
 		for (const { onGivenUp } of left) onGivenUp();
 	}
 }
