@@ -104,7 +104,8 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	const { key, server, take, saved, landed, confirmedAt } = edit;
 	if (edit.overwrittenAt !== undefined && edit.terms.kind !== "message")
 		return court.excuse(edit, EXCUSES.overwritten);
-	const isInTail = saved === undefined && confirmedAt === undefined && take !== undefined;
+	// An escrow's lost step is made again under its id, so the record may get it after the load.
+	const isInTail = (saved?.at ?? math.huge) > at && confirmedAt === undefined && take !== undefined;
 	// Its own server has had to warn of that, whatever became of the tails afterwards.
 	if (isInTail && edit.revokedAt !== undefined) return court.excuse(edit, EXCUSES.noWill);
 	const excuse = isInTail ? (whyUnread(court, edit, take) ?? whyUnexecuted(court, edit, take)) : undefined;

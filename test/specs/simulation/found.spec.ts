@@ -71,6 +71,11 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [182, 1000484], "the same will lets a later edit of a bystander go first"],
 	["main", [67202507], "a cut-off holder's mark lands just before the taking write"],
 	["economy", [67311272], "a drop-in takes an overdue lock, and gives up the will that it finds in the spill"],
+	[
+		"economy",
+		[67505440, 67506476],
+		"an escrow's step is lost with an excuse, and stored after the load that lacked it",
+	],
 ];
 
 export = () => {
