@@ -9,6 +9,9 @@ import { whyUnexecuted } from "./wills";
 /** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
 const PROOF_SECONDS = 4;
 
+/** No release is given up sooner. */
+const GIVEN_UP_SECONDS = 5;
+
 /** Parts of the warnings by which a taker tells of a loss. */
 const LOSSES = ["may be lost", "may lack", "edits are dropped"];
 
@@ -64,8 +67,11 @@ export function judgeErased(court: Court, edit: Edit): void {
 function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	const { server, landed, enteredAt = math.huge, isSpilled } = edit;
 	const { by, decidedAt } = take;
-	// Its release had failed, the player had come back, and then it has landed after all.
-	if (take.isRelease && take.call?.failure !== undefined && take.call.at <= edit.at) return EXCUSES.lateRelease;
+	// Its release had failed or was given up, the player had come back, and then it has landed after all.
+	if (take.isRelease && take.call !== undefined) {
+		const { at, failure } = take.call;
+		if (at + (failure !== undefined ? 0 : GIVEN_UP_SECONDS) <= edit.at) return EXCUSES.lateRelease;
+	}
 	if (by === undefined || take.isRelease) return undefined;
 	if (court.blind.has(by)) return EXCUSES.unread;
 	const { ofTails, freezes } = court.holdsOf(server);

@@ -76,6 +76,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		[67505440, 67506476],
 		"an escrow's step is lost with an excuse, and stored after the load that lacked it",
 	],
+	["main", [67502497], "a release that was given up after its time limit lands after its player's rejoin"],
 ];
 
 export = () => {
