@@ -248,7 +248,8 @@ export class Trail {
 			const isWilled = isBequeathed && (isWhole || edit.heirs !== undefined);
 			if (isBequeathed && !isWilled) edit.overruledAt ??= now;
 			const isThere = ids.has(edit.id) || isWilled;
-			const wasKept = edit.isKept === true;
+			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
+			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
 			if (place === "entry")
 				edit.isMarked = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);

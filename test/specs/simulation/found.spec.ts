@@ -77,6 +77,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		"an escrow's step is lost with an excuse, and stored after the load that lacked it",
 	],
 	["main", [67502497], "a release that was given up after its time limit lands after its player's rejoin"],
+	["main", [67503539], "a server takes back a will that MemoryStore has lost, and says so"],
 ];
 
 export = () => {
