@@ -142,10 +142,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const deadline = math.min(at + periodOf(terms, isCovered) + SAVING_SECONDS, closedBy);
 	const foundOutAt = isUnawares(edit) ? foundOut(court, edit) : undefined;
 	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
-	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => [
-		...(holds.ofTails.some((hold) => hold.from <= deadline && hold.until >= at)
-			? [{ from: at, until: deadline + WRITE_AHEAD_SECONDS, excuse: EXCUSES.slowTails }]
-			: []),
+	const troubles = (): Array<Hold> => [
 		...behindCommits(edit, deadline),
 		// A release waits for a transaction's call, also one whose function has refused.
 		...(deadline === closedBy ? holds.ofStores : []),
@@ -155,7 +152,14 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 			: holds.ofRecord(key)),
 		...ownCommits(court, edit, math.huge),
 		...holds.freezes,
-	]);
+	];
+	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => {
+		const others = troubles();
+		// The save waits for the tails once nothing else holds it.
+		const from = putOff(deadline, others);
+		const isSlow = holds.ofTails.some((hold) => hold.from <= from && hold.until >= at);
+		return isSlow ? [...others, { from, until: from + WRITE_AHEAD_SECONDS, excuse: EXCUSES.slowTails }] : others;
+	});
 	const isByClock = saved !== undefined && doneAt <= deadline && doneAt < endsAt;
 	const kind = isCovered ? "covered" : "uncovered";
 	if (isByClock && doneAt - at > NEAR_SECONDS[kind]) court.reach(REACHED[kind]);
