@@ -113,6 +113,8 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	if (played <= NOTICE_SECONDS + (isBehind() ? HELD_SECONDS : 0)) return;
 	const isOnTop = !ownCommits(court, edit, at).isEmpty();
 	if (warnsOf(server, at, doneAt, isOnTop ? [...FAILING, "trade"] : FAILING)) return;
+	if (edit.overruledAt !== undefined && doneAt <= overruledSince(court, edit) + NOTICE_SECONDS)
+		return court.excuse(edit, EXCUSES.overruled);
 	const text = string.format("%s is in no write for %.1f s, without a warning", describe(edit), played);
 	court.raise({ rule: "told", at: doneAt, key, text, server, edit });
 }
@@ -170,8 +172,12 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 		court.raise({ rule: "told", at: doneAt, key, text: `${describe(edit)} is lost without a word`, server, edit });
 }
 
-/** When a write of the edit's server has first met another's lock. */
-function foundOut(court: Court, { server, key, at, take }: Edit): number | undefined {
+/** When a write of the edit's server has first met another's lock. With `isRefused`, a message's write does not count. */
+function foundOut(
+	court: Court,
+	{ server, key, at, take }: Pick<Edit, "server" | "key" | "at" | "take">,
+	isRefused = take!.isRelease,
+): number | undefined {
 	const since = math.max(at, take!.at);
 	const { calls, checks } = court.holdsOf(server);
 	return calls.find(
@@ -179,9 +185,22 @@ function foundOut(court: Court, { server, key, at, take }: Edit): number | undef
 			call.key === key &&
 			(call.op === "UpdateAsync" || checks.has(call)) &&
 			call.failure === undefined &&
-			!(take!.isRelease && call.wrote) &&
+			!(isRefused && call.wrote) &&
 			(call.answeredAt ?? 0) >= since,
 	)?.answeredAt;
+}
+
+/** When its server has first seen that a participant of the edit's commits has lost its lock. */
+function overruledSince(court: Court, { server, at }: Edit): number {
+	let first = math.huge;
+	for (const { keys, from } of court.commits.during(server, at, at)) {
+		for (const key of keys) {
+			const take = court.trail.takeOf(server, key);
+			if (take === undefined || take.at < from) continue;
+			first = math.min(first, foundOut(court, { server, key, at: take.at, take }, true) ?? math.huge);
+		}
+	}
+	return first;
 }
 
 /** Edits go with their commit only if others have overruled it while its server was in trouble. */

@@ -79,6 +79,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67502497], "a release that was given up after its time limit lands after its player's rejoin"],
 	["main", [67503539], "a server takes back a will that MemoryStore has lost, and says so"],
 	["main", [67506526], "a save waits for its commit, and then for slow tails"],
+	["any", [67504960, 67506324], "a server relies on its will, and has not seen yet that one of its locks is gone"],
 ];
 
 export = () => {
