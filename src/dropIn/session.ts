@@ -181,6 +181,9 @@ export class Session implements Scanned {
 		if (this.phase !== "active") return;
 		// The game may have filled `Data` for its own call.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
+		// No pass scans it while a listener yields, and one that comes then must not take half of a gift.
+		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
+			this.snapshots.take(this.host);
 		this.phase = "parting";
 		this.fill(reason);
 		this.phase = "ended";

@@ -57,6 +57,23 @@ export = () => {
 			}
 		});
 
+		it("has not torn a gift whose receiver's OnLastSave yields", () => {
+			for (const tenths of $range(1, 30)) {
+				play((lobby, world) => {
+					const [giver, friend] = [lobby.start("a"), lobby.start("b")];
+					lobby.server.run(() => friend.OnLastSave.Connect(() => lobby.server.task.wait(1)));
+					world.wait(5 + tenths / 10);
+					giver.Data.coins -= 1;
+					friend.Data.coins += 1;
+					lobby.server.run(() => friend.EndSession());
+					world.wait(0.19);
+					lobby.server.crash();
+					const fresh = new Lobby(world);
+					same(fresh.start("a").Data.coins + fresh.start("b").Data.coins, 0, `coins at moment ${tenths}`);
+				});
+			}
+		});
+
 		it("has each message once", () => {
 			for (const seconds of $range(0, 6)) {
 				play((lobby, world) => {
