@@ -98,11 +98,14 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const isDropIn = edit.terms.isDropIn === true;
 	const isAlone = edit.isAlone || (landed === undefined && server.playerCount() <= 1);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
+	const isLarge = () => warnsOf(server, at, doneAt, ["size"]);
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [
 		...within(SENT_SECONDS.alone, EXCUSES.alone, isAlone),
 		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
 		...within(SENT_SECONDS[isDropIn ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
-		...within(SENT_SECONDS.size, EXCUSES.size, warnsOf(server, at, doneAt, ["size"])),
+		...within(SENT_SECONDS.size, EXCUSES.size, isLarge()),
+		// Tails that fit no place wait for the saves of the largest profiles.
+		...(isLarge() ? holds.ofStores : []),
 		...(needsWill(court, edit, doneAt) ? [] : ownCommits(court, edit, at)),
 		// After an outage, the drop-in's scans fall in step with the first generation.
 		...holds.ofTails.map((hold) => (isDropIn ? { ...hold, until: hold.until + SCAN_SECONDS } : hold)),
