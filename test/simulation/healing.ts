@@ -93,7 +93,8 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		);
 	const hasResidue = (): boolean => {
 		const { journals, markers } = book.evidence.count();
-		return rules.isCalm && (journals > 0 || (!wasDry && markers > (book.counts.get(MADE_ANEW) ?? 0)));
+		const lasting = (book.counts.get(MADE_ANEW) ?? 0) + book.letters.kept.countAborted();
+		return rules.isCalm && (journals > 0 || (!wasDry && markers > lasting));
 	};
 	// Queues that waited for a guild's lock to go by age, and a coordinator's next flush.
 	awaitTrue(world, QUEUE_SECONDS, () => isSettled() && !hasResidue());

@@ -10,6 +10,7 @@ export class KeptLetters {
 	private readonly keepers = new Map<number, Set<string>>();
 	/** By the sender's key: the letters that are there now. */
 	public readonly waiting = new Map<string, ReadonlyArray<number>>();
+	private readonly forwardings = new Set<string>();
 
 	public constructor(private readonly evidence: Evidence) {}
 
@@ -18,7 +19,8 @@ export class KeptLetters {
 		this.waiting.delete(key);
 		return inbox.filter(({ Name, Value, Tx }) => {
 			if (Name !== KEPT) return Tx === undefined || !this.has(Value as number) || this.isCommitted(Tx);
-			const id = (Value as { readonly Value: number }).Value;
+			const { Value: id, Via } = Value as { readonly Value: number; readonly Via?: string };
+			if (Via !== undefined) this.forwardings.add(Via);
 			if (Tx !== undefined) this.keepers.set(id, (this.keepers.get(id) ?? new Set<string>()).add(Tx));
 			this.waiting.set(key, [...(this.waiting.get(key) ?? []), id]);
 			return false;
@@ -33,6 +35,11 @@ export class KeptLetters {
 	/** Whether a committed transaction has kept it, so that it has to arrive. */
 	public isOwed(id: number): boolean {
 		return [...(this.keepers.get(id) ?? new Set<string>())].some((tx) => this.isCommitted(tx));
+	}
+
+	/** How many markers stay because a try to forward a letter was aborted (rule E11). */
+	public countAborted(): number {
+		return [...this.forwardings].filter((tx) => this.evidence.marker(tx) === "aborted").size();
 	}
 
 	private isCommitted(tx: string): boolean {

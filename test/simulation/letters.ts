@@ -35,7 +35,7 @@ export class Letters {
 	private readonly transactions = new Map<number, string>();
 	/** Transactions whose members have run again. */
 	private readonly voided = new Set<string>();
-	private readonly kept: KeptLetters;
+	public readonly kept: KeptLetters;
 
 	public constructor(private readonly book: Book) {
 		this.kept = new KeptLetters(book.evidence);
