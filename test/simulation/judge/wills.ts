@@ -52,11 +52,13 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 		heirs.includes(key) || store === MARKER_STORE || key.sub(1, 6) === "CKTxn_";
 	// Its server was only silent, and has gone on writing.
 	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
+	// The taking write itself may have been held up.
+	const triedAt = take.call?.at ?? take.at;
 	const hasFailed = server.world.servers.some(
 		(taker) =>
 			taker !== server &&
 			court.holdsOf(taker).ofStores.some(({ call, isSlow }) => {
-				const isLately = call.at <= take.at + FAILED_SECONDS && call.at >= take.at - FAILED_SECONDS;
+				const isLately = call.at <= take.at + FAILED_SECONDS && call.at >= triedAt - FAILED_SECONDS;
 				return isLately && isSlow !== true && isOfWill(call.key, call.store);
 			}),
 	);

@@ -81,6 +81,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67506526], "a save waits for its commit, and then for slow tails"],
 	["any", [67504960, 67506324], "a server relies on its will, and has not seen yet that one of its locks is gone"],
 	["main", [67601590], "a kept letter's forwarding is aborted by another server, and its marker stays"],
+	["main", [67602218], "a will is given up for a journal that hangs, and the taking write is slow too"],
 ];
 
 export = () => {
