@@ -91,10 +91,12 @@ export class ForeignWait {
 		const { Token: token } = record.Lock!;
 		if (this.asked === undefined) {
 			let isLate = false as boolean;
+			// While the first try lasts, a run that follows another has only lost a race, and the last write wins.
+			let isFirst = this.replaces?.token !== token;
 			const naming = (now: SharedRecord): SharedRecord | "done" | undefined => {
 				const asker = now.MetaData.ForceLoadSession?.[1];
 				// An earlier try may have landed without an answer, and a newer load have come since.
-				if (this.replaces?.token !== token) this.replaces = { token, asker };
+				if (isFirst || this.replaces?.token !== token) this.replaces = { token, asker };
 				isLate = asker !== undefined && asker !== this.replaces.asker && asker !== tag[1];
 				// Writing it again would take the quota that a large record's release waits for.
 				if (asker === tag[1]) return "done";
@@ -104,6 +106,7 @@ export class ForeignWait {
 				this.asked = { token, at: store.platform.clock() };
 				this.waitsUntil = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
 			}
+			isFirst = false;
 			return !isLate || this.giveWay();
 		}
 		return this.isAsking(record) ? this.waitsFor(token) : this.giveWay();

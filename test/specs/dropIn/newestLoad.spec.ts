@@ -80,6 +80,24 @@ export = () => {
 			});
 		}
 
+		it("although the older load asks between the newer's read and its write, as on the original [long]", () => {
+			const trouble = (holder: Server, older: Server) => {
+				const { world } = holder;
+				const slow = { service: "DataStore", store: "Players", effect: "delay", stage: "apply" } as const;
+				holder.crash();
+				for (const server of world.servers)
+					world.faults.add({
+						...slow,
+						server,
+						durableOnly: true,
+						count: 1,
+						seconds: server === older ? 2 : 3,
+					});
+			};
+			const winners = [original, baton].map((make) => winner(1, 1, [make, make], trouble) ?? "");
+			same(winners.join(" "), "newer newer", "on the original and on Baton");
+		});
+
 		for (const seconds of [12, 16, 20, 25]) {
 			it(`although the older load is cut off for ${seconds} s, and then finds the newer's session [long]`, () => {
 				const trouble = (holder: Server, server: Server) => {
