@@ -3,7 +3,7 @@
  *
  * - `tails`: a generation, and so every save of the server.
  * - `player`: a player who joins. Another try commonly helps more than waiting on.
- * - `patient`: a player who joins a game that is used to waiting for any answer, however slow.
+ * - `patient`: a load or save of a game that is used to waiting for any answer, however slow.
  * - `save`: somebody who waits for a save. The next try overtakes it, and counts if either lands.
  * - `closing`: the same on a server that closes, and has no time to see whether the store is still slow.
  * - `caller`: a call of the game, or a step of one.

@@ -26,6 +26,8 @@ export class Saves {
 	private asked = 0;
 	private told = 0;
 	private heardAt?: number;
+	/** The write under way stores what the game has changed for the saves that it had asked for by then. */
+	private coversUntil = 0;
 	private readonly worker: Worker;
 
 	public constructor(
@@ -45,6 +47,11 @@ export class Saves {
 		this.worker.start();
 	}
 
+	/** The write under way has got the game's tables anew, for the saves that were asked for by `at`. Does not yield. */
+	public cover(at: number): void {
+		this.coversUntil = math.max(this.coversUntil, at);
+	}
+
 	/** The session is over, and its last save has answered all the others. Does not yield. */
 	public tellAll(): void {
 		for (; this.told < this.asked; this.told++) this.saver.tell();
@@ -60,17 +67,18 @@ export class Saves {
 			const { heardAt } = this;
 			this.heardAt = undefined;
 			written = this.asked;
-			const began = platform.clock();
+			this.cover(platform.clock());
 			if (!saver.write(heardAt)) this.told = math.max(this.told, written);
+			const { coversUntil } = this;
 			heldSince ??= platform.clock();
 			const isOverdue = platform.clock() - heldSince >= HOLD_SECONDS;
 			// A listener may save again, and wait for that.
 			while (this.told < written && saver.isActive() && (this.asked === written || isOverdue)) {
 				this.told += 1;
-				saver.tell(this.asked > written ? began : undefined);
+				saver.tell(this.asked > written ? coversUntil : undefined);
 			}
 			if (this.told === written) heldSince = undefined;
-			else this.tellLater(written, began);
+			else this.tellLater(written, coversUntil);
 		}
 	}
 
@@ -78,12 +86,12 @@ export class Saves {
 	 * The next write may fail for long. A signal that is held back then fires after all, as the original's has long since,
 	 * unless a save is asked for meanwhile: only this signal could be taken for that one's. Does not yield.
 	 */
-	private tellLater(written: number, began: number): void {
+	private tellLater(written: number, coversUntil: number): void {
 		const { platform, saver, asked } = this;
 		platform.task.delay(HOLD_SECONDS, () => {
 			while (this.told < written && this.asked === asked && saver.isActive()) {
 				this.told += 1;
-				saver.tell(began);
+				saver.tell(coversUntil);
 			}
 		});
 	}

@@ -116,7 +116,12 @@ export class Session implements Scanned {
 		});
 		this.late = {
 			exist: () => pcall(() => this.snapshots.isBehind(this.host))[1] === true,
-			take: () => this.awaitScan(),
+			take: () => {
+				const askedBy = platform.clock() - LATE_SECONDS;
+				this.awaitScan();
+				// A commit's write answers saves too, and lacks what is scanned after it began.
+				if (core.isOpen()) this.saves.cover(askedBy);
+			},
 		};
 	}
 

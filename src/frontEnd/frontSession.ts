@@ -70,6 +70,11 @@ export class FrontSession {
 		return session.profile.active || session.writes.lastLook.isPending();
 	}
 
+	/** Whether it plays on with no commit under way. */
+	public isOpen(): boolean {
+		return this.session.state.kind === "open";
+	}
+
 	/** Whether changes were dropped with a trade that could not finish. */
 	public hasDropped(): boolean {
 		return this.session.hasDroppedEdits();
@@ -85,10 +90,11 @@ export class FrontSession {
 		const { session } = this;
 		const { writes } = session;
 		// The answer of a write that is under way may be older than a message.
-		if (writes.queue.isWorking()) writes.awaitQuiet();
+		if (writes.queue.isWorking()) writes.awaitQuiet("patient");
 		if (!session.profile.active) return;
 		if (late !== undefined) writes.lastLook.plan(late);
-		writes.saveUntilStored();
+		// The originals wait for any answer. A second try costs a slow store's first answer, and a large record's quota.
+		writes.saveUntilStored("patient");
 	}
 
 	/** If its saves fail, the next try comes soon, and looks for late changes. */

@@ -46,10 +46,14 @@ export interface QueueHost {
 	onBroken(cause: BatonError): void;
 }
 
+/** After how long a write that hangs is overtaken for somebody. */
+export type Patience = Extract<Waiting, "save" | "patient">;
+
 /** Somebody who waits for a save, or for the lock to be given up. */
 interface Asked {
 	readonly reply: Waiter<Result<undefined>>;
 	readonly isRelease: boolean;
+	readonly patience: Patience;
 	/** The number of the last write that had begun by then. Only a later one counts for this caller. */
 	readonly after: number;
 	/** Failed tries so far that would have answered it. */
@@ -128,13 +132,13 @@ export class WriteQueue {
 	}
 
 	/** Stores the data as of now. Yields until that is answered, or the quick tries are over. */
-	public save(): Result<undefined> {
-		return this.ask(false);
+	public save(patience: Patience = "save"): Result<undefined> {
+		return this.ask(false, patience);
 	}
 
 	/** Calls `leave`, after which the lock is to be given up. Yields until it is, or the quick tries are over. */
 	public release(leave: () => void): Result<undefined> {
-		return this.ask(true, leave);
+		return this.ask(true, "save", leave);
 	}
 
 	/**
@@ -153,10 +157,10 @@ export class WriteQueue {
 	}
 
 	/** Somebody waits: ends a pause, begins the quick tries anew, and overtakes a write that hangs. Does not yield. */
-	public hurry(): void {
+	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
 		this.retryBy(0);
-		this.overtakeIfLate();
+		this.overtakeIfLate(patience);
 		this.wake();
 	}
 
@@ -193,7 +197,7 @@ export class WriteQueue {
 	 * Runs `work` while nothing else of this key is at the store, ahead of the writes that follow from the state; a write
 	 * that hangs is overtaken. Yields. Throws what `work` throws.
 	 */
-	public take<R>(work: () => R): R {
+	public take<R>(work: () => R, patience: Patience = "save"): R {
 		const ended = new Waiter<() => R>(this.platform);
 		const step = (): void => {
 			const [fine, result] = pcall(work);
@@ -201,7 +205,7 @@ export class WriteQueue {
 			ended.resolve(() => (fine ? result : error(result, 0)));
 		};
 		this.steps = [...this.steps, step];
-		this.overtakeIfLate();
+		this.overtakeIfLate(patience);
 		this.wake();
 		return ended.wait()!();
 	}
@@ -217,7 +221,8 @@ export class WriteQueue {
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { store, at, ended };
 		// Those who wait already have asked before this write was sent, and nobody may ask again. A step has its own timeout.
-		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty())) this.overtakeIfLate();
+		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
+			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
 		const answer = store.update(key, waiting, transform, undefined, ended);
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
@@ -232,7 +237,7 @@ export class WriteQueue {
 	}
 
 	/** The same once that call is late. An answer to an earlier one may put that moment off. Does not yield. */
-	private overtakeIfLate(): void {
+	private overtakeIfLate(patience: Patience): void {
 		const { sending, platform } = this;
 		if (sending === undefined) return;
 		const { store, at, ended } = sending;
@@ -240,7 +245,7 @@ export class WriteQueue {
 			while (!ended.resolved) {
 				const left =
 					at +
-					store.timeout(this.isClosing ? "closing" : "save", { timeouts: this.timeouts }) -
+					store.timeout(this.isClosing ? "closing" : patience, { timeouts: this.timeouts }) -
 					platform.clock();
 				if (left < MOMENT_SECONDS) ended.resolve(undefined);
 				else ended.wait(left);
@@ -258,11 +263,11 @@ export class WriteQueue {
 		this.host.onBroken(new BatonError("lock_lost", signed(`a bug has ended this session: ${problem}`)));
 	}
 
-	private ask(isRelease: boolean, begin?: () => void): Result<undefined> {
+	private ask(isRelease: boolean, patience: Patience, begin?: () => void): Result<undefined> {
 		const reply = new Waiter<Result<undefined>>(this.platform);
-		this.asked.push({ reply, isRelease, after: this.begun, tries: 0 });
+		this.asked.push({ reply, isRelease, patience, after: this.begun, tries: 0 });
 		begin?.();
-		this.hurry();
+		this.hurry(patience);
 		return reply.wait()!;
 	}
 

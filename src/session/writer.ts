@@ -16,7 +16,7 @@ import { Ledger } from "./ledger";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { failingWrite, ProfileName, releasedWithout, supersededSave, untoldRelease } from "./profileErrors";
-import { isRelease, Outcome, QueueHost, WriteQueue } from "./queue";
+import { isRelease, Outcome, Patience, QueueHost, WriteQueue } from "./queue";
 import { Sender } from "./sender";
 import { dueWrite, hasEnded, SessionEvent, SessionState, WriteKind } from "./state";
 import { TailLink } from "./tailLink";
@@ -35,11 +35,11 @@ export interface SessionWrites extends Autosaved {
 	/** True until a write has removed a decided `Pending`. Its marker must be kept that long. */
 	hasDecidedPending(): boolean;
 	/** Yields until no write is at the store. */
-	awaitQuiet(): void;
+	awaitQuiet(patience?: Patience): void;
 	/** A load on this server waits for the release: that pauses no longer, and gives way to no commit, as loads do not. */
 	urge(): void;
 	/** Writes the record, also if nothing has changed. Yields until that is stored or the session has ended. */
-	saveUntilStored(): void;
+	saveUntilStored(patience: Patience): void;
 }
 
 /** What a {@link Writer} asks of its session. Nothing here yields. */
@@ -137,12 +137,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		return this.isRecordBehind() ? this.queue.save() : ok(undefined);
 	}
 
-	public saveUntilStored(): void {
+	public saveUntilStored(patience: Patience): void {
 		const { host, ledger, live } = this;
 		do {
 			// A stuck commit ends the wait again and again.
 			while (live.awaitStable() !== undefined && !hasEnded(host.state));
-			if (hasEnded(host.state) || this.queue.save().success) return;
+			if (hasEnded(host.state) || this.queue.save(patience).success) return;
 			const { lastWritten } = ledger;
 			host.changes.until(() => hasEnded(host.state) || ledger.lastWritten !== lastWritten);
 		} while (this.hasChanges());
@@ -153,8 +153,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.queue.hurry();
 	}
 
-	public awaitQuiet(): void {
-		this.queue.take(() => {});
+	public awaitQuiet(patience?: Patience): void {
+		this.queue.take(() => {}, patience);
 	}
 
 	public hasChanges(): boolean {

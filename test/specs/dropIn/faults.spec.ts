@@ -54,6 +54,32 @@ export = () => {
 			expect(world.now() - since).to.be.near(21, 1);
 		}));
 
+	describe("while each write takes 15 s", () => {
+		const slow = { service: "DataStore", op: "UpdateAsync", key: "a", effect: "delay", seconds: 15 } as const;
+
+		it("a save is sent once", () =>
+			play((lobby, world) => {
+				const profile = lobby.start();
+				const since = world.now();
+				world.faults.add(slow);
+				profile.Data.coins = 1;
+				lobby.save(profile);
+				same(world.trace.calls.filter(({ key, at }) => key === "a" && at > since).size(), 1, "calls");
+			}));
+
+		it("a receipt behind another save takes 20 s longer than its one write on the original", () =>
+			play((lobby, world) => {
+				const profile = lobby.start();
+				world.faults.add(slow);
+				lobby.server.run(() => profile.Save());
+				world.wait(1);
+				const since = world.now();
+				profile.Data.coins = 1;
+				same(lobby.save(profile).coins, 1, "coins");
+				must(world.now() - since < 36, `it took ${world.now() - since} s`);
+			}));
+	});
+
 	describe("a message counts once", () => {
 		it("if its write is slow", () =>
 			play((lobby, world) => {
