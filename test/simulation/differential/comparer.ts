@@ -54,11 +54,12 @@ export class Comparer {
 		});
 	}
 
-	/** Whether the player's last server has crashed while the release was under way. */
+	/** Whether the player's last server has ended while the release was under way: just after the leave, or held up by the quota. */
 	private followsCutRelease({ key, from }: Wait): boolean {
 		const last = this.dropIn.visits.filter((visit) => visit.key === key && visit.since < from).pop();
-		const { closing, endedAt = math.huge } = last?.server ?? {};
-		return closing === false && endedAt - (last!.leftAt ?? -math.huge) < SAVE_SECONDS;
+		if (last?.leftAt === undefined) return false;
+		const { closing, endedAt = math.huge } = last.server;
+		return (!closing && endedAt - last.leftAt < SAVE_SECONDS) || this.dropIn.isHeldUpAtEnd(last);
 	}
 
 	/** Whether the player comes from a session that only the drop-in had let in. */

@@ -91,6 +91,15 @@ export class Ledger {
 		});
 	}
 
+	/** Whether the quota was holding up a write of this visit when its server ended. */
+	public isHeldUpAtEnd({ server, key }: Visit): boolean {
+		const { name, endedAt = -math.huge } = server;
+		return this.world.trace.calls.some((call) => {
+			const isOpen = call.server === name && call.answeredAt === undefined && call.fault === undefined;
+			return isOpen && call.store === STORE && call.key === key && endedAt - call.at > WAITED_SECONDS;
+		});
+	}
+
 	/**
 	 * Whether the lock that `wait` would have met was wiped by an offline edit that had read the record before that session,
 	 * or that came too late to be made in `other`.
