@@ -17,7 +17,13 @@ export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edi
 			const take = trail.takeOf(server, key, at);
 			return (take?.isRelease === false && take.at >= from) || trail.editsOf(key).some(lacksTails);
 		};
-		return !reachesOut && cause === "undecided" && !keys.some(isOut);
+		// Its server has given it up before the first edit on top, and the call answers once it is undone.
+		const isUndone = trail.aborts.some(({ key, by, at: abortedAt }) => {
+			const isOnTop = (edit: Edit): boolean => edit.server === server && edit.at > from && edit.at < abortedAt;
+			if (by !== server.name || !keys.includes(key) || abortedAt < from || abortedAt > madeAt) return false;
+			return !keys.some((each) => trail.editsOf(each).some(isOnTop));
+		});
+		return !reachesOut && cause === "undecided" && !isUndone && !keys.some(isOut);
 	});
 }
 

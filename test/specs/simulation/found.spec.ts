@@ -82,6 +82,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["any", [67504960, 67506324], "a server relies on its will, and has not seen yet that one of its locks is gone"],
 	["main", [67601590], "a kept letter's forwarding is aborted by another server, and its marker stays"],
 	["main", [67602218], "a will is given up for a journal that hangs, and the taking write is slow too"],
+	["impatient", [67603389], "the first edit comes while a trade that has given up is being undone"],
 ];
 
 export = () => {
