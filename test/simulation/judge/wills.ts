@@ -58,13 +58,17 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 		heirs.includes(key) || store === MARKER_STORE || key.sub(1, 6) === "CKTxn_";
 	// Its server was only silent, and has gone on writing.
 	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
-	// The taking write itself may have been held up.
-	const triedAt = take.call?.at ?? take.at;
+	// The take of another heir may have given the will up long before.
+	const takes = [take, ...heirs.mapFiltered((key) => court.trail.takeOf(server, key, take.at))];
 	const hasFailed = server.world.servers.some(
 		(taker) =>
 			taker !== server &&
 			court.holdsOf(taker).ofStores.some(({ call, isSlow }) => {
-				const isLately = call.at <= take.at + FAILED_SECONDS && call.at >= triedAt - FAILED_SECONDS;
+				const isLately = takes.some(({ at, call: taking }) => {
+					// The taking write itself may have been held up.
+					const triedAt = taking?.at ?? at;
+					return at >= landed!.at && call.at <= at + FAILED_SECONDS && call.at >= triedAt - FAILED_SECONDS;
+				});
 				return isLately && isSlow !== true && isOfWill(call.key, call.store);
 			}),
 	);

@@ -83,6 +83,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67601590], "a kept letter's forwarding is aborted by another server, and its marker stays"],
 	["main", [67602218], "a will is given up for a journal that hangs, and the taking write is slow too"],
 	["impatient", [67603389], "the first edit comes while a trade that has given up is being undone"],
+	["any", [67602530], "one heir's take gives a will up, and another heir is taken minutes later"],
 ];
 
 export = () => {
