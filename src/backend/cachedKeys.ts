@@ -18,6 +18,8 @@ interface Known {
 	endedAt: number;
 	/** `UpdatedTime` of the newest version that the server has seen. */
 	newest: number;
+	/** That version, unless the server has seen two of that millisecond. Nothing tells their order. */
+	version?: string;
 	/** Whether it has seen one since it last knew the key to be missing. */
 	exists?: boolean;
 	/** The last version that a read has shown to be replaced. */
@@ -52,7 +54,10 @@ export class CachedKeys {
 		const { count } = known;
 		return (version, busySeconds = 0) => {
 			const time = version?.UpdatedTime ?? known.newest;
-			const isOlder = version !== undefined ? time < known.newest : known.exists === true;
+			if (time > known.newest) known.version = version!.Version;
+			else if (time === known.newest && version !== undefined && version.Version !== known.version)
+				known.version = undefined;
+			const isOlder = version !== undefined ? version.Version !== known.version : known.exists === true;
 			if (version !== undefined) known.exists = true;
 			known.open -= 1;
 			known.endedAt = this.clock();

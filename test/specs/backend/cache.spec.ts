@@ -1,6 +1,8 @@
 import { trade, transaction } from "../../../src";
 import { Backend, Transform } from "../../../src/backend/backend";
+import { CachedKeys } from "../../../src/backend/cachedKeys";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { KeyInfo } from "../../../src/platform/platform";
 import { Server } from "../../../kit/cloud/server";
 import { withServer } from "../../../kit/cloud/simulate";
 import { Switches } from "../../../kit/cloud/switches";
@@ -206,6 +208,16 @@ export = () => {
 			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 			same(world.store("Bank").get("k"), 3, "what is left");
 		}));
+
+	it("rule 0.4: so is one of the same millisecond", () => {
+		const versions = ["older", "newer"].map((Version) => ({ Version, UpdatedTime: 1000 }) as KeyInfo);
+		for (const seen of [[1], [0, 1], [1, 0]]) {
+			let now = 0;
+			const keys = new CachedKeys(() => (now += 10));
+			for (const index of seen) keys.begin("k")(versions[index]);
+			same(keys.begin("k")(versions[0]), true, `after ${seen.join()}`);
+		}
+	});
 
 	it("rule 0.4: so is a missing key that the server has written since its removal", () =>
 		withBank({ updateBase: "older" }, (bank, _, server) => {
