@@ -15,7 +15,9 @@ export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edi
 	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
 			const take = trail.takeOf(server, key, at);
-			return (take?.isRelease === false && take.at >= from) || trail.editsOf(key).some(lacksTails);
+			// A release from before the commit ends its lock unawares, as another server's write does.
+			const isLost = take !== undefined && take.at >= from && (!take.isRelease || (take.call ?? take).at < from);
+			return isLost || trail.editsOf(key).some(lacksTails);
 		};
 		// Its server has given it up before the first edit on top, and the call answers once it is undone.
 		const isUndone = trail.aborts.some(({ key, by, at: abortedAt }) => {

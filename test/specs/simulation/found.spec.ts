@@ -84,6 +84,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67602218], "a will is given up for a journal that hangs, and the taking write is slow too"],
 	["impatient", [67603389], "the first edit comes while a trade that has given up is being undone"],
 	["any", [67602530], "one heir's take gives a will up, and another heir is taken minutes later"],
+	["impatient", [67800663], "a failed release lands during a later trade, which so has no will"],
 ];
 
 export = () => {
