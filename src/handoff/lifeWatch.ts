@@ -15,6 +15,9 @@ const MOST_LOOKS = 64;
 /** The calls that a proof takes, one after another. */
 const PROOF_READS = 7;
 
+/** The calls that a look waits for: two reads, and this server's own heartbeat if that is under way. */
+const LOOK_CALLS = 3;
+
 /** The proof that a server has stopped. */
 export interface Death extends Omit<FoundTails, "entry"> {
 	/** Its closed entry, with what it had not saved; undefined if it has none. Then the proof is weaker. */
@@ -26,9 +29,9 @@ export interface Death extends Omit<FoundTails, "entry"> {
 	readonly lag?: number;
 }
 
-/** Whether a proof still counts. While MemoryStore is slow, two looks of two reads each lie between confirmations. Pure. */
+/** Whether a proof still counts. A slow look dates it by its start, and the next renews it at its end. Pure. */
 export function isFresh(death: Death | undefined, now: number): death is Death {
-	return death !== undefined && now - death.at <= PROOF.fresh + 4 * (death.lag ?? 0);
+	return death !== undefined && now - death.at <= PROOF.fresh + 2 * LOOK_CALLS * (death.lag ?? 0);
 }
 
 /** The closed tails of a server that has stopped. Pure. */

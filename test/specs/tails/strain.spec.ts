@@ -94,6 +94,25 @@ export = () => {
 		});
 	});
 
+	it("a proof outlasts slow looks that wait for the taker's own heartbeat [long]", () => {
+		for (const pause of $range(0, 11))
+			withTown(3, (town, world) => {
+				const taker = new Town(world);
+				taker.joinUntilIn(99);
+				slowDown(world, "MemoryStore", 1.96, "arrive");
+				slowDown(world, "DataStore", 3.45, "arrive");
+				world.wait(10 + pause / 2);
+				town.server.crash();
+				taker.joinUntilIn(1);
+				const calls = world.trace.calls.filter(({ server }) => server === taker.server.name);
+				const closing = calls.find(({ key, wrote }) => key === town.server.jobId && wrote)!;
+				const tries = calls.filter(
+					({ op, key, at }) => op === "UpdateAsync" && key === "Player_1" && at >= closing.answeredAt!,
+				);
+				must(tries[0].wrote, `the first try with the proof is cancelled, after a pause of ${pause / 2} s`);
+			});
+	});
+
 	it("a crowd gets its spilled tails although data stores are 4 s late [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "DataStore", 4);
