@@ -200,7 +200,14 @@ export class SessionCore<T extends object>
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
 		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
-		const problem = lostLock(this.name, why, holder, this.live.hasUnstableEdits() ? "lost" : changes, isTakenBack);
+		const unstable = this.live.commit?.isWilled === true ? "unsure" : "lost";
+		const problem = lostLock(
+			this.name,
+			why,
+			holder,
+			this.live.hasUnstableEdits() ? unstable : changes,
+			isTakenBack,
+		);
 		this.end({ kind: "lost", why: problem, reason: why });
 		return problem;
 	}

@@ -47,6 +47,20 @@ export = () => {
 		});
 	});
 
+	it("rule E15: a server that returns does not call the edits lost that its will has stored", () => {
+		playPets((shop, other, world) => {
+			const told = new Array<string>();
+			shop.run(() => shop.of(BOB).onLockLost.connect(({ changes }) => told.push(tostring(changes))));
+			getStuck(shop);
+			shop.server.pause();
+			same(state(other), WHOLE, "the data");
+			world.faults.clear();
+			shop.server.resume();
+			world.wait(30);
+			same(told.join(), "unsure", "what became of the changes");
+		});
+	});
+
 	it("rule E15: one will has all passed commits, also of two stores", () => {
 		playPets((shop, other, world) => {
 			const banks = [shop, other].map(({ server }) =>
