@@ -58,6 +58,8 @@ export interface Edit {
 	revokedAt?: number;
 	/** When it was first in a will that nobody could store, since another server had taken one of its locks. */
 	overruledAt?: number;
+	/** Whether the spill has it only in a will. */
+	isSpilledInWill?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */
 	carrier?: TraceCall;
 	/** When its own server took it out of the last place that had it, before the record had it. */

@@ -65,7 +65,9 @@ export function judgeErased(court: Court, edit: Edit): void {
 
 /** Why the taker could not have read the tail with this edit. */
 function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
-	const { server, landed, enteredAt = math.huge, isSpilled } = edit;
+	const { server, landed, enteredAt = math.huge, heirs } = edit;
+	// A will no longer counts once a later generation has the edit in an ordinary tail.
+	const isSpilled = edit.isSpilled === true && !(edit.isSpilledInWill === true && heirs === undefined);
 	const { by, decidedAt } = take;
 	// Its release had failed or was given up, the player had come back, and then it has landed after all.
 	if (take.isRelease && take.call !== undefined) {
@@ -79,9 +81,8 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
 	);
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXCUSES.returned;
-	if (isSpilled !== true && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at))
-		return EXCUSES.missing;
-	return isSpilled !== true && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
+	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXCUSES.missing;
+	return !isSpilled && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */

@@ -263,6 +263,7 @@ export class Trail {
 			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
 			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
+			if (place === "spill") edit.isSpilledInWill = isWilled;
 			if (place === "entry")
 				edit.isMarked = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
 			// Rule T5.7: the higher generation counts alone.

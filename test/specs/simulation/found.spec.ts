@@ -85,6 +85,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [67603389], "the first edit comes while a trade that has given up is being undone"],
 	["any", [67602530], "one heir's take gives a will up, and another heir is taken minutes later"],
 	["impatient", [67800663], "a failed release lands during a later trade, which so has no will"],
+	["main", [67805534], "MemoryStore loses an entry, and the spill has only the will that the entry had replaced"],
 ];
 
 export = () => {
