@@ -221,6 +221,9 @@ function judgeDrop(court: Court, edit: Edit, at: number): void {
 		return court.trail.takeOf(server, each, at)?.isRelease === false;
 	});
 	if (isTaken || (!isCut && isStuck)) return court.excuse(edit, EXCUSES.overruled);
+	// It froze before the will was due, and has no time left to write one.
+	if (freezes.some(({ from, until: to }) => from <= edit.at + SENT_SECONDS.commit && to >= at))
+		return court.excuse(edit, EXCUSES.frozen);
 	if (isStuck && !needsWill(court, edit, at)) return court.excuse(edit, EXCUSES.noWill);
 	const text = `${describe(edit)} is dropped with its commit (${isCut ? "the server closes" : span.cause})`;
 	court.raise({ rule: "dropped", at, key, text, server, edit });

@@ -86,6 +86,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["any", [67602530], "one heir's take gives a will up, and another heir is taken minutes later"],
 	["impatient", [67800663], "a failed release lands during a later trade, which so has no will"],
 	["main", [67805534], "MemoryStore loses an entry, and the spill has only the will that the entry had replaced"],
+	["main", [67806394], "a closing server freezes before its will is due, until its time is up"],
 ];
 
 export = () => {
