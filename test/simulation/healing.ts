@@ -2,6 +2,7 @@ import { CLOSE_SECONDS } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { KEPT_IDS } from "../../src/record/transactionIds";
 import { StoredRecord } from "../../src/record/types";
+import { FENCED_SEQ } from "../../src/record/shape";
 import { Book, Deposit, MADE_ANEW } from "./book";
 import { GameSize } from "./gameSize";
 import { judgeHands } from "./hands";
@@ -138,7 +139,8 @@ function awaitTrue(world: World, seconds: number, condition: () => boolean): voi
 function judgeLeft(world: World, book: Book, { key, record, takenAt }: Page): void {
 	const lock = record?.Lock;
 	const holder = lock !== undefined ? book.serverOf(lock.JobId) : undefined;
-	if (lock === undefined || lock.Tx === true || holder?.alive !== true) return;
+	// A will's prepare takes a lock, and leaves its token (rule E19).
+	if (lock === undefined || lock.Tx === true || lock.Seq === FENCED_SEQ || holder?.alive !== true) return;
 	const wasTold = world.trace.calls.some(({ key: called, server, at, appliedAt = 0, answeredAt = 0, outcome }) => {
 		const isTaking = called === key && server === holder.name && appliedAt === takenAt;
 		return isTaking && outcome === "ok" && answeredAt >= appliedAt && answeredAt < at + HEARD_SECONDS;

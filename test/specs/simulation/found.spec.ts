@@ -87,6 +87,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [67800663], "a failed release lands during a later trade, which so has no will"],
 	["main", [67805534], "MemoryStore loses an entry, and the spill has only the will that the entry had replaced"],
 	["main", [67806394], "a closing server freezes before its will is due, until its time is up"],
+	["main", [67805529], "a lock that a will's prepare has fenced still names its living server"],
 ];
 
 export = () => {
