@@ -81,7 +81,9 @@ export class Market {
 			},
 			{ id: `T${operation.id}` },
 		);
-		this.answered(operation, answer);
+		// A repeat that is turned away says nothing of the commit that is still under way.
+		if (isMade || answer.success) this.answered(operation, answer);
+		else this.open.delete(operation);
 		if (!answer.success || answer.value === "cancelled") return;
 		book.count(`trade ${isMade ? "made" : "known"} on the second asking`);
 		book.operations.tell(operation, "committed");

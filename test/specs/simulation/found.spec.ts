@@ -88,6 +88,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67805534], "MemoryStore loses an entry, and the spill has only the will that the entry had replaced"],
 	["main", [67806394], "a closing server freezes before its will is due, until its time is up"],
 	["main", [67805529], "a lock that a will's prepare has fenced still names its living server"],
+	["main", [67806911], "a trade is asked for again while its first call is stuck"],
 ];
 
 export = () => {
