@@ -202,8 +202,14 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Whether the outcome of a transaction of this server is not known. Does not yield. */
 	public setUndecided(isUndecided: boolean): void {
+		const wasUndecided = this.isUndecided;
 		this.isUndecided = isUndecided;
-		if (!isUndecided) this.context.store.platform.task.defer(() => this.changes.tell());
+		if (isUndecided) return;
+		this.context.store.platform.task.defer(() => {
+			// A flush that was refused for it would pause for 30 s.
+			if (wasUndecided) this.queue.retryIn(0);
+			this.changes.tell();
+		});
 	}
 
 	/**

@@ -96,6 +96,24 @@ export = () => {
 		});
 	}
 
+	it("rule 6.7: updates that have waited for an outcome are flushed as soon as it is known", () => {
+		for (const seconds of [70, 80, 90]) {
+			withParties(TWO_LOCKLESS, (parties, _, world) => {
+				const outage = parties.fault({ ...MARKER_WRITE, effect: "failBefore" });
+				expect(failureOf(give(parties)).type).to.equal("undecided");
+				earn(parties, shared(parties, 0));
+				world.wait(seconds);
+				outage.remove();
+				world.waitUntil(
+					() => world.trace.calls.some(({ store, wrote }) => store === MARKER_STORE && wrote),
+					60,
+				);
+				world.wait(2);
+				must((parties.record(parties.cast[0]).Data as Purse).coins >= 600, `not flushed, after ${seconds} s`);
+			});
+		}
+	});
+
 	describe("rule 6.7: a lockless profile that is closed while the outcome is unknown", () => {
 		it("still flushes what is queued once the retry is answered, and lets the key go", () => {
 			withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
