@@ -78,15 +78,20 @@ export class Holds {
 	public readonly ofTails = new Array<Hold>();
 	/** Failed and slow calls of records, journals and markers. */
 	public readonly ofStores = new Array<Hold & { readonly call: TraceCall }>();
+	private readonly aloneAt = new Array<number>();
 
 	public constructor(
 		{ world, name, jobId, tornDown, endedAt = world.now() }: Server,
 		flushes: ReadonlyArray<number>,
 	) {
 		let pausedAt: number | undefined;
+		const players = new Set<string>();
 		for (const { at, server, text } of world.trace.events) {
 			if (server !== name || at > endedAt) continue;
 			if (text.sub(1, 9) === "shutdown ") this.closingAt = at;
+			if (text.sub(1, 5) === "join ") players.add(text.sub(6));
+			if (text.sub(1, 6) === "leave " && players.delete(text.sub(7)) && players.size() === 1)
+				this.aloneAt.push(at);
 			if (text === "pause") pausedAt ??= at;
 			if (text !== "resume" || pausedAt === undefined) continue;
 			this.freezes.push({ from: pausedAt, until: at + RETRY_SECONDS.tails, excuse: EXCUSES.frozen });
@@ -145,6 +150,11 @@ export class Holds {
 			const isLately = call.at <= takenAt && call.at >= takenAt - ASKED_SECONDS;
 			return isLately && call.service === "MemoryStore" && call.key === jobId && hasFailed(call, takenAt);
 		});
+	}
+
+	/** Whether a leave in this time has left one player behind. */
+	public wasLeftAlone(from: number, to: number): boolean {
+		return this.aloneAt.some((at) => at >= from && at <= to);
 	}
 
 	/** Seconds for which it has run in this time. Nobody plays on a frozen server. */

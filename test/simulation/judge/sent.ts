@@ -96,7 +96,10 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
 		applies ? [{ from: at, until: at + seconds, excuse }] : [];
 	const isDropIn = edit.terms.isDropIn === true;
-	const isAlone = edit.isAlone || (landed === undefined && server.playerCount() <= 1);
+	const isAlone =
+		edit.isAlone ||
+		holds.wasLeftAlone(at, at + SENT_SECONDS.usual) ||
+		(landed === undefined && server.playerCount() <= 1);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
 	const isLarge = () => warnsOf(server, at, doneAt, ["size"]);
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [

@@ -89,6 +89,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67806394], "a closing server freezes before its will is due, until its time is up"],
 	["main", [67805529], "a lock that a will's prepare has fenced still names its living server"],
 	["main", [67806911], "a trade is asked for again while its first call is stuck"],
+	["main", [67823317], "a player is alone from just after an edit until just before its write"],
 ];
 
 export = () => {
