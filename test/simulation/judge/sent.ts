@@ -153,7 +153,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const troubles = (): Array<Hold> => [
 		...behindCommits(edit, deadline),
 		// A release waits for a transaction's call, also one whose function has refused.
-		...(deadline === closedBy ? holds.ofStores : []),
+		...((holds.closingAt ?? math.huge) <= deadline ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.
 		...(terms.kind === "lockless"
 			? [...holds.ofStores, ...holds.ofLocked(key, (call) => court.trail.wasLocked(call))]
