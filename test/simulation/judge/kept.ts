@@ -1,4 +1,5 @@
 import { Server } from "../../../kit/cloud/server";
+import { TAILS } from "../tailLog";
 import { Court } from "./court";
 import { describe, Edit, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
@@ -86,7 +87,7 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
-function isTold(court: Court, { server, key }: Edit, { by, call, at }: Take): boolean {
+function isTold(court: Court, { server, key, at: madeAt }: Edit, { by, call, at }: Take): boolean {
 	// A taker knows whose lock it took only from the answer of that write.
 	const isHeard =
 		call !== undefined &&
@@ -95,6 +96,14 @@ function isTold(court: Court, { server, key }: Edit, { by, call, at }: Take): bo
 		call.answeredAt! < (by!.endedAt ?? math.huge);
 	// Nor can it tell a server that never had a spill from one that a sweep has cleared away.
 	if (!isHeard || (court.trail.listed.get(server.jobId) ?? math.huge) > at) return true;
+	// An entry from before the edit has landed late, in place of the lost one.
+	const isReplaced = court.holdsOf(server).calls.some((late) => {
+		const { service, store, wrote, appliedAt = 0 } = late;
+		if (service !== "MemoryStore" || store !== TAILS || late.key !== server.jobId || !wrote) return false;
+		const isAfterLoss = court.trail.flushes.some((lostAt) => lostAt > madeAt && lostAt < appliedAt);
+		return late.at < madeAt && appliedAt < at && isAfterLoss;
+	});
+	if (isReplaced) return true;
 	const isSwept = server.world.servers.some((other) =>
 		hasWarned(other, 0, `crashed server ${server.jobId}`, "may be lost"),
 	);

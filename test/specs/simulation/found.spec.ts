@@ -91,6 +91,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67806911], "a trade is asked for again while its first call is stuck"],
 	["main", [67823317], "a player is alone from just after an edit until just before its write"],
 	["main", [67823341], "a save falls due on a closing server, whose releases wait for a transaction"],
+	["main", [67823321], "MemoryStore loses a crashed server's entry, and its first one lands a minute late"],
 ];
 
 export = () => {
