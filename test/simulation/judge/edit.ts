@@ -41,8 +41,6 @@ export interface Edit {
 	readonly server: Server;
 	readonly terms: Terms;
 	readonly at: number;
-	/** Whether its server had at most one player, then or when it landed. */
-	isAlone: boolean;
 	/** Its first landing anywhere, and its first in the record. */
 	landed?: Landing;
 	saved?: Landing;

@@ -78,7 +78,8 @@ export class Holds {
 	public readonly ofTails = new Array<Hold>();
 	/** Failed and slow calls of records, journals and markers. */
 	public readonly ofStores = new Array<Hold & { readonly call: TraceCall }>();
-	private readonly aloneAt = new Array<number>();
+	/** The times with at most one player. */
+	private readonly alone = [{ from: 0, to: math.huge }];
 
 	public constructor(
 		{ world, name, jobId, tornDown, endedAt = world.now() }: Server,
@@ -89,9 +90,10 @@ export class Holds {
 		for (const { at, server, text } of world.trace.events) {
 			if (server !== name || at > endedAt) continue;
 			if (text.sub(1, 9) === "shutdown ") this.closingAt = at;
-			if (text.sub(1, 5) === "join ") players.add(text.sub(6));
+			if (text.sub(1, 5) === "join " && players.add(text.sub(6)).size() === 2)
+				this.alone[this.alone.size() - 1].to = at;
 			if (text.sub(1, 6) === "leave " && players.delete(text.sub(7)) && players.size() === 1)
-				this.aloneAt.push(at);
+				this.alone.push({ from: at, to: math.huge });
 			if (text === "pause") pausedAt ??= at;
 			if (text !== "resume" || pausedAt === undefined) continue;
 			this.freezes.push({ from: pausedAt, until: at + RETRY_SECONDS.tails, excuse: EXCUSES.frozen });
@@ -152,9 +154,9 @@ export class Holds {
 		});
 	}
 
-	/** Whether a leave in this time has left one player behind. */
-	public wasLeftAlone(from: number, to: number): boolean {
-		return this.aloneAt.some((at) => at >= from && at <= to);
+	/** Whether it has had at most one player at some moment of this time. */
+	public wasAlone(from: number, to: number): boolean {
+		return this.alone.some((span) => span.from <= to && span.to >= from);
 	}
 
 	/** Seconds for which it has run in this time. Nobody plays on a frozen server. */

@@ -47,7 +47,7 @@ export class Judge implements Court {
 
 	/** A profile has accepted an edit, or a call begins that is to store one. */
 	public made(server: Server, key: string, id: defined, terms = SESSION): Edit {
-		const edit = { id, key, server, terms, at: this.world.now(), isAlone: server.playerCount() <= 1 };
+		const edit = { id, key, server, terms, at: this.world.now() };
 		this.trail.add(edit);
 		return edit;
 	}

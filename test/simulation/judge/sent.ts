@@ -96,10 +96,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const within = (seconds: number, excuse: Excuse, applies: boolean): Array<Hold> =>
 		applies ? [{ from: at, until: at + seconds, excuse }] : [];
 	const isDropIn = edit.terms.isDropIn === true;
-	const isAlone =
-		edit.isAlone ||
-		holds.wasLeftAlone(at, at + SENT_SECONDS.usual) ||
-		(landed === undefined && server.playerCount() <= 1);
+	const isAlone = holds.wasAlone(at, at + SENT_SECONDS.usual);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
 	const isLarge = () => warnsOf(server, at, doneAt, ["size"]);
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [

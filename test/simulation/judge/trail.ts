@@ -333,7 +333,6 @@ export class Trail {
 	private land(edit: Edit, landing: Landing): Landing {
 		if (edit.landed !== undefined) return landing;
 		edit.landed = landing;
-		edit.isAlone ||= edit.server.playerCount() <= 1;
 		if (edit.heirs === undefined) this.onLanded(edit);
 		return landing;
 	}
