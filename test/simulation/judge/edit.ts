@@ -89,6 +89,11 @@ export interface Alarm {
 	readonly edit?: Edit;
 }
 
+/** Whether the lock has ended behind its holder's back: by another, or by a release from before the profile went on. */
+export function isUnawares({ take, at }: Pick<Edit, "take" | "at">): boolean {
+	return take !== undefined && (!take.isRelease || (take.call ?? take).at <= at);
+}
+
 export function describe({ id, server, at, terms }: Edit): string {
 	const what = terms.kind === "session" || terms.kind === "lockless" ? "edit" : terms.kind;
 	return string.format("%s %s of %s, made at %.3f,", what, tostring(id), server.name, at);

@@ -25,6 +25,10 @@ export const EXCUSES = {
 	saves: { name: "a failed save: 35 s after it", line: "Saves are retried at least every 35 s" },
 	locked: { name: "a lockless key that others hold: 35 s after a try", line: "or while others hold their key" },
 	frozen: { name: "a frozen server: 4 s after it resumes", line: "A server freezes" },
+	frozenWill: {
+		name: "a freeze from before a will is due until the commit's end: its players' play since the call",
+		line: "play that it has not written down is lost",
+	},
 	lostLock: { name: "a lost lock: until its server's next save", line: "finds that out with its next save" },
 	overruled: { name: "an overruled commit: its server's outage", line: "Another server aborts the commit" },
 	noWill: {

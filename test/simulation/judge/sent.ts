@@ -1,6 +1,6 @@
 import { CLOSE_SECONDS } from "../../../kit/cloud/server";
 import { Court } from "./court";
-import { describe, Edit, Terms } from "./edit";
+import { describe, Edit, isUnawares, Terms } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
 import { Hold, putOff, RETRY_SECONDS } from "./holds";
 import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
@@ -36,11 +36,6 @@ export const NOTICE_SECONDS = 10;
 const SCAN_SECONDS = 3;
 /** The backlog holds a bystander's change for so long. */
 export const HELD_SECONDS = 5;
-
-/** Whether the lock has ended behind its holder's back: by another, or by a release from before the profile went on. */
-function isUnawares({ take, at }: Pick<Edit, "take" | "at">): boolean {
-	return take !== undefined && (!take.isRelease || (take.call ?? take).at <= at);
-}
 
 /** When the edit's server has said that it is dropped with its commit. */
 export function droppedAt({ commits }: Court, { server, key, at, landed, heirs }: Edit): number | undefined {
@@ -223,7 +218,7 @@ function judgeDrop(court: Court, edit: Edit, at: number): void {
 	if (isTaken || (!isCut && isStuck)) return court.excuse(edit, EXCUSES.overruled);
 	// It froze before the will was due, and has no time left to write one.
 	if (freezes.some(({ from, until: to }) => from <= edit.at + SENT_SECONDS.commit && to >= at))
-		return court.excuse(edit, EXCUSES.frozen);
+		return court.excuse(edit, EXCUSES.frozenWill);
 	if (isStuck && !needsWill(court, edit, at)) return court.excuse(edit, EXCUSES.noWill);
 	const text = `${describe(edit)} is dropped with its commit (${isCut ? "the server closes" : span.cause})`;
 	court.raise({ rule: "dropped", at, key, text, server, edit });

@@ -1,6 +1,6 @@
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Court } from "./court";
-import { describe, Edit, Take } from "./edit";
+import { describe, Edit, isUnawares, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
 import { FAILING, hasWarned, warnsOf } from "./warnings";
 
@@ -15,8 +15,7 @@ export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edi
 	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
 			const take = trail.takeOf(server, key, at);
-			// A release from before the commit ends its lock unawares, as another server's write does.
-			const isLost = take !== undefined && take.at >= from && (!take.isRelease || (take.call ?? take).at < from);
+			const isLost = take !== undefined && take.at >= from && isUnawares({ take, at: from });
 			return isLost || trail.editsOf(key).some(lacksTails);
 		};
 		// Its server has given it up before the first edit on top, and the call answers once it is undone.
