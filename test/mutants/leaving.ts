@@ -28,6 +28,7 @@ export const leaving: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a restore brings back the ids and lanes of the old version",
 		rules: ["7.3"],
+		scriptedOnly: "an hour keeps only its last version, so no game's restore finds older ids",
 		breaks: onStores((store) => {
 			const old = new Map<string, StoredMeta>();
 			replace(store, "GetVersionAtTimeAsync", (read) => (handle, key, time) => {
