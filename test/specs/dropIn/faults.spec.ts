@@ -80,6 +80,25 @@ export = () => {
 			}));
 	});
 
+	it("a receipt on top of a trade gets no signal from the write of that trade", () =>
+		simulate({ profile: "fast" }, (world) => {
+			const lobby = new Lobby(world);
+			const [ann, bob] = [lobby.start("a"), lobby.start("b")];
+			const slow = { service: "DataStore", op: "UpdateAsync", key: "a", effect: "delay" } as const;
+			world.wait(5);
+			// The trade and the receipt come while an earlier save is on its way.
+			world.faults.add({ ...slow, seconds: 0.5, until: world.now() + 0.2 });
+			world.faults.add({ ...slow, seconds: 8, from: world.now() + 0.2 });
+			ann.Data.coins = 2;
+			lobby.server.run(() => ann.Save());
+			world.wait(0.2);
+			lobby.server.spawn(() => lobby.store.TradeAsync([ann, bob], () => (bob.Data.coins = 1)));
+			world.wait(0.1);
+			ann.Data.coins = 7;
+			lobby.save(ann);
+			same((lobby.stored().Data as Data).coins, 7, "stored coins");
+		}));
+
 	describe("a message counts once", () => {
 		it("if its write is slow", () =>
 			play((lobby, world) => {
