@@ -1,4 +1,5 @@
 import { BatonError } from "../errors";
+import { AgedTails } from "../handoff/lifeWatch";
 import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/entry";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { Claim, staleAfter } from "../record/ownership";
@@ -14,10 +15,10 @@ import {
 } from "../record/recordErrors";
 import { FENCED_SEQ, Outcome } from "../record/shape";
 import { countsFor } from "../record/tail";
-import { Takeover } from "../record/takeover";
+import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
 import { Err, err, ok, Result } from "../result";
-import { FoundTails, leftFor } from "../tails/generation";
+import { leftFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { Operation, retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
@@ -174,8 +175,17 @@ export class Clearing<T extends object> {
 	 * The next tries may take this lock if it is stale: its holder has left `tails`, and does not beat. That counts until it
 	 * is seen to beat again (rule 2.3). Does not yield.
 	 */
-	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
+	public takeByAge(lock: StoredLock, tails: AgedTails): void {
+		const { JobId, Token } = lock;
 		const { store, observer } = this.context;
+		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
+		this.forgetAge();
+		// The other locks of a will may be young, and then only the proof takes them.
+		if (left.will !== undefined && lock.Presence === true && tails.holds?.() === true) {
+			const takeover = { ...left, silentToken: Token, proof: proofOf(lock), holds: tails.holds };
+			this.byAge = { takeover, stop: observer!.lifeOf(JobId).wait(() => {}) };
+			return;
+		}
 		const { task: tasks } = store.platform;
 		let holds = (): boolean => true;
 		let stopWatching: (() => void) | undefined;
@@ -190,10 +200,7 @@ export class Clearing<T extends object> {
 			else tasks.cancel(timer);
 			holds = () => false;
 		};
-		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
-		const takeover = { ...left, silentToken: Token, holds: () => holds() };
-		this.forgetAge();
-		this.byAge = { takeover, stop };
+		this.byAge = { takeover: { ...left, silentToken: Token, holds: () => holds() }, stop };
 	}
 
 	private forgetAge(): void {

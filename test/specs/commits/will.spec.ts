@@ -5,7 +5,7 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { must, same } from "../assertions";
 import { STORE } from "../game";
 import { RECENT_RELEASES } from "../releases/builds";
-import { ANN, answerOf, BOB, CAT, keyOf, Pets, PetShop, playPets } from "./petShop";
+import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
 import { getStuck, state, WHOLE } from "./stuckShop";
 
 const WILLED = ["trade", "transaction", "purchase"] as const;
@@ -298,6 +298,26 @@ export = () => {
 			expect(`${other.coins(keyOf(BOB))} ${state(other)}`).to.equal(`1 ${WHOLE}`);
 		});
 	});
+
+	for (const seconds of [0, 4]) {
+		it(`rule E18: an expired lock's load stores the will beside a young one, with writes ${seconds} s late`, () => {
+			playPets((shop, other, world) => {
+				world.wait(350);
+				shop.pay(ANN);
+				shop.run(() => shop.of(ANN).save()).unwrap();
+				getStuck(shop, "trade");
+				shop.server.crash();
+				world.wait(300);
+				expect(other.record(keyOf(BOB))!.Lock!.JobId).to.equal(shop.server.jobId);
+				// Its first try then knows the age of the lock.
+				other.join(DAN);
+				if (seconds > 0) other.fault({ effect: "delay", seconds });
+				other.joinUntilIn(BOB);
+				same(other.warned("edits are dropped"), 0, "the warnings of a loss");
+				expect(state(other)).to.equal(WHOLE);
+			});
+		});
+	}
 
 	it("rule E18: the loads of one server share the work", () => {
 		playPets((shop, other, world) => {
