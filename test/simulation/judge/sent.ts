@@ -184,6 +184,8 @@ function foundOut(
 			(call.op === "UpdateAsync" || checks.has(call)) &&
 			call.failure === undefined &&
 			!(isRefused && call.wrote) &&
+			// A frozen server hears late what the store had answered before the take.
+			(call.appliedAt ?? math.huge) >= take!.at &&
 			(call.answeredAt ?? 0) >= since,
 	)?.answeredAt;
 }

@@ -92,6 +92,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67823317], "a player is alone from just after an edit until just before its write"],
 	["main", [67823341], "a save falls due on a closing server, whose releases wait for a transaction"],
 	["main", [67823321], "MemoryStore loses a crashed server's entry, and its first one lands a minute late"],
+	["impatient", [67911211], "a frozen server hears an answer from before its lock was taken"],
 ];
 
 export = () => {
