@@ -39,12 +39,6 @@ export function tailsOf({ tails, spill, gap }: Death): FoundTails {
 	return { entry: tails, spill, gap };
 }
 
-/** What the holder of a stale lock has left. */
-export interface AgedTails extends FoundTails {
-	/** Given if it has provably stopped. As `LifeWatch.confirms`. */
-	readonly holds?: () => boolean;
-}
-
 /** What the looks so far have found. */
 interface Findings {
 	/** Its last beat: the number, and when that was read first and last. `isNew`: an earlier one was read before it. */
@@ -128,12 +122,11 @@ export class LifeWatch {
 	 * For a lock that is stale by age: whether the server beats after all, or else its closed tails. Yields. While
 	 * MemoryStore fails it tries until `deadline`, and then goes by the spill alone. Errors: `roblox` if the spill fails.
 	 */
-	public tailsByAge(deadline: number): Result<AgedTails | "alive"> {
+	public tailsByAge(deadline: number): Result<FoundTails | "alive"> {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const life = this.verdict(seconds);
-			if (life !== undefined)
-				return ok(life === "alive" ? life : { ...tailsOf(life), holds: this.confirms(life) });
+			if (life !== undefined) return ok(life === "alive" ? life : tailsOf(life));
 			const entry = this.readEntry();
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");

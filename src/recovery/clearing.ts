@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { AgedTails } from "../handoff/lifeWatch";
+import { isFresh, LifeWatch, tailsOf } from "../handoff/lifeWatch";
 import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/entry";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { Claim, staleAfter } from "../record/ownership";
@@ -18,7 +18,7 @@ import { countsFor } from "../record/tail";
 import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
 import { Err, err, ok, Result } from "../result";
-import { leftFor } from "../tails/generation";
+import { FoundTails, leftFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { Operation, retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
@@ -175,17 +175,8 @@ export class Clearing<T extends object> {
 	 * The next tries may take this lock if it is stale: its holder has left `tails`, and does not beat. That counts until it
 	 * is seen to beat again (rule 2.3). Does not yield.
 	 */
-	public takeByAge(lock: StoredLock, tails: AgedTails): void {
-		const { JobId, Token } = lock;
+	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
 		const { store, observer } = this.context;
-		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
-		this.forgetAge();
-		// The other locks of a will may be young, and then only the proof takes them.
-		if (left.will !== undefined && lock.Presence === true && tails.holds?.() === true) {
-			const takeover = { ...left, silentToken: Token, proof: proofOf(lock), holds: tails.holds };
-			this.byAge = { takeover, stop: observer!.lifeOf(JobId).wait(() => {}) };
-			return;
-		}
 		const { task: tasks } = store.platform;
 		let holds = (): boolean => true;
 		let stopWatching: (() => void) | undefined;
@@ -200,7 +191,24 @@ export class Clearing<T extends object> {
 			else tasks.cancel(timer);
 			holds = () => false;
 		};
-		this.byAge = { takeover: { ...left, silentToken: Token, holds: () => holds() }, stop };
+		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
+		const takeover = { ...left, silentToken: Token, holds: () => holds() };
+		this.forgetAge();
+		this.byAge = { takeover, stop };
+	}
+
+	/** The other locks of a will may be young, and only a proof takes those. Yields until there is one, or 15 s. */
+	private proveWill(lock: StoredLock, watch: LifeWatch): void {
+		const { store } = this.context;
+		if (this.byAge?.takeover.will === undefined || lock.Presence !== true) return;
+		const stop = watch.wait(() => {});
+		const death = watch.verdict(PROOF.whole);
+		if (death === "alive") this.forgetAge();
+		if (death === "alive" || !isFresh(death, store.platform.clock())) return stop();
+		const left = leftFor(lock.JobId, tailsOf(death), { driver: store.place, key: this.request.key }, lock.Token);
+		const takeover = { ...left, proof: proofOf(lock), silentToken: lock.Token, holds: watch.confirms(death) };
+		this.forgetAge();
+		this.byAge = { takeover, stop };
 	}
 
 	private forgetAge(): void {
@@ -338,6 +346,7 @@ export class Clearing<T extends object> {
 			if (!tails.success) return { again: tails.error, atOnce: false };
 			if (tails.value !== "alive") {
 				this.takeByAge(lock, tails.value);
+				this.proveWill(lock, watch!);
 				return { again, atOnce: true };
 			}
 			// Nobody asks for this lock, and it may be an orphan. A hint has its holder clear an orphan, and kicks nobody.

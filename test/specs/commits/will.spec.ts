@@ -305,13 +305,16 @@ export = () => {
 				world.wait(350);
 				shop.pay(ANN);
 				shop.run(() => shop.of(ANN).save()).unwrap();
-				getStuck(shop, "trade");
+				getStuck(shop, "trade", { store: STORE });
+				// The will goes to the spill, so a slow store makes its proof old.
+				shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
+				world.wait(8);
 				shop.server.crash();
 				world.wait(300);
 				expect(other.record(keyOf(BOB))!.Lock!.JobId).to.equal(shop.server.jobId);
 				// Its first try then knows the age of the lock.
 				other.join(DAN);
-				if (seconds > 0) other.fault({ effect: "delay", seconds });
+				if (seconds > 0) other.outage({ effect: "delay", seconds });
 				other.joinUntilIn(BOB);
 				same(other.warned("edits are dropped"), 0, "the warnings of a loss");
 				expect(state(other)).to.equal(WHOLE);
