@@ -126,11 +126,8 @@ export const edits: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => replace(backlogs(load), "awaitEditor", () => () => false),
 	},
 	{
-		name: "a closing server aborts another server's commit at once",
+		name: "a passer-by aborts a young commit at once",
 		rules: ["E14"],
-		breaks: seesRecord((record, { platform }) => ({
-			...record,
-			Pending: record.Pending && { ...record.Pending, JobId: platform.jobId },
-		})),
+		breaks: seesRecord((record) => ({ ...record, Pending: record.Pending && { ...record.Pending, Expires: 0 } })),
 	},
 ];
