@@ -1,4 +1,5 @@
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { WALLETS } from "../book";
 import { hasWarned } from "../judge/warnings";
 import { guildOf, keyOf } from "../lobby";
 import { JOURNALS } from "../weather";
@@ -92,6 +93,22 @@ function unsettled(stage: Stage): void {
 	server.crash();
 }
 
+/** A stuck commit gets a will. Then one more of its writes lands, and the server crashes. */
+function resumed(stage: Stage): void {
+	const { world, random, holder } = stage;
+	const { server } = holder;
+	const seconds = random.between(6, 15);
+	stage.fail(seconds, { service: "DataStore", server, store: WALLETS, effect: "failBefore" });
+	begin(stage, random.chance(0.5));
+	stage.keepEarning(holder);
+	world.wait(seconds);
+	const [since, key] = [world.now(), keyOf(random.integer(1, 2))];
+	const isWritten = () => world.trace.select({ server, key, since }).some(({ wrote }) => wrote);
+	while (!isWritten() && world.now() - since < 40) world.wait(0.05);
+	stage.wait(0, 0.5);
+	server.crash();
+}
+
 /** Letters arrive while a slow commit holds everybody's changes back, and then the server crashes. */
 function heldLetters(stage: Stage): void {
 	const { random, holder } = stage;
@@ -125,6 +142,7 @@ export const COMMIT_DRILLS: ReadonlyArray<Drill> = [
 	{ name: "an overruled commit", play: overruled },
 	{ name: "an aborted trade", play: aborted },
 	{ name: "a crash before a commit's last answer", play: unsettled },
+	{ name: "a crash as a stuck commit goes on", play: resumed },
 	{ name: "letters behind a commit", play: heldLetters },
 	{ name: "a closing server beside a commit", play: passerBy },
 ];
