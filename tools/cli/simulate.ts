@@ -16,7 +16,7 @@ const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", 
 const USAGE = `npm run simulate                    plays random games on the emulated cloud for 60 s, on every core
 npm run simulate -- --seconds <s>   for so long; --first <n>: from this seed on
 npm run simulate -- --count <n>     so many seeds, or fewer if --seconds are over first
-npm run simulate -- --seed <n>      plays one seed; --trace prints everything that crosses the cloud
+npm run simulate -- --seed <n>      plays one seed; --trace prints every call of its main game, or of --game
 npm run simulate -- --keep <folder> writes the report and the whole trace of each failing seed there
 npm run simulate -- --game <name>   plays only one game of each seed: ${GAMES.join(", ")}
                                     differential, the originals against the drop-in, is played only when named
@@ -58,8 +58,14 @@ function readArguments() {
 			depth: Number(values.depth),
 		};
 		for (const [name, value] of Object.entries(numbers)) {
-			if (!Number.isFinite(value)) throw new UsageError(`--${name} takes a number`);
+			const least = name === "count" ? 1 : 0;
+			const isGood = name === "seconds" ? value > 0 : Number.isSafeInteger(value) && value >= least;
+			const wanted = name === "seconds" ? "a number above 0" : `a whole number from ${least}`;
+			if (!isGood || values[name as keyof typeof numbers]?.trim() === "")
+				throw new UsageError(`--${name} takes ${wanted}`);
 		}
+		if (values.game !== undefined && values.fleet === true)
+			throw new UsageError("--fleet is a game of its own, and takes no --game");
 		if (values.game !== undefined && !GAMES.includes(values.game))
 			throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
 		const [only, ...others] = positionals;
@@ -122,7 +128,9 @@ async function main(): Promise<boolean> {
 				reports.push(report);
 				progress(`${reports.length} seeds`);
 				if (report.failure === undefined) return;
-				const flags = fleet === true ? "--fleet" : game === "differential" ? `--game ${game}` : undefined;
+				// A seed by itself leaves some games out.
+				const isSide = game !== undefined && game !== "main";
+				const flags = fleet === true ? "--fleet" : isSide ? `--game ${game}` : undefined;
 				const text = flags !== undefined ? failureTextOf(flags, report) : failureText(report);
 				print(text);
 				if (keep === undefined) return;
@@ -138,9 +146,9 @@ async function main(): Promise<boolean> {
 		return !hasFailed;
 	}
 	print(searchText(reports, rareStates));
-	const missed = neverReached(reports, rareStates);
+	const missed = reports.length >= LONG_SEARCH ? neverReached(reports, rareStates) : [];
 	if (missed.length > 0) print(`Never reached: ${missed.join("; ")}`);
-	return !hasFailed && (missed.length === 0 || reports.length < LONG_SEARCH);
+	return !hasFailed && missed.length === 0;
 }
 
 try {
