@@ -22,7 +22,7 @@ export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCal
 }
 
 /** Whether a call has failed, or was too late to count. */
-function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
+export function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
 	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= LATE_SECONDS;
 }
 

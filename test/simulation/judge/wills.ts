@@ -1,17 +1,30 @@
+import { TraceCall } from "../../../kit/cloud/trace";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Court } from "./court";
 import { describe, Edit, isUnawares, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
+import { hasFailed } from "./holds";
 import { FAILING, hasWarned, warnsOf } from "./warnings";
 
 /** A taker tries a step of a will for 10 s, and its last try may hang as long. */
 const FAILED_SECONDS = 25;
+/** Rule T5.8: a spill that has failed is left alone for so long. */
+const AVOIDED_SECONDS = 30;
 
 /** Whether nothing has kept the commits below an edit from having a will by `at` (rule E15). */
-export function needsWill({ commits, trail }: Court, { server, at: madeAt }: Edit, at: number): boolean {
+export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number): boolean {
+	const { commits, trail } = court;
 	const lacksTails = ({ server: of, terms }: Edit): boolean =>
 		of === server && terms.kind === "session" && !terms.hasTails;
 	if (warnsOf(server, madeAt, at, FAILING) || hasWarned(server, 0, "no room for its players' edits")) return false;
+	// A failed spill leaves a will no room, and an earlier warning of the same cause keeps that one quiet.
+	const isFailedSpill = (call: TraceCall): boolean =>
+		call.key === server.jobId &&
+		call.service === "DataStore" &&
+		hasFailed(call, at) &&
+		call.at <= at &&
+		(call.answeredAt ?? at) + AVOIDED_SECONDS >= madeAt;
+	if (warnsOf(server, madeAt, madeAt, ["trade"]) && court.holdsOf(server).calls.some(isFailedSpill)) return false;
 	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
 			const take = trail.takeOf(server, key, at);
@@ -61,7 +74,7 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
 	// The take of another heir may have given the will up long before.
 	const takes = [take, ...heirs.mapFiltered((key) => court.trail.takeOf(server, key, take.at))];
-	const hasFailed = server.world.servers.some(
+	const isFailing = server.world.servers.some(
 		(taker) =>
 			taker !== server &&
 			court.holdsOf(taker).ofStores.some(({ call, isSlow }) => {
@@ -73,5 +86,5 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Excuse | un
 				return isLately && isSlow !== true && isOfWill(call.key, call.store);
 			}),
 	);
-	return isEarly(take) || isPreempted || isAlive || hasFailed ? EXCUSES.failedWill : undefined;
+	return isEarly(take) || isPreempted || isAlive || isFailing ? EXCUSES.failedWill : undefined;
 }

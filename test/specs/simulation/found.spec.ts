@@ -93,6 +93,11 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67823341], "a save falls due on a closing server, whose releases wait for a transaction"],
 	["main", [67823321], "MemoryStore loses a crashed server's entry, and its first one lands a minute late"],
 	["impatient", [67911211], "a frozen server hears an answer from before its lock was taken"],
+	[
+		"main",
+		[67940802],
+		"a will has no room after a failed spill, and its warning is still quiet from an earlier commit",
+	],
 ];
 
 export = () => {
