@@ -110,11 +110,7 @@ export class HolderWatch {
 	/** The load's time is up. Yields until a proof that began in time is finished. Returns whether a try follows with it. */
 	public awaitProof(): boolean {
 		const { operation } = this.request;
-		while (
-			this.isSilent() &&
-			this.takeover() === undefined &&
-			operation.left() > -this.life!.stretch(PROOF.whole)
-		) {
+		while (this.isSilent() && this.takeover() === undefined && operation.left() > -this.life!.graceSeconds()) {
 			if (!operation.pause(PROOF.poll)) return false;
 		}
 		return this.takeover() !== undefined;

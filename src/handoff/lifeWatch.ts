@@ -61,7 +61,7 @@ export class LifeWatch {
 	private findings: Findings = {};
 	/** When the last looks of this silence were served. */
 	private emptyLooks = new Array<number>();
-	/** Whether the last read found no beat, trusted or not. */
+	/** Whether the last answered read found no beat, trusted or not. */
 	private isEmpty = false;
 	/** Whether the last look without a beat was left out. */
 	private isSkipped = false;
@@ -113,6 +113,11 @@ export class LifeWatch {
 		return this.isBeating() ? "alive" : this.death;
 	}
 
+	/** Seconds beyond its deadline for which a load waits for a proof. One by probes may start over once. Does not yield. */
+	public graceSeconds(): number {
+		return this.stretch(PROOF.whole + (this.isProbing ? PROOF.untold : 0));
+	}
+
 	/** How long a proof takes now that commonly takes `seconds`: more while MemoryStore is slow. Does not yield. */
 	public stretch(seconds: number): number {
 		return seconds + PROOF_READS * this.presence.pace.lag();
@@ -159,10 +164,10 @@ export class LifeWatch {
 		return this.findings.beat !== undefined && this.findings.gone === undefined;
 	}
 
-	/** Whether a proof may be near: no beat was found at the last look, or slow looks have found it missing one. No yield. */
+	/** Whether a proof may be near: no beat was found at the last look, or slow looks or probes miss one. No yield. */
 	public isSilent(): boolean {
 		if (this.findings.gone !== undefined) return true;
-		return this.presence.pace.lag() > 0 && (this.isEmpty || this.hasStalled());
+		return (this.presence.pace.lag() > 0 || this.isProbing) && (this.isEmpty || this.hasStalled());
 	}
 
 	/** Whether its beat has kept one number for longer than a living server's does. */
@@ -226,7 +231,7 @@ export class LifeWatch {
 		const beat = presence.numberOf(this.jobId);
 		// A span of time begins when a slow read was answered, and ends when one was sent.
 		const seenAt = servedAt(at, this.platform.clock());
-		this.isEmpty = beat === "none";
+		if (beat !== "failed") this.isEmpty = beat === "none";
 		if (typeIs(beat, "number")) {
 			const { beat: before } = findings;
 			this.beatsSeen += 1;

@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { Attempted, callService, Patience, RetryOptions } from "./serviceCall";
+import { Attempted, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
 
 /** What came of one run of an update's function. */
 interface TransformRun<T> {
@@ -29,6 +29,11 @@ function isRetryableMemoryError(reason: string): boolean {
 		if (found !== undefined) return false;
 	}
 	return true;
+}
+
+/** Whether an error's text says that MemoryStore has no room. Pure. */
+export function isFull(reason: string): boolean {
+	return reason.find("MemoryOverLimit", 1, true)[0] !== undefined;
 }
 
 /** A key is at most 128 characters, a value 32 KB as JSON, an entry lives 45 days (MemoryStore docs). */
@@ -154,7 +159,9 @@ export class MemoryDriver<T extends defined> {
 
 	private call<R>(body: (map: HashMap) => R): Attempted<R> {
 		const { platform, retry, patience } = this;
-		return callService(platform, retry, () => body(this.open()), { isRetryable: isRetryableMemoryError, patience });
+		// Baton's own calls act on a lack of room, which a second try's timeout must not hide. A game's try again.
+		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isFull, patience };
+		return callService(platform, retry, () => body(this.open()), hooks);
 	}
 
 	/** At first use, since `GetHashMap` throws in an unpublished place. */

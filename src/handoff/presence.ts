@@ -1,4 +1,4 @@
-import { MemoryDriver, MemorySet } from "./memoryDriver";
+import { isFull, MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
@@ -34,10 +34,6 @@ export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
  * - `stopped`: nothing, for good.
  */
 type Claim = "untold" | "told" | "withdrawn" | "stopped";
-
-function isFull({ message }: BatonError): boolean {
-	return message.find("MemoryOverLimit", 1, true)[0] !== undefined;
-}
 
 /**
  * This server's proof of life, and its reading of others'. A server that cannot beat knows it, says so in its locks
@@ -126,7 +122,7 @@ export class Presence {
 
 	private answered(sent: number, answer: Result<MemorySet>): void {
 		const { warn } = this.platform;
-		this.isRefused = !answer.success && isFull(answer.error);
+		this.isRefused = !answer.success && isFull(answer.error.message);
 		if (!answer.success) {
 			this.markBad();
 			if (!this.isFailing) {
@@ -218,7 +214,7 @@ export class Presence {
 			return beat === undefined ? FIRST_NUMBER : undefined;
 		};
 		const answer = store.update(jobId, create, 0);
-		return runs.found === 0 && runs.empty > 0 && (answer.success || isFull(answer.error));
+		return runs.found === 0 && runs.empty > 0 && (answer.success || isFull(answer.error.message));
 	}
 
 	/** Whether a copy of an older release beats under this server's name as well. It may be missed. Yields. */

@@ -30,13 +30,15 @@ export interface CallHooks {
 	readonly before?: () => string | undefined;
 	/** Whether another attempt can help; by default always. */
 	readonly isRetryable?: (reason: string) => boolean;
+	/** Whether an error is the answer of a service that works. It ends the call, and counts for the service's latency. */
+	readonly isRefusal?: (reason: string) => boolean;
 	readonly patience?: Patience;
 }
 
+type Answer<T> = { readonly success: true; readonly value: T } | { readonly success: false; readonly reason: string };
+
 /** What became of the attempts. `reason` is the service's own text. */
-export type Attempted<T> = (
-	{ readonly success: true; readonly value: T } | { readonly success: false; readonly reason: string }
-) & { readonly attempts: number };
+export type Attempted<T> = Answer<T> & { readonly attempts: number };
 
 /**
  * Calls MemoryStore or MessagingService until it answers or the attempts are used up. An answer counts also after the next
@@ -46,12 +48,12 @@ export function callService<T>(
 	platform: Pick<Platform, "task" | "clock">,
 	{ retries, retrySeconds, timeoutSeconds }: RetryOptions,
 	call: () => T,
-	{ before, isRetryable, patience }: CallHooks = {},
+	{ before, isRetryable, isRefusal, patience }: CallHooks = {},
 ): Attempted<T> {
 	const { clock } = platform;
 	const deadline = clock() + (patience?.mostSeconds ?? math.huge);
 	const changes = new Changes(platform);
-	const heard: { answer?: { readonly value: T }; reason: string } = { reason: "" };
+	const heard: { answer?: Answer<T>; reason: string } = { reason: "" };
 	let [attempts, failures] = [0, 0];
 	const failed = (reason: string, retryable: boolean): Result<undefined> => {
 		heard.reason = reason;
@@ -64,9 +66,9 @@ export function callService<T>(
 		attempts += 1;
 		platform.task.spawn(() => {
 			const [fine, value] = pcall(call);
-			if (fine) {
+			if (fine || isRefusal?.(tostring(value)) === true) {
 				patience?.pace.note(clock() - sent.at);
-				heard.answer ??= { value };
+				heard.answer ??= fine ? { success: true, value } : { success: false, reason: tostring(value) };
 			} else [sent.reason, failures] = [tostring(value), failures + 1];
 			changes.tell();
 		});
@@ -83,8 +85,5 @@ export function callService<T>(
 	inOwnThread(platform, () =>
 		retried(platform, { attempts: retries + 1, base: retrySeconds }, attempt, { deadline, isCancelled, changes }),
 	);
-	const { answer, reason } = heard;
-	return answer !== undefined
-		? { success: true, value: answer.value, attempts }
-		: { success: false, reason, attempts };
+	return { ...(heard.answer ?? { success: false, reason: heard.reason }), attempts };
 }

@@ -92,4 +92,34 @@ export = () => {
 			}
 			same(coming.ended.profile?.data.coins, 5, "the coins");
 		}));
+
+	for (const seconds of [1, 1.5, 2]) {
+		it(`rule T4.7: a stop is proved while a full MemoryStore is also ${seconds} s late`, () =>
+			playFull((holder, world) => {
+				awaitBeat(holder.server);
+				holder.server.crash();
+				const other = new Game(world);
+				world.faults.add({ service: "MemoryStore", server: other.server, effect: "delay", seconds });
+				const arrival = other.attach().arrive();
+				same(arrival.profile?.data.coins, 5, "the coins");
+				must(arrival.seconds < 60, `the join takes ${arrival.seconds} s`);
+			}));
+	}
+
+	for (const after of [14, 17, 20]) {
+		it(`rule T4.7: a join outlasts a proof that starts over ${after} s after the crash`, () =>
+			playFull((holder, world) => {
+				awaitBeat(holder.server);
+				holder.server.crash();
+				const from = world.now() + after;
+				world.faults.add({
+					service: "MemoryStore",
+					op: "GetAsync",
+					effect: "failBefore",
+					from,
+					until: from + 1.5,
+				});
+				same(new Game(world).attach().arrive().profile?.data.coins, 5, "the coins");
+			}));
+	}
 };
