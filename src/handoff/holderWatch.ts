@@ -5,8 +5,8 @@ import { isMarkOf } from "../record/tail";
 import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock } from "../record/types";
 import { Handoff } from "./handoff";
-import { isFresh, LifeWatch, tailsOf } from "./lifeWatch";
-import { leftFor, tailIn } from "../tails/generation";
+import { isFresh, LifeWatch, takeoverBy } from "./lifeWatch";
+import { tailIn } from "../tails/generation";
 import { Operation } from "../util/operation";
 import { HANDOFF, PROOF } from "../util/timing";
 import { reserveHttpPoll } from "./httpPolls";
@@ -89,8 +89,7 @@ export class HolderWatch {
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
 		// Without an entry, only the silence since this very lock was met counts: a write shows that the holder lives.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
-		const found = leftFor(lock.JobId, tailsOf(death), profile, lock.Token);
-		return { ...found, proof: proofOf(lock), gap: death.gap, holds: life.confirms(death) };
+		return takeoverBy(life, death, profile, lock);
 	}
 
 	/** The pause in seconds after a try that has met the lock, in place of the `usual` one. Does not yield. */

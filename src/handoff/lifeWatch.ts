@@ -1,10 +1,13 @@
 import { Platform } from "../platform/platform";
 import { Presence } from "./presence";
 import { BatonError } from "../errors";
+import { proofOf, Takeover } from "../record/takeover";
+import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
 import { EntryRead } from "../tails/entry";
-import { FoundTails, Generation } from "../tails/generation";
+import { FoundTails, Generation, leftFor, TailKey } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
+import { Operation } from "../util/operation";
 import { servedAt } from "../util/pace";
 import { MOMENT_SECONDS, PROOF } from "../util/timing";
 import { Worker } from "../util/worker";
@@ -37,6 +40,12 @@ export function isFresh(death: Death | undefined, now: number): death is Death {
 /** The closed tails of a server that has stopped. Pure. */
 export function tailsOf({ tails, spill, gap }: Death): FoundTails {
 	return { entry: tails, spill, gap };
+}
+
+/** What takes a profile's lock while `watch` confirms this proof. Does not yield. */
+export function takeoverBy(watch: LifeWatch, death: Death, profile: TailKey, lock: StoredLock): Takeover {
+	const left = leftFor(lock.JobId, tailsOf(death), profile, lock.Token);
+	return { ...left, proof: proofOf(lock), holds: watch.confirms(death) };
 }
 
 /** What the looks so far have found. */
@@ -98,14 +107,14 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Whether the server beats. Yields until that is known, `seconds` at most. Undefined if this server cannot tell, and has
-	 * found no beat in that time.
+	 * Whether the server beats. Yields until that is known, `seconds` at most, or until `operation` is cancelled. Undefined if
+	 * this server cannot tell, and has found no beat in that time.
 	 */
-	public verdict(seconds = PROOF.verdict): Death | "alive" | undefined {
+	public verdict(seconds = PROOF.verdict, operation?: Operation): Death | "alive" | undefined {
 		const { clock, task: taskLibrary } = this.platform;
 		const stop = this.wait(() => {});
 		const since = clock();
-		const isLate = (): boolean => clock() >= since + this.stretch(seconds);
+		const isLate = (): boolean => clock() >= since + this.stretch(seconds) || operation?.isCancelled() === true;
 		while (!isFresh(this.death, clock()) && !this.isBeating() && !isLate()) {
 			taskLibrary.wait(PROOF.poll);
 		}

@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { isFresh, LifeWatch, tailsOf } from "../handoff/lifeWatch";
+import { isFresh, LifeWatch, takeoverBy } from "../handoff/lifeWatch";
 import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/entry";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { Claim, staleAfter } from "../record/ownership";
@@ -15,10 +15,10 @@ import {
 } from "../record/recordErrors";
 import { FENCED_SEQ, Outcome } from "../record/shape";
 import { countsFor } from "../record/tail";
-import { proofOf, Takeover } from "../record/takeover";
+import { Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
 import { Err, err, ok, Result } from "../result";
-import { FoundTails, leftFor } from "../tails/generation";
+import { FoundTails, isWillOf, leftFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { Operation, retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
@@ -197,16 +197,17 @@ export class Clearing<T extends object> {
 		this.byAge = { takeover, stop };
 	}
 
-	/** The other locks of a will may be young, and only a proof takes those. Yields until there is one, or 15 s. */
+	/** The other locks of a will may be young, and only a proof takes those. Yields until there is one, 15 s at most. */
 	private proveWill(lock: StoredLock, watch: LifeWatch): void {
 		const { store } = this.context;
+		const { key, operation } = this.request;
 		if (this.byAge?.takeover.will === undefined || lock.Presence !== true) return;
 		const stop = watch.wait(() => {});
-		const death = watch.verdict(PROOF.whole);
+		// No later than any other proof may end (rule T4.6).
+		const death = watch.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
 		if (death === "alive") this.forgetAge();
 		if (death === "alive" || !isFresh(death, store.platform.clock())) return stop();
-		const left = leftFor(lock.JobId, tailsOf(death), { driver: store.place, key: this.request.key }, lock.Token);
-		const takeover = { ...left, proof: proofOf(lock), silentToken: lock.Token, holds: watch.confirms(death) };
+		const takeover = { ...takeoverBy(watch, death, { driver: store.place, key }, lock), silentToken: lock.Token };
 		this.forgetAge();
 		this.byAge = { takeover, stop };
 	}
@@ -245,10 +246,11 @@ export class Clearing<T extends object> {
 					`because no load would work with that: ${refusal}`,
 			);
 		}
-		const isStored = request.memory.decisions.noted.some(
-			({ id, outcome }) => id === will?.id && outcome === "committed",
-		);
-		if (will !== undefined && !isStored && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock))) {
+		// A record may carry a will whose tails are gone.
+		const decided = request.memory.decisions.noted.filter(({ id }) => isWillOf(id, lock.JobId));
+		const hadWill =
+			(will !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
+		if (hadWill && decided.every(({ outcome }) => outcome !== "committed")) {
 			metric("edits.dropped", 1);
 			store.platform.warn(droppedWill(store.name, request.key, lock.JobId));
 		}

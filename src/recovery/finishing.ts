@@ -1,10 +1,10 @@
+import { takeoverBy } from "../handoff/lifeWatch";
 import { Entered, entryOf, Obstacle } from "../record/entry";
 import { asTransform, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
-import { proofOf } from "../record/takeover";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
-import { FoundTails, leftFor } from "../tails/generation";
+import { FoundTails, tailFor, TailKey } from "../tails/generation";
 import { invariant } from "../util/invariant";
 import { SWEEP } from "../util/timing";
 import { Clearing, KeyMemory, Known } from "./clearing";
@@ -45,15 +45,15 @@ export function finishRecord<T extends object>(
 			? { obstacle: entry }
 			: { write: { ...entry.record, Lock: undefined }, entered: entry };
 	};
-	const left = leftFor(jobId, tails, { driver: store.place, key }, lock.Token);
+	const profile: TailKey = { driver: store.place, key };
 	// A holder that is back renews its locks, which ends the range of their tails.
-	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(left.tail, lock);
+	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(tailFor(tails, profile, lock.Token), lock);
 	const life = isUrgent ? context.observer!.lifeOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
 	// The sweep's own proof is seconds old by now.
 	const death = life?.verdict();
 	const proved = typeIs(death, "table")
-		? { ...left, proof: proofOf(lock), silentToken: lock.Token, holds: life!.confirms(death) }
+		? { ...takeoverBy(life!, death, profile, lock), silentToken: lock.Token }
 		: undefined;
 	const clearing = new Clearing(context, {
 		key,

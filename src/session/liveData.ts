@@ -131,19 +131,22 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	/** Its part of the will, if there is one. From then on its commit counts as willed. Does not yield. */
 	public bequeath(): Bequest | undefined {
 		const { commit, backlog } = this;
-		const of = commit?.stage === "passed" ? backlog.willSize() : 0;
-		// The guarantee stops holding once a will is taken back.
-		if (of === 0 && commit?.isWilled === true) this.reportPass();
-		if (of === 0) return undefined;
+		if (commit?.stage !== "passed") return undefined;
+		const of = backlog.willSize();
+		if (of === 0) {
+			// A will may have been possible when the commit was passed.
+			this.reportPass();
+			return undefined;
+		}
 		const { before, base } = this.marks!;
-		commit!.isWilled = true;
+		commit.isWilled = true;
 		const { data } = backlog.parkedOf(this) ?? base;
 		this.hasWilledEdits ||= data !== base.data;
 		return {
 			data,
 			bases: [before.data, base.data],
 			of,
-			ids: commit!.idsOf(this),
+			ids: commit.idsOf(this),
 		};
 	}
 

@@ -104,6 +104,11 @@ export function leftFor(
 	return { tail, gap, will: { id: `${jobId}.${rankOf(place)}`, jobId, heirs } };
 }
 
+/** Whether a transaction's id names a will of server `jobId`. Pure. */
+export function isWillOf(id: string, jobId: string): boolean {
+	return id.sub(1, jobId.size() + 1) === `${jobId}.`;
+}
+
 /** All profiles that have a tail in either place. Pure. */
 export function profilesIn({ entry, spill }: FoundTails): ReadonlyArray<TailKey> {
 	return [...keysOf(entry), ...keysOf(spill).filter((profile) => tailIn(entry, profile) === undefined)];

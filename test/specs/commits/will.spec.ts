@@ -4,6 +4,7 @@ import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { must, same } from "../assertions";
 import { STORE } from "../game";
+import { loseTails } from "../handoff/servers";
 import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
 import { getStuck, state, WHOLE } from "./stuckShop";
@@ -126,6 +127,23 @@ export = () => {
 			world.wait(4);
 			shop.server.crash();
 			expect(`${state(other)} ${other.of(CAT).data.coins} ${shop.warned("no room")}`).to.equal(`${TORN} 1 1`);
+		});
+	});
+
+	it("rule E15: Baton warns if a passed commit loses a participant before any generation had its will", () => {
+		playPets((shop, other, world) => {
+			const outage = shop.outage({ service: "MemoryStore" });
+			// After two failures, no save asks for a generation.
+			for (const user of [ANN, CAT]) shop.pay(user);
+			shop.save(shop.of(CAT)).unwrap();
+			const stuck = getStuck(shop, "trade", { store: STORE });
+			other.joinUntilIn(ANN);
+			shop.outage(JOURNALS);
+			stuck.outage.remove();
+			world.wait(40);
+			outage.remove();
+			world.wait(5);
+			expect(`${shop.of(BOB).active} ${shop.warned("purchase is slow")}`).to.equal("true 1");
 		});
 	});
 
@@ -321,6 +339,40 @@ export = () => {
 			});
 		});
 	}
+
+	it("rule E18: a load whose player has left waits for no proof", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade", { store: STORE });
+			shop.server.crash();
+			world.wait(605);
+			other.join(DAN);
+			// A server that does not beat proves nothing.
+			other.outage({ service: "MemoryStore", op: "SetAsync" });
+			world.wait(10);
+			const { player } = other.coming(BOB);
+			world.wait(8);
+			other.server.leave(player);
+			world.wait(2);
+			const polls = () => world.trace.select({ service: "MemoryStore", key: shop.server.jobId }).size();
+			const before = polls();
+			world.wait(5);
+			expect(polls()).to.equal(before);
+		});
+	});
+
+	it("rule E18: a load warns of a will that it aborts, also if the tails are gone by then", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			shop.server.crash();
+			const first = new PetShop(world);
+			first.outage({ store: MARKER_STORE, durableOnly: true, effect: "crashBefore" });
+			first.coming(BOB);
+			world.waitUntil(() => !first.server.alive, 30);
+			loseTails(shop.server);
+			expect(other.joinUntilIn(BOB).profile.data.coins).to.equal(0);
+			expect(other.warned("edits are dropped")).to.equal(1);
+		});
+	});
 
 	it("rule E18: the loads of one server share the work", () => {
 		playPets((shop, other, world) => {
