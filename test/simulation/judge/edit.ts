@@ -54,6 +54,8 @@ export interface Edit {
 	/** If only a will has had it: that one's keys, and when its server has taken it back. */
 	heirs?: ReadonlyArray<string>;
 	revokedAt?: number;
+	/** When an ordinary tail has taken it over from a will. */
+	unwilledAt?: number;
 	/** When it was first in a will that nobody could store, since another server had taken one of its locks. */
 	overruledAt?: number;
 	/** Whether the spill has it only in a will. */

@@ -82,6 +82,8 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
 	);
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXCUSES.returned;
+	// The taker had read only the will, which the returning holder's writes have ended.
+	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXCUSES.failedWill;
 	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXCUSES.missing;
 	return !isSpilled && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
 }

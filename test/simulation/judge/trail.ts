@@ -272,6 +272,7 @@ export class Trail {
 			// A write that lands behind a newer generation is never read.
 			if (!isThere || edit.isKept !== true) continue;
 			edit.revokedAt = undefined;
+			if (!isWilled && edit.heirs !== undefined) edit.unwilledAt = now;
 			// A will's last keys count. The commit is over once an ordinary tail has the edit.
 			edit.heirs = isWilled ? [...willed].map(([key]) => key) : undefined;
 			if (!isWilled && edit.landed !== undefined) this.onLanded(edit);

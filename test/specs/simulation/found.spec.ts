@@ -98,6 +98,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		[67940802],
 		"a will has no room after a failed spill, and its warning is still quiet from an earlier commit",
 	],
+	["impatient", [67957471], "a frozen server returns, and replaces its will while a taker prepares that"],
 ];
 
 export = () => {
