@@ -74,7 +74,7 @@ export interface Edit {
 	overwrittenAt?: number;
 	/** Its game has heard that its lock is lost. */
 	isTold?: boolean;
-	/** It never landed, and a later edit has its id. */
+	/** It never landed, and another holder's edit has its id. */
 	isRedone?: boolean;
 	/** A load has lacked it, and that is judged. */
 	isLost?: boolean;

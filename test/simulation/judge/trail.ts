@@ -107,14 +107,21 @@ export class Trail {
 
 	public add(edit: Edit): void {
 		const { key, server, terms } = edit;
+		const isLate = terms.kind === "session" && this.stored.get(key)?.holder !== server;
 		// An escrow's step that was lost with its server is made again on the next.
 		for (const other of this.editsOf(key))
-			if (other.id === edit.id && other.landed === undefined) other.isRedone = true;
+			if (other.id === edit.id && other.landed === undefined && !isLate) other.isRedone = true;
 		this.edits.push(edit);
 		listOf(this.ofKey, key).push(edit);
 		if (terms.kind !== "session") return;
 		listOf(this.unsaved, server.jobId).push(edit);
-		if (this.stored.get(key)?.holder !== server) edit.take = this.takeOf(server, key);
+		if (isLate) edit.take = this.takeOf(server, key);
+		// The next holder has made that step already, and its writes are not this server's.
+		if (
+			edit.take !== undefined &&
+			this.editsOf(key).some((other) => other.id === edit.id && other.server !== server)
+		)
+			edit.isRedone = true;
 		if (edit.take?.isOverwrite === true && edit.at - edit.take.at < OVERHEARD_SECONDS) edit.overwrittenAt = edit.at;
 	}
 

@@ -99,6 +99,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		"a will has no room after a failed spill, and its warning is still quiet from an earlier commit",
 	],
 	["impatient", [67957471], "a frozen server returns, and replaces its will while a taker prepares that"],
+	["economy", [67958768], "a server without the lock makes an escrow's step that the next holder is just saving"],
 ];
 
 export = () => {
