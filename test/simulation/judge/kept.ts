@@ -89,7 +89,9 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
-function isTold(court: Court, { server, key, at: madeAt }: Edit, { by, call, at }: Take): boolean {
+function isTold(court: Court, { server, key, at: madeAt }: Edit, take: Take): boolean {
+	const { at } = take;
+	const { by, call } = take.removal ?? take;
 	// A taker knows whose lock it took only from the answer of that write.
 	const isHeard =
 		call !== undefined &&
@@ -112,7 +114,9 @@ function isTold(court: Court, { server, key, at: madeAt }: Edit, { by, call, at 
 	return (
 		isSwept ||
 		LOSSES.some((part) =>
-			server.world.servers.some((any) => hasWarned(any, call.at - ASKED_SECONDS, `"${key}"`, part)),
+			server.world.servers.some((any) =>
+				hasWarned(any, (take.call ?? call).at - ASKED_SECONDS, `"${key}"`, part),
+			),
 		)
 	);
 }

@@ -204,6 +204,10 @@ export class Trail {
 			};
 			listOf(this.takes, `${was.name} ${key}`).push(take);
 		}
+		if (last?.Seq === FENCED_SEQ && lock?.Token !== last.Token) {
+			const fenced = this.world.servers.find(({ jobId }) => jobId === last.JobId)!;
+			this.takeOf(fenced, key)!.removal = { by, call };
+		}
 		for (const edit of this.editsOf(key)) {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
 			if (!isThere && overwrite !== undefined && (edit.landed?.at ?? now) >= overwrite.readAt)
