@@ -263,7 +263,8 @@ export class Workload {
 		const config = random.chance(0.6)
 			? {}
 			: {
-					lockTtlSeconds: random.integer(1, 20),
+					// A lease that ends before its transaction's own calls do is a fault, which calm weather lacks.
+					lockTtlSeconds: math.max(random.integer(1, 20), this.rules.isCalm ? 5 : 1),
 					ttlSeconds: random.integer(1, 90),
 					retryAttempts: random.integer(1, 5),
 				};

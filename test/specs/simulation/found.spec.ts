@@ -101,6 +101,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [67957471], "a frozen server returns, and replaces its will while a taker prepares that"],
 	["economy", [67958768], "a server without the lock makes an escrow's step that the next holder is just saving"],
 	["main", [67959403], "a taker prepares a will, and crashes before the write that takes the lock is answered"],
+	["main", [68000485], "a lease of 1 s would expire without any fault"],
 ];
 
 export = () => {
