@@ -58,9 +58,10 @@ function readArguments() {
 			depth: Number(values.depth),
 		};
 		for (const [name, value] of Object.entries(numbers)) {
-			const least = name === "count" ? 1 : 0;
-			const isGood = name === "seconds" ? value > 0 : Number.isSafeInteger(value) && value >= least;
-			const wanted = name === "seconds" ? "a number above 0" : `a whole number from ${least}`;
+			const isSeed = name === "seed" || name === "first";
+			const isGood =
+				(name === "seconds" ? Number.isFinite(value) : Number.isSafeInteger(value)) && (isSeed || value >= 0);
+			const wanted = `a ${name === "seconds" ? "" : "whole "}number${isSeed ? "" : " from 0"}`;
 			if (!isGood || values[name as keyof typeof numbers]?.trim() === "")
 				throw new UsageError(`--${name} takes ${wanted}`);
 		}
