@@ -1,10 +1,10 @@
 import { RecordInfo } from "../backend/backend";
 import { WRITE_BYTES } from "../backend/throughput";
 import { BatonError } from "../errors";
-import { asTransform } from "../record/shape";
+import { asTransform, recordIn } from "../record/shape";
 import { flush, FlushDecision } from "../record/flush";
 import { DeepReadonly } from "../data/deepReadonly";
-import { COPIES, secondsUntilWritable } from "../record/traffic";
+import { COPIES, secondsUntilFlush, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { Clearing, KeyMemory, Known, NextTry, Tried } from "../recovery/clearing";
 import { ClearingContext } from "../recovery/context";
@@ -151,6 +151,15 @@ export class Flusher<T extends object> {
 		return request.operation.pause(math.min(pause, left)) ? undefined : keptBusy(name, key);
 	}
 
+	/** Seconds until the key's quota allows this write over the stored `value` (rule E13). */
+	private secondsUntilRoom({ lock, closes }: FlushOrder, written: StoredRecord, value: unknown, now: number): number {
+		// A throttled prepare would outlast the lease, with the outcome shown already.
+		if (lock !== undefined) return secondsUntilWritable(written, now, COPIES.lockless);
+		// Neither gets a later turn.
+		if (closes === true || this.parts.context.isClosing) return 0;
+		return written.Meta.Traffic !== undefined ? secondsUntilFlush(written, recordIn(value), now) : 0;
+	}
+
 	private attempt(
 		request: FlushOrder,
 		clearing: Clearing<T>,
@@ -194,17 +203,19 @@ export class Flusher<T extends object> {
 		);
 		const answer = queue.send<FlushDecision | number>(store, key, "nobody", (value, info) => {
 			const change = transform(value, info);
-			if (request.lock === undefined || change.write === undefined) return change;
-			// A throttled prepare would outlast the lease, with the outcome shown already.
-			const seconds = secondsUntilWritable(change.write as StoredRecord, now, COPIES.lockless);
+			if (change.write === undefined) return change;
+			const seconds = this.secondsUntilRoom(request, change.write as StoredRecord, value, now);
 			return seconds > 0 ? { report: seconds } : change;
 		});
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (typeIs(report, "number")) {
 			if (answer.value.mayHaveWritten !== true) updates.answered(sent);
+			// A transaction needs less room, and must not stand behind a flush that waits.
+			if (request.lock === undefined) this.turnstile.leave();
 			const hasWaited = request.waits && report < request.operation.left() && this.sleep(request, report);
-			return hasWaited
+			const isLastChance = request.lock === undefined && context.isClosing && !request.operation.isCancelled();
+			return hasWaited || isLastChance
 				? this.attempt(request, clearing, known, userIds)
 				: ok({ failed: keptBusy(store.name, key) });
 		}

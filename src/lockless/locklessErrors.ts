@@ -13,7 +13,7 @@ export function locklessLocked(store: string, key: string, lock: StoredLock): Ba
 /** Transactions of other servers have kept the key for longer than any one of them may. */
 export function keptBusy(store: string, key: string): BatonError {
 	const message =
-		`Baton: transactions of other servers kept the lockless profile "${key}" of store "${store}" busy for too long. ` +
+		`Baton: other writes or transactions kept the lockless profile "${key}" of store "${store}" busy for too long. ` +
 		`Nothing was written; its updates stay queued.`;
 	return new BatonError("busy", message, { store, key, retryable: true });
 }

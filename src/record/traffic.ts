@@ -8,6 +8,8 @@ import { StoredRecord, StoredTraffic } from "./types";
 export const COUNTED_BYTES = 8192;
 /** Writes are summed up by so many seconds, which keeps the list short. */
 const SLOT_SECONDS = 5;
+/** Escrows and flushes take room so many seconds after it is free, so that a waiting transaction has it first. */
+const LEAD_SECONDS = 2;
 
 /** How many copies of a record must fit into its key's quota. */
 export const COPIES = {
@@ -80,21 +82,33 @@ export function secondsUntilFree(writes: Writes, now: number, bytes: number): nu
 	return 0;
 }
 
-/** What escrows leave of the quota of a record of this size. Always, since a commit needs it before it locks. Pure. */
+/** What escrows and flushes leave of the quota of a record of this size. Always, since a commit needs it before it locks. Pure. */
 function spareBytes(bytes: number): number {
 	return math.min((1 + COPIES.lockless) * bytes, WRITE_BYTES / 2);
 }
 
 /** Seconds between writes of this size that, kept up, leave that much. Pure. */
 export function sparingPeriod(bytes: number): number {
-	return (WINDOW_SECONDS + SLOT_SECONDS) / math.max(1, math.floor((WRITE_BYTES - spareBytes(bytes)) / bytes));
+	return (
+		(WINDOW_SECONDS + SLOT_SECONDS + LEAD_SECONDS) /
+		math.max(1, math.floor((WRITE_BYTES - spareBytes(bytes)) / bytes))
+	);
 }
 
 /** Seconds until an escrow may write a counted record. Pure. */
 export function secondsUntilSpare({ Meta }: StoredRecord, now: number): number {
 	if (Meta.Traffic === undefined) return 0;
 	const { Bytes, Earlier } = Meta.Traffic;
-	return secondsUntilFree(Earlier, now, Bytes + spareBytes(Bytes));
+	return secondsUntilFree(Earlier, now - LEAD_SECONDS, Bytes + spareBytes(Bytes));
+}
+
+/** Seconds until a flush may write a counted record over the one `before`. Pure. */
+export function secondsUntilFlush(written: StoredRecord, before: StoredRecord | undefined, now: number): number {
+	// The turn after a transaction is a flush's, or transactions without end would starve it.
+	if (before?.Meta.ReleasedToken !== undefined) return 0;
+	const bytes = written.Meta.Traffic?.Bytes ?? 0;
+	const canCommit = bytes + roomFor(COPIES.lockless, bytes) <= WRITE_BYTES;
+	return canCommit ? secondsUntilSpare(written, now) : 0;
 }
 
 /** Seconds until a counted record may be written, so that `copies` of it still fit if anybody has it. Pure. */

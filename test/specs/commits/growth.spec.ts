@@ -16,7 +16,9 @@ export = () => {
 						builder.save().unwrap();
 					});
 				world.wait(70);
-				for (let saves = 0; saves < 13; saves++) build(`${PLOT}${saves}`);
+				// Flushes leave room for five copies, so a guild has to grow beyond its old size.
+				const [most, grown] = kind === "guild" ? [8, PLOT.rep(4)] : [13, PLOT];
+				for (let saves = 0; saves < most; saves++) build(`${PLOT}${saves}`);
 				build("");
 				const profiles: Array<Transactable<Pets>> = builder === bob ? [ann, bob] : [ann, bob, builder];
 				const commit = shop.start(() =>
@@ -33,7 +35,7 @@ export = () => {
 							: transaction(profiles, (ctx) => {
 									ctx.edit(ann, (data) => data.pets.clear());
 									ctx.edit(bob, (data) => data.pets.push("dragon"));
-									ctx.edit(builder, (data) => (data.plot = PLOT));
+									ctx.edit(builder, (data) => (data.plot = grown));
 								}),
 					),
 				);
