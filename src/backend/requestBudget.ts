@@ -1,10 +1,11 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
 import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
+import { BulkLine } from "./bulkLine";
 
 /** Requests set aside while commits run: a base, so many for each session, and less than an empty server's 60 in all. */
 const RESERVE = { base: 4, each: 2, most: 50 };
-/** Others leave a little more, or they would take each request before a waiting commit sees it. */
+/** Others leave a little more, or they would take each request before a waiting commit or lookup sees it. */
 const LEAD = 2;
 /** Reads that lookups leave for joins, saves and sales: a base, and so many for each player. */
 const FLOOR = { base: 10, each: 2 };
@@ -16,7 +17,8 @@ interface BudgetService {
 
 /**
  * Gives commits the first call on this server's data store budget. Behind a full queue of other requests, a commit would
- * outlast a closing server. Lookups, which are the game's peeks, fetches, views and counts, have the last call.
+ * outlast a closing server. Lookups, which are the game's peeks, fetches, views and counts, leave a floor to
+ * joins, saves and sales. Messages and first counts have the last call, beyond a small share.
  */
 export class RequestBudget {
 	/** How many sessions are in a commit, or wait to begin one. */
@@ -26,7 +28,19 @@ export class RequestBudget {
 	/** The most reads that a lookup has found. A game may lower its limit, so the floor takes half of that at most. */
 	private mostReads = 0;
 
-	public constructor(private readonly platform: Platform) {}
+	/** The reads of stocks that have no count yet. */
+	public readonly firstCounts: BulkLine;
+	private readonly messages: BulkLine;
+
+	public constructor(private readonly platform: Platform) {
+		this.firstCounts = new BulkLine(platform, () => !this.isShortForLookups(LEAD));
+		this.messages = new BulkLine(platform, () => !this.isShortForLookups(LEAD) && this.left() > this.floor());
+	}
+
+	/** Yields until a message may be written, or a commit `isBehind` it. Once its sender `isClosing`, it leaves no floor. */
+	public awaitMessageTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
+		this.messages.wait(() => isBehind?.() === true || (isClosing() && this.left() >= 1 && !this.isShort()));
+	}
 
 	/** A session begins a commit, or ends one. Does not yield. */
 	public claim(sessions: 1 | -1): void {
@@ -55,11 +69,10 @@ export class RequestBudget {
 	}
 
 	/** Whether a lookup would take a request that anything else may need (rule X21). Does not yield. */
-	public isShortForLookups(): boolean {
+	public isShortForLookups(spare = 0): boolean {
 		const reads = this.reportedOf("StandardRead") ?? this.mostReads;
 		this.mostReads = math.max(this.mostReads, reads);
-		const floor = FLOOR.base + FLOOR.each * this.platform.players.GetPlayers().size();
-		return reads < math.min(floor, this.mostReads / 2) || this.isShort();
+		return reads < this.floor(spare) || this.isShort();
 	}
 
 	/** Yields while commits need what is left, unless it `isCancelled`. Returns false if they still do. */
@@ -70,6 +83,11 @@ export class RequestBudget {
 	/** The same for a lookup, which gives way to all others. */
 	public giveWayToAll(isCancelled?: () => boolean): boolean {
 		return this.waitWhile(() => this.isShortForLookups(), isCancelled);
+	}
+
+	private floor(spare = 0): number {
+		const floor = FLOOR.base + FLOOR.each * this.platform.players.GetPlayers().size();
+		return math.min(floor + spare, this.mostReads / 2);
 	}
 
 	private waitWhile(isShort: () => boolean, isCancelled?: () => boolean): boolean {

@@ -1,4 +1,3 @@
-import { Rank } from "../backend/store";
 import { isKeyThrottled } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { invalidRecord } from "../record/recordErrors";
@@ -47,9 +46,12 @@ export class Shards {
 	private isChecked = false;
 	/** By shard: how many it has sold at least. */
 	private readonly sold = new Map<number, number>();
+	/** By shard: when it was last read, on the platform's clock. */
+	private readonly readAt = new Map<number, number>();
 	private readonly checking: SharedCall<Result<undefined>>;
 	private readonly reading: SharedCall<Result<undefined>>;
 	private readonly counting: SharedCall<Result<undefined>>;
+	private readonly firstCounting: SharedCall<Result<undefined>>;
 	/** The reads of `left` count as paid until then, on the platform's clock. Undefined until one has worked. */
 	private paidUntil?: number;
 
@@ -60,8 +62,9 @@ export class Shards {
 	) {
 		const { platform } = keys.context.store;
 		this.checking = new SharedCall(platform, () => (this.isChecked ? ok(undefined) : this.checkNow()));
-		this.reading = new SharedCall(platform, () => this.readAll("other"));
-		this.counting = new SharedCall(platform, () => this.readAll("lookup"));
+		this.reading = new SharedCall(platform, () => this.readAll(this.open()));
+		this.counting = new SharedCall(platform, () => this.countAgain());
+		this.firstCounting = new SharedCall(platform, () => this.countFirst());
 	}
 
 	/** Those that are not known to be empty. Does not yield. */
@@ -103,7 +106,7 @@ export class Shards {
 			const from = math.max(paidUntil, now - READS.seconds);
 			// Before the reads, since many may ask in one frame. A first answer needs them in any case.
 			if (!isFirst) this.paidUntil = from + this.open().size() * this.secondsPerRead();
-			const read = this.counting.ask();
+			const read = (isFirst ? this.firstCounting : this.counting).ask();
 			if (!read.success && (isFirst || !isKeyThrottled(read.error))) return read;
 			this.paidUntil ??= from;
 		}
@@ -137,17 +140,34 @@ export class Shards {
 		return this.mismatch !== undefined ? err(this.mismatch) : seen;
 	}
 
-	private readAll(rank: Rank): Result<undefined> {
+	/** Waits for the reads however many they are. Those that have worked are not repeated after a failure. */
+	private countFirst(): Result<undefined> {
+		const unread = this.open().filter((shard) => !this.readAt.has(shard));
+		return this.readAll(unread, () => {
+			this.keys.context.store.budget?.firstCounts.wait();
+			return true;
+		});
+	}
+
+	/** Reads as many as the server can spare now. The stalest go first, or the last shards would never be read. */
+	private countAgain(): Result<undefined> {
+		const stalestFirst = this.open().sort((a, b) => this.readAt.get(a)! < this.readAt.get(b)!);
+		return this.readAll(stalestFirst, () => this.keys.context.store.budget?.isShortForLookups() !== true);
+	}
+
+	private readAll(shards: ReadonlyArray<number>, hasTurn?: () => boolean): Result<undefined> {
 		const { store } = this.keys.context;
 		let result: Result<undefined> = ok(undefined);
 		const read = (shard: number): void => {
-			const found = store.readSparing(shardKey(this.name, shard), "caller", rank);
+			if (hasTurn?.() === false) return;
+			const found = store.readSparing(shardKey(this.name, shard), "caller");
 			const seen = found.success ? this.see(shard, found.value?.value) : found;
-			if (!seen.success) result = seen;
+			if (seen.success) this.readAt.set(shard, store.platform.clock());
+			else result = seen;
 		};
 		runAll(
 			store.platform,
-			this.open().map((shard) => () => read(shard)),
+			shards.map((shard) => () => read(shard)),
 		);
 		return result;
 	}

@@ -53,6 +53,10 @@ interface Sending {
 	readonly reply: Waiter<Result<Sent>>;
 }
 
+function hasStep(sendings: ReadonlyArray<Sending>): boolean {
+	return sendings.some(({ step }) => step !== undefined);
+}
+
 /** Whether one of the messages waits in the stored value, or was applied to it. Pure. */
 function holdsAny(value: unknown, messages: ReadonlyArray<SentMessage>): boolean {
 	const meta = recordIn(value)?.Meta;
@@ -145,6 +149,11 @@ export class Outbox<T extends object> {
 			for (const { reply } of sendings) reply.resolve(unsent);
 			return;
 		}
+		// Before the ids are made, since a record keeps those only for so long.
+		store.budget?.awaitMessageTurn(
+			() => this.context.isClosing,
+			() => hasStep(sendings) || hasStep(this.lines.get(key)!),
+		);
 		const sentAt = store.now() ?? time();
 		sendings = sendings.filter(({ reply }) => !reply.resolved);
 		let messages = sendings.map(({ write }) => write(sentAt));
@@ -211,7 +220,7 @@ export class Outbox<T extends object> {
 			key,
 			userId: sendings.mapFiltered(({ userId }) => userId)[0],
 			operation,
-			isStep: sendings.some(({ step }) => step !== undefined),
+			isStep: hasStep(sendings),
 			decide: (value, heldTime, keyInfo) => {
 				// A late run must not store a message that its sender keeps by now.
 				const isLate = sendings.some(({ reply }) => reply.resolved);

@@ -87,11 +87,16 @@ export = () => {
 
 	it("rule E13: a lockless key is locked only with room for its prepare [long]", () => {
 		playPets(
-			(shop, other) => {
+			(shop, other, world) => {
 				const guild = other.guild();
-				for (let saves = 0; saves < 18; saves++) {
-					other.run(() => [guild.edit((data) => (data.coins += 1)), guild.save().unwrap()]);
-				}
+				const save = () => other.run(() => [guild.edit((data) => (data.coins += 1)), guild.save().unwrap()]);
+				world.wait(70);
+				const since = world.now();
+				for (let saves = 0; saves < 15; saves++) save();
+				// Only a transaction and the flush after it take the room that flushes leave.
+				other.run(() => transaction([guild], (ctx) => ctx.edit(guild, (data) => (data.coins += 1))).unwrap());
+				save();
+				must(world.now() - since < 30, "the key is filled without a wait");
 				expect(giveAndRun(shop, other, "guild")).to.equal("committed");
 			},
 			{ kilobytes: 200 },
@@ -125,8 +130,8 @@ export = () => {
 							shop.start(() => [shop.pay(user), shop.of(user).save()]);
 						}
 					});
-					// Reads leave some requests, so Roblox never warns of its queue.
-					if (what === "reads") world.wait(60);
+					// Reads and messages leave some requests, so Roblox never warns of its queue.
+					if (what !== "saves") world.wait(60);
 					else world.waitUntil(() => shop.server.warnings.size() > 100, 200);
 					expect(giveAndRun(shop, other, kind)).to.equal("committed");
 				});

@@ -1,0 +1,182 @@
+import { World } from "../../../kit/cloud/world";
+import { Profile, transaction } from "../../../src";
+import { BANK, Bazaar, Counter, Wallet } from "../../simulation/economy/bazaar";
+import { must, same } from "../assertions";
+import { play, recordOf, Shop } from "../escrow/fixture";
+
+function within(world: World, seconds: number, what: string, act: () => boolean): void {
+	const since = world.now();
+	const isDone = act();
+	must(
+		isDone && world.now() - since < seconds,
+		`${what} ${isDone ? "ends" : "fails"} after ${world.now() - since} s`,
+	);
+}
+
+function repeatOn({ server }: Bazaar, pause: number, act: () => unknown): void {
+	server.spawn(() => {
+		for (;;) {
+			act();
+			server.task.wait(pause);
+		}
+	});
+}
+
+function fillBank(world: World, bytes: number): void {
+	const Data = { coins: 0, lots: {}, served: {}, ballast: "x".rep(bytes) };
+	world.store("Counters").set(BANK, { Data, Meta: { Turn: 1, Migrations: [] } });
+}
+
+/** Call it on the server. Yields. */
+function flushCoin({ counters }: Bazaar, how: "save" | "close" = "save"): boolean {
+	const bank = counters.lockless(BANK).unwrap();
+	bank.increment("coins", 1);
+	return (how === "save" ? bank.save() : bank.close()).success;
+}
+
+/** Call it on the server. Yields. */
+function payByLock({ counters, ann }: Shop): boolean {
+	const [payer, bank] = [ann.profile as Profile<Wallet>, counters.lockless(BANK).unwrap()];
+	return transaction([payer, bank], (ctx) => {
+		ctx.edit(payer, (data) => (data.coins -= 1));
+		ctx.edit(bank, (data) => (data.coins += 1));
+	}).success;
+}
+
+function tipOf({ counters }: Shop) {
+	return counters.message("tip", (data, coins: number) => ({ ...data, coins: data.coins + coins }));
+}
+
+/** Sends to so many keys in one frame. Returns what counts those that are answered as stored. */
+function flood(shop: Shop, count: number, tip = tipOf(shop)): () => number {
+	const store = shop.players as unknown as { MessageAsync(key: string, message: object): boolean };
+	let stored = 0;
+	for (const index of $range(1, count)) {
+		shop.server.spawn(() => {
+			const key = `Stall_${index}`;
+			if (shop.api === "driver" ? tip.send(key, 1).success : store.MessageAsync(key, { coins: 1 })) stored += 1;
+		});
+	}
+	return () => stored;
+}
+
+function expectService(shop: Shop): void {
+	const { world, server, counters } = shop;
+	within(world, 5, "a sale", () => shop.buySword() === "committed");
+	within(world, 3, "a save", () => server.run(() => flushCoin(shop)));
+	within(world, 3, "a join", () => server.run(() => shop.enter(9)) !== undefined);
+	within(world, 12, "a peek", () => server.run(() => counters.peek(BANK).success));
+}
+
+export = () => {
+	for (const [bytes, how, seconds] of [
+		[300_000, "save", 8],
+		[300_000, "close", 75],
+		[700_000, "save", 75],
+	] as const) {
+		it(`rule E13: servers that ${how} a key of ${bytes} bytes let a transaction in [long]`, () =>
+			play((shop, world) => {
+				fillBank(world, bytes);
+				for (let servers = 0; servers < 4; servers++) {
+					const other = new Bazaar(world);
+					repeatOn(other, 10, () => flushCoin(other, how));
+					world.wait(2.5);
+				}
+				world.wait(60);
+				within(world, seconds, "the transaction", () => shop.server.run(() => payByLock(shop)));
+			}));
+	}
+
+	for (const what of ["transactions", "escrows"]) {
+		it(`rule E13: ${what} without end let a flush in [long]`, () =>
+			play((shop, world) => {
+				fillBank(world, 300_000);
+				const deposit = () => shop.deposit.run(shop.ann.profile, BANK, { tag: "d", coins: 1 });
+				repeatOn(shop, 1, what === "escrows" ? deposit : () => payByLock(shop));
+				world.wait(90);
+				const other = new Bazaar(world);
+				within(world, 75, "the flush", () => other.server.run(() => flushCoin(other)));
+			}));
+	}
+
+	it("rule E13: a closing server's flush gives way no longer", () =>
+		play((shop, world) => {
+			fillBank(world, 700_000);
+			for (let saves = 0; saves < 3; saves++) {
+				shop.server.spawn(() => flushCoin(shop));
+				world.wait(3);
+			}
+			shop.server.shutdown();
+			same((recordOf(world, "Counters", BANK)!.Data as Counter).coins, 3, "the coins");
+		}));
+
+	it("rule X21: a stock with more shards than the server has reads is counted, once and again", () =>
+		play(
+			(shop, world) => {
+				const counts = new Array<number | string>();
+				repeatOn(shop, 10, () =>
+					shop.server.spawn(() => {
+						const left = shop.sword.left();
+						counts.push(left.success ? left.value : left.error.type);
+					}),
+				);
+				world.wait(90);
+				same(counts[0], 1000, "the first count");
+				world.store("CKStock").set("Sword/200", { Data: { Sold: 5 }, Meta: { Turn: 0, Migrations: [] } });
+				world.waitUntil(() => counts.includes(995), 600);
+			},
+			{ count: 1000, shards: 200 },
+		));
+
+	it("rule X21: such a count holds nobody up", () =>
+		play(
+			(shop, world) => {
+				shop.server.spawn(() => shop.sword.left());
+				world.wait(5);
+				expectService(shop);
+			},
+			{ count: 1000, shards: 200 },
+		));
+
+	for (const api of ["driver"] as const) {
+		it(`rule X21: a flood of a ${api}'s messages holds nobody up, and all arrive`, () =>
+			play(
+				(shop, world) => {
+					const stored = flood(shop, 250);
+					world.wait(5);
+					expectService(shop);
+					world.waitUntil(() => stored() === 250, 120);
+				},
+				{ api },
+			));
+
+		it(`rule X21: a ${api}'s messages take the last requests of a closing server`, () =>
+			play(
+				(shop, world) => {
+					const stored = flood(shop, 140);
+					world.wait(3);
+					shop.server.shutdown();
+					same(stored(), 140, "stored messages");
+				},
+				{ api },
+			));
+	}
+
+	it("rule X21: messages keep a share while others use up the requests", () =>
+		play((shop, world) => {
+			shop.counter();
+			shop.server.dataStores.GetRequestBudgetForRequestType = () => 3;
+			const stored = flood(shop, 5);
+			world.waitUntil(() => stored() > 0, 2);
+			world.waitUntil(() => stored() === 5, 15);
+		}));
+
+	it("rule X21: a transaction's message takes the waiting ones of its key along", () =>
+		play((shop, world) => {
+			const [payer, tip] = [shop.ann.profile as Profile<Wallet>, tipOf(shop)];
+			flood(shop, 250, tip);
+			world.wait(5);
+			const send = () => transaction([payer], (ctx) => ctx.send(tip, "Stall_250", 1)).success;
+			within(world, 6, "the transaction", () => shop.server.run(send));
+		}));
+};
