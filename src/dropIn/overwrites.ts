@@ -3,8 +3,10 @@ import { Library } from "./library";
 
 type Table = ReadonlyMap<defined, unknown>;
 
-/** So many fields of each table are watched after a change, and so many values of earlier changes. */
-const MOST_WATCHED = 20;
+/** So many values of earlier changes stay watched beside those of the last one. */
+const MOST_EARLIER = 200;
+
+export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
 /** A function of the game whose change Baton confirms. */
 export interface Author {
@@ -25,13 +27,15 @@ interface Watched extends Difference {
 	readonly author: Author;
 	/** The game's tables on the way to it. */
 	readonly tables: ReadonlyArray<object>;
+	/** The value at the last look. */
+	readonly seen: unknown;
+	/** Whether listeners of `OnSave` have left it alone. If they copy it, that copy has the change, and the rest is play. */
+	readonly isSaved?: boolean;
+	/** Whether play has changed it in place, so that a table that play assigns proves nothing. */
+	readonly isPlayed?: boolean;
 }
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
-
-function firstOf<V extends defined>(all: ReadonlyArray<V>): ReadonlyArray<V> {
-	return all.filter((_, index) => index < MOST_WATCHED);
-}
 
 function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, before: unknown, after: unknown): void {
 	if (sameData(before, after)) return;
@@ -42,7 +46,7 @@ function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, 
 	const names = new Array<string>();
 	for (const [name, value] of before) if (value !== after.get(name)) names.push(name as string);
 	for (const [name] of after) if (!before.has(name)) names.push(name as string);
-	for (const name of firstOf(names.sort())) addDifferences(found, [...keys, name], before.get(name), after.get(name));
+	for (const name of names.sort()) addDifferences(found, [...keys, name], before.get(name), after.get(name));
 }
 
 function differences(before: object, after: object): ReadonlyArray<Difference> {
@@ -69,23 +73,39 @@ function tablesAt(data: unknown, keys: ReadonlyArray<defined>): ReadonlyArray<ob
 	return tables;
 }
 
+function isReplaced({ keys, tables }: Watched, data: unknown): boolean {
+	const now = tablesAt(data, keys);
+	return tables.some((known, index) => known !== now[index]);
+}
+
 /** A number of the game's own copy may have moved on a little. */
-function isBack(now: unknown, { before, after }: Difference): boolean {
-	if (typeIs(now, "number") && typeIs(before, "number") && typeIs(after, "number"))
-		return math.abs(now - before) < math.abs(now - after);
-	return sameData(now, before);
+function isNearer(now: unknown, before: unknown, after: unknown): boolean {
+	if (!typeIs(now, "number") || !typeIs(before, "number") || !typeIs(after, "number")) return false;
+	return math.abs(now - before) < math.abs(now - after);
+}
+
+/** So may a list. Whether each item that has come is gone again, and each that has gone is back. */
+function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
+	if (!typeIs(now, "table") || !typeIs(before, "table") || !typeIs(after, "table")) return false;
+	const [old, made] = [before as Array<defined>, after as Array<defined>];
+	const count = (list: object, item: defined): number =>
+		(list as Array<defined>).filter((each) => sameData(each, item)).size();
+	// An item that has only changed may have changed again.
+	if (old.size() === made.size()) return false;
+	const moved = [...old.filter((item) => !made.includes(item)), ...made.filter((item) => !old.includes(item))];
+	return !moved.isEmpty() && moved.every((item) => count(now, item) === count(old, item));
 }
 
 /**
  * Warns if a game whose truth is outside `Data` writes over what a trade or an escrow has changed there. Play may undo a change
- * too, so only a listener, an assigned table or a change at the player's leave counts. It takes snapshots of `Data`, and `data`
+ * too, so only a listener, an assigned table or a change at the session's end counts. It takes snapshots of `Data`, and `data`
  * are the game's tables. Nothing here yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
 	/** Whether listeners have run since the last look. */
 	private isFilled = false;
-	/** Whether its player has left since the last change of a function, so that no other change is play. */
+	/** Whether its player has left or its end has begun since the last change of a function, so that no other change is play. */
 	private hasLeft = false;
 
 	public constructor(
@@ -99,56 +119,67 @@ export class Overwrites {
 
 	/** A function has changed the data. */
 	public note(author: Author, before: object, after: object, data: unknown): void {
-		const kept = this.watched.filter((each) => sameData(valueAt(after, each.keys), each.after));
+		const kept = this.watched.mapFiltered((each) => {
+			const seen = valueAt(after, each.keys);
+			if (isReplaced(each, data) && sameData(seen, each.seen)) return undefined;
+			return sameData(seen, each.before) ? undefined : { ...each, seen, tables: tablesAt(data, each.keys) };
+		});
 		const added = differences(before, after).map((each) => ({
 			...each,
 			author,
+			seen: each.after,
 			tables: tablesAt(data, each.keys),
 		}));
-		this.watched = [...added, ...firstOf(kept)];
+		this.watched = [...added, ...kept.filter((_, index) => index < MOST_EARLIER)];
 		this.hasLeft = false;
 	}
 
-	/** Listeners of `OnSave` are about to run. */
-	public filling(): void {
-		this.isFilled = true;
+	/** Listeners of `OnSave` are about to run, or the game's code for a leave or the session's end. */
+	public expect(writer: "save" | "end"): void {
+		if (writer === "save") this.isFilled = true;
+		else this.hasLeft = true;
 	}
 
-	/** The game is about to hear that the player leaves. */
-	public leaving(): void {
-		this.hasLeft = true;
+	/** Call the result when Baton has put the tables back as they are now. */
+	public checkpoint(): () => void {
+		const { watched } = this;
+		return () => (this.watched = watched);
 	}
 
-	/** Baton itself has put tables back. */
-	public forget(): void {
-		this.watched = [];
-	}
-
-	/** Ends the watch of each value that has changed since, or was written anew. */
+	/** Ends the watch of each value that is back, or was written anew. */
 	public look(snapshot: object, data: unknown): void {
-		const { isFilled } = this;
+		const { isFilled, hasLeft } = this;
 		this.isFilled = false;
 		if (!this.isWatching()) return;
-		const isKept = ({ keys, after }: Watched): boolean => sameData(valueAt(snapshot, keys), after);
-		const written = this.watched.filter((each) => {
-			if (isFilled || (this.hasLeft && !isKept(each))) return true;
-			const now = tablesAt(data, each.keys);
-			return each.tables.some((known, index) => known !== now[index]);
+		const isKept = ({ keys, seen }: Watched): boolean => sameData(valueAt(snapshot, keys), seen);
+		const isMadeOfData = this.watched.some((each) => isReplaced(each, data) && isKept(each));
+		this.watched = this.watched.mapFiltered((each) => {
+			const isAssigned = isReplaced(each, data);
+			if (isKept(each)) return isAssigned ? undefined : isFilled ? { ...each, isSaved: true } : each;
+			const { before, after } = each;
+			const now = valueAt(snapshot, each.keys);
+			const isBack = sameData(now, before);
+			const isAlmostBack = isBack || (each.seen === after && isNearer(now, before, after));
+			if (isFilled) {
+				if (!each.isSaved && (isAlmostBack || hasOldItems(now, before, after))) this.report(each);
+			} else if (hasLeft) {
+				// A copy that has had the change may have moved anywhere in a whole visit.
+				if (isBack) this.report(each);
+			} else if (isAssigned) {
+				if (isAlmostBack && !isMadeOfData && !each.isPlayed) this.report(each);
+			} else if (!isBack) return { ...each, seen: now, isPlayed: true };
 		});
-		this.watched = this.watched.filter((each) => !written.includes(each) && isKept(each));
-		// Then the assigned table was made of `Data`.
-		if (!isFilled && written.some(isKept)) return;
-		for (const each of written) {
-			if (!isBack(valueAt(snapshot, each.keys), each)) continue;
-			const { what, by, cure } = each.author;
-			const [place, path] = [gameLine(by), this.pathOf(each)];
-			warnOnce(
-				this.library.platform,
-				`overwritten ${place}`,
-				`Baton: ${what} at ${place} changed ${path}, but an OnSave listener or the game's own copy of Data has undone ` +
-					`that, so a payment or goods are lost. ${cure}`,
-			);
-		}
+	}
+
+	private report(undone: Watched): void {
+		const { what, by, cure } = undone.author;
+		const [place, path] = [gameLine(by), this.pathOf(undone)];
+		warnOnce(
+			this.library.platform,
+			`overwritten ${place}`,
+			`Baton: ${what} at ${place} changed ${path}, but an OnSave listener or the game's own copy of Data has undone ` +
+				`that, so a payment or goods are lost. ${cure}`,
+		);
 	}
 
 	/** The function of a trade has changed nothing, and a moment later the data are `after`. */

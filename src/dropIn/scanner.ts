@@ -7,6 +7,8 @@ const IDLE_SECONDS = 10;
 /** Heartbeats are answered at uneven intervals. */
 const MARGIN_SECONDS = 0.1;
 const FRAME_SECONDS = 1 / 60;
+/** Each commit compares so many closed sessions too. A game that never lets go of them must not slow it down. */
+const MOST_REMOVED = 20;
 
 /** A session, as the scanner sees it. Neither method yields. */
 export interface Scanned {
@@ -34,6 +36,8 @@ export class Scanner {
 	/** A pass that would take more seconds goes on in the next frame. */
 	public frameSeconds = 0.025;
 	public sessions: ReadonlyArray<Scanned> = [];
+	/** The last removed sessions that the game still holds, each with how many were removed after it. */
+	public readonly removed = new WeakMap<Scanned, number>();
 	private readonly changes: Changes;
 	private started = 0;
 	private finished = 0;
@@ -58,6 +62,11 @@ export class Scanner {
 
 	public remove(session: Scanned): void {
 		this.sessions = this.sessions.filter((other) => other !== session);
+		for (const [other, later] of this.removed) {
+			if (later + 1 < MOST_REMOVED) this.removed.set(other, later + 1);
+			else this.removed.delete(other);
+		}
+		this.removed.set(session, 0);
 	}
 
 	/** The number of the first pass that sees everything up to now. */

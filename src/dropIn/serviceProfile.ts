@@ -125,6 +125,10 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 		// ProfileService has no signal for it.
 	}
 
+	public beforeLastSave(): void {
+		// Nor for this.
+	}
+
 	public onEnded(lostTo?: Stored): void {
 		if (lostTo !== undefined) this.show(lostTo);
 		const { ActiveSession } = this.profile.MetaData;

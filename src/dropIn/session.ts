@@ -2,6 +2,7 @@ import {
 	Carried,
 	Checkpoint,
 	decide,
+	decidingOf,
 	FrontSession,
 	LateChanges,
 	OpenRequests,
@@ -49,11 +50,12 @@ export interface SessionHost extends Tables {
 	listens(when: "before" | "after"): boolean;
 	/** Puts back the tables that `data` and `fields` have returned. */
 	assign(data: unknown, fields: Carried): void;
-	/** Whether a listener of `beforeSave` has yielded and is not done. */
+	/** Whether a listener of `beforeSave` or `beforeLastSave` has yielded and is not done. */
 	isFilling(): boolean;
 	/** Whether the game may be waiting for the next autosave. */
 	awaitsSave(): boolean;
-	beforeSave(reason?: LastSaveReason): void;
+	beforeSave(): void;
+	beforeLastSave(reason: LastSaveReason): void;
 	/** `lostTo`: the record, if the session has lost it. */
 	onEnded(lostTo?: Stored): void;
 	/** A write was answered with this record. */
@@ -73,10 +75,10 @@ export interface SessionContext {
 }
 
 /**
- * `parting`: the listeners of the last save run. `ended`: over for the game, with the last scan to come. `releasing`: the
- * core gives the lock up.
+ * `dismissed`: ended by a function that may yet be undone. `parting`: the listeners of the last save run. `ended`: over for
+ * the game, with the last scan to come. `releasing`: the core gives the lock up.
  */
-type Phase = "active" | "parting" | "ended" | "releasing" | "closed";
+type Phase = "active" | "dismissed" | "parting" | "ended" | "releasing" | "closed";
 
 /** Joins tables that the game changes in place to a driver's session. */
 export class Session implements Scanned {
@@ -147,9 +149,14 @@ export class Session implements Scanned {
 		return this.phase === "active" || this.phase === "parting";
 	}
 
+	/** Whether the game's listeners have yet to hear of its end. */
+	private owesEnd(): boolean {
+		return this.isActive() || this.phase === "dismissed";
+	}
+
 	/** Starts a save. Its answer brings new messages. `isAsked`: by the game. Does not yield. */
 	public save(isAsked = false): void {
-		if (this.phase !== "active") return;
+		if (this.phase !== "active" && this.phase !== "dismissed") return;
 		this.planSave(1);
 		this.fill();
 		// The originals make a try for each save, however often the last ones have failed.
@@ -172,9 +179,7 @@ export class Session implements Scanned {
 		const isOwn = isInKey || (typeIs(UserIds, "table") && UserIds.includes(UserId));
 		if (!isOwn) return;
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(host), false);
-		if (this.phase !== "active" || !this.overwrites.isWatching()) return;
-		this.lookForOverwrites(this.snapshots.peek(host));
-		this.overwrites.leaving();
+		if (this.phase === "active") this.expectWriter("end");
 	}
 
 	private awaitsLeave(): boolean {
@@ -184,16 +189,29 @@ export class Session implements Scanned {
 	/** Ends the session for the game at once, and starts the last save. Does not yield. */
 	public finish(reason: LastSaveReason): void {
 		if (this.phase !== "active") return;
+		const { platform } = this.context.library;
+		const { clock, task: taskLibrary } = platform;
+		if (decidingOf(platform).now !== undefined) {
+			// An undo must take back what the function has done, and nothing that the listeners of the end do.
+			this.phase = "dismissed";
+			taskLibrary.defer(() => {
+				if (this.phase !== "dismissed") return;
+				this.phase = "active";
+				this.finish(reason);
+			});
+			return;
+		}
 		// The game may have filled `Data` for its own call.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
 		// No pass scans it while a listener yields, and one that comes then must not take half of a gift.
 		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
 			this.snapshots.take(this.host);
 		this.phase = "parting";
-		this.fill(reason);
+		this.fill();
+		this.expectWriter("end");
+		this.host.beforeLastSave(reason);
 		this.phase = "ended";
 		this.host.onEnded();
-		const { clock, task: taskLibrary } = this.context.library.platform;
 		const endedAt = clock();
 		// Games change `Data` right after `EndSession`, and the originals store that.
 		taskLibrary.delay(0, () => {
@@ -210,17 +228,18 @@ export class Session implements Scanned {
 
 	/** Ends the session without a last scan: the game's tables show a trade that is not stored. Does not yield. */
 	public abandon(): void {
-		const wasActive = this.isActive();
+		const owesEnd = this.owesEnd();
 		if (this.phase === "closed") return;
 		this.phase = "releasing";
-		if (wasActive) this.host.onEnded();
+		if (owesEnd) this.host.onEnded();
 		this.core.release();
 	}
 
 	/** Yields until an ended session has begun its release. */
 	public awaitReleasing(): void {
 		// Not `wait()`: on a platform without frames that takes no time, and the late changes' time would never be over.
-		while (this.phase === "ended") this.context.library.platform.task.wait(POLL_SECONDS);
+		while (this.phase === "dismissed" || this.phase === "ended")
+			this.context.library.platform.task.wait(POLL_SECONDS);
 	}
 
 	/** Yields until an ended session's release is stored, `seconds` at most. Returns false if it is not. */
@@ -270,12 +289,11 @@ export class Session implements Scanned {
 		return true;
 	}
 
-	/** Stages the outcome of a trade. Returns false if it is too large. With `author`, the last snapshot is from before it. */
-	public scanOutcome(author?: Author): boolean {
+	/** Stages the outcome of a trade. Returns false if it is too large. `before` is the snapshot from before it. */
+	public scanOutcome(author: Author, before: object): boolean {
 		const { host, snapshots } = this;
-		const before = snapshots.data;
 		snapshots.take(host);
-		if (author !== undefined) this.overwrites.note(author, before, snapshots.data, host.data());
+		this.overwrites.note(author, before, snapshots.data, host.data());
 		if (host.listens("before")) {
 			// The trade may have changed what the listener copies. One that yields is too late for it.
 			this.save(true);
@@ -299,11 +317,13 @@ export class Session implements Scanned {
 		const { host } = this;
 		const [data, fields] = [host.data(), host.fields()];
 		const tables = new Checkpoint([{ data, fields }]);
+		const restoreWatch = this.overwrites.checkpoint();
 		return {
 			isUnchanged: () => host.data() === data && tables.isUnchanged() && sameData(host.fields(), fields),
 			restore: () => {
 				tables.restore();
 				host.assign(data, fields);
+				restoreWatch();
 			},
 		};
 	}
@@ -311,6 +331,19 @@ export class Session implements Scanned {
 	/** Of `Data`. It stays the same table while they do not change. */
 	public lastSnapshot(): object {
 		return this.snapshots.data;
+	}
+
+	/** Of `Data` right after a pass, also if that has left this session out. */
+	public currentSnapshot(): object {
+		if (!this.isScannedAtSaves()) return this.snapshots.data;
+		const snapshot = this.snapshots.peek(this.host);
+		this.lookForOverwrites(snapshot);
+		return snapshot;
+	}
+
+	/** The game's `Data`. */
+	public data(): unknown {
+		return this.host.data();
 	}
 
 	/** As `Snapshots.losses`. */
@@ -322,7 +355,6 @@ export class Session implements Scanned {
 	public dropOutcome(): void {
 		this.core.unstage();
 		this.snapshots.forget();
-		this.overwrites.forget();
 	}
 
 	/** The open escrow requests that go with the game's tables. */
@@ -356,18 +388,22 @@ export class Session implements Scanned {
 		valueOf(ran, `the function given to ${what}`, 0);
 	}
 
-	/** Fires the listeners that complete `Data`. What has changed until then is play. */
-	private fill(reason?: LastSaveReason): void {
-		const { host } = this;
-		if (this.overwrites.isWatching() && host.listens("before")) {
-			this.lookForOverwrites(this.snapshots.peek(host));
-			this.overwrites.filling();
-		}
-		host.beforeSave(reason);
+	/** Fires the listeners that complete `Data`. */
+	private fill(): void {
+		if (this.host.listens("before")) this.expectWriter("save");
+		this.host.beforeSave();
+	}
+
+	/** What has changed until now is not of that writer. */
+	private expectWriter(writer: "save" | "end"): void {
+		if (!this.overwrites.isWatching()) return;
+		this.lookForOverwrites(this.snapshots.peek(this.host));
+		this.overwrites.expect(writer);
 	}
 
 	private lookForOverwrites(snapshot: object): void {
-		if (!this.host.isFilling()) this.overwrites.look(snapshot, this.host.data());
+		// The last save does not wait for a slow listener.
+		if (!this.host.isFilling() || !this.isActive()) this.overwrites.look(snapshot, this.host.data());
 	}
 
 	private isScannedAtSaves(): boolean {
@@ -446,13 +482,13 @@ export class Session implements Scanned {
 	}
 
 	private close(): void {
-		const wasActive = this.isActive();
+		const owesEnd = this.owesEnd();
 		this.phase = "closed";
 		this.scanner.remove(this);
 		this.planSave(undefined);
 		for (const connection of this.connections) connection.disconnect();
 		this.context.onClosed();
-		if (wasActive) this.host.onEnded(this.stored());
+		if (owesEnd) this.host.onEnded(this.stored());
 		this.host.refresh(this.stored(), true);
 		if (this.isStored()) {
 			this.saves.tellAll();

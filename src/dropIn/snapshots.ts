@@ -21,6 +21,7 @@ export class Snapshots {
 	private pending?: OpenRequests;
 	private readonly mirror: Mirror;
 	private isTooLarge = false;
+	private isPeeking = false;
 	/** Whether the core lacks the last snapshot, or the requests have changed since. */
 	private isOutdated = false;
 	/** Set by {@link seal}. */
@@ -35,7 +36,13 @@ export class Snapshots {
 		this.data = core.latest();
 		this.pending = core.requests();
 		this.fields = escapeOdd(fieldsOf(record)) as Carried;
-		this.mirror = new Mirror(this.data, (snapshot, before) => core.accepts(snapshot, before), report);
+		this.mirror = new Mirror(
+			this.data,
+			(snapshot, before) => core.accepts(snapshot, before),
+			(...args) => {
+				if (!this.isPeeking) report(...args);
+			},
+		);
 	}
 
 	/** A writable copy of the data, for the game. */
@@ -80,9 +87,12 @@ export class Snapshots {
 		this.isOutdated = true;
 	}
 
-	/** The snapshot of `Data` that {@link take} would make now. */
+	/** The snapshot of `Data` that {@link take} would make now. It warns of nothing: a listener may yet tidy up. */
 	public peek(tables: Tables): object {
-		return this.mirror.scan(tables.data());
+		this.isPeeking = true;
+		const data = this.mirror.scan(tables.data());
+		this.isPeeking = false;
+		return data;
 	}
 
 	/** Whether {@link take} would find anything. */

@@ -54,7 +54,8 @@ export class StoreDriver {
 			beforeClose: () => this.finishSessions(),
 			afterClose: (deadline) => library.awaitWrites(deadline),
 		});
-		tableWatchOf(library.platform).watch = (extras, listed) => watchUnlisted(library.platform, extras, listed);
+		tableWatchOf(library.platform).watch = (extras, listed, decider) =>
+			watchUnlisted(library.platform, extras, listed, decider);
 		this.applyConstants();
 		library.onChanged.connect(() => this.applyConstants());
 		this.core.onNudge.connect((key) => this.sessions.get(key)?.fetchMessages());

@@ -99,9 +99,12 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		return false;
 	}
 
-	public beforeSave(reason?: LastSaveReason): void {
+	public beforeSave(): void {
 		this.profile.OnSave.fire();
-		if (reason !== undefined) this.profile.OnLastSave.fire(reason);
+	}
+
+	public beforeLastSave(reason: LastSaveReason): void {
+		this.profile.OnLastSave.fire(reason);
 	}
 
 	public onEnded(): void {

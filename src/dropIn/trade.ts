@@ -10,15 +10,13 @@ import {
 } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Mail } from "./mail";
-import { Author } from "./overwrites";
+import { Author, COMMIT_CURE } from "./overwrites";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scanner";
 import { TradeProblem } from "./storeTypes";
-import { authors } from "./unlisted";
+import { problems } from "./unlisted";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
-
-const CURE = "Have the function change that copy too, or keep the field in Data alone";
 
 function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost> {
 	const usage = "Baton: TradeAsync takes a list of profiles that have had a session, and a function";
@@ -63,8 +61,10 @@ class Trade implements TableChange {
 			extras.undoAll();
 			for (const each of checkpoints) each.restore();
 		};
+		const author: Author = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
 		const ran = extras.decide(
 			hosts.map(({ session }) => session!.core.commits()),
+			author,
 			() => {
 				mail.open();
 				return change();
@@ -72,11 +72,10 @@ class Trade implements TableChange {
 		);
 		mail.close();
 		if (!ran.ok) this.undo();
-		if (valueOf(ran, "the function of TradeAsync", 0) === false) return this.stop("cancelled");
+		if (valueOf(ran, author.what, 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
-		const author: Author = { what: "the function of TradeAsync", by: change, cure: CURE };
-		authors.set(extras, author);
-		if (!hosts.every(({ session }) => session!.scanOutcome(author))) return this.stop("too_large");
+		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
+			return this.stop("too_large");
 		const changed = hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
 		if (ran.ok && mail.isEmpty()) {
 			const { hasChangedOthers } = extras;
@@ -89,6 +88,8 @@ class Trade implements TableChange {
 		}
 		// A pet that is put where Roblox does not store it would be in neither record.
 		if (this.losses() > losses) return this.stop("unstorable");
+		const refused = extras.collect();
+		if (refused !== undefined) return this.stop(problems.get(refused)!);
 		if (extras.join() !== undefined) return this.stop("busy");
 		if (changed === 0 && mail.isEmpty() && extras.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);

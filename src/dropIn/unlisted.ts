@@ -1,28 +1,75 @@
-import { Extras, Platform } from "../frontEnd/entry";
-import { Author } from "./overwrites";
+import { BatonError, Extras, Platform } from "../frontEnd/entry";
+import { Author, COMMIT_CURE } from "./overwrites";
 import { scannerOf } from "./scanner";
 import { Session } from "./session";
 
-/** The function of each `TradeAsync`, for the warnings of rule S32. */
-export const authors = new WeakMap<Extras, Author>();
+const CAUSES = {
+	ended: "whose session has ended. Check IsActive() first",
+	too_large: "whose Data is then no table, or over 4 MB. Store less",
+	unstorable: "and added a value that cannot be stored. Leave out the value that the warning names",
+};
+
+/** What `TradeAsync` answers for each refusal of this file. */
+export const problems = new WeakMap<BatonError, keyof typeof CAUSES>();
+
+function refusal(session: Session, what: string, problem: keyof typeof CAUSES): BatonError {
+	const { key, context } = session.core.commits();
+	const { name: store } = context.store;
+	const message = `Baton: ${what} changed "${key}" in store "${store}", ${CAUSES[problem]}`;
+	const refused = new BatonError(problem === "ended" ? "released" : "invalid_data", message, { store, key });
+	problems.set(refused, problem);
+	return refused;
+}
+
+function addTables(found: Set<object>, value: unknown): Set<object> {
+	if (!typeIs(value, "table") || found.has(value)) return found;
+	found.add(value);
+	for (const [, child] of pairs(value)) addTables(found, child);
+	return found;
+}
+
+/** Whether the game has handed tables of an ended session on to an open one, which stores their changes. */
+function livesOn(ended: Session, open: ReadonlyArray<Session>): boolean {
+	const inUse = addTables(
+		new Set(),
+		open.map((session) => [session.data()]),
+	);
+	return [...addTables(new Set(), ended.data())].some((each) => inUse.has(each) && !table.isfrozen(each));
+}
 
 /** A `TableWatch`: a profile of the drop-in that a commit's function changes takes part in that commit. Does not yield. */
-export function watchUnlisted(platform: Platform, extras: Extras, listed: ReadonlyArray<object>): () => void {
-	const others = (scannerOf(platform).sessions as ReadonlyArray<Session>)
-		.filter((session) => session.isActive() && !listed.includes(session.core.commits()))
-		.map((session) => ({ session, before: session.checkpoint() }));
+export function watchUnlisted(
+	platform: Platform,
+	extras: Extras,
+	listed: ReadonlyArray<object>,
+	{ what, by }: Omit<Author, "cure">,
+): () => void {
+	const { sessions, removed } = scannerOf(platform);
+	const all = [...sessions] as Array<Session>;
+	const open = all.filter((session) => session.isActive());
+	for (const [session] of removed) all.push(session as Session);
+	const others = all
+		.filter((session) => !listed.includes(session.core.commits()))
+		.map((session) => ({
+			session,
+			snapshot: session.isActive() ? session.currentSnapshot() : undefined,
+			losses: session.losses(),
+			before: session.checkpoint(),
+		}));
 	return () => {
-		for (const { session, before } of others) {
-			// An undo would also take back what the game does at a session's end.
-			if (!session.isActive() || before.isUnchanged()) continue;
+		for (const { session, snapshot, losses, before } of others) {
+			if (before.isUnchanged() || (snapshot === undefined && livesOn(session, open))) continue;
 			extras.onUndo(() => {
 				before.restore();
 				session.dropOutcome();
 			});
-			const side = session.core.commits();
-			if (!extras.admits(side)) continue;
-			extras.onJoin(() => {
-				const data = session.scanOutcome(authors.get(extras)) ? session.core.unstage() : undefined;
+			extras.onCollect(() => {
+				if (snapshot === undefined) return refusal(session, what, "ended");
+				if (!session.scanOutcome({ what, by, cure: COMMIT_CURE }, snapshot))
+					return refusal(session, what, "too_large");
+				if (session.losses() > losses) return refusal(session, what, "unstorable");
+				const side = session.core.commits();
+				const data = extras.admits(side) ? session.core.unstage() : undefined;
 				if (data !== undefined) extras.stage(side, data);
 			});
 		}

@@ -39,7 +39,7 @@ export {
 export { NESTED_CURE } from "../transaction/whileReserved";
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
-export { decide, followOutside, stayOutside } from "../util/deciding";
+export { decide, decidingOf, followOutside, stayOutside } from "../util/deciding";
 export { gameLine } from "../util/gameLine";
 export { valueOf } from "../util/noYield";
 export { retried } from "../util/operation";

@@ -10,6 +10,9 @@ import { busy } from "../transaction/txErrors";
 import { whileDeciding, whileReserved, withExtras } from "../transaction/whileReserved";
 import { POLL_SECONDS } from "../util/timing";
 
+/** Yields until the purchase is worth another try. */
+type Wait = () => void;
+
 /**
  * Changes the profile's data once for each `id`, ever: the data and the id are stored in one write, the one of a
  * transaction that changes this profile alone, unless `change` edits others. Ok where that write was answered as landed, now or earlier. Yields.
@@ -34,10 +37,11 @@ export function grant<T extends object>(
 		const granted = whileReserved(platform, [profile], busy, () =>
 			withExtras(extras, () => grantReserved(profile, id, what, change, extras)),
 		);
-		if (extras.blocker === undefined) return granted;
+		if (!granted.success) return granted;
+		if (granted.value === true) return ok(true);
 		// Roblox would ask again only at the next join.
 		platform.task.wait(POLL_SECONDS);
-		extras.blocker.awaitFree();
+		granted.value();
 	}
 }
 
@@ -47,7 +51,7 @@ function grantReserved<T extends object>(
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
 	extras: Extras,
-): Result<true> {
+): Result<true | Wait> {
 	const { store, gate, retry } = profile.context;
 	const { platform } = store;
 	const participant = new SessionParticipant(profile, profile);
@@ -55,10 +59,16 @@ function grantReserved<T extends object>(
 	if (participant.ids().includes(id)) return ok(true);
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
-	const after = whileDeciding(extras, [participant], what, () => change(gate.forGame(profile.live.latest)));
+	const after = whileDeciding(extras, [participant], { what, by: change }, () =>
+		change(gate.forGame(profile.live.latest)),
+	);
 	const admitted = participant.admit(after, change);
 	if (!admitted.success) return admitted;
+	const refused = extras.collect();
+	if (refused !== undefined) return err(refused);
 	const taken = extras.join();
+	const { blocker } = extras;
+	if (blocker !== undefined) return ok(() => blocker.awaitFree());
 	if (taken !== undefined) return err(busy(taken));
 	// Stamped also where the data are the same: what this purchase gives has been decided.
 	const share = { participant, data: admitted.value, isStamped: true };
@@ -71,6 +81,13 @@ function grantReserved<T extends object>(
 				[{ ...share, names: [id] }],
 				extras,
 			);
+	// Only the function has shown which keys are written, and how much.
+	if (coordinator.sizeProblem() === undefined && coordinator.roomProblem() !== undefined) {
+		return ok(() => {
+			while (profile.closedError() === undefined && coordinator.roomProblem() !== undefined)
+				platform.task.wait(POLL_SECONDS);
+		});
+	}
 	const ran = coordinator.run();
 	return ran.success ? ok(true) : ran;
 }

@@ -1,3 +1,4 @@
+import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
 import { decide, decidingOf, Decision } from "../util/deciding";
@@ -21,11 +22,18 @@ export interface Post {
 	readonly settle: (tx: string, isCommitted: boolean) => Result<undefined>;
 }
 
+/** The game's function of a commit, for messages. */
+export interface Decider {
+	/** As in `a trade's function`. */
+	readonly what: string;
+	readonly by: Callback;
+}
+
 /**
  * Called before each function, with the sessions that it is meant to change. The result is called after it, and adds what has
  * happened to tables that a front end keeps. Neither yields.
  */
-export type TableWatch = (extras: Extras, listed: ReadonlyArray<object>) => () => void;
+export type TableWatch = (extras: Extras, listed: ReadonlyArray<object>, decider: Decider) => () => void;
 
 export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 
@@ -42,7 +50,7 @@ export class Extras {
 	private undos = new Array<() => void>();
 	/** How many of those belong to earlier functions. */
 	private kept = 0;
-	private joins = new Array<() => void>();
+	private steps = new Array<() => BatonError | undefined>();
 	private endings = new Array<(isStored: boolean) => void>();
 
 	/** @param markers Those of the commit. Without any, no guest can join. */
@@ -51,14 +59,14 @@ export class Extras {
 		public readonly markers: object | undefined,
 	) {}
 
-	/** Runs one function, as `noYield` does. Then call {@link join} or {@link undoLast}. */
-	public decide<R>(listed: ReadonlyArray<object>, change: () => R): Returned<R> | NotReturned {
+	/** Runs one function, as `noYield` does. Then call {@link collect} and {@link join}, or {@link undoLast}. */
+	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Returned<R> | NotReturned {
 		const run = new Run(this);
-		this.joins = [];
+		this.steps = [];
 		this.checks = [];
 		this.onUndo(() => (run.isUndone = true));
 		const undosBefore = this.undos.size();
-		const look = tableWatchOf(this.platform).watch?.(this, listed);
+		const look = tableWatchOf(this.platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
 		const ran = decide(this.platform, run, change);
 		// Others see the outcome only with that of the commit.
@@ -107,9 +115,9 @@ export class Extras {
 		this.undos.push(undo);
 	}
 
-	/** `step` is called if the function's changes are to be kept, and may stage a guest. */
-	public onJoin(step: () => void): void {
-		this.joins.push(step);
+	/** `step` is called if the function's changes are to be kept, and may stage a guest or return why it cannot. */
+	public onCollect(step: () => BatonError | undefined): void {
+		this.steps.push(step);
 	}
 
 	/** `ending` is called once: when the function is undone, or the commit's outcome is known. */
@@ -119,9 +127,16 @@ export class Extras {
 		this.onUndo(() => endings.pop()!(false));
 	}
 
+	/** Stages what the last function has done to a front end's tables. Returns why that cannot be stored. */
+	public collect(): BatonError | undefined {
+		for (const step of this.steps) {
+			const problem = step();
+			if (problem !== undefined) return problem;
+		}
+	}
+
 	/** Keeps what the last function has done, and reserves its guests. If one cannot take part, returns that instead. */
 	public join(): CommitSide<object> | undefined {
-		for (const step of this.joins) step();
 		for (const { side, base } of this.guests) {
 			if (this.reserved.includes(side)) continue;
 			if (side.reserveError() !== undefined) return side;

@@ -93,7 +93,9 @@ export class SharedCommit {
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
 		const [fine, decided] = pcall(() =>
-			whileDeciding(this.extras, participants, "the function of a transaction", () => process(staging)),
+			whileDeciding(this.extras, participants, { what: "the function of a transaction", by: process }, () =>
+				process(staging),
+			),
 		);
 		staging.finish(fine && decided, this.extras.hasChangedOthers);
 		if (!fine) return () => error(decided, 0);
@@ -101,10 +103,21 @@ export class SharedCommit {
 		// It has waited for the room of one write only, or saves have gone on while the locks were taken.
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
 		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
+		staging.refused ??= this.extras.collect();
+		const shares = staging.result(once !== undefined);
+		// Nobody has waited for a guest's quota, and its lack must not fail the other members.
+		if (this.extras.hasChangedOthers)
+			staging.refused ??= new Coordinator(
+				this.platform,
+				this.tx,
+				shares,
+				this.extras,
+				staging.sends,
+			).roomProblem();
 		if (staging.refused !== undefined) return failWith(aborted(participants, staging.refused));
 		const taken = this.extras.join();
 		if (taken !== undefined) return failWith(busy(taken));
-		for (const staged of staging.result(once !== undefined)) {
+		for (const staged of shares) {
 			this.merge(staged, once !== undefined && isChanged(staged) ? [once] : []);
 		}
 		this.writers.push({ request: member, sends: staging.sends });

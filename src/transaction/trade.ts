@@ -100,7 +100,7 @@ function tradeReserved<T extends object>(
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
-	const change = whileDeciding(extras, [a, b], "a trade's function", () =>
+	const change = whileDeciding(extras, [a, b], { what: "a trade's function", by: mutate }, () =>
 		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
 	if (change === false) return ok("cancelled");
@@ -123,7 +123,8 @@ function tradeReserved<T extends object>(
 		context.gate.bytesOf(participants[0].outcome),
 		context.gate.bytesOf(participants[1].outcome),
 	);
-	if (tooLarge !== undefined) return err(off([a, b], tooLarge));
+	const refused = tooLarge ?? extras.collect();
+	if (refused !== undefined) return err(off([a, b], refused));
 	const taken = extras.join();
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };

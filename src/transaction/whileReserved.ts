@@ -2,7 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
 import { backlogOf } from "../session/backlog";
-import { Extras } from "../session/extras";
+import { Decider, Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
 import { valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
@@ -82,18 +82,18 @@ export const NESTED_CURE = "List all profiles in the outer call, or edit them th
 
 /**
  * Runs the game's own function, which decides about reserved profiles and may not use them otherwise. Does not yield.
- * Throws if the function throws or yields. `what` names the function, as in `a trade's function`.
+ * Throws if the function throws or yields.
  */
 export function whileDeciding<R>(
 	extras: Extras,
 	profiles: ReadonlyArray<Reservable>,
-	what: string,
+	decider: Decider,
 	decide: () => R,
 ): R {
 	// Before the function reads any data: a scan runs the game's listeners.
 	backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
-	const ran = extras.decide(profiles, decide);
+	const ran = extras.decide(profiles, decider, decide);
 	for (const profile of profiles) profile.setPhase("frozen");
-	return valueOf(ran, what, 0);
+	return valueOf(ran, decider.what, 0);
 }

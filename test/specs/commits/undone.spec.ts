@@ -39,12 +39,32 @@ function victimOf(shop: PetShop, isOld: boolean) {
 	const store = storeOf(shop);
 	const ann = shop.of(ANN);
 	const rob = () => ann.edit((data) => data.pets.clear());
-	if (!isOld) return { store, rob, pets: () => ann.data.pets, name: "1" };
+	if (!isOld) {
+		const ends = [
+			() => shop.server.task.spawn(() => ann.release()),
+			() => shop.server.task.spawn(() => ann.player!.Kick()),
+		];
+		return { store, rob, ends, pets: () => ann.data.pets, name: "1" };
+	}
 	const old = shop.run(() => store.StartSessionAsync("a"));
 	const { pets } = old.Data;
 	pets.push("dragon");
 	shop.run(() => [rob(), old.Save(), ann.save(), shop.world.wait(2)]);
-	return { store, rob: () => old.Data.pets.clear(), pets: () => pets as ReadonlyArray<string>, name: "a" };
+	return {
+		store,
+		rob: () => old.Data.pets.clear(),
+		ends: [() => old.EndSession()],
+		pets: () => pets as ReadonlyArray<string>,
+		name: "a",
+	};
+}
+
+/** Ann's saves have used up most of her key's quota. */
+function shortOfQuota(shop: PetShop) {
+	const ann = shop.of(ANN);
+	for (const letter of ["a", "b", "c", "d"])
+		shop.run(() => [ann.set("pets", [letter.rep(900_000)]), ann.save().unwrap()]);
+	return ann;
 }
 
 export = () => {
@@ -77,6 +97,37 @@ export = () => {
 						same(dragons(other), name, "the owners");
 					}));
 
+				it(`goes with the commit if the function ends that session: ${whose}`, () => {
+					for (const way of isOld ? [0] : [0, 1])
+						for (const fate of ["cancelled", "committed", "crash"])
+							playPets((shop, other, world) => {
+								const { store, rob, ends, name } = victimOf(shop, isOld);
+								const commit = commitOf(shop, kind, store);
+								const outage =
+									fate === "crash"
+										? shop.outage({ key: buyer === "b" ? "b" : keyOf(BOB) })
+										: undefined;
+								const started = shop.start(() =>
+									commit(() => {
+										rob();
+										ends[way]();
+										return fate !== "cancelled";
+									}),
+								);
+								world.wait(10);
+								shop.server.crash();
+								outage?.remove();
+								const owners = dragons(other);
+								if (fate === "crash") must(owners === name || owners === buyer, `owners: ${owners}`);
+								else
+									same(
+										`${started.answer} ${owners}`,
+										`${fate} ${fate === "committed" ? buyer : name}`,
+										"the end",
+									);
+							});
+				});
+
 				it(`is stored with the commit, whenever the server crashes: ${whose}`, () => {
 					for (const seconds of [0.3, 0.7, 1.1, 1.5, undefined]) {
 						playPets((shop, other, world) => {
@@ -93,6 +144,37 @@ export = () => {
 				});
 			}
 
+			for (const problem of ["unstorable", "too_large", "ended"]) {
+				it(`stops the commit if a drop-in's profile cannot store it: ${kind}, ${problem}`, () =>
+					playPets((shop, other, world) => {
+						const store = storeOf(shop);
+						const [commit, old] = [
+							commitOf(shop, kind, store),
+							shop.run(() => store.StartSessionAsync("a")),
+						];
+						if (problem === "ended") shop.run(() => old.EndSession());
+						const pet =
+							problem === "unstorable" ? (print as never) : "x".rep(problem === "ended" ? 1 : 4_200_000);
+						const refusal = {
+							purchase: "cancelled",
+							trade: "aborted",
+							transaction: "aborted",
+							TradeAsync: problem,
+						};
+						for (const _ of $range(1, 2)) {
+							same(
+								shop.run(() => commit(() => old.Data.pets.push(pet))),
+								refusal[kind],
+								"the answer",
+							);
+							same(old.Data.pets.size(), 0, "its pets");
+							world.wait(30);
+						}
+						shop.server.shutdown();
+						same(dragons(other), "1", "the owners");
+					}));
+			}
+
 			it(`of a lockless profile counts only if the commit does: ${kind}`, () =>
 				playPets((shop) => {
 					const [commit, guild] = [commitOf(shop, kind), shop.guild()];
@@ -107,6 +189,15 @@ export = () => {
 					same(shop.answer(started), "committed", "the answer");
 				}));
 		}
+
+		it("is named if a drop-in's listener undoes it in a purchase", () =>
+			playPets((shop) => {
+				const store = storeOf(shop);
+				const [buy, old] = [commitOf(shop, "purchase", store), shop.run(() => store.StartSessionAsync("a"))];
+				old.OnSave.Connect(() => (old.Data.coins = 0));
+				shop.run(() => buy(() => (old.Data.coins += 5)));
+				expectText(shop.server.warnings.join(), "product 1", "undone.spec", 'Data.coins of "a"');
+			}));
 
 		it("is undone with a commit that aborts", () =>
 			playPets((shop) => {
@@ -157,6 +248,49 @@ export = () => {
 				same(shop.answer(shop.start(() => buy(pay))), "committed", "the purchase");
 				same(shop.answer(shop.start(() => buy(pay))), "committed", "the same again");
 				same((shop.run(() => shop.driver.peek(ANN)).unwrap() as Pets).coins, 11, "coins");
+			}));
+
+		it("has a purchase wait for that profile's write quota", () =>
+			playPets((shop) => {
+				const [buy, ann] = [commitOf(shop, "purchase"), shortOfQuota(shop)];
+				same(
+					shop.answer(
+						shop.start(() => buy(() => ann.increment("coins", 1))),
+						100,
+					),
+					"committed",
+					"the purchase",
+				);
+				same(`${ann.data.coins} ${shop.of(BOB).data.pets.size()}`, "1 1", "coins and pets");
+			}));
+
+		for (const kind of ["trade", "transaction", "TradeAsync"] as const) {
+			it(`changes nothing if that profile is short of write quota: ${kind}`, () =>
+				playPets((shop) => {
+					const [commit, ann] = [commitOf(shop, kind), shortOfQuota(shop)];
+					same(
+						shop.run(() => commit(() => ann.increment("coins", 1))),
+						kind === "TradeAsync" ? "busy" : "aborted",
+						"the answer",
+					);
+					same(`${ann.data.coins} ${shop.of(BOB).data.pets.size()}`, "0 0", "coins and pets");
+				}));
+		}
+
+		it("fails only its own member of a shared commit for lack of write quota", () =>
+			playPets((shop) => {
+				const [guild, ann] = [shop.guild(), shortOfQuota(shop)];
+				const members = [shop.of(BOB), ann, shop.of(CAT)].map((paid) =>
+					shop.start(() =>
+						answerOf(
+							transaction([guild], (ctx) => {
+								ctx.edit(guild, (data) => (data.coins += 1));
+								paid.increment("coins", 1);
+							}),
+						),
+					),
+				);
+				same(members.map((each) => shop.answer(each)).join(), "committed, aborted, committed", "answers");
 			}));
 
 		it("counts for each member of a shared commit that commits", () =>

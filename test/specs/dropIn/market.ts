@@ -6,7 +6,7 @@ import { Data } from "./programs";
 
 export type Profile = StoreProfile<Data>;
 
-interface Market {
+export interface Market {
 	readonly lobby: Lobby;
 	readonly world: World;
 	readonly ann: Profile;

@@ -3,7 +3,7 @@ import { copyOf } from "../../../src/dropIn/copy";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { expectText, same } from "../assertions";
 import { Lobby } from "./lobby";
-import { play, Profile, textOf } from "./market";
+import { Market, play, Profile, textOf } from "./market";
 import { Data, template } from "./programs";
 
 const warned = (lobby: Lobby) =>
@@ -20,8 +20,138 @@ function crownsOf(lobby: Lobby, store: Parameters<typeof stock<Data, undefined, 
 	);
 }
 
+const sale = ({ lobby, trade, sell }: Market) => lobby.server.run(() => trade(() => sell()));
+const gift = ({ lobby, trade, bob }: Market, level: number) =>
+	lobby.server.run(() => trade(() => bob.Data.pets.push({ level })));
+
+/** Each is followed by the end of Bob's session. */
+const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
+	"by OnLastSave": (market, bob) => [sale(market), bob.OnLastSave.Connect(() => (bob.Data.coins = 100))],
+	"by OnLastSave after an escrow": ({ lobby }, bob) => {
+		const crowns = crownsOf(lobby);
+		bob.OnLastSave.Connect(() => (bob.Data.coins = 100));
+		lobby.server.run(() => crowns.run(bob, undefined));
+	},
+	"by OnSessionEnd": (market, bob) => [sale(market), bob.OnSessionEnd.Connect(() => (bob.Data.coins = 100))],
+	"by an OnLastSave that then yields": (market, bob) => {
+		sale(market);
+		bob.OnLastSave.Connect(() => {
+			bob.Data.coins = 100;
+			market.lobby.server.task.wait(20);
+		});
+	},
+	"right after EndSession": (market, bob) => {
+		sale(market);
+		market.lobby.server.run(() => {
+			bob.EndSession();
+			bob.Data.coins = 100;
+		});
+	},
+	"after a cancelled trade": (market, bob) => {
+		const own = copyOf(bob.Data);
+		sale(market);
+		sale(market);
+		bob.Data = own;
+	},
+	"after two gifts": (market, bob) => {
+		gift(market, 1);
+		gift(market, 2);
+		bob.Data.pets = [];
+	},
+	"after an OnSave that writes other fields": (market, bob) => {
+		bob.OnSave.Connect(() => {});
+		gift(market, 1);
+		bob.Data.pets = [];
+	},
+	"after play in Data": (market, bob) => {
+		sale(market);
+		bob.Data.coins += 5;
+		bob.OnLastSave.Connect(() => (bob.Data.coins = 100));
+	},
+	"by a list that has grown meanwhile": ({ lobby, ann }, bob) => {
+		bob.OnSave.Connect(() => (bob.Data.pets = [{ level: 1 }]));
+		lobby.server.run(() => lobby.store.TradeAsync([ann], () => bob.Data.pets.push(ann.Data.pets.pop()!)));
+	},
+	"of one among many fields": ({ lobby, trade, sell }, bob) => {
+		bob.OnSave.Connect(() => (bob.Data.coins = 100));
+		lobby.server.run(() =>
+			trade(() => {
+				for (const index of $range(1, 30)) rawset(bob.Data, `badge${index}`, true);
+				return sell();
+			}),
+		);
+	},
+};
+
+const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
+	"a copy that OnSave writes earns the price again": ({ lobby, trade, sell }, bob) => {
+		let coins = 100;
+		bob.OnSave.Connect(() => (bob.Data.coins = coins));
+		lobby.server.run(() =>
+			trade(() => {
+				coins -= 100;
+				return sell();
+			}),
+		);
+		coins += 100;
+	},
+	"a copy that is written at the leave earns most of it again": (market, bob) => {
+		const { server } = market.lobby;
+		const player = server.join(7);
+		bob.AddUserId(7);
+		bob.OnLastSave.Connect(() => (bob.Data.coins = 60));
+		sale(market);
+		server.leave(player);
+		market.world.wait(1);
+	},
+	"play undoes it right before the end": (market, bob) => {
+		sale(market);
+		bob.Data.coins = 100;
+	},
+	"a gift is traded back": (market, bob) => {
+		gift(market, 1);
+		market.lobby.server.run(() => market.trade(() => bob.Data.pets.pop()));
+		bob.Data = copyOf(bob.Data);
+	},
+	"a refused trade is undone": (market, bob) => {
+		gift(market, print as never);
+		bob.Data = copyOf(bob.Data);
+	},
+	"OnSave resets what play has changed in an unlisted profile": ({ lobby, ann }, bob) => {
+		bob.OnSave.Connect(() => (bob.Data.coins = math.min(bob.Data.coins, 100)));
+		bob.Data.coins += 5;
+		lobby.server.run(() => lobby.store.TradeAsync([ann], () => bob.Data.pets.push(ann.Data.pets.pop()!)));
+	},
+	"the tables are cleared after the end": (market, bob) => {
+		gift(market, 1);
+		bob.OnSessionEnd.Connect(() => market.lobby.server.task.delay(0.05, () => bob.Data.pets.clear()));
+	},
+};
+
 export = () => {
 	describe("rule S32: what the game overwrites", () => {
+		for (const [cases, title, count] of [
+			[OVERWRITES, "is named", 1],
+			[PLAY, "is nothing if", 0],
+		] as const) {
+			for (const [name, act] of pairs(cases)) {
+				it(`${title} ${name}`, () =>
+					play((market) => {
+						const { lobby, world, bob } = market;
+						act(market, bob);
+						lobby.server.run(() => bob.EndSession());
+						world.wait(10);
+						same(
+							warned(lobby)
+								.filter((text) => text.find("has undone")[0] !== undefined)
+								.size(),
+							count,
+							"warnings",
+						);
+					}));
+			}
+		}
+
 		it("is named if a listener undoes a part of TradeAsync", () =>
 			play(({ lobby, bob, trade, sell }) => {
 				bob.OnSave.Connect(() => (bob.Data.coins = 100));
