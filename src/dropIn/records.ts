@@ -73,11 +73,18 @@ export class Records {
 		return this.retrying(key, () => {
 			if (isHeld) earlierChangesOf(library.platform).awaitWritten();
 			isHeld = false;
-			const answer = this.write(key, "nobody", (record) =>
-				hasLanded(record) || (isClosed(record) && record.MetaData === undefined)
-					? undefined
-					: { ...record, GlobalUpdates: change(updatesOf(record)), CKPosted: withId(record.CKPosted, id) },
-			);
+			const answer = library.track(() => {
+				core.awaitMessageTurn(() => library.isClosing);
+				return this.write(key, "nobody", (record) =>
+					hasLanded(record) || (isClosed(record) && record.MetaData === undefined)
+						? undefined
+						: {
+								...record,
+								GlobalUpdates: change(updatesOf(record)),
+								CKPosted: withId(record.CKPosted, id),
+							},
+				);
+			});
 			if (!answer.success) return answer.error.retryable !== false ? "again" : undefined;
 			const { before, after = before } = answer.value;
 			if (!hasLanded(after)) return core.settle(key) ? "again" : undefined;

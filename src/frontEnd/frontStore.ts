@@ -193,6 +193,11 @@ export class FrontStore {
 		return this.parts.context.store.budget?.giveWayToAll(isCancelled) ?? true;
 	}
 
+	/** Yields until the server has a request for a message. */
+	public awaitMessageTurn(isClosing: () => boolean): void {
+		this.parts.context.store.budget?.awaitMessageTurn(isClosing);
+	}
+
 	/** One try to read a record with its holder's tail, and with the outcome of a decided commit. Writes nothing. Yields. */
 	public view(key: string): Result<Viewed | undefined> {
 		const { context } = this.parts;

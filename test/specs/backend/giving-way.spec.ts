@@ -138,7 +138,7 @@ export = () => {
 			{ count: 1000, shards: 200 },
 		));
 
-	for (const api of ["driver"] as const) {
+	for (const api of ["driver", "ProfileStore"] as const) {
 		it(`rule X21: a flood of a ${api}'s messages holds nobody up, and all arrive`, () =>
 			play(
 				(shop, world) => {
