@@ -13,6 +13,7 @@ import { HANDOFF, PROOF } from "../util/timing";
  */
 export class DropInWait implements LockWaiter {
 	public readonly order: ForeignWait;
+	public readonly overdueAt: number;
 	private met?: { readonly token: string; readonly at: number };
 	private overdue?: Takeover;
 	/** When a request was last left in MemoryStore, and a heartbeat was last seen. */
@@ -25,6 +26,7 @@ export class DropInWait implements LockWaiter {
 		private readonly key: string,
 	) {
 		this.order = new ForeignWait(foreign, key);
+		this.overdueAt = foreign.store.platform.clock() + foreign.times.stealSeconds;
 	}
 
 	public deadline(): number {

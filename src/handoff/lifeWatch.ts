@@ -136,11 +136,13 @@ export class LifeWatch {
 	 * For a lock that is stale by age: whether the server beats after all, or else its closed tails. Yields. While
 	 * MemoryStore fails it tries until `deadline`, and then goes by the spill alone. Errors: `roblox` if the spill fails.
 	 */
-	public tailsByAge(deadline: number): Result<FoundTails | "alive"> {
+	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
-			const life = this.verdict(seconds);
+			const life = this.verdict(seconds, operation);
 			if (life !== undefined) return ok(life === "alive" ? life : tailsOf(life));
+			// A watch that was cut short must close nothing.
+			if (operation?.isCancelled() === true) return ok("cancelled");
 			const entry = this.readEntry();
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");

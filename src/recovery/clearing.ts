@@ -81,6 +81,8 @@ export interface ClearingRequest {
 	readonly abandons?: string;
 	/** It tries to read the tail of a stale lock until this one's deadline. */
 	readonly operation?: Operation;
+	/** Or until this moment, at which its caller would take even a young lock without its tail. */
+	readonly overdueAt?: number;
 	/** Whether its caller asks the holders of session locks for them. */
 	readonly asksHolder?: boolean;
 	/** Whether no player waits, so that it gives up no will that can be stored later. */
@@ -342,10 +344,12 @@ export class Clearing<T extends object> {
 		this.forgetAge();
 		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
 		if (needsPresence) {
-			const tails = watch!.tailsByAge(
-				request.operation?.deadline ?? context.store.platform.clock() + PROOF.whole,
-			);
+			const { operation, overdueAt = math.huge } = request;
+			const deadline = operation?.deadline ?? context.store.platform.clock() + PROOF.whole;
+			// Its last round of reads has to be over by then.
+			const tails = watch!.tailsByAge(math.min(deadline, overdueAt - PROOF.verdict), operation);
 			if (!tails.success) return { again: tails.error, atOnce: false };
+			if (tails.value === "cancelled") return { again, atOnce: true };
 			if (tails.value !== "alive") {
 				this.takeByAge(lock, tails.value);
 				this.proveWill(lock, watch!);

@@ -25,6 +25,8 @@ export interface LockWaiter {
 	meet(record: StoredRecord | undefined): number;
 	/** What lets the next try take that lock. */
 	takeover?(): Takeover | undefined;
+	/** From when it takes the lock of a holder that it cannot watch, on the platform's clock. */
+	readonly overdueAt?: number;
 	/** Given if the newest load of a record is to win. */
 	readonly order?: LoadOrder;
 }
@@ -90,6 +92,7 @@ export class LockWait<T extends object> {
 			token: this.token,
 			abandons,
 			operation,
+			overdueAt: this.other?.overdueAt,
 			asksHolder: waitsForLock && context.handoff !== undefined,
 			takeover: () => this.holder?.takeover() ?? this.other?.takeover?.(),
 			pause: (why, following) => (this.pause(why, following) ? undefined : why),

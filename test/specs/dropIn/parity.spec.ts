@@ -464,6 +464,19 @@ export = () => {
 				must(seconds <= 48, `${seconds} s`);
 			}));
 
+		for (const later of [200, 300]) {
+			it(`in a MemoryStore outage, also if the lock expires: ${later} s after the crash [long]`, () =>
+				play((lobby, world) => {
+					lobby.start();
+					world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+					world.wait(20);
+					lobby.server.crash();
+					world.wait(later);
+					const [seconds] = timeJoin(new Lobby(world));
+					must(seconds <= 48, `${seconds} s`);
+				}));
+		}
+
 		it("with the tail, if only the heartbeats cannot be read", () =>
 			play((lobby, world) => {
 				lobby.start().Data.coins = 5;

@@ -1,6 +1,6 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
-import { Arrival, STORE } from "../game";
+import { Arrival, Game, playWith, STORE } from "../game";
 import { Plot, Town, withTown } from "../tails/town";
 
 const KEY = "Player_1";
@@ -76,6 +76,24 @@ export = () => {
 			expect(arrival().cause?.type).to.equal("recovery_failed");
 			const made = taker.updates({ server: taker.server, key: KEY }).size();
 			assert(made <= 10, `it has made ${made} tries`);
+		});
+	});
+
+	it("a load whose player has left stops asking a failing MemoryStore for an expired lock's tail", () => {
+		playWith({}, (holder, world) => {
+			holder.join();
+			holder.server.crash();
+			world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+			world.wait(610);
+			const other = new Game(world, { driver: { lockWaitSeconds: 60 } }).attach();
+			const { player } = other.coming();
+			world.wait(5);
+			other.server.leave(player);
+			world.wait(5);
+			const polls = () => world.trace.select({ service: "MemoryStore", key: holder.server.jobId }).size();
+			const before = polls();
+			world.wait(5);
+			expect(polls()).to.equal(before);
 		});
 	});
 };
