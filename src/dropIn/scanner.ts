@@ -7,8 +7,8 @@ const IDLE_SECONDS = 10;
 /** Heartbeats are answered at uneven intervals. */
 const MARGIN_SECONDS = 0.1;
 const FRAME_SECONDS = 1 / 60;
-/** Each commit compares so many closed sessions too. A game that never lets go of them must not slow it down. */
-const MOST_REMOVED = 20;
+/** Each commit compares closed sessions too, so many and for so long. Held weakly, its answer would depend on the collector. */
+const REMOVED = { most: 20, seconds: 300 };
 
 /** A session, as the scanner sees it. Neither method yields. */
 export interface Scanned {
@@ -36,8 +36,8 @@ export class Scanner {
 	/** A pass that would take more seconds goes on in the next frame. */
 	public frameSeconds = 0.025;
 	public sessions: ReadonlyArray<Scanned> = [];
-	/** The last removed sessions that the game still holds, each with how many were removed after it. */
-	public readonly removed = new WeakMap<Scanned, number>();
+	/** Newest first, with times on the platform's clock. */
+	private removed: ReadonlyArray<{ readonly session: Scanned; readonly at: number }> = [];
 	private readonly changes: Changes;
 	private started = 0;
 	private finished = 0;
@@ -62,11 +62,19 @@ export class Scanner {
 
 	public remove(session: Scanned): void {
 		this.sessions = this.sessions.filter((other) => other !== session);
-		for (const [other, later] of this.removed) {
-			if (later + 1 < MOST_REMOVED) this.removed.set(other, later + 1);
-			else this.removed.delete(other);
-		}
-		this.removed.set(session, 0);
+		this.removed = [{ session, at: this.platform.clock() }, ...this.removed];
+		this.forgetRemoved();
+	}
+
+	/** The sessions that were removed lately. */
+	public lastRemoved(): ReadonlyArray<Scanned> {
+		this.forgetRemoved();
+		return this.removed.map(({ session }) => session);
+	}
+
+	private forgetRemoved(): void {
+		const since = this.platform.clock() - REMOVED.seconds;
+		this.removed = this.removed.filter(({ at }, index) => index < REMOVED.most && at >= since);
 	}
 
 	/** The number of the first pass that sees everything up to now. */

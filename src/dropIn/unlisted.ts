@@ -44,10 +44,9 @@ export function watchUnlisted(
 	listed: ReadonlyArray<object>,
 	{ what, by }: Omit<Author, "cure">,
 ): () => void {
-	const { sessions, removed } = scannerOf(platform);
-	const all = [...sessions] as Array<Session>;
+	const scanner = scannerOf(platform);
+	const all = [...scanner.sessions, ...scanner.lastRemoved()] as Array<Session>;
 	const open = all.filter((session) => session.isActive());
-	for (const [session] of removed) all.push(session as Session);
 	const others = all
 		.filter((session) => !listed.includes(session.core.commits()))
 		.map((session) => ({

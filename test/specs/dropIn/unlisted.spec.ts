@@ -37,6 +37,26 @@ export = () => {
 			}));
 	});
 
+	it("rule E24: a change of an ended profile stops TradeAsync, although the game has kept only one of its tables", () =>
+		play(({ lobby, world, ann, trade }) => {
+			const pets = lobby.server.run(() => {
+				const cat = lobby.store.StartSessionAsync("c");
+				cat.EndSession();
+				return cat.Data.pets;
+			});
+			world.wait(200);
+			for (let cycles = 0; cycles < 3; cycles++) {
+				const garbage = setmetatable([{}], { __mode: "v" });
+				for (let tries = 0; tries < 5000 && !garbage.isEmpty(); tries++) buffer.create(100_000);
+			}
+			same(
+				lobby.server.run(() => trade(() => pets.push(ann.Data.pets.pop()!))),
+				"false ended",
+				"the answer",
+			);
+			same(textOf(ann), "0/1", "the data");
+		}));
+
 	describe("TradeAsync is not stopped", () => {
 		it("by an ended profile that shares a table with an open one", () =>
 			play(({ lobby, world, bob, trade }) => {
