@@ -28,18 +28,27 @@ export class RequestBudget {
 	/** The most reads that a lookup has found. A game may lower its limit, so the floor takes half of that at most. */
 	private mostReads = 0;
 
+	/** For each driver, the keys that it has yet to release. */
+	public readonly holders = new Set<{ keys(): ReadonlyArray<string> }>();
 	/** The reads of stocks that have no count yet. */
 	public readonly firstCounts: BulkLine;
 	private readonly messages: BulkLine;
 
 	public constructor(private readonly platform: Platform) {
 		this.firstCounts = new BulkLine(platform, () => !this.isShortForLookups(LEAD));
-		this.messages = new BulkLine(platform, () => !this.isShortForLookups(LEAD) && this.left() > this.floor());
+		this.messages = new BulkLine(
+			platform,
+			() =>
+				!this.isShortForLookups(LEAD) &&
+				this.left() > math.max(this.floor(), math.min(this.releases(), this.mostReads / 2)),
+		);
 	}
 
-	/** Yields until a message may be written, or a commit `isBehind` it. Once its sender `isClosing`, it leaves no floor. */
+	/** Yields until a message may be written, or a commit `isBehind` it. Once its sender `isClosing`, it leaves only the releases. */
 	public awaitMessageTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
-		this.messages.wait(() => isBehind?.() === true || (isClosing() && this.left() >= 1 && !this.isShort()));
+		this.messages.wait(
+			() => isBehind?.() === true || (isClosing() && this.left() > this.releases() && !this.isShort()),
+		);
 	}
 
 	/** A session begins a commit, or ends one. Does not yield. */
@@ -83,6 +92,13 @@ export class RequestBudget {
 	/** The same for a lookup, which gives way to all others. */
 	public giveWayToAll(isCancelled?: () => boolean): boolean {
 		return this.waitWhile(() => this.isShortForLookups(), isCancelled);
+	}
+
+	/** The floor does not cover these: it sinks as players leave, before their profiles are written. */
+	private releases(): number {
+		let count = 0;
+		for (const holder of this.holders) count += holder.keys().size();
+		return count;
 	}
 
 	private floor(spare = 0): number {

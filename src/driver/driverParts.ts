@@ -141,6 +141,7 @@ export class DriverParts<T extends object> {
 			// There is no lock to renew.
 			renewSeconds: math.huge,
 		});
+		store.budget?.holders.add(this.slots);
 		this.acquirer = new Acquirer(context);
 		const { slots, acquirer, autosave, keys } = this;
 		this.messages = new MessageLink({
@@ -222,6 +223,7 @@ export class DriverParts<T extends object> {
 		// Last, because a request for a lock may come during any of these waits, and is looked up in the record.
 		this.acquirer.waitUntilGivenBack(deadline);
 		endHurry?.();
+		this.context.store.budget?.holders.delete(this.slots);
 		const left = this.slots.keys();
 		if (left.isEmpty()) {
 			const givesBack = this.acquirer.isGivingBack();

@@ -195,7 +195,7 @@ export class FrontStore {
 
 	/** Yields until the server has a request for a message. */
 	public awaitMessageTurn(isClosing: () => boolean): void {
-		this.parts.context.store.budget?.awaitMessageTurn(isClosing);
+		this.parts.messages.messenger.outbox.awaitTurn(isClosing);
 	}
 
 	/** One try to read a record with its holder's tail, and with the outcome of a decided commit. Writes nothing. Yields. */

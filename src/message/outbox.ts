@@ -73,6 +73,8 @@ export class Outbox<T extends object> {
 	private readonly lines = new Map<string, ReadonlyArray<Sending>>();
 	/** How many messages wait for the changes before them. */
 	private held = 0;
+	/** How many writes wait in the server's line of messages. */
+	private inLine = 0;
 	private readonly sent: Changes;
 
 	/**
@@ -88,9 +90,24 @@ export class Outbox<T extends object> {
 		this.sent = new Changes(context.store.platform);
 	}
 
-	/** Yields until no send is under way, or `deadline` on the platform's clock has passed. */
+	/** Yields until no send is under way, or `deadline` on the platform's clock has passed. Warns of those left in line. */
 	public waitUntilSent(deadline: number): void {
-		this.sent.until(() => this.held === 0 && this.lines.isEmpty(), deadline);
+		this.sent.until(() => this.held === 0 && this.lines.isEmpty() && this.inLine === 0, deadline);
+		if (this.inLine === 0) return;
+		const { platform, name } = this.context.store;
+		platform.warn(
+			`Baton: store "${name}" closes while ${this.inLine} writes of messages wait for the server's request budget. ` +
+				`They are lost if the server ends now: send fewer at once.`,
+		);
+	}
+
+	/** As `RequestBudget.awaitMessageTurn`. */
+	public awaitTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
+		const { budget } = this.context.store;
+		this.inLine += 1;
+		budget?.awaitMessageTurn(isClosing, isBehind);
+		this.inLine -= 1;
+		if (this.inLine === 0) this.sent.tell();
 	}
 
 	/** Sends a message. Yields until that is answered. Errors: those of `Message.send`. */
@@ -150,7 +167,7 @@ export class Outbox<T extends object> {
 			return;
 		}
 		// Before the ids are made, since a record keeps those only for so long.
-		store.budget?.awaitMessageTurn(
+		this.awaitTurn(
 			() => this.context.isClosing,
 			() => hasStep(sendings) || hasStep(this.lines.get(key)!),
 		);

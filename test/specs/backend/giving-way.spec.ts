@@ -1,7 +1,7 @@
 import { World } from "../../../kit/cloud/world";
 import { Profile, transaction } from "../../../src";
 import { BANK, Bazaar, Counter, Wallet } from "../../simulation/economy/bazaar";
-import { must, same } from "../assertions";
+import { holds, must, same } from "../assertions";
 import { play, recordOf, Shop } from "../escrow/fixture";
 
 function within(world: World, seconds: number, what: string, act: () => boolean): void {
@@ -157,10 +157,63 @@ export = () => {
 					world.wait(3);
 					shop.server.shutdown();
 					same(stored(), 140, "stored messages");
+					same(shop.server.warnings.filter((text) => holds(text, "Baton")).join(), "", "the warnings");
+				},
+				{ api },
+			));
+
+		it(`a server that closes with a ${api}'s messages in line says so`, () =>
+			play(
+				(shop, world) => {
+					const stored = flood(shop, 300);
+					world.wait(3);
+					shop.server.shutdown();
+					must(stored() < 300, "all are stored");
+					const told = shop.server.warnings.filter((text) => holds(text, "writes of messages wait"));
+					same(told.size(), 1, "the warnings");
+				},
+				{ api },
+			));
+
+		it(`rule X21: a ${api}'s messages leave a full server its last saves [long]`, () =>
+			play(
+				(shop, world) => {
+					for (const user of $range(2, 50)) shop.server.run(() => shop.enter(user));
+					flood(shop, 1500);
+					world.wait(3);
+					shop.server.shutdown();
+					let locked = 0;
+					for (const user of $range(1, 50))
+						if (recordOf(world, "Players", `Player_${user}`)!.Lock !== undefined) locked += 1;
+					same(locked, 0, "locked profiles");
 				},
 				{ api },
 			));
 	}
+
+	it("a driver's close warns of messages in line, and they are sent later", () =>
+		play((shop, world) => {
+			const stored = flood(shop, 300);
+			world.wait(3);
+			shop.server.run(() => shop.counters.close());
+			same(
+				shop.server.warnings.filter((text) => holds(text, "writes of messages wait")).size(),
+				1,
+				"the warnings",
+			);
+			world.waitUntil(() => stored() === 300, 200);
+		}));
+
+	it("rule E13: a flush that waits does not hold up its own server's transaction", () =>
+		play((shop, world) => {
+			fillBank(world, 300_000);
+			repeatOn(shop, 1, () => flushCoin(shop));
+			world.wait(15);
+			within(world, 8, "a fetch", () =>
+				shop.server.run(() => shop.counters.lockless(BANK).unwrap().fetch().success),
+			);
+			within(world, 8, "the transaction", () => shop.server.run(() => payByLock(shop)));
+		}));
 
 	it("rule X21: messages keep a share while others use up the requests", () =>
 		play((shop, world) => {
