@@ -14,6 +14,7 @@ import { landingNow } from "../beats";
 import { headOf, Place, StoredTails, TAILS } from "../tailLog";
 import { Edit, Landing, Take } from "./edit";
 import { isPrompt } from "./holds";
+import { hasWarned } from "./warnings";
 
 /** How a game's data tell their own history. Keys are unique among its stores. */
 export interface Reader {
@@ -190,6 +191,9 @@ export class Trail {
 			(each) =>
 				each.key === key && each.server.name === call?.server && call.at >= each.from && call.at <= each.to,
 		);
+		// Its server has said that it could not read the tail, so a save since that read is news to it too.
+		const isBlind =
+			overwrite !== undefined && hasWarned(overwrite.server, overwrite.readAt, `"${key}"`, "may lack");
 		let take: Take | undefined;
 		if (was !== undefined && was !== holder) {
 			const isRelease = by === was && record?.Meta.ReleasedToken !== undefined;
@@ -210,7 +214,8 @@ export class Trail {
 		}
 		for (const edit of this.editsOf(key)) {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
-			if (!isThere && overwrite !== undefined && (edit.landed?.at ?? now) >= overwrite.readAt)
+			const knownAt = ((isBlind ? edit.saved : undefined) ?? edit.landed)?.at ?? now;
+			if (!isThere && overwrite !== undefined && knownAt >= overwrite.readAt)
 				edit.overwrittenAt ??= overwrite.from;
 			if (edit.saved !== undefined || edit.isRedone === true) continue;
 			if (take !== undefined && edit.server === was) edit.take ??= take;

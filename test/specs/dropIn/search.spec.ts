@@ -43,6 +43,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[54], "edits are lost, with a warning, if MemoryStore fails when the next server needs their tails"],
 	[[3964, 3997], "Studio takes a crashed live server's lock, and warns that it cannot read the tail"],
 	[[5690], "an offline edit warns that it cannot read a tail, and writes over it"],
+	[[68050630], "the same, and a slow release stores that tail after the read"],
 	[[1102, 1258, 27383], "an offline edit writes over what is stored after its read, on any library"],
 	[[1041], "the original's player never got in, so the crash left no lock there"],
 	[[4191], "the original had turned the player away before, so its next join met no session"],
