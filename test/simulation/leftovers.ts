@@ -14,6 +14,15 @@ function leftBy({ world, jobId }: Server, tailsOnly: boolean): string | undefine
 	return entry === undefined || (tailsOnly && entry.T.isEmpty()) ? undefined : "its entry";
 }
 
+/** Whether a late write has made a closed server's entry anew. No list leads to that one, and it expires. */
+function isRemade(server: Server): boolean {
+	const { world, jobId: key } = server;
+	const calls = world.trace.select({ server, service: "MemoryStore", store: TAILS, key });
+	const removedAt = calls.find(({ op }) => op === "RemoveAsync")?.appliedAt ?? math.huge;
+	const isLate = calls.some(({ at, appliedAt = 0, wrote }) => wrote && at < removedAt && appliedAt > removedAt);
+	return isLate && world.store(TAILS).info(key) === undefined;
+}
+
 /** Rule 3.4: a closing server removes its heartbeat after it has given its locks back. */
 function judgeLastBeat(book: Book, server: Server): void {
 	const [removal] = book.world.trace.select({ server, store: PRESENCE, op: "RemoveAsync", key: server.jobId });
@@ -47,7 +56,9 @@ export function awaitSweep(book: Book): void {
 	const { world } = book;
 	const { listed } = book.edits.trail;
 	const isLeft = (server: Server): boolean => leftBy(server, true) !== undefined;
-	const ended = world.servers.filter((server) => !server.alive && listed.has(server.jobId) && isLeft(server));
+	const ended = world.servers.filter(
+		(server) => !server.alive && listed.has(server.jobId) && isLeft(server) && !isRemade(server),
+	);
 	const deadline = world.now() + SWEEP_SECONDS;
 	while (ended.some(isLeft) && world.now() < deadline) world.wait(10);
 	for (const server of ended) {

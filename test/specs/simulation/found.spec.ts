@@ -103,6 +103,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [67959403], "a taker prepares a will, and crashes before the write that takes the lock is answered"],
 	["main", [68000485], "a lease of 1 s would expire without any fault"],
 	["impatient", [68034940], "the first edit comes after a trade has given up, and before its abort has landed"],
+	["main", [68012149], "a doubled write makes a closed server's entry anew"],
 ];
 
 export = () => {
