@@ -28,6 +28,8 @@ export class Commit implements QueuedCommit {
 	public stage: QueuedCommit["stage"] = "writing";
 	/** Whether it was in a will, which another server may store whatever this one decides (rule E20). */
 	public isWilled = false;
+	/** Whether a will was possible when it was passed, so that Baton has not warned then. */
+	public wasFit = false;
 	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
 	private views: ReadonlyArray<CommitView> = [];
 	private isUndone = false;

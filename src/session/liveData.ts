@@ -134,8 +134,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		if (commit?.stage !== "passed") return undefined;
 		const of = backlog.willSize();
 		if (of === 0) {
-			// A will may have been possible when the commit was passed.
-			this.reportPass();
+			// The guarantee stops holding once a will is taken back, or can no longer be made.
+			if (commit.isWilled || commit.wasFit) this.reportPass();
 			return undefined;
 		}
 		const { before, base } = this.marks!;
@@ -195,6 +195,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	public reportPass(): void {
+		if (this.commit !== undefined) this.commit.wasFit ||= this.backlog.willSize() > 0;
 		this.listener.onPassed();
 	}
 
