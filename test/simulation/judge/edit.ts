@@ -46,6 +46,8 @@ export interface Edit {
 	/** Its first landing anywhere, and its first in the record. */
 	landed?: Landing;
 	saved?: Landing;
+	/** When its record's data first had it. A message waits beside them before. */
+	appliedAt?: number;
 	/** When it last landed in the entry, and which places have it now. */
 	enteredAt?: number;
 	isEntered?: boolean;

@@ -124,8 +124,7 @@ function isTold(court: Court, { server, key, at: madeAt }: Edit, take: Take): bo
 /** Call it at the end of the game, since the warning of a loss may follow the load. */
 export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	const { key, server, take, saved, landed, confirmedAt } = edit;
-	if (edit.overwrittenAt !== undefined && edit.terms.kind !== "message")
-		return court.excuse(edit, EXCUSES.overwritten);
+	if (edit.overwrittenAt !== undefined) return court.excuse(edit, EXCUSES.overwritten);
 	// An escrow's lost step is made again under its id, so the record may get it after the load.
 	const isInTail = (saved?.at ?? math.huge) > at && confirmedAt === undefined && take !== undefined;
 	// Its own server has had to warn of that, whatever became of the tails afterwards.

@@ -214,7 +214,10 @@ export class Trail {
 		}
 		for (const edit of this.editsOf(key)) {
 			const isThere = ids.has(edit.id) || waiting.has(edit.id);
-			const knownAt = ((isBlind ? edit.saved : undefined) ?? edit.landed)?.at ?? now;
+			if (ids.has(edit.id)) edit.appliedAt ??= now;
+			const storedAt = ((isBlind ? edit.saved : undefined) ?? edit.landed)?.at ?? now;
+			// No overwrite may drop a message that still waits.
+			const knownAt = edit.terms.kind === "message" ? (edit.appliedAt ?? -math.huge) : storedAt;
 			if (!isThere && overwrite !== undefined && knownAt >= overwrite.readAt)
 				edit.overwrittenAt ??= overwrite.from;
 			if (edit.saved !== undefined || edit.isRedone === true) continue;

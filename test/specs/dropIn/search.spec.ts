@@ -45,6 +45,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[5690], "an offline edit warns that it cannot read a tail, and writes over it"],
 	[[68050630], "the same, and a slow release stores that tail after the read"],
 	[[1102, 1258, 27383], "an offline edit writes over what is stored after its read, on any library"],
+	[[68300555], "the same for the effect of a message that is delivered after that read"],
 	[[1041], "the original's player never got in, so the crash left no lock there"],
 	[[4191], "the original had turned the player away before, so its next join met no session"],
 	[[5061, 5213, 5276], "the original's offline edit has wiped the lock of a later session, which then crashed"],
