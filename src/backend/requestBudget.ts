@@ -15,6 +15,11 @@ interface BudgetService {
 	GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType): number;
 }
 
+/** A driver's open and closing sessions. */
+export interface KeyHolder {
+	keys(): ReadonlyArray<string>;
+}
+
 /**
  * Gives commits the first call on this server's data store budget. Behind a full queue of other requests, a commit would
  * outlast a closing server. Lookups, which are the game's peeks, fetches, views and counts, leave a floor to
@@ -29,7 +34,7 @@ export class RequestBudget {
 	private mostReads = 0;
 
 	/** For each driver, the keys that it has yet to release. */
-	public readonly holders = new Set<{ keys(): ReadonlyArray<string> }>();
+	public readonly holders: Set<KeyHolder> = new Set();
 	/** The reads of stocks that have no count yet. */
 	public readonly firstCounts: BulkLine;
 	private readonly messages: BulkLine;
