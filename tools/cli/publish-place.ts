@@ -1,10 +1,12 @@
+import { exitForHelp } from "../cloud/help.ts";
 import { OpenCloud } from "../cloud/openCloud.ts";
 import { readTarget } from "../cloud/target.ts";
 import { makeExamplePlace } from "../lib/example.ts";
 import { textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 
-// `npm run publish-place` builds the example game's place and gives it to players; with `-- --saved`, to its developers.
+exitForHelp(`npm run publish-place              overwrites a place with the example game, and gives it to players
+npm run publish-place -- --saved   only to its developers`);
 try {
 	const target = readTarget(process.env);
 	const versionType = process.argv.includes("--saved") ? "Saved" : "Published";

@@ -1,4 +1,5 @@
 import { runCloudSpecs } from "../cloud/cloudSpecs.ts";
+import { exitForHelp } from "../cloud/help.ts";
 import { OpenCloud } from "../cloud/openCloud.ts";
 import { readTarget } from "../cloud/target.ts";
 import { textOf } from "../lib/failure.ts";
@@ -8,8 +9,8 @@ import { makeSpecPlace } from "../lib/testPlace.ts";
 /** Tasks at once: each may run for 5 minutes, and Roblox takes 10 for a place. */
 const TASKS = 8;
 
-// `npm run test:cloud` runs the specs on real Roblox servers; `npm run test:cloud -- <words>` those whose path holds all of
-// the words, in one task.
+exitForHelp(`npm run test:cloud              overwrites a place with the specs, and runs them on real Roblox servers
+npm run test:cloud -- <words>   only those whose path holds all of the words, in one task`);
 try {
 	const target = readTarget(process.env);
 	const words = process.argv.slice(2);

@@ -1,22 +1,25 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { findTarget } from "../cloud/findTarget.ts";
+import { exitForHelp } from "../cloud/help.ts";
 import { playEmulated, playLive } from "../cloud/live.ts";
 import { buildInput } from "../cloud/liveInput.ts";
 import { reportOf } from "../cloud/liveReport.ts";
 import { OpenCloud } from "../cloud/openCloud.ts";
 import { readTarget } from "../cloud/target.ts";
 import { compilePackage, compileTests } from "../lib/compile.ts";
-import { textOf } from "../lib/failure.ts";
+import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeModel } from "../release/model.ts";
 
 const REPORT = fromRoot("build", "live-report.md");
 
-// `npm run test:live` runs Baton.rbxm on two real servers, and sets what they measure beside the emulator.
+exitForHelp("npm run test:live   runs Baton.rbxm on two real servers, and sets what they measure beside the emulator");
 try {
+	if (process.argv.length > 2) throw new StepFailure("test:live takes no arguments. Nothing was sent to Roblox.");
 	const given = readTarget(process.env, "key");
-	const target = await step("find the key's experience", () => findTarget(given));
+	const isKnown = given.universe !== "" && given.place !== "";
+	const target = isKnown ? given : await step("find the key's experience", () => findTarget(given));
 	rmSync(REPORT, { force: true });
 	await step("compile the package", compilePackage);
 	await step("compile the check", compileTests);

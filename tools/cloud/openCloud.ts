@@ -51,7 +51,7 @@ interface LogPage {
  * Seconds between two requests of a kind: Roblox allows 5 new tasks and 45 looks a minute. Tasks that have to run together
  * `start` at once.
  */
-const PACE = { create: 12.5, start: 0, look: 1.5, upload: 0, input: 0, key: 0 };
+const PACE = { create: 12.5, start: 0, look: 1.5, upload: 0, input: 0, key: 0, universe: 0 };
 type Kind = keyof typeof PACE;
 
 const TRIES = 5;
@@ -76,6 +76,8 @@ const MEANING: Record<number, string> = {
 function meaningOf(kind: Kind, status: number): string {
 	if (kind === "key" && (status === 400 || status === 403)) return MEANING[401]!;
 	if (status !== 403) return MEANING[status] ?? "Roblox failed";
+	if (kind === "universe")
+		return `the key may not read this experience. Check it at ${KEYS_PAGE}, or set ROBLOX_PLACE_ID`;
 	const permission = kind === "upload" ? "universe-places:write" : TASK_PERMISSION;
 	return `the key may not do this: it needs ${permission} for the experience. Add that at ${KEYS_PAGE}`;
 }
@@ -101,7 +103,7 @@ export class OpenCloud {
 	/** The id of the experience's start place. */
 	public async rootPlace(): Promise<string> {
 		const path = `/cloud/v2/universes/${this.target.universe}`;
-		const { rootPlace = "" } = await this.request<{ rootPlace?: string }>("key", "GET", path);
+		const { rootPlace = "" } = await this.request<{ rootPlace?: string }>("universe", "GET", path);
 		const place = /\/places\/(\d+)$/.exec(rootPlace)?.[1];
 		if (place === undefined) throw new StepFailure("Roblox named no start place. Set ROBLOX_PLACE_ID.");
 		return place;

@@ -111,6 +111,24 @@ test("the command names a missing or wrong key before it builds anything, and ne
 		}
 	}));
 
+test("no command goes to Roblox for --help, nor test:live for an unknown argument", () =>
+	withDouble({}, async ({ url }) => {
+		const ids = { ROBLOX_UNIVERSE_ID: "", ROBLOX_PLACE_ID: "" };
+		const env = { ...process.env, ...ids, ROBLOX_OPEN_CLOUD_URL: url, ROBLOX_OPEN_CLOUD_API_KEY: "a wrong key" };
+		for (const [command, flag, wanted] of [
+			["test-live", "--help", /^0 npm run test:live/],
+			["test-cloud", "--help", /^0 npm run test:cloud/],
+			["publish-place", "-h", /^0 npm run publish-place/],
+			["test-live", "--dry-run", /^1 test:live takes no arguments/],
+		] as const) {
+			const { code, output } = await runNode(
+				["--import", "tsx", fromRoot("tools", "cli", `${command}.ts`), flag],
+				{ env },
+			);
+			assert.match(`${code} ${output}`, wanted);
+		}
+	}));
+
 function runOf(...rows: Array<Finding>): LiveRun {
 	return { rows, problems: [], warnings: [], removed: 1 };
 }
