@@ -191,8 +191,8 @@ export class Game {
 			if (isGone()) return handle?.leave();
 			this.abandon(player);
 			if (handle === undefined) {
-				// Whoever is turned away has waited as long as anybody would.
-				wait.to = math.huge;
+				// Whoever is turned away has waited as long as anybody would, unless the server closes.
+				wait.to = server.closing ? world.now() : math.huge;
 				return world.trace.note(server.name, `${id} is refused: ${answer}`);
 			}
 			wait.isServed = true;
