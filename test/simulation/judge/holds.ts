@@ -73,6 +73,8 @@ export class Holds {
 	public readonly calls: ReadonlyArray<TraceCall>;
 	/** The reads that have checked a cancelled update (rule 0.4). */
 	public readonly checks = new Set<TraceCall>();
+	/** Those updates, if that read has failed or was too late to count. They tell their server nothing. */
+	public readonly unchecked = new Set<TraceCall>();
 	public readonly freezes = new Array<Hold>();
 	/** Heartbeats and generations that failed, were slow or met a closed place, and MemoryStore's losses. */
 	public readonly ofTails = new Array<Hold>();
@@ -110,6 +112,7 @@ export class Holds {
 			lastOf.set(`${call.service} ${call.store} ${call.key}`, call);
 			const follows = last?.answeredAt === call.at;
 			if (follows && call.op === "GetAsync" && last.op === "UpdateAsync") this.checks.add(call);
+			if (this.checks.has(call) && hasFailed(call, this.stoppedAt)) this.unchecked.add(last!);
 			// The update has started again, and has got the older version once more.
 			const isBehind = follows && call.outcome === "cancelled" && this.checks.has(last);
 			const isTroubled = isBehind || !isPrompt(call, this.stoppedAt);

@@ -1,8 +1,9 @@
 import { CLOSE_SECONDS } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
 import { Court } from "./court";
 import { describe, Edit, isUnawares, Terms } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
-import { Hold, putOff, RETRY_SECONDS } from "./holds";
+import { hasFailed, Hold, putOff, RETRY_SECONDS } from "./holds";
 import { FAILING, tellsLoss, warnedAt, warnsOf } from "./warnings";
 import { needsWill } from "./wills";
 
@@ -175,6 +176,7 @@ function foundOut(
 	court: Court,
 	{ server, key, at, take }: Pick<Edit, "server" | "key" | "at" | "take">,
 	isRefused = take!.isRelease,
+	isHeard?: (call: TraceCall) => boolean,
 ): number | undefined {
 	const since = math.max(at, take!.at);
 	const { calls, checks } = court.holdsOf(server);
@@ -184,6 +186,7 @@ function foundOut(
 			(call.op === "UpdateAsync" || checks.has(call)) &&
 			call.failure === undefined &&
 			!(isRefused && call.wrote) &&
+			isHeard?.(call) !== false &&
 			// A frozen server hears late what the store had answered before the take.
 			(call.appliedAt ?? math.huge) >= take!.at &&
 			(call.answeredAt ?? 0) >= since,
@@ -192,12 +195,14 @@ function foundOut(
 
 /** When its server has first seen that a participant of the edit's commits has lost its lock. */
 function overruledSince(court: Court, { server, at }: Edit): number {
+	const { unchecked, stoppedAt } = court.holdsOf(server);
+	const isHeard = (call: TraceCall): boolean => !unchecked.has(call) && !hasFailed(call, stoppedAt);
 	let first = math.huge;
 	for (const { keys, from } of court.commits.during(server, at, at)) {
 		for (const key of keys) {
 			const take = court.trail.takeOf(server, key);
 			if (take === undefined || take.at < from) continue;
-			first = math.min(first, foundOut(court, { server, key, at: take.at, take }, true) ?? math.huge);
+			first = math.min(first, foundOut(court, { server, key, at: take.at, take }, true, isHeard) ?? math.huge);
 		}
 	}
 	return first;

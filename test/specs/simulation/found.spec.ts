@@ -104,6 +104,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [68000485], "a lease of 1 s would expire without any fault"],
 	["impatient", [68034940], "the first edit comes after a trade has given up, and before its abort has landed"],
 	["main", [68012149], "a doubled write makes a closed server's entry anew"],
+	["everyday", [68501220], "a partner is erased, and each read that would confirm it fails or hangs"],
 ];
 
 export = () => {
