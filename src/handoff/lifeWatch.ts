@@ -140,17 +140,24 @@ export class LifeWatch {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const life = this.verdict(seconds, operation);
-			if (life !== undefined) return ok(life === "alive" ? life : tailsOf(life));
+			if (life !== undefined) return ok(life === "alive" || this.isBack(life.at) ? "alive" : tailsOf(life));
 			// A watch that was cut short must close nothing.
 			if (operation?.isCancelled() === true) return ok("cancelled");
 			const entry = this.readEntry();
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");
-			if (entry === "none") return peers.closeSpill(jobId, entry);
+			const silentAt = platform.clock();
 			// Others take a closed entry for a proof, so it stays open unless the beat is known to be gone.
-			const closed = entry !== "failed" && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
-			if (closed !== undefined || platform.clock() >= deadline) return peers.closeSpill(jobId, closed ?? entry);
+			const closed = typeIs(entry, "table") && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
+			if (entry !== "none" && closed === undefined && platform.clock() < deadline) continue;
+			const tails = peers.closeSpill(jobId, closed ?? entry);
+			return tails.success && this.isBack(silentAt) ? ok("alive") : tails;
 		}
+	}
+
+	/** Whether a server that was silent at that moment beats again. Yields for a read if a proof of then had lapsed. */
+	public isBack(silentAt: number): boolean {
+		return this.platform.clock() - silentAt > PROOF.fresh && typeIs(this.presence.numberOf(this.jobId), "number");
 	}
 
 	/** Returns whether this very proof still counts, whenever that is asked. It lapses once nobody waits. No yield. */
@@ -158,10 +165,11 @@ export class LifeWatch {
 		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
 	}
 
-	/** Returns whether no poll has found a heartbeat since now, whenever that is asked. Does not yield. */
+	/** Returns whether neither the last poll nor a later one has found a heartbeat, whenever that is asked. Does not yield. */
 	public staysSilent(): () => boolean {
 		const { beatsSeen } = this;
-		return () => this.beatsSeen === beatsSeen;
+		const wasBeating = this.isBeating();
+		return () => !wasBeating && this.beatsSeen === beatsSeen;
 	}
 
 	/** Reads its entry of tails. Yields. */

@@ -180,14 +180,12 @@ export class Clearing<T extends object> {
 	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
 		const { store, observer } = this.context;
 		const { task: tasks } = store.platform;
-		let holds = (): boolean => true;
+		const life = observer!.lifeOf(JobId);
+		// From now, since other loads may be watching already.
+		let holds = life.staysSilent();
 		let stopWatching: (() => void) | undefined;
 		// Commonly the write has landed before this watch would begin.
-		const timer = tasks.delay(PROOF.withdrawn, () => {
-			const life = observer!.lifeOf(JobId);
-			holds = life.staysSilent();
-			stopWatching = life.wait(() => {});
-		});
+		const timer = tasks.delay(PROOF.withdrawn, () => (stopWatching = life.wait(() => {})));
 		const stop = (): void => {
 			if (stopWatching !== undefined) stopWatching();
 			else tasks.cancel(timer);

@@ -28,11 +28,13 @@ export function finishRecord<T extends object>(
 	isWanted = false,
 ): boolean {
 	const { store, gate } = context;
+	const silentAt = store.platform.clock();
 	store.platform.task.wait(SWEEP.record);
 	const shape = context.isClosing ? undefined : lookAt(store, key);
 	if (shape === undefined) return false;
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
+	if (context.observer!.lifeOf(jobId).isBack(silentAt)) return false;
 	const decide = (value: unknown, heldTime: number | undefined, known: Known): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};

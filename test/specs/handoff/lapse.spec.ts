@@ -1,5 +1,7 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
+import { Handoff } from "../../../src/handoff/handoff";
+import { TAILS_NAME } from "../../../src/tails/generation";
 import { Arrival, Game, playWith, STORE } from "../game";
 import { Plot, Town, withTown } from "../tails/town";
 
@@ -67,6 +69,49 @@ export = () => {
 	it("rule 2.3: nor while its one try waits in Roblox's queue", () => {
 		comesBack("age", QUEUED, keepsCoins);
 	});
+
+	it("rule 2.3: nor if another load has seen those heartbeats, just before this one began to watch", () => {
+		comesBack("age", { ...FAILING, tries: 3 }, (scene, world) => {
+			const { holder, taker } = scene;
+			const handoffOf = ({ server }: Town) => Handoff.shared(server.platform, server.jobId);
+			taker.start(() =>
+				handoffOf(taker)
+					.lifeOf(holder.server.jobId)
+					.wait(() => {}),
+			);
+			// After two different heartbeats, the watch rests for 3.5 s.
+			for (const _ of $range(1, 8)) {
+				holder.start(() => handoffOf(holder).presence.beat());
+				world.wait(0.1);
+			}
+			keepsCoins(scene);
+		});
+	});
+
+	for (const by of ["load", "sweep"]) {
+		it(`rule 2.3: nor if it is back while a ${by} waits for the data store [long]`, () => {
+			withTown(1, (holder, world) => {
+				holder.fault({ effect: "failBefore", key: KEY });
+				holder.build(5, 5000);
+				world.wait(700);
+				world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+				holder.server.partition("MemoryStore");
+				world.wait(15);
+				const taker = new Town(world);
+				taker.join(2);
+				const where =
+					by === "load" ? { store: TAILS_NAME, key: holder.server.jobId } : { key: KEY, op: "GetAsync" };
+				const slow = taker.fault({ ...where, effect: "delay", stage: "respond", seconds: 4.5 });
+				if (by === "load") taker.coming(1);
+				world.waitUntil(() => slow.hits > 0, 2000);
+				if (by === "load") world.wait(2);
+				holder.server.heal("MemoryStore");
+				holder.build(9, 0);
+				world.wait(30);
+				assert(holder.holds(KEY), "the lock has gone");
+			});
+		});
+	}
 
 	it("a load whose takeover has lapsed fails at once if it then meets a trade that cannot be finished", () => {
 		comesBack("age", FAILING, ({ taker, arrival }, world) => {
