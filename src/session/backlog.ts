@@ -50,6 +50,8 @@ interface Batch {
 	readonly profiles: Array<Backlogged>;
 	readonly changes: Map<Backlogged, Snapshot>;
 	isLate: boolean;
+	/** Its other halves are stable and its will is over, so no later change may join it and hold it up. */
+	readonly wasParked: boolean;
 }
 
 /**
@@ -118,7 +120,7 @@ export class Backlog {
 	public add(profile: Backlogged, change: Snapshot): void {
 		this.owesScan ||= this.scanner !== undefined && !profile.isScanned();
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
-		if (last === undefined || "stage" in last) {
+		if (last === undefined || "stage" in last || last.wasParked) {
 			this.items.push(this.batchOf(profile, change, false));
 			// A scan in every frame would cost too much.
 			return this.planDrain(this.owesScan && !this.commits.isEmpty() ? USUAL_SECONDS : 0);
@@ -243,8 +245,14 @@ export class Backlog {
 		return profiles.filter((profile) => this.commits.get(profile)?.stage === "writing");
 	}
 
-	private batchOf(profile: Backlogged, change: Snapshot, isLate: boolean): Batch {
-		return { since: this.platform.clock(), profiles: [profile], changes: new Map([[profile, change]]), isLate };
+	private batchOf(profile: Backlogged, change: Snapshot, wasParked: boolean): Batch {
+		return {
+			since: this.platform.clock(),
+			profiles: [profile],
+			changes: new Map([[profile, change]]),
+			isLate: wasParked,
+			wasParked,
+		};
 	}
 
 	private hold(batch: Batch): void {

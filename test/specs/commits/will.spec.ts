@@ -147,6 +147,29 @@ export = () => {
 		});
 	});
 
+	it("rule E7: the edits of a passed commit wait for no other commit once theirs is over", () => {
+		playPets((shop, other, world) => {
+			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
+			const outage = shop.outage({ key: keyOf(BOB) });
+			const hatching = shop.start(() => {
+				const answer = transaction([bob], (ctx) => ctx.edit(bob, (data) => data.pets.push("phoenix")));
+				// In the frame in which Bob's edits are let go.
+				ann.increment("coins", 1);
+				return answerOf(answer);
+			});
+			shop.give(BOB, CAT, "phoenix");
+			shop.pay(BOB);
+			world.wait(6);
+			shop.outage({ key: keyOf(ANN) });
+			shop.start(() => transaction([ann], (ctx) => ctx.edit(ann, (data) => (data.coins += 1))));
+			outage.remove();
+			same(shop.answer(hatching), "committed", "the answer");
+			world.wait(4);
+			shop.server.crash();
+			expect(state(other, "purchase")).to.equal(WHOLE);
+		});
+	});
+
 	it("rule E16: a gift's receiver is not saved ahead of the will", () => {
 		playPets((shop, other, world) => {
 			shop.outage({ key: keyOf(BOB) });
