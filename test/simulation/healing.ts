@@ -6,6 +6,7 @@ import { FENCED_SEQ } from "../../src/record/shape";
 import { Book, Deposit, MADE_ANEW } from "./book";
 import { GameSize } from "./gameSize";
 import { judgeHands } from "./hands";
+import { EXCUSES } from "./judge/excuses";
 import { hasWarned } from "./judge/warnings";
 import { awaitSweep, judgeClosed } from "./leftovers";
 import { Game, guildOf, keyOf, Lobby, tokenOf } from "./lobby";
@@ -15,6 +16,8 @@ import { endFaults } from "./platforms";
 
 /** How long a join may take to be answered once nothing goes wrong any more: the write that hangs, and a load's wait. */
 const ANSWER_SECONDS = 70;
+/** So much longer, if its calls wait in Roblox's queue. */
+const EMPTY_BUDGET_SECONDS = 60;
 /** How long the last writes may take to land then: one that hangs is given up after 30 s and pauses 30 s. */
 const SETTLE_SECONDS = 130;
 /** A server judges others' silence only after 13 s of beats. */
@@ -44,7 +47,15 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		if (server.runner.paused) server.resume();
 		server.crashAtStep(math.huge);
 	}
-	awaitTrue(world, ANSWER_SECONDS, () => alive.every((lobby) => !lobby.server.alive || lobby.unsettled().isEmpty()));
+	const healedAt = world.now();
+	const waiting = (): Array<Lobby> => alive.filter((lobby) => lobby.server.alive && !lobby.unsettled().isEmpty());
+	const isQueued = (lobby: Lobby): boolean =>
+		lobby.unsettled().every(({ UserId }) => hasWarned(lobby.server, healedAt, "added to queue", keyOf(UserId)));
+	awaitTrue(world, ANSWER_SECONDS, () => waiting().isEmpty());
+	if (!waiting().isEmpty() && waiting().every(isQueued)) {
+		book.edits.allow(EXCUSES.emptyBudget);
+		awaitTrue(world, EMPTY_BUDGET_SECONDS, () => waiting().isEmpty());
+	}
 	for (const lobby of alive) {
 		if (!lobby.server.alive) continue;
 		for (const player of lobby.unsettled()) {

@@ -62,6 +62,10 @@ export const EXCUSES = {
 		name: "a join while MemoryStore is throttled: 11 minutes",
 		line: "players can wait until their locks expire",
 	},
+	emptyBudget: {
+		name: "a join behind an empty request budget: 60 s more",
+		line: "Beyond that Roblox queues requests",
+	},
 	retry: { name: "a wait around faults of the data store: 20 s more", line: "20 s longer around a fault" },
 	autosave: {
 		name: "a wait for ProfileService's autosave: 30 s more",

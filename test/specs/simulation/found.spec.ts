@@ -105,6 +105,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["impatient", [68034940], "the first edit comes after a trade has given up, and before its abort has landed"],
 	["main", [68012149], "a doubled write makes a closed server's entry anew"],
 	["everyday", [68501220], "a partner is erased, and each read that would confirm it fails or hangs"],
+	["main", [68706900], "a join finishes a trade behind an empty request budget"],
 ];
 
 export = () => {
