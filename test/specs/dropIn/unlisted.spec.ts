@@ -47,7 +47,8 @@ export = () => {
 			world.wait(200);
 			for (let cycles = 0; cycles < 3; cycles++) {
 				const garbage = setmetatable([{}], { __mode: "v" });
-				for (let tries = 0; tries < 5000 && !garbage.isEmpty(); tries++) buffer.create(100_000);
+				// Large blocks would outrun the collector, and fill the heap.
+				for (let tries = 0; tries < 2_000_000 && !garbage.isEmpty(); tries++) buffer.create(250);
 			}
 			same(
 				lobby.server.run(() => trade(() => pets.push(ann.Data.pets.pop()!))),
