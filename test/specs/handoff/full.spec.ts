@@ -78,6 +78,21 @@ export = () => {
 			must(seconds > 235 && seconds < 260, `the join takes ${seconds} s`);
 		}));
 
+	it("rule T4.7: a join that proves a stop by probes takes at most 80 units", () =>
+		playFull((holder, world) => {
+			const other = new Game(world).attach();
+			awaitBeat(holder.server);
+			holder.server.crash();
+			const since = world.now();
+			other.join();
+			const units = world.trace.calls
+				.filter(
+					({ at, service, key }) => at >= since && service === "MemoryStore" && key === holder.server.jobId,
+				)
+				.reduce((sum, { op }) => sum + (op === "UpdateAsync" ? 2 : 1), 0);
+			must(units > 25 && units <= 80, `it takes ${units} units`);
+		}));
+
 	it("rule T4.7: a probe that finds room leaves no heartbeat behind", () =>
 		playFull((holder, world) => {
 			holder.server.crash();
