@@ -5,6 +5,8 @@ type Table = ReadonlyMap<defined, unknown>;
 
 /** So many values of earlier changes stay watched beside those of the last one. */
 const MOST_EARLIER = 200;
+/** Each item that has come or gone costs two passes through its list, in one frame. */
+const MOST_MOVED = 50;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
@@ -36,6 +38,8 @@ interface Watched extends Difference {
 }
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
+
+const sizeOf = (value: unknown): number => (typeIs(value, "table") ? (value as Array<defined>).size() : 0);
 
 function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, before: unknown, after: unknown): void {
 	if (sameData(before, after)) return;
@@ -93,7 +97,8 @@ function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
 	// An item that has only changed may have changed again.
 	if (old.size() === made.size()) return false;
 	const moved = [...old.filter((item) => !made.includes(item)), ...made.filter((item) => !old.includes(item))];
-	return !moved.isEmpty() && moved.every((item) => count(now, item) === count(old, item));
+	if (moved.isEmpty() || moved.size() > MOST_MOVED) return false;
+	return moved.every((item) => count(now, item) === count(old, item));
 }
 
 /**
@@ -159,14 +164,15 @@ export class Overwrites {
 			const { before, after } = each;
 			const now = valueAt(snapshot, each.keys);
 			const isBack = sameData(now, before);
-			const isAlmostBack = isBack || (each.seen === after && isNearer(now, before, after));
+			const isAlmostBack = (): boolean =>
+				isBack || (each.seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after);
 			if (isFilled) {
-				if (!each.isSaved && (isAlmostBack || hasOldItems(now, before, after))) this.report(each);
+				if (!each.isSaved && isAlmostBack()) this.report(each);
 			} else if (hasLeft) {
-				// A copy that has had the change may have moved anywhere in a whole visit.
-				if (isBack) this.report(each);
+				// A copy that has had the change may have moved anywhere in a whole visit, but hardly gets an item back.
+				if (isBack || (sizeOf(after) < sizeOf(before) && hasOldItems(now, before, after))) this.report(each);
 			} else if (isAssigned) {
-				if (isAlmostBack && !isMadeOfData && !each.isPlayed) this.report(each);
+				if (!isMadeOfData && !each.isPlayed && isAlmostBack()) this.report(each);
 			} else if (!isBack) return { ...each, seen: now, isPlayed: true };
 		});
 	}

@@ -72,6 +72,16 @@ const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
 		bob.OnSave.Connect(() => (bob.Data.pets = [{ level: 1 }]));
 		lobby.server.run(() => lobby.store.TradeAsync([ann], () => bob.Data.pets.push(ann.Data.pets.pop()!)));
 	},
+	"by an assigned list that has grown meanwhile": (market, bob) => {
+		gift(market, 1);
+		bob.Data.pets = [{ level: 2 }];
+	},
+	"by a list that has grown until the end, and still has what was given away": ({ lobby, world, trade }, bob) => {
+		bob.Data.pets.push({ level: 1 });
+		lobby.server.run(() => trade(() => bob.Data.pets.pop()));
+		world.wait(60);
+		bob.OnLastSave.Connect(() => (bob.Data.pets = [{ level: 1 }, { level: 2 }]));
+	},
 	"of one among many fields": ({ lobby, trade, sell }, bob) => {
 		bob.OnSave.Connect(() => (bob.Data.coins = 100));
 		lobby.server.run(() =>
@@ -103,6 +113,14 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 		sale(market);
 		server.leave(player);
 		market.world.wait(1);
+	},
+	"a list that is written at the end has used up a gift": (market, bob) => {
+		gift(market, 1);
+		bob.OnLastSave.Connect(() => (bob.Data.pets = [{ level: 2 }]));
+	},
+	"an assigned list has grown, and has the gift": (market, bob) => {
+		gift(market, 1);
+		bob.Data.pets = [{ level: 2 }, { level: 1 }];
 	},
 	"play undoes it right before the end": (market, bob) => {
 		sale(market);
