@@ -85,6 +85,11 @@ function holds(text: string, words: string): boolean {
 	return text.find(words, 1, true)[0] !== undefined;
 }
 
+/** Whether an error's text says that MemoryStore has no room. Pure. */
+export function isMemoryFull(reason: string): boolean {
+	return holds(reason, "MemoryOverLimit");
+}
+
 /** What the store is called and what was asked of it must not be taken for words of the error. */
 function withoutTail(text: string): string {
 	const [tail] = text.find(" API: ", 1, true);

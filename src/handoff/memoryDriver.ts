@@ -1,3 +1,4 @@
+import { isMemoryFull } from "../backend/robloxErrors";
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
@@ -29,11 +30,6 @@ function isRetryableMemoryError(reason: string): boolean {
 		if (found !== undefined) return false;
 	}
 	return true;
-}
-
-/** Whether an error's text says that MemoryStore has no room. Pure. */
-export function isFull(reason: string): boolean {
-	return reason.find("MemoryOverLimit", 1, true)[0] !== undefined;
 }
 
 /** A key is at most 128 characters, a value 32 KB as JSON, an entry lives 45 days (MemoryStore docs). */
@@ -160,7 +156,7 @@ export class MemoryDriver<T extends defined> {
 	private call<R>(body: (map: HashMap) => R): Attempted<R> {
 		const { platform, retry, patience } = this;
 		// Baton's own calls act on a lack of room, which a second try's timeout must not hide. A game's try again.
-		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isFull, patience };
+		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		return callService(platform, retry, () => body(this.open()), hooks);
 	}
 

@@ -1,4 +1,5 @@
-import { isFull, MemoryDriver, MemorySet } from "./memoryDriver";
+import { isMemoryFull } from "../backend/robloxErrors";
+import { MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
@@ -122,7 +123,7 @@ export class Presence {
 
 	private answered(sent: number, answer: Result<MemorySet>): void {
 		const { warn } = this.platform;
-		this.isRefused = !answer.success && isFull(answer.error.message);
+		this.isRefused = !answer.success && isMemoryFull(answer.error.message);
 		if (!answer.success) {
 			this.markBad();
 			if (!this.isFailing) {
@@ -214,7 +215,7 @@ export class Presence {
 			return beat === undefined ? FIRST_NUMBER : undefined;
 		};
 		const answer = store.update(jobId, create, 0);
-		return runs.found === 0 && runs.empty > 0 && (answer.success || isFull(answer.error.message));
+		return runs.found === 0 && runs.empty > 0 && (answer.success || isMemoryFull(answer.error.message));
 	}
 
 	/** Whether a copy of an older release beats under this server's name as well. It may be missed. Yields. */

@@ -1,3 +1,4 @@
+import { isMemoryFull } from "../backend/robloxErrors";
 import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { Result } from "../result";
@@ -74,7 +75,7 @@ export class OwnEntry {
 
 	/** Whether the last write failed for lack of memory, so that a smaller one may work. */
 	public isFull(): boolean {
-		return this.failedWith("MemoryOverLimit");
+		return isMemoryFull(this.problem ?? "");
 	}
 
 	/**
