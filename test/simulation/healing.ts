@@ -50,7 +50,9 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	const healedAt = world.now();
 	const waiting = (): Array<Lobby> => alive.filter((lobby) => lobby.server.alive && !lobby.unsettled().isEmpty());
 	const isQueued = (lobby: Lobby): boolean =>
-		lobby.unsettled().every(({ UserId }) => hasWarned(lobby.server, healedAt, "added to queue", keyOf(UserId)));
+		lobby
+			.unsettled()
+			.every(({ UserId }) => hasWarned(lobby.server, healedAt, "added to queue", `${keyOf(UserId)}\n`));
 	awaitTrue(world, ANSWER_SECONDS, () => waiting().isEmpty());
 	if (!waiting().isEmpty() && waiting().every(isQueued)) {
 		book.edits.allow(EXCUSES.emptyBudget);

@@ -21,14 +21,14 @@ export type Cause = keyof typeof WARNINGS;
 /** The causes that tell of failing tails. */
 export const FAILING: ReadonlyArray<Cause> = ["heartbeat", "entry", "spill", "size", "slow"];
 
-/** When a server has first given a warning with all of these parts, at `since` or later. */
+/** When a server has first given a warning with all of these parts, at `since` or later. A line break matches its end. */
 export function warnedAt({ world, name }: Server, since: number, ...parts: Array<string>): number | undefined {
 	const { events } = world.trace;
 	let first: number | undefined;
 	for (let index = events.size() - 1; index >= 0 && events[index].at >= since; index--) {
 		const { server, text, at } = events[index];
 		if (server !== name || text.sub(1, 5) !== "warn ") continue;
-		if (parts.every((part) => text.find(part, 1, true)[0] !== undefined)) first = at;
+		if (parts.every((part) => `${text}\n`.find(part, 1, true)[0] !== undefined)) first = at;
 	}
 	return first;
 }
