@@ -18,6 +18,9 @@ const STEAL_SECONDS = 40;
 /** The same from the start of a load, with its first pause. */
 const AFTER_CRASH_SECONDS = { ProfileStore: 45, ProfileService: 60 };
 
+/** A waiting load uses half of its key's 25 MB of reads a minute. */
+const POLL_SECONDS_A_BYTE = 5e-6;
+
 /** What the drop-in has done worse than the original. */
 export interface Alarm {
 	/** The same in every run of a program. */
@@ -97,8 +100,9 @@ export class Comparer {
 			most = bound;
 			this.excuses.push(excuse);
 		};
+		const poll = POLL_SECONDS_A_BYTE * (dropIn.mostBytes.get(wait.key) ?? 0);
 		allow(isUnheard, EXCUSES.unheard, STEAL_SECONDS);
-		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library]);
+		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library] + poll);
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
 		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);

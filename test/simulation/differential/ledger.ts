@@ -62,6 +62,8 @@ export class Ledger {
 	}>();
 	/** The writes of which a key's quota takes only one a minute. */
 	public readonly largeWrites = new Array<{ readonly key: string; readonly at: number }>();
+	/** By key: the size of its largest record. */
+	public readonly mostBytes = new Map<string, number>();
 	public writes = 0;
 
 	public constructor(
@@ -69,8 +71,10 @@ export class Ledger {
 		isDropIn: boolean,
 	) {
 		world.dataStores.onStored = ({ name }, key, { writer, packed }) => {
-			if (name === STORE) this.written(key, `${writer}`);
-			if (name === STORE && packed.bytes > LARGE_BYTES) this.largeWrites.push({ key, at: world.now() });
+			if (name !== STORE) return;
+			this.written(key, `${writer}`);
+			this.mostBytes.set(key, math.max(packed.bytes, this.mostBytes.get(key) ?? 0));
+			if (packed.bytes > LARGE_BYTES) this.largeWrites.push({ key, at: world.now() });
 		};
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: isDropIn ? [STORE] : [], idsOf, idOfMessage }, this.findings);
@@ -91,13 +95,18 @@ export class Ledger {
 		});
 	}
 
-	/** Whether the quota was holding up a write of this visit when its server ended. */
+	/** Whether the quota was holding up or refusing a write of this visit when its server ended. */
 	public isHeldUpAtEnd({ server, key }: Visit): boolean {
 		const { name, endedAt = -math.huge } = server;
-		return this.world.trace.calls.some((call) => {
-			const isOpen = call.server === name && call.answeredAt === undefined && call.fault === undefined;
-			return isOpen && call.store === STORE && call.key === key && endedAt - call.at > WAITED_SECONDS;
-		});
+		const calls = this.world.trace.calls.filter(
+			(call) => call.server === name && call.store === STORE && call.key === key,
+		);
+		const last = calls.filter(({ answeredAt }) => answeredAt !== undefined).pop();
+		if (last?.failure?.find("KeyThrottled")[0] !== undefined && endedAt - last.at < RETRY_SECONDS) return true;
+		return calls.some(
+			({ at, answeredAt, fault }) =>
+				answeredAt === undefined && fault === undefined && endedAt - at > WAITED_SECONDS,
+		);
 	}
 
 	/**

@@ -73,7 +73,7 @@ export const EXCUSES = {
 	},
 	unheard: { name: "a join that no message announces: 40 s", line: "40 s without MessagingService" },
 	otherLock: {
-		name: "a join that meets a lock the original's did not: 45 s or 60 s",
+		name: "a join that meets a lock the original's did not: 45 s or 60 s, and 5 s a megabyte",
 		line: "as long as the original after a crash",
 	},
 	quota: { name: "a wait for a throttled key: 60 s more", line: "a minute longer for a throttled key" },

@@ -53,6 +53,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[21799], "a crash 0.1 s after a leave cuts the release off, so the next join waits as after any crash"],
 	[[67502745, 67502845, 67503066], "an edit that is too large for the tails waits for its failing save"],
 	[[67503609], "a closing server's release waits for the key's quota, so the next join waits as after a crash"],
+	[[69010429], "the same if the quota refuses that release, and the join polls its large record rarely"],
 	[[68302031], "a server closes while its join waits for an autosave"],
 	[[3006], "a receipt waits for a retry after a fault of the data store"],
 	[[26191], "a receipt of ProfileService waits for an autosave, which comes at another moment"],
