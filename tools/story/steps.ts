@@ -68,11 +68,12 @@ function callStep({ at, server }: TimelineEntry, call: RegExpExecArray): Step | 
 }
 
 function stepOf(entry: TimelineEntry): Step | undefined {
-	const call = CALL.exec(entry.text);
-	if (call !== null) return callStep(entry, call);
-	const text = EVENTS.reduce((words, [pattern, plain]) => words.replace(pattern, plain), entry.text);
 	// Rounded as a call's times are, so that a write stays before the crash that it sets off.
-	return { at: Number(entry.at.toFixed(3)), server: entry.server, text };
+	const at = Number(entry.at.toFixed(3));
+	const call = CALL.exec(entry.text);
+	if (call !== null) return callStep({ ...entry, at }, call);
+	const text = EVENTS.reduce((words, [pattern, plain]) => words.replace(pattern, plain), entry.text);
+	return { at, server: entry.server, text };
 }
 
 /** A load writes the record to take its lock, which is no save to a reader. */
@@ -85,6 +86,19 @@ function withoutLoads(steps: ReadonlyArray<Step>): Array<Step> {
 		if (deed === "joins") loading.add(who);
 		else loading.delete(who);
 		return true;
+	});
+}
+
+/** A message or a recovery writes the record of a player who has not joined that server, which is no save either. */
+function withAbsentPlayers(steps: ReadonlyArray<Step>): Array<Step> {
+	const seen = new Set<string>();
+	return steps.map((step) => {
+		const [, player, deed, rest] = /^(Player \d+) (joins|is saved)(.*)/.exec(step.text) ?? [];
+		const who = `${step.server} ${player}`;
+		if (deed === "joins") seen.add(who);
+		return deed === "is saved" && !seen.has(who)
+			? { ...step, text: `writes the record of ${player}${rest}` }
+			: step;
 	});
 }
 
@@ -114,5 +128,5 @@ function withArrivalsJoined(steps: ReadonlyArray<Step>): Array<Step> {
 /** A case's timeline as a reader follows it: what players and servers do, in plain words. */
 export function stepsOf(timeline: ReadonlyArray<TimelineEntry>): Array<TimelineEntry> {
 	const steps = timeline.flatMap((entry) => stepOf(entry) ?? []).sort((a, b) => a.at - b.at);
-	return withArrivalsJoined(withRepeatsCounted(withoutLoads(steps)));
+	return withArrivalsJoined(withRepeatsCounted(withAbsentPlayers(withoutLoads(steps))));
 }

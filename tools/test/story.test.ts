@@ -116,6 +116,24 @@ test("the steps of a case name a player one way, count repeats, and leave out lo
 	);
 });
 
+test("only a server that a player has joined is said to save that player", () => {
+	const write = (at: number): TimelineEntry =>
+		call(at, `DataStore.UpdateAsync PlayerData/Player_8: ok, wrote, applied ${at}, answered ${at}`);
+	const timeline = [event(1, "join 8", "S2"), write(2), event(3, "join 8"), event(4, "leave 8"), write(5)];
+	assert.deepEqual(
+		stepsOf(timeline).map(({ text }) => text),
+		["Player 8 joins", "writes the record of Player 8", "Player 8 joins", "Player 8 leaves", "Player 8 is saved"],
+	);
+});
+
+test("a call fails after the outage that begins at the same moment", () => {
+	const failed = call(1.0006, "DataStore.UpdateAsync PlayerData/Player_7: failed, answered 1.100, fault failBefore");
+	assert.deepEqual(
+		stepsOf([event(1.0006, "the data stores fail", "cloud"), failed]).map(({ text }) => text),
+		["the data stores fail", "a DataStore call fails"],
+	);
+});
+
 test("the overview, the counts and a case fit 80 columns", () => {
 	for (const view of [{}, { counts: true }, { only: PLAYED.id }])
 		for (const line of shown(view).split("\n")) assert.ok(line.length <= 80, line);
