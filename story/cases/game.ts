@@ -80,6 +80,13 @@ export class GameServer {
 		this.world.trace.note(this.server.name, `${profile.key} earns ${coins} coins`);
 	}
 
+	/** Adds a line to the story with the coins that these profiles have now. Does not yield. */
+	public tellCoins(label: string, profiles: ReadonlyArray<Profile<GameData>>): void {
+		const each = profiles.map(({ key, data }) => `${key} has ${data.coins}`).join(", ");
+		const total = profiles.reduce((sum, { data }) => sum + data.coins, 0);
+		this.world.trace.note(this.server.name, `${label}: ${each} (${total} coins in all)`);
+	}
+
 	/** The user does something. Does not yield. */
 	public play(profile: Profile<GameData>): void {
 		const played = this.now();

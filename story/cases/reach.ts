@@ -104,13 +104,22 @@ function giftInCrash(world: World): Ending {
 function giftByMail(world: World): Ending {
 	const [here, there] = twoServers(world);
 	const giver = inPlay(here, USER);
-	here.earn(giver, -GIFT);
+	const { server } = here;
+	world.trace.note(
+		server.name,
+		`at the start: ${giver.key} has ${giver.data.coins} coins, and Player_${FRIEND} has never played`,
+	);
+	server.run(() => giver.increment("coins", -GIFT)).unwrap();
+	world.trace.note(server.name, `${giver.key} pays ${GIFT} coins for a gift, and has ${giver.data.coins} left`);
 	const since = world.now();
-	give(world, here);
-	here.server.crash();
-	const { coins } = joined(there.join(USER)).data;
+	const answer = give(world, here);
+	world.trace.note(server.name, `the gift is stored: send answers "${answer}"`);
+	server.crash();
+	const back = joined(there.join(USER));
 	const waitSeconds = world.now() - since;
-	const isOnce = coins === COINS - GIFT && coinsAt(world, there, FRIEND) === GIFT;
+	const friend = joined(there.join(FRIEND));
+	there.tellCoins("at the end", [back, friend]);
+	const isOnce = back.data.coins === COINS - GIFT && friend.data.coins === GIFT;
 	return { outcome: isOnce ? "delivered" : "refused", waitSeconds, since };
 }
 
@@ -214,7 +223,7 @@ export const reachCases = [
 	storyCase(
 		"gift-by-mail",
 		GROUP,
-		"A player pays for a gift by mail, and the server crashes: the gift is not copied",
+		"A player mails coins to an offline friend, and then the server crashes: only the friend has them",
 		{ outcome: "delivered", maxSeconds: 14 },
 		giftByMail,
 	),

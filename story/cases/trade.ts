@@ -73,16 +73,18 @@ function committed(world: World): Ending {
 
 function closeDuringTrade(world: World): Ending {
 	const traders = twoTraders(world);
-	const { host, b } = traders;
+	const { host, a, b } = traders;
 	const friend = joined(host.join(FRIEND));
+	host.tellCoins("at the start", [a, b, friend]);
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 	world.trace.note("cloud", "the data stores fail");
-	world.trace.note(host.server.name, `${traders.a.key} pays ${b.key} ${PRICE} coins by a trade`);
+	world.trace.note(host.server.name, `${a.key} pays ${b.key} ${PRICE} coins by a trade`);
 	host.server.spawn(() => pay(traders));
 	world.wait(1);
 	const all = b.data.coins;
 	host.server.run(() => [b.increment("coins", -all), friend.increment("coins", all)]);
-	world.trace.note(host.server.name, `${b.key} gives all coins to ${friend.key}`);
+	world.trace.note(host.server.name, `${b.key} gives all ${all} coins to ${friend.key}`);
+	host.tellCoins("not saved yet", [a, b, friend]);
 	playOn(host.server, () => b.active && host.play(b));
 	world.wait(OUTAGE_SECONDS);
 	host.server.shutdown();
@@ -90,10 +92,13 @@ function closeDuringTrade(world: World): Ending {
 	world.trace.note("cloud", "the data stores are back");
 	const since = world.now();
 	const fresh = new GameServer(world);
-	const { data } = joined(fresh.join(B));
+	const payee = joined(fresh.join(B));
+	const { data } = payee;
 	const waitSeconds = world.now() - since;
-	const [mine, given] = [A, FRIEND].map((user) => joined(fresh.join(user)).data.coins);
-	const isWhole = mine === 100 - PRICE && data.coins === 0 && given === 100 + PRICE;
+	const [payer, receiver] = [A, FRIEND].map((user) => joined(fresh.join(user)));
+	const isWhole = payer.data.coins === 100 - PRICE && data.coins === 0 && receiver.data.coins === 100 + PRICE;
+	if (isWhole) world.trace.note(fresh.server.name, "has committed the trade, and kept the gift");
+	fresh.tellCoins("at the end", [payer, payee, receiver]);
 	const lost = lostSeconds([{ before: b.data.played, after: data.played }]);
 	return { outcome: isWhole ? "committed" : "refused", waitSeconds, lostSeconds: lost, since };
 }
@@ -209,7 +214,7 @@ export const tradeCases = [
 	storyCase(
 		"close-during-trade",
 		GROUP,
-		"The server closes in an outage, with a trade stuck and its coins given on: nothing is copied or lost",
+		"A server shuts down while an outage holds up a trade: the next server commits it, and no coin is copied or lost",
 		{ outcome: "committed", maxSeconds: 18, maxLostSeconds: 0 },
 		closeDuringTrade,
 	),

@@ -1,6 +1,29 @@
 import { latencyProfiles } from "../../../kit/cloud/latency";
 import { cases } from "../../../story/cases/index";
 
+/** Lines that a reader needs to follow the coins, in their order. */
+const TOLD = new Map([
+	[
+		"close-during-trade",
+		[
+			"at the start: Player_1 has 100, Player_2 has 100, Player_3 has 0 (200 coins in all)",
+			"Player_2 gives all 110 coins to Player_3",
+			"has committed the trade, and kept the gift",
+			"at the end: Player_1 has 90, Player_2 has 0, Player_3 has 110 (200 coins in all)",
+		],
+	],
+	[
+		"gift-by-mail",
+		[
+			"at the start: Player_7 has 25 coins, and Player_8 has never played",
+			"Player_7 pays 10 coins for a gift, and has 15 left",
+			'the gift is stored: send answers "applied"',
+			"crash",
+			"at the end: Player_7 has 15, Player_8 has 10 (25 coins in all)",
+		],
+	],
+]);
+
 // Every row of the story keeps its promise in both latency profiles.
 export = () => {
 	for (const story of cases) {
@@ -25,6 +48,13 @@ export = () => {
 					error(`${what}, promised ${outcome}\n${lines}`);
 				});
 			}
+
+			const told = TOLD.get(story.id);
+			if (told === undefined) return;
+			it("tells who has what, before and after", () => {
+				const texts = story.run("near", 1).timeline.map(({ text }) => text);
+				expect(texts.filter((text) => told.includes(text)).join("\n")).to.equal(told.join("\n"));
+			});
 		});
 	}
 };
