@@ -1,0 +1,19 @@
+import { StoredRecord } from "../../../src/record/types";
+import { PetShop } from "../commits/petShop";
+import { coreOf } from "./inside";
+
+export const BUG = "this is a bug of Baton";
+
+/** After `good` more writes, those of this user's session would put two commits on the record. */
+export function plantBug(shop: PetShop, user: number, good = 0): void {
+	shop.world.expectThreadErrors.push(BUG);
+	const body = (record: StoredRecord) => ({
+		...record,
+		Meta: { ...record.Meta, PendingTransaction: { Key: "journal", Token: "token" } },
+		Pending: { Id: "id" },
+	});
+	const { sender } = coreOf(shop.of(user)).writes;
+	const methods = sender as unknown as { send: (owner: unknown, write: object, ...rest: Array<unknown>) => unknown };
+	const { send } = methods;
+	methods.send = (owner, write, ...rest) => send(owner, good-- > 0 ? write : { ...write, body }, ...rest);
+}
