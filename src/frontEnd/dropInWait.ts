@@ -1,3 +1,4 @@
+import { Silence } from "../handoff/lifeWatch";
 import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
@@ -16,6 +17,7 @@ export class DropInWait implements LockWaiter {
 	public readonly overdueAt: number;
 	private met?: { readonly token: string; readonly at: number };
 	private overdue?: Takeover;
+	private silence?: Silence;
 	/** When a request was last left in MemoryStore, and a heartbeat was last seen. */
 	private boxedAt = -math.huge;
 	private aliveAt = -math.huge;
@@ -37,10 +39,15 @@ export class DropInWait implements LockWaiter {
 		return this.overdue;
 	}
 
+	public stop(): void {
+		this.silence?.stop();
+		[this.silence, this.overdue] = [undefined, undefined];
+	}
+
 	public meet(record: StoredRecord | undefined): number {
 		const { order } = this;
 		const lock = record?.Lock;
-		this.overdue = undefined;
+		this.stop();
 		if (lock?.Foreign === true) return order.meet(record);
 		if (lock === undefined || lock.Tx === true || !isShared(record)) return 0;
 		const { handoff, observer } = this.context;
@@ -74,7 +81,8 @@ export class DropInWait implements LockWaiter {
 		const proof = { ...proofOf(lock), isOverdue: true };
 		if (Presence === undefined) return { proof, holds: () => true, gap: "it keeps no tails" };
 		const observer = this.context.observer!;
-		const holds = observer.lifeOf(JobId).staysSilent();
+		this.silence = observer.lifeOf(JobId).watchSilence();
+		const { holds } = this.silence;
 		const found = observer.peers.read(JobId);
 		if (!found.success) return { proof, holds, gap: found.error.message };
 		const { entry, gap } = found.value;

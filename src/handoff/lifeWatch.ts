@@ -56,6 +56,13 @@ interface Findings {
 	readonly gone?: { readonly at: number; readonly entry: Generation | "none"; readonly epoch: number };
 }
 
+/** A watch over a silent server. Neither function yields. */
+export interface Silence {
+	/** Whether neither the poll before the watch nor a later one has found a heartbeat. False after `stop`. */
+	readonly holds: () => boolean;
+	readonly stop: () => void;
+}
+
 /**
  * Watches whether another server lives. All loads that wait for locks of that server share one watch, which looks only
  * while somebody waits. It reads that server's beat and its entry of tails. If the beat is gone and the entry is still
@@ -155,9 +162,14 @@ export class LifeWatch {
 		}
 	}
 
-	/** Whether a server that was silent at that moment beats again. Yields for a read if a proof of then had lapsed. */
-	public isBack(silentAt: number): boolean {
-		return this.platform.clock() - silentAt > PROOF.fresh && typeIs(this.presence.numberOf(this.jobId), "number");
+	/**
+	 * Whether a server that was silent at that moment beats again; undefined if that cannot be read. Yields for a read if a
+	 * proof of then had lapsed.
+	 */
+	public isBack(silentAt: number): boolean | undefined {
+		if (this.platform.clock() - silentAt <= PROOF.fresh) return false;
+		const beat = this.presence.numberOf(this.jobId);
+		return beat === "failed" ? undefined : beat !== "none";
 	}
 
 	/** Returns whether this very proof still counts, whenever that is asked. It lapses once nobody waits. No yield. */
@@ -165,11 +177,22 @@ export class LifeWatch {
 		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
 	}
 
-	/** Returns whether neither the last poll nor a later one has found a heartbeat, whenever that is asked. Does not yield. */
-	public staysSilent(): () => boolean {
+	/** Watches a server whose lock is about to be taken without a proof (rule 2.3). Does not yield. */
+	public watchSilence(): Silence {
+		const { task: tasks } = this.platform;
+		// From now, since other loads may be watching already.
 		const { beatsSeen } = this;
-		const wasBeating = this.isBeating();
-		return () => !wasBeating && this.beatsSeen === beatsSeen;
+		let isOver = this.isBeating();
+		// Commonly the write has landed before the polls would begin.
+		const timer = tasks.delay(PROOF.withdrawn, () => (stopPolls = this.wait(() => {})));
+		let stopPolls = (): void => tasks.cancel(timer);
+		return {
+			holds: () => !isOver && this.beatsSeen === beatsSeen,
+			stop: () => {
+				isOver = true;
+				stopPolls();
+			},
+		};
 	}
 
 	/** Reads its entry of tails. Yields. */

@@ -179,20 +179,9 @@ export class Clearing<T extends object> {
 	 */
 	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
 		const { store, observer } = this.context;
-		const { task: tasks } = store.platform;
-		const life = observer!.lifeOf(JobId);
-		// From now, since other loads may be watching already.
-		let holds = life.staysSilent();
-		let stopWatching: (() => void) | undefined;
-		// Commonly the write has landed before this watch would begin.
-		const timer = tasks.delay(PROOF.withdrawn, () => (stopWatching = life.wait(() => {})));
-		const stop = (): void => {
-			if (stopWatching !== undefined) stopWatching();
-			else tasks.cancel(timer);
-			holds = () => false;
-		};
+		const { holds, stop } = observer!.lifeOf(JobId).watchSilence();
 		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
-		const takeover = { ...left, silentToken: Token, holds: () => holds() };
+		const takeover = { ...left, silentToken: Token, holds };
 		this.forgetAge();
 		this.byAge = { takeover, stop };
 	}

@@ -34,7 +34,7 @@ export function finishRecord<T extends object>(
 	if (shape === undefined) return false;
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
-	if (context.observer!.lifeOf(jobId).isBack(silentAt)) return false;
+	if (context.observer!.lifeOf(jobId).isBack(silentAt) !== false) return false;
 	const decide = (value: unknown, heldTime: number | undefined, known: Known): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};

@@ -25,6 +25,8 @@ export interface LockWaiter {
 	meet(record: StoredRecord | undefined): number;
 	/** What lets the next try take that lock. */
 	takeover?(): Takeover | undefined;
+	/** The load is over. Does not yield. */
+	stop?(): void;
 	/** From when it takes the lock of a holder that it cannot watch, on the platform's clock. */
 	readonly overdueAt?: number;
 	/** Given if the newest load of a record is to win. */
@@ -109,6 +111,7 @@ export class LockWait<T extends object> {
 			}),
 		);
 		this.stopAsking();
+		this.other?.stop?.();
 		return result;
 	}
 

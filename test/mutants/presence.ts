@@ -49,7 +49,7 @@ export const presence: ReadonlyArray<RuleMutant> = [
 	{
 		name: "an old lock goes by its age although its holder beats again",
 		rules: ["2.3"],
-		breaks: (load) => replace(watches(load), "staysSilent", () => () => () => true),
+		breaks: (load) => replace(watches(load), "watchSilence", () => () => ({ holds: () => true, stop: () => {} })),
 	},
 	{
 		name: "time limits do not follow a slow service",

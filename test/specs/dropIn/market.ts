@@ -1,5 +1,5 @@
 import { simulate } from "../../../kit/cloud/simulate";
-import { World } from "../../../kit/cloud/world";
+import { World, WorldOptions } from "../../../kit/cloud/world";
 import { StoreProfile } from "../../../src/dropIn/storeTypes";
 import { Lobby } from "./lobby";
 import { Data } from "./programs";
@@ -17,8 +17,8 @@ export interface Market {
 	readonly sell: () => boolean;
 }
 
-export function play(body: (market: Market) => void, seed = 1): void {
-	simulate({ seed, profile: "live", maxSeconds: 5000 }, (world) => {
+export function play(body: (market: Market) => void, seed = 1, switches?: WorldOptions["switches"]): void {
+	simulate({ seed, switches, profile: "live", maxSeconds: 5000 }, (world) => {
 		const lobby = new Lobby(world);
 		const [ann, bob] = [lobby.start("a"), lobby.start("b")];
 		ann.Data.pets.push({ level: 7 });
