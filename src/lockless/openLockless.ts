@@ -331,7 +331,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	public onTried(): void {}
 
 	private dispatch(event: LocklessEvent): void {
-		this.state = transition(this.state, event);
+		this.state = this.queue.guard(() => transition(this.state, event));
 		this.active = !this.state.isClosing;
 		if (!this.active) for (const handle of this.handles.all) handle.active = false;
 	}

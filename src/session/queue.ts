@@ -257,6 +257,15 @@ export class WriteQueue {
 		if (this.state.kind === "failed") this.state = { kind: "failed", dueAt: math.min(this.state.dueAt, at) };
 	}
 
+	/** Runs a change of the profile's state. If that throws, so does this, and the profile ends in the same frame. No yield. */
+	public guard<R>(change: () => R): R {
+		const [fine, result] = pcall(change);
+		if (fine) return result;
+		// Deferred, since a change of state may be one step of several.
+		this.platform.task.defer(() => this.endIfBroken(result));
+		error(result, 0);
+	}
+
 	private endIfBroken(problem: unknown): void {
 		if (!isBroken(problem)) return;
 		reportBug(this.platform, problem);

@@ -238,7 +238,7 @@ export class SessionCore<T extends object>
 
 	/** The one place in which the state changes. Does not yield. */
 	private turnTo(event: SessionEvent): void {
-		this.state = transition(this.state, event);
+		this.state = this.writes.queue.guard(() => transition(this.state, event));
 		this.writes.tail.touch();
 		this.profile.active = isActive(this.state);
 		if (!isHeld(this.state)) this.live.leaveCommit(closedBy(this.state) === undefined);

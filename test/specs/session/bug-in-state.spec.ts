@@ -1,0 +1,31 @@
+import { transaction } from "../../../src";
+import { same } from "../assertions";
+import { ANN, BOB, CAT, playPets } from "../commits/petShop";
+import { BUG } from "./bug";
+import { coreOf } from "./inside";
+
+export = () => {
+	it("an impossible change of state in a transaction warns once, and ends that session alone", () => {
+		playPets((shop, _, world) => {
+			world.expectThreadErrors.push(BUG, "an invariant is broken");
+			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
+			const core = coreOf(bob);
+			const methods = core.commits as unknown as { setPhase?: () => void };
+			methods.setPhase = () => {
+				methods.setPhase = undefined;
+				core.dispatch({ kind: "landed" });
+			};
+			shop.start(() => transaction([ann, bob], (ctx) => ctx.edit(bob, (data) => (data.coins += 1))));
+			world.wait(30);
+			shop.pay(ANN);
+			const saved = shop.start(() => ann.save().success);
+			world.wait(60);
+			const out = [ANN, BOB, CAT].filter((user) => !shop.of(user).active).join();
+			same(
+				`${shop.warned(BUG)} [${out}] ${saved.answer}`,
+				`1 [${BOB}] true`,
+				"warnings, who is out, and Ann's save",
+			);
+		});
+	});
+};
