@@ -1,7 +1,11 @@
 import {
 	BatonError,
+	Binding,
 	BoundPost,
+	Carrier,
+	carriersOf,
 	doubling,
+	Envelope,
 	err,
 	GlobalUpdate,
 	hasPost,
@@ -11,6 +15,8 @@ import {
 	Post,
 	RawRecord,
 	Result,
+	retried,
+	StoredMessage,
 	withoutPost,
 	withPost,
 	withTemplate,
@@ -18,13 +24,22 @@ import {
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
 
-/** The pauses between two looks at a marker. */
+/** The pauses between two looks at a marker, and between late tries to settle. */
 const RETRY = doubling(2, 60);
 /** Seconds after which an undecided trade is taken for one whose server has crashed. An abort would drop a living one's edits. */
 const UNDECIDED_SECONDS = 3600;
 
+/** The value of a message to one key. A sender's record may keep it, so field names are the stored format. */
+interface Letter {
+	readonly Updates: ReadonlyArray<GlobalUpdate>;
+	/** A record without data gets it: the originals would drop the bound messages otherwise. */
+	readonly Template: object;
+}
+
 /** Stores the messages of `TradeAsync` in one store's records, and sees to those that a crash has left there. */
-export class BoundPosts {
+export class BoundPosts implements Carrier {
+	public readonly place: string;
+	public readonly context: Carrier["context"];
 	/** The transactions and keys that a thread looks after. */
 	private readonly served = new Set<string>();
 
@@ -32,33 +47,63 @@ export class BoundPosts {
 		private readonly driver: StoreDriver,
 		private readonly records: Records,
 	) {
+		// No driver has this place, so an older release leaves such a kept message alone.
+		this.place = `${driver.core.parts.context.store.place}\nGlobalUpdates`;
+		this.context = driver.library;
+		if (!driver.id.isMock) carriersOf(driver.library.platform).set(this.place, this);
 		driver.watches.onBound = (key, post) => this.watch(key, post);
 	}
 
-	/** A commit's share for these messages. A record without data gets `template`: the originals would drop the field. */
-	public postOf(key: string, Updates: ReadonlyArray<GlobalUpdate>, template: object): Post {
-		return {
-			bind: (Tx) => {
-				this.served.add(`${Tx} ${key}`);
-				return this.bind(key, { Tx, At: math.floor(this.driver.core.now()), Updates }, template);
-			},
-			settle: (tx, isCommitted) => {
-				const settled = this.settle(key, tx, isCommitted);
-				if (settled.success) this.served.delete(`${tx} ${key}`);
-				return settled;
-			},
+	/** These updates as one message of a commit. Does not yield. */
+	public postOf(key: string, Updates: ReadonlyArray<GlobalUpdate>, Template: object): Post {
+		const value: Letter = { Updates, Template };
+		return { messenger: this, envelope: { key, name: "TradeAsync", value } };
+	}
+
+	public bind({ key, name, value }: Envelope, Tx: string): Binding {
+		const { core, library } = this.driver;
+		const { Updates, Template } = value as Letter;
+		const message: StoredMessage = { Id: Tx, Name: name };
+		const post: BoundPost = { Tx, At: math.floor(core.now()), Updates };
+		this.served.add(`${Tx} ${key}`);
+		const bound = retried(library.platform, core.parts.context.retry, () => this.tryBind(key, post, Template));
+		if (bound.success) return { message };
+		const problem = bound.error;
+		// Only a try that has found no such post is refused like this.
+		const isRefused =
+			problem.retryable === false && (problem.kind === "rejected" || problem.type === "invalid_record");
+		if (!isRefused) return { message, problem };
+		this.leave(key, message);
+		return { problem };
+	}
+
+	public settle(key: string, message: StoredMessage, isCommitted: boolean): boolean {
+		const { core, library } = this.driver;
+		const attempt = (): Result<undefined> => {
+			const settled = this.trySettle(key, message.Id, isCommitted);
+			if (settled.success) this.leave(key, message);
+			return settled;
 		};
+		if (retried(library.platform, core.parts.context.retry, attempt).success) return true;
+		library.platform.task.spawn(() => retried(library.platform, RETRY, attempt));
+		return false;
+	}
+
+	public leave(key: string, { Id }: StoredMessage): void {
+		this.served.delete(`${Id} ${key}`);
 	}
 
 	/** Makes one try. It waits for no release of the key, which may wait for this commit. Yields. */
-	private bind(key: string, post: BoundPost, template: object): Result<undefined> {
+	private tryBind(key: string, post: BoundPost, template: object): Result<undefined> {
 		const { core, library, id } = this.driver;
 		const now = library.platform.time();
 		const bound = (record: RawRecord): RawRecord | undefined => {
+			// A late run must not store what its sender keeps by now.
+			if (!this.served.has(`${post.Tx} ${key}`)) return undefined;
 			if (isClosed(record) && record.MetaData === undefined) return undefined;
 			return withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
 		};
-		const answer = this.records.write(key, "caller", bound);
+		const answer = library.track(() => core.rewrite(key, bound, "caller"));
 		if (!answer.success) return answer;
 		if (hasPost(answer.value.after ?? answer.value.before, post.Tx)) return ok(undefined);
 		const message = `Baton: "${key}" in store "${id.name}" takes no message until it is shared`;
@@ -66,7 +111,7 @@ export class BoundPosts {
 	}
 
 	/** Makes one try. Yields. */
-	private settle(key: string, tx: string, isCommitted: boolean): Result<undefined> {
+	private trySettle(key: string, tx: string, isCommitted: boolean): Result<undefined> {
 		const most = this.records.mostWaiting();
 		const answer = this.records.write(key, "caller", (record) => withoutPost(record, tx, isCommitted, most));
 		if (!answer.success) return answer;
@@ -86,7 +131,7 @@ export class BoundPosts {
 		taskLibrary.defer(() => {
 			for (let looks = 1; isBound() && !library.isClosing; looks++) {
 				const outcome = core.outcomeOf(Tx, core.now() - At > UNDECIDED_SECONDS);
-				if (outcome !== undefined && this.settle(key, Tx, outcome === "committed").success) break;
+				if (outcome !== undefined && this.trySettle(key, Tx, outcome === "committed").success) break;
 				taskLibrary.wait(pauseAfter(RETRY, looks));
 			}
 			this.served.delete(name);

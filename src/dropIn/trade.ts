@@ -2,6 +2,7 @@ import {
 	Extras,
 	followOutside,
 	NESTED_CURE,
+	Post,
 	signed,
 	TableChange,
 	tradeTables,
@@ -93,9 +94,10 @@ class Trade implements TableChange {
 		if (extras.join() !== undefined) return this.stop("busy");
 		if (changed === 0 && mail.isEmpty() && extras.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);
-		if (extras.markers !== undefined) extras.posts = mail.takePosts();
 		return true;
 	};
+
+	public readonly takePosts = (): ReadonlyArray<Post> => this.mail.takePosts();
 
 	public readonly undo = (): void => {
 		if (this.restore === undefined) return;
@@ -139,7 +141,7 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 	);
 	if (!result.success) {
 		const { type: kind, message } = result.error;
-		if (kind !== "invalid_data") return $tuple(false, kind === "busy" ? "busy" : "ended");
+		if (kind !== "invalid_data" && kind !== "inbox_full") return $tuple(false, kind === "busy" ? "busy" : "ended");
 		library.platform.warn(signed(message));
 		return $tuple(false, "too_large");
 	}

@@ -77,7 +77,7 @@ export class FrontStore {
 	public readonly times: SharingTimes;
 	/** The record of an open session has new `GlobalUpdates`. */
 	public readonly onNudge: Subscribable<[key: string]>;
-	/** Only for escrows. */
+	/** Only for escrows and the messages of trades. */
 	public readonly parts: DriverParts<object>;
 	private readonly sharing: SharingLink<object>;
 
@@ -139,6 +139,7 @@ export class FrontStore {
 				0,
 			);
 		}
+		if (!isLocal) this.parts.messages.start();
 	}
 
 	/** Starts heartbeats, tails and periodic writes, unless the store is local or the server closes. Does not yield. */

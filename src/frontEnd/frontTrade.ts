@@ -1,19 +1,23 @@
 import { BatonError } from "../errors";
+import { Post } from "../message/carrier";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
 import { backlogOf } from "../session/backlog";
 import { Extras } from "../session/extras";
+import { MOST_KEPT } from "../transaction/context";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
-import { behindStuck, busy } from "../transaction/txErrors";
+import { behindStuck, busy, tooManyKept } from "../transaction/txErrors";
 import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
 import { FrontSession } from "./frontSession";
 
-/** A change of the game's own tables. Neither function yields. */
+/** A change of the game's own tables. No function yields. */
 export interface TableChange {
 	/** Makes it, and stages each participant's outcome. Returns false if nothing has changed. May throw. */
 	readonly run: (extras: Extras) => boolean;
+	/** The messages that it has sent. */
+	readonly takePosts: () => ReadonlyArray<Post>;
 	/** Takes it back, before any other code of the game has run. */
 	readonly undo: () => void;
 }
@@ -26,7 +30,7 @@ export type FrontOutcome =
  * Stores a change of several sessions in one transaction. The game goes on with its tables at once, so the commit counts as
  * having edits on top from the start: it has no time limit, and is never undone later. Yields. Throws what `run` throws.
  *
- * Errors, with nothing changed: `busy`, `invalid_data`, why a session is closed.
+ * Errors, with nothing changed: `busy`, `inbox_full`, `invalid_data`, why a session is closed.
  */
 export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: TableChange): Result<FrontOutcome> {
 	const sides = sessions.map((session) => session.commits());
@@ -39,6 +43,8 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 		if (full !== undefined) return err(full);
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
 		if (!change.run(extras)) return ok({ kind: "stopped" });
+		const [sender] = participants;
+		const sends = change.takePosts().map((post) => ({ ...post, sender }));
 		const coordinator = new Coordinator(
 			platform,
 			{ id: platform.http.GenerateGUID(false), retry: context.retry },
@@ -47,8 +53,10 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 				data: sessions[index].unstage() ?? participant.data(),
 			})),
 			extras,
+			sends,
 		);
-		const refused = coordinator.sizeProblem() ?? coordinator.roomProblem();
+		const isFull = !sends.isEmpty() && sender.keptCount() >= MOST_KEPT;
+		const refused = isFull ? tooManyKept(sender) : (coordinator.sizeProblem() ?? coordinator.roomProblem());
 		if (refused !== undefined) {
 			change.undo();
 			return err(refused);

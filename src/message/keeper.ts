@@ -8,6 +8,7 @@ import { err, ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { perPlatform } from "../util/perPlatform";
 import { MESSAGES } from "../util/timing";
+import { carriersOf } from "./carrier";
 import { Envelope, Messenger } from "./messenger";
 
 /** Seconds before the first try to forward a message, and between two tries. */
@@ -40,6 +41,7 @@ export class Keeper {
 	public start(): void {
 		const { store, messages } = this.messenger.context;
 		keepersOf(store.platform).set(store.place, this);
+		carriersOf(store.platform).set(store.place, this.messenger);
 		messages.onKept = (key, message) => this.meet(key, message);
 	}
 
@@ -90,7 +92,7 @@ export class Keeper {
 	private forward(forwarding: Forwarding, { Place, Key, UserId, Name, Value, Via }: KeptValue): void {
 		const { markers, store } = this.messenger.context;
 		const { id } = forwarding;
-		const recipient = keepersOf(store.platform).get(Place)?.messenger;
+		const recipient = carriersOf(store.platform).get(Place);
 		if (recipient === undefined || recipient.context.isClosing) return;
 
 		// An earlier try has delivered it, or never will.

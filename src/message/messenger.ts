@@ -50,6 +50,7 @@ export interface Binding {
 
 /** Sends the messages of one driver, and tells whoever has the record of them. */
 export class Messenger<T extends object> {
+	public readonly place: string;
 	public readonly outbox: Outbox<T>;
 	/** By key: who waits until the server that has the record has saved it. */
 	private readonly awaited = new Map<string, Waiter<true>>();
@@ -61,6 +62,7 @@ export class Messenger<T extends object> {
 		public readonly context: ClearingContext<T>,
 		private readonly reach: Reach,
 	) {
+		this.place = context.store.place;
 		this.outbox = new Outbox(
 			context,
 			(key) => reach.takeOver(key),

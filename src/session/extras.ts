@@ -1,6 +1,5 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { Result } from "../result";
 import { decide, decidingOf, Decision } from "../util/deciding";
 import { NotReturned, Returned } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
@@ -14,12 +13,6 @@ export interface Guest {
 	readonly data: object;
 	/** Has the game see these data. Undefined if the game changes its tables in place, and so has them for good. */
 	readonly show?: (data: object) => void;
-}
-
-/** Messages of a front end to one key, which count if their transaction is committed. Each method makes one try, and yields. */
-export interface Post {
-	readonly bind: (tx: string) => Result<undefined>;
-	readonly settle: (tx: string, isCommitted: boolean) => Result<undefined>;
 }
 
 /** The game's function of a commit, for messages. */
@@ -40,7 +33,6 @@ export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 /** Collects what the functions of one commit do to other profiles, so that it is stored or undone with them. Nothing here yields. */
 export class Extras {
 	public guests: ReadonlyArray<Guest> = [];
-	public posts: ReadonlyArray<Post> = [];
 	/** The guest that was in another commit at the last {@link join}. */
 	public blocker?: CommitSide<object>;
 	/** Whether the last function has changed a profile that its call does not list. */

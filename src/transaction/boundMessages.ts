@@ -21,7 +21,7 @@ interface Stored {
 }
 
 /** What the messages need of their transaction. */
-export interface Sending {
+interface Sending {
 	readonly platform: Platform;
 	/** The marker's key. */
 	readonly id: string;
@@ -99,9 +99,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 		const { key } = sender;
 		const keeper = keepersOf(platform).get(sender.context.store.place)!;
 		const sends = this.sends.filter((send) => send.sender === sender && this.refused.has(send));
-		const messages = sends.map(({ messenger, envelope }) =>
-			keeper.wrap(messenger.context.store.place, envelope, id),
-		);
+		const messages = sends.map(({ messenger, envelope }) => keeper.wrap(messenger.place, envelope, id));
 		sends.forEach((send, index) => this.stored.set(send, { key, message: messages[index], keeper }));
 		const kept = commit.insist(() => keeper.keep(key, messages));
 		if (kept.success) return undefined;

@@ -4,7 +4,7 @@ import { warnOfEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
-import { Envelope, Messenger } from "../message/messenger";
+import { Post } from "../message/carrier";
 import { OpenMessage } from "../message/openMessage";
 import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
@@ -14,7 +14,7 @@ import { Participant } from "./participant";
 import { tooManyKept } from "./txErrors";
 
 /** A record that keeps so many refused messages sends no more, so that it cannot grow without end. */
-const MOST_KEPT = 3;
+export const MOST_KEPT = 3;
 
 /** Any profile that can take part in a transaction. */
 export interface TransactionProfile {
@@ -51,9 +51,7 @@ export interface Staged {
 }
 
 /** A message that a transaction is to send. */
-export interface StagedSend {
-	readonly messenger: Messenger<object>;
-	readonly envelope: Envelope;
+export interface StagedSend extends Post {
 	/** Whose record keeps it, if the recipient's refuses it. */
 	readonly sender: Participant;
 }

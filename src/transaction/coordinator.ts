@@ -13,7 +13,6 @@ import { BoundMessages } from "./boundMessages";
 import { Cleanup } from "./cleanup";
 import { StagedSend, Staged } from "./context";
 import { Participant, Tx } from "./participant";
-import { postShare } from "./postShare";
 import { outcomeProblem, sizeProblem } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
@@ -42,7 +41,6 @@ export class Coordinator {
 	private readonly unchanged: ReadonlyArray<Participant>;
 	private readonly participants: ReadonlyArray<Participant>;
 	private readonly messages: BoundMessages;
-	private readonly posts: ReadonlyArray<TwoPhaseParticipant>;
 	private readonly holdsUpdates: boolean;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
@@ -66,19 +64,17 @@ export class Coordinator {
 		this.staged = staged;
 		this.commit = new Commit(
 			platform,
-			this.hasMessages() || staged.some(({ participant }) => participant.isLockless),
+			!sends.isEmpty() || staged.some(({ participant }) => participant.isLockless),
 		);
 		this.turn = new Waiter(platform);
 		this.changed = staged.filter((each) => isChanged(each));
 		this.unchanged = staged.filter((each) => !isChanged(each)).map(({ participant }) => participant);
 		this.participants = staged.map(({ participant }) => participant);
 		this.holdsUpdates = extras.holdsUpdates() && !this.changed.isEmpty();
-		const records = this.changed.size() + sends.size() + extras.posts.size();
+		const records = this.changed.size() + sends.size();
 		this.cleanup = new Cleanup(this.participants[0].context.markers, tx.id, records);
 		const { commit, cleanup, failures } = this;
-		const sending = { platform, id: tx.id, commit, cleanup, failures };
-		this.messages = new BoundMessages(sending, sends);
-		this.posts = extras.posts.map((post) => postShare(sending, tx.retry, post));
+		this.messages = new BoundMessages({ platform, id: tx.id, commit, cleanup, failures }, sends);
 	}
 
 	/** Why a record is too large for its writes; undefined if none is. Does not yield. */
@@ -153,11 +149,7 @@ export class Coordinator {
 
 	/** Whether anything but its participants waits for the outcome. */
 	private hasDependents(): boolean {
-		return this.hasMessages() || this.holdsUpdates;
-	}
-
-	private hasMessages(): boolean {
-		return !this.sends.isEmpty() || !this.extras.posts.isEmpty();
+		return !this.sends.isEmpty() || this.holdsUpdates;
 	}
 
 	private blame(part: object, problem: BatonError | undefined): BatonError | undefined {
@@ -204,7 +196,7 @@ export class Coordinator {
 				participant.finish(commit);
 			},
 		}));
-		return [...changing, ...confirming, this.messages, ...this.posts];
+		return [...changing, ...confirming, this.messages];
 	}
 
 	/** One profile at most is changed: what the others had is confirmed first, then one write does it all. */

@@ -34,9 +34,10 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "a trade's message is freed before the decision",
 		rules: ["S31"],
 		breaks: (load) =>
-			replace(posts(load), "postOf", (postOf) => (each, key, updates, template) => {
-				const { bind, settle } = postOf(each, key, updates, template);
-				return { bind: (tx) => (bind(tx).success ? settle(tx, true) : bind(tx)), settle };
+			replace(posts(load), "bind", (bind) => (each, envelope, tx) => {
+				const binding = bind(each, envelope, tx);
+				if (binding.problem === undefined) each.settle(envelope.key, binding.message!, true);
+				return binding;
 			}),
 	},
 	{

@@ -2,11 +2,11 @@ import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
-import { must, same, thrownBy } from "../assertions";
+import { expectText, must, same, thrownBy } from "../assertions";
 import { releasedModule } from "../releases/builds";
 import { boot } from "../sharing/scene";
 import { Lobby } from "./lobby";
-import { play, Profile } from "./market";
+import { Market, play, Profile } from "./market";
 import { Data, template } from "./programs";
 
 type Pet = Data["pets"][number];
@@ -36,6 +36,29 @@ function owners(world: World, keys = ["a", "c"]): string {
 	);
 	world.wait(10);
 	return all.map(({ Key, Data }) => Key.rep(Data.pets.size())).join("");
+}
+
+/** Leaves the record of "c" 3 KB of room, or empties it. */
+function fill({ world }: Lobby["server"], like: object, isFull: boolean): void {
+	const server = world.startServer();
+	const Data = { ...template(), pad: "x".rep(isFull ? 4_191_000 : 0) };
+	server.run(() => [
+		server.platform.dataStores.GetDataStore("Players").UpdateAsync("c", () => $tuple({ ...like, Data })),
+	]);
+}
+
+/** Ann mails a pet of 5 KB to a full record. */
+function playFull(body: (market: Market, makeRoom: () => void) => void): void {
+	play((market) => {
+		const { lobby, world, ann } = market;
+		lobby.server.run(() => lobby.store.StartSessionAsync("c").EndSession());
+		world.wait(70);
+		const record = lobby.stored("c");
+		fill(lobby.server, record, true);
+		world.wait(70);
+		rawset(ann.Data.pets[0], "name", "y".rep(5000));
+		body(market, () => fill(lobby.server, record, false));
+	});
 }
 
 function oldStore(world: World, kind: "0.3.0" | "ProfileStore") {
@@ -120,6 +143,75 @@ export = () => {
 					same(owners(world), "c", "the owners");
 				}));
 		}
+
+		for (const ending of ["goes on", "closes", "crashes", "is followed by one of 0.3.0"]) {
+			if (boot === undefined) continue;
+			it(`waits with its sender for a full record, and keeps the gift on top, if the server ${ending} [long]`, () =>
+				playFull(({ lobby, world, ann, bob }, makeRoom) => {
+					let answer: string | undefined;
+					lobby.server.task.spawn(() => (answer = mail(lobby, ann)));
+					world.wait(0.1);
+					[ann.Data.coins, bob.Data.coins] = [100, 0];
+					world.wait(15);
+					same(answer, "true nil", "the answer");
+					expectText(lobby.server.warnings.join(), 'waits with its sender "a"');
+					if (ending === "crashes") lobby.server.crash();
+					else if (ending !== "goes on") lobby.server.shutdown();
+					makeRoom();
+					if (ending === "is followed by one of 0.3.0") {
+						const { server, store } = oldStore(world, "0.3.0");
+						server.run(() => (store.StartSessionAsync("a").Data.coins += 1));
+						world.wait(40);
+						server.shutdown();
+					}
+					world.wait(40);
+					same(owners(world), "c", "the owners");
+					world.wait(70);
+					same(owners(world), "c", "the owners later");
+					must((lobby.stored("a").Data as Data).coins >= 100, "the gift is gone");
+					same(lobby.stored("a").Meta!.Inbox, undefined, "kept messages");
+				}));
+		}
+
+		it("is neither copied nor lost by a crash while it is put with its sender, or sent on [long]", () => {
+			const seen = new Set<string>();
+			for (const seconds of $range(0.5, 6, 0.5)) {
+				playFull(({ lobby, world, ann }, makeRoom) => {
+					lobby.server.task.spawn(() => mail(lobby, ann));
+					lobby.server.task.delay(seconds, () => lobby.server.crash());
+					world.wait(1);
+					makeRoom();
+					world.wait(100);
+					const found = owners(world);
+					must(found === "a" || found === "c", `"${found}" after ${seconds} s`);
+					seen.add(found);
+				});
+			}
+			same(seen.size(), 2, "endings");
+		});
+
+		it("is refused while three wait with its sender [long]", () =>
+			playFull(({ lobby, ann }) => {
+				for (const _ of $range(1, 3)) ann.Data.pets.push({ ...ann.Data.pets[0] });
+				const answers = [1, 2, 3, 4].map(() => lobby.server.run(() => mail(lobby, ann)));
+				same(answers.join(), "true nil, true nil, true nil, false too_large", "the answers");
+				same(ann.Data.pets.size(), 1, "pets");
+			}));
+
+		it("is not stored by a late write once it waits with its sender [long]", () =>
+			playFull(({ lobby, world, ann }, makeRoom) => {
+				const late = { effect: "delay", stage: "arrive", seconds: 200, until: world.now() + 2 } as const;
+				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", ...late });
+				same(
+					lobby.server.run(() => mail(lobby, ann)),
+					"true nil",
+					"the answer",
+				);
+				makeRoom();
+				world.wait(220);
+				same(lobby.stored("c").CKBound, undefined, "bound messages");
+				same(owners(world), "c", "the owners");
+			}));
 
 		it("gives a stuck trade no will, which would store the payment without it", () =>
 			play(({ lobby, world, ann }) => {
