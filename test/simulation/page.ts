@@ -129,7 +129,10 @@ export class Page {
 		this.writer = version.writer;
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
-		this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
+		// A message of the holder's server does not undo what a will's executor has prepared.
+		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
+		if (!staysFenced || this.taken === undefined)
+			this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
 		this.note(after, version);
 		const was = before?.Meta.Turn ?? 0;
 		if (after.Meta.Turn < was) this.broken(`Turn went back from ${was} to ${after.Meta.Turn}`);
