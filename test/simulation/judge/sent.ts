@@ -145,6 +145,8 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const doneAt = math.min(saved?.sentAt ?? endsAt, endsAt, foundOutAt ?? math.huge);
 	const troubles = (): Array<Hold> => [
 		...behindCommits(edit, deadline),
+		// Each retry gives way as the first try does.
+		...holds.ofRecord(key).mapFiltered((failed) => behindCommits(edit, failed.until)[0]),
 		// A release waits for a transaction's call, also one whose function has refused.
 		...((holds.closingAt ?? math.huge) <= deadline ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.

@@ -107,6 +107,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["everyday", [68501220], "a partner is erased, and each read that would confirm it fails or hangs"],
 	["main", [68706900], "a join finishes a trade behind an empty request budget"],
 	["main", [69103343], "a frozen server returns, and sends a message between its will's prepare and commit"],
+	["main", [69201224], "the retry of a failed release leaves the last requests to commits"],
 ];
 
 export = () => {
