@@ -14,6 +14,8 @@ import { Book, GUILDS, isWallet, WALLETS } from "./book";
 import { GuildHall } from "./guildHall";
 import { deposited, Gift, Holdings, NEW_GUILD, NEW_WALLET } from "./holdings";
 import { Injections } from "../../kit/chaos/injections";
+import { EXCUSES } from "./judge/excuses";
+import { GIVE_WAY } from "./judge/sent";
 import { letterOf, Mail } from "./mail";
 import { Market } from "./market";
 import { short } from "./page";
@@ -491,7 +493,18 @@ export class Lobby {
 		if (!this.rules.isCalm || isClosing || allowed.includes(cause.type)) return;
 		// Another server has the record with all that was played. The one that gave it up cannot know that.
 		if (cause.type === "unknown_outcome" && this.rules.book.givenUp.hasAny(key)) return;
+		if (this.hasGivenWay(cause)) return this.rules.book.edits.allow(EXCUSES.heldBack);
 		if (!this.isDry()) this.broken(key, `a call failed in calm: ${cause}`);
+	}
+
+	/** Whether a read was held back while this server found itself short of requests, in each second of its wait. */
+	private hasGivenWay({ message }: BatonError): boolean {
+		if (message.find("was held back", 1, true)[0] === undefined) return false;
+		for (const back of $range(1, GIVE_WAY.seconds - 1)) {
+			const left = this.server.dataStores.budgetsTold.get(math.floor(this.now()) - back) ?? math.huge;
+			if (left >= GIVE_WAY.requests) return false;
+		}
+		return true;
 	}
 
 	/** Whether budgets ran dry lately, here or elsewhere: calls wait for long then, or are dropped, also in calm. */

@@ -66,6 +66,10 @@ export const EXCUSES = {
 		name: "a join behind an empty request budget: 60 s more",
 		line: "Beyond that Roblox queues requests",
 	},
+	heldBack: {
+		name: "a read that fails in calm: after 20 s of a short request budget",
+		line: "the others wait up to 20 s",
+	},
 	retry: { name: "a wait around faults of the data store: 20 s more", line: "20 s longer around a fault" },
 	autosave: {
 		name: "a wait for ProfileService's autosave: 30 s more",

@@ -29,7 +29,7 @@ const SAVING_SECONDS = 5;
 /** Rule T3.3: the most that slow tails hold up a save. */
 const WRITE_AHEAD_SECONDS = 14;
 /** Rule E13: how long a save gives way to commits, and the most requests that they claim. */
-const GIVE_WAY = { seconds: 20, requests: 52 };
+export const GIVE_WAY = { seconds: 20, requests: 52 };
 /** A closing server waits for its leavers, and then saves. */
 const CLOSING_SECONDS = 8;
 /** A server reports the second generation in a row that fails, and saves every minute from then on. */

@@ -108,6 +108,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [68706900], "a join finishes a trade behind an empty request budget"],
 	["main", [69103343], "a frozen server returns, and sends a message between its will's prepare and commit"],
 	["main", [69201224], "the retry of a failed release leaves the last requests to commits"],
+	["main", [69201210], "a read fails in calm, since the request budget stays short without running dry"],
 ];
 
 export = () => {
