@@ -42,10 +42,11 @@ export class CommitSpans {
 		else span.to = span.server.world.now();
 	}
 
-	/** An edit has landed, so the commits below it are over. */
-	public landed({ server, key, at }: Edit): void {
+	/** An edit has landed, so the commits below it are over. None is below it whose session `isLostSince` its start. */
+	public landed({ server, key, at }: Edit, isLostSince: (from: number) => boolean): void {
 		for (const span of this.undecided) {
-			if (span.server !== server || span.from >= at || !span.keys.includes(key)) continue;
+			if (span.server !== server || span.from >= at || !span.keys.includes(key) || isLostSince(span.from))
+				continue;
 			span.to = server.world.now();
 			this.undecided.delete(span);
 		}

@@ -42,7 +42,11 @@ export class Judge implements Court {
 		reader: Reader,
 		private readonly verdicts: Verdicts,
 	) {
-		this.trail = new Trail(world, reader, (edit) => this.commits.landed(edit));
+		this.trail = new Trail(world, reader, (edit) =>
+			this.commits.landed(edit, (from) =>
+				this.trail.takesOf(edit.server, edit.key, from, edit.at).some(({ isRelease }) => !isRelease),
+			),
+		);
 	}
 
 	/** A profile has accepted an edit, or a call begins that is to store one. */

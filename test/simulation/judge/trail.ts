@@ -138,6 +138,11 @@ export class Trail {
 			.pop();
 	}
 
+	/** Each such write from `from` to `to`: the player may have joined again meanwhile. */
+	public takesOf({ name }: Server, key: string, from: number, to: number): ReadonlyArray<Take> {
+		return this.takes.get(`${name} ${key}`)?.filter(({ at }) => at >= from && at <= to) ?? [];
+	}
+
 	/** Whether an overwrite of the edit's record had begun by `at`. An erasure takes the tail out first. */
 	public isOverwritten(edit: Edit, at: number): boolean {
 		return this.overwrites.some(({ key, from, to }) => key === edit.key && from <= at && to >= edit.at);

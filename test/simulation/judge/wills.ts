@@ -27,8 +27,7 @@ export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number
 	if (warnsOf(server, madeAt, madeAt, ["trade"]) && court.holdsOf(server).calls.some(isFailedSpill)) return false;
 	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, to, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
-			const take = trail.takeOf(server, key, at);
-			const isLost = take !== undefined && take.at >= from && isUnawares({ take, at: from });
+			const isLost = trail.takesOf(server, key, from, at).some((take) => isUnawares({ take, at: from }));
 			return isLost || trail.editsOf(key).some(lacksTails);
 		};
 		// Its server has given it up without dropping an edit, so before the first one. The call answers once it is undone.

@@ -109,6 +109,11 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [69103343], "a frozen server returns, and sends a message between its will's prepare and commit"],
 	["main", [69201224], "the retry of a failed release leaves the last requests to commits"],
 	["main", [69201210], "a read fails in calm, since the request budget stays short without running dry"],
+	[
+		"everyday",
+		[69201370, 69302670, 69303025],
+		"a partner is erased in a slow commit, and plays again before its end",
+	],
 ];
 
 export = () => {
