@@ -228,8 +228,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		txTokens(platform).add(token);
 		const request = { lock: { token, expires }, waits, skipsLine };
 		return this.queue.take(() => {
-			const attempt = (operation: Operation) => asFinal(this.flush({ ...request, operation }));
+			let last: Result<unknown> | undefined;
+			const attempt = (operation: Operation) => (last = asFinal(this.flush({ ...request, operation })));
 			const locked = retried(platform, retry, attempt, { deadline, isCancelled, changes: this.changes });
+			// An earlier failure must not keep the caller from waiting. If that try lands yet, its lease is an orphan.
+			if (!waits && last?.success === false && last.error.type === "busy") return last;
 			if (!locked.success) return locked;
 			const { record, data } = locked.value;
 			if (record === undefined) return err(keptBusy(name, this.key));
