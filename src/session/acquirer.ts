@@ -8,6 +8,7 @@ import { StoredRecord } from "../record/types";
 import { Known, Tried } from "../recovery/clearing";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
+import { Operation } from "../util/operation";
 import { BackOff } from "../util/retry";
 import { HeldLock } from "./ledger";
 import { LockContext, LockRequest, LockWait } from "./lockWait";
@@ -22,10 +23,16 @@ export interface Acquisition {
 	readonly idleSeconds?: number;
 }
 
+/** A lock on its way back. */
+interface Return {
+	readonly key: string;
+	readonly backOff: BackOff;
+	readonly operation: Operation;
+}
+
 /** Takes session locks, waits for them, and gives back what is not wanted. */
 export class Acquirer<T extends object> {
-	/** The locks that are on their way back. */
-	private returning: ReadonlyArray<BackOff> = [];
+	private returning: ReadonlyArray<Return> = [];
 	/** The tokens of those that are tried again in the background. Each try reads the whole record. */
 	private readonly retried = new Set<string>();
 	private isClosing = false;
@@ -53,6 +60,8 @@ export class Acquirer<T extends object> {
 			this.clearMet(request.key, wait);
 			return taken;
 		}
+		// No earlier lock can land any more, and its stamp would replace this session's (rule 4.3).
+		for (const each of this.returning) if (each.key === request.key) this.finish(each);
 		const { Token, Turn, Seq, Presence } = taken.value.Lock!;
 		const [now, before] = [store.now(), wait.quota.found?.writtenAt];
 		const idleSeconds = now !== undefined && before !== undefined ? now - before : undefined;
@@ -87,9 +96,9 @@ export class Acquirer<T extends object> {
 	 */
 	public clearOrphan(key: string, token: string): boolean {
 		const decide = (value: unknown): GiveBackDecision => clearLock(value, token, this.context.jobId);
-		const backOff = this.begin();
+		const clearing = this.begin(key);
 		const answer = this.context.store.update(key, "player", asTransform(decide));
-		this.finish(backOff);
+		this.finish(clearing);
 		if (answer.success) return answer.value.report.write !== undefined;
 		if (answer.error.retryable !== false && !this.retried.has(token)) this.tryUntilDone(key, token, decide);
 		return true;
@@ -103,7 +112,7 @@ export class Acquirer<T extends object> {
 	/** The server closes: tries of giving back come faster from now on. Does not yield. */
 	public close(): void {
 		this.isClosing = true;
-		for (const backOff of this.returning) backOff.close();
+		for (const { backOff } of this.returning) backOff.close();
 		this.hurried.tell();
 	}
 
@@ -147,15 +156,16 @@ export class Acquirer<T extends object> {
 		return ok({ obstacle: report });
 	}
 
-	private begin(): BackOff {
-		const backOff = new BackOff();
-		if (this.isClosing) backOff.close();
-		this.returning = [...this.returning, backOff];
-		return backOff;
+	private begin(key: string): Return {
+		const begun = { key, backOff: new BackOff(), operation: new Operation(this.context.store.platform) };
+		if (this.isClosing) begun.backOff.close();
+		this.returning = [...this.returning, begun];
+		return begun;
 	}
 
-	private finish(backOff: BackOff): void {
-		this.returning = this.returning.filter((other) => other !== backOff);
+	private finish(ended: Return): void {
+		ended.operation.isOver = true;
+		this.returning = this.returning.filter((other) => other !== ended);
 		this.returned.tell();
 	}
 
@@ -165,13 +175,14 @@ export class Acquirer<T extends object> {
 		decide: (value: unknown, heldTime?: number, keyInfo?: RecordInfo) => GiveBackDecision,
 	): void {
 		const { store } = this.context;
-		const backOff = this.begin();
+		const begun = this.begin(key);
+		const { backOff, operation } = begun;
 		this.retried.add(token);
 		store.platform.task.spawn(() => {
 			let isReported = false;
-			for (;;) {
-				const answer = store.update(key, "nobody", asTransform(decide));
-				if (answer.success) break;
+			while (!operation.isOver) {
+				const answer = store.update(key, "nobody", asTransform(decide), operation);
+				if (answer.success || operation.isOver) break;
 				const { kind, retryable, message } = answer.error;
 				// Without access, or with the server torn down, nothing of it can be on the record, or be mended.
 				if (kind === "noAccess" || kind === "closing") break;
@@ -185,7 +196,7 @@ export class Acquirer<T extends object> {
 				this.hurried.wait(backOff.seconds());
 			}
 			this.retried.delete(token);
-			this.finish(backOff);
+			this.finish(begun);
 		});
 	}
 }

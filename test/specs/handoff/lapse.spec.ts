@@ -88,7 +88,7 @@ export = () => {
 		});
 	});
 
-	for (const by of ["load", "sweep"]) {
+	for (const by of ["load", "sweep", "sweep that then misses its heartbeat for 2 s"]) {
 		it(`rule 2.3: nor if it is back while a ${by} waits for the data store [long]`, () => {
 			withTown(1, (holder, world) => {
 				holder.fault({ effect: "failBefore", key: KEY });
@@ -107,7 +107,12 @@ export = () => {
 				if (by === "load") world.wait(2);
 				holder.server.heal("MemoryStore");
 				holder.build(9, 0);
-				world.wait(30);
+				if (by !== "load" && by !== "sweep") {
+					const when = { from: world.now() + 4, until: world.now() + 6 };
+					const reads = { server: taker.server, key: holder.server.jobId };
+					world.faults.add({ service: "MemoryStore", effect: "failBefore", ...reads, ...when });
+				}
+				world.wait(36);
 				assert(holder.holds(KEY), "the lock has gone");
 			});
 		});

@@ -530,4 +530,19 @@ export = () => {
 			});
 		});
 	});
+
+	for (const effect of ["failBefore", "landLate"] as const) {
+		it(`rule 4.3: a failed load's give-back leaves the stamp of a later session (${effect})`, () => {
+			play((host, world) => {
+				const failing = host.fault({ key: KEY, effect, seconds: 70 });
+				must(!host.tryLoad().success, "the load has worked");
+				world.wait(35);
+				failing.remove();
+				const profile = host.load();
+				host.release(profile).unwrap();
+				world.wait(80);
+				host.run(() => profile.reacquire()).unwrap();
+			});
+		});
+	}
 };
