@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { Result } from "../result";
+import { err, Result } from "../result";
 import { retried } from "../util/operation";
 import { doubling } from "../util/retry";
 import { COMMIT } from "../util/timing";
@@ -96,7 +96,14 @@ export class Commit implements QueuedCommit {
 	 */
 	public insist<R>(step: () => Result<R>, isNeeded: () => boolean = () => this.mustCommit()): Result<R> {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
-		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), step, terms);
+		const round = (): Result<R> => {
+			const answer = step();
+			if (answer.success || answer.error.kind !== "closing" || !this.isWilled) return answer;
+			// Roblox has ended this server's requests. Giving up would take the will back (rule E21).
+			const { error: cause } = answer;
+			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
+		};
+		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), round, terms);
 	}
 
 	/** Waits `seconds` before the next try of an overdue step, or less once edits are on top. Yields. */

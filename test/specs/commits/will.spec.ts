@@ -448,6 +448,24 @@ export = () => {
 		});
 	});
 
+	for (const kind of WILLED) {
+		it(`rule E21: the will of a ${kind} stays when Roblox ends the closing server's requests`, () => {
+			playPets((shop, other, world) => {
+				const { outage } = getStuck(shop, kind);
+				const message =
+					"402: Request failed. LuaWebService is inaccessible while the experience is shutting down.";
+				shop.start(() => {
+					while (shop.warned("leaves its later edits") === 0) shop.server.task.wait(0.1);
+					outage.remove();
+					shop.outage({ message });
+				});
+				shop.desert();
+				world.faults.clear();
+				expect(`${state(other, kind)} ${shop.warned("edits are dropped")}`).to.equal(`${WHOLE} 0`);
+			});
+		});
+	}
+
 	it("rule E22: a trade is whole from every stage of its journal, and the journal goes", () => {
 		const stages = [JOURNALS, { key: keyOf(BOB) }, { ...JOURNALS, nth: 2 }, { key: keyOf(BOB), nth: 2 }];
 		for (const stage of stages) {
