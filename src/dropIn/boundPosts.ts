@@ -11,6 +11,7 @@ import {
 	hasPost,
 	isClosed,
 	ok,
+	Operation,
 	pauseAfter,
 	Post,
 	RawRecord,
@@ -30,7 +31,7 @@ const RETRY = doubling(2, 60);
 const UNDECIDED_SECONDS = 3600;
 
 /** The value of a message to one key. A sender's record may keep it, so field names are the stored format. */
-interface Letter {
+interface PostValue {
 	readonly Updates: ReadonlyArray<GlobalUpdate>;
 	/** A record without data gets it: the originals would drop the bound messages otherwise. */
 	readonly Template: object;
@@ -56,17 +57,19 @@ export class BoundPosts implements Carrier {
 
 	/** These updates as one message of a commit. Does not yield. */
 	public postOf(key: string, Updates: ReadonlyArray<GlobalUpdate>, Template: object): Post {
-		const value: Letter = { Updates, Template };
+		const value: PostValue = { Updates, Template };
 		return { messenger: this, envelope: { key, name: "TradeAsync", value } };
 	}
 
 	public bind({ key, name, value }: Envelope, Tx: string): Binding {
 		const { core, library } = this.driver;
-		const { Updates, Template } = value as Letter;
+		const { Updates, Template } = value as PostValue;
 		const message: StoredMessage = { Id: Tx, Name: name };
 		const post: BoundPost = { Tx, At: math.floor(core.now()), Updates };
 		this.served.add(`${Tx} ${key}`);
-		const bound = retried(library.platform, core.parts.context.retry, () => this.tryBind(key, post, Template));
+		const bound = retried(library.platform, core.parts.context.retry, (operation) =>
+			this.tryBind(key, post, Template, operation),
+		);
 		if (bound.success) return { message };
 		const problem = bound.error;
 		// Only a try that has found no such post is refused like this.
@@ -94,16 +97,14 @@ export class BoundPosts implements Carrier {
 	}
 
 	/** Makes one try. It waits for no release of the key, which may wait for this commit. Yields. */
-	private tryBind(key: string, post: BoundPost, template: object): Result<undefined> {
+	private tryBind(key: string, post: BoundPost, template: object, operation: Operation): Result<undefined> {
 		const { core, library, id } = this.driver;
 		const now = library.platform.time();
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			// A late run must not store what its sender keeps by now.
-			if (!this.served.has(`${post.Tx} ${key}`)) return undefined;
 			if (isClosed(record) && record.MetaData === undefined) return undefined;
 			return withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
 		};
-		const answer = library.track(() => core.rewrite(key, bound, "caller"));
+		const answer = library.track(() => core.rewrite(key, bound, "caller", operation));
 		if (!answer.success) return answer;
 		if (hasPost(answer.value.after ?? answer.value.before, post.Tx)) return ok(undefined);
 		const message = `Baton: "${key}" in store "${id.name}" takes no message until it is shared`;

@@ -45,7 +45,7 @@ export { Checkpoint } from "../util/checkpoint";
 export { decide, decidingOf, followOutside, stayOutside } from "../util/deciding";
 export { gameLine } from "../util/gameLine";
 export { valueOf } from "../util/noYield";
-export { retried } from "../util/operation";
+export { Operation, retried } from "../util/operation";
 export { inOwnThread } from "../util/ownThread";
 export { perPlatform } from "../util/perPlatform";
 export { doubling, pauseAfter } from "../util/retry";

@@ -1,4 +1,4 @@
-import { Change } from "../backend/backend";
+import { Transform } from "../backend/backend";
 import { dataStoreBackend, DataStoreHooks } from "../backend/dataStore";
 import { VALUE_BYTES } from "../backend/limits";
 import { Waiting } from "../backend/timeouts";
@@ -16,6 +16,7 @@ import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { RawRecord, recordOf, withFields, withWholeLists } from "../sharing/rawRecord";
+import { Operation } from "../util/operation";
 import { DEFAULT_RETRY, ONE_TRY, Retry } from "../util/retry";
 import { Subscribable } from "../util/signal";
 import { DAY_SECONDS } from "../util/timing";
@@ -222,8 +223,9 @@ export class FrontStore {
 		key: string,
 		change: (record: RawRecord) => RawRecord | undefined,
 		waiting: Waiting = "nobody",
+		operation?: Operation,
 	): Result<Rewritten> {
-		const answer = this.sharing.raw.update(key, waiting, (value, info): Change<Rewritten> => {
+		const transform: Transform<Rewritten> = (value, info) => {
 			const before = recordOf(value);
 			const after = change(before);
 			if (after === undefined) return { report: { before, writtenAt: info?.updatedTime } };
@@ -234,7 +236,8 @@ export class FrontStore {
 				metadata: RobloxMetaData,
 				report: { before, after },
 			};
-		});
+		};
+		const answer = this.sharing.raw.update(key, waiting, transform, operation);
 		return answer.success ? ok(answer.value.report) : answer;
 	}
 

@@ -4,11 +4,10 @@ import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
 import { backlogOf } from "../session/backlog";
 import { Extras } from "../session/extras";
-import { MOST_KEPT } from "../transaction/context";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
-import { behindStuck, busy, tooManyKept } from "../transaction/txErrors";
+import { behindStuck, busy, keptProblem } from "../transaction/txErrors";
 import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
 import { FrontSession } from "./frontSession";
 
@@ -55,8 +54,8 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 			extras,
 			sends,
 		);
-		const isFull = !sends.isEmpty() && sender.keptCount() >= MOST_KEPT;
-		const refused = isFull ? tooManyKept(sender) : (coordinator.sizeProblem() ?? coordinator.roomProblem());
+		const unkept = sends.isEmpty() ? undefined : keptProblem(sender);
+		const refused = unkept ?? coordinator.sizeProblem() ?? coordinator.roomProblem();
 		if (refused !== undefined) {
 			change.undo();
 			return err(refused);

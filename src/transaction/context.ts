@@ -11,10 +11,7 @@ import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { Participant } from "./participant";
-import { tooManyKept } from "./txErrors";
-
-/** A record that keeps so many refused messages sends no more, so that it cannot grow without end. */
-export const MOST_KEPT = 3;
+import { keptProblem } from "./txErrors";
 
 /** Any profile that can take part in a transaction. */
 export interface TransactionProfile {
@@ -121,7 +118,7 @@ export class Staging implements TransactionContext {
 		}
 		const envelope = messenger.envelope(to, name, value);
 		const sender = this.participants.find(({ isLockless }) => !isLockless) ?? this.participants[0];
-		if (sender.keptCount() >= MOST_KEPT) this.refused ??= tooManyKept(sender);
+		this.refused ??= keptProblem(sender);
 		if (envelope.success) this.sends.push({ messenger, envelope: envelope.value, sender });
 		else this.refused ??= envelope.error;
 	}

@@ -55,8 +55,13 @@ export function behindStuck({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
-/** Why a transaction is aborted whose sender could not keep another message. */
-export function tooManyKept({ key, context }: Named): BatonError {
+/** A record that keeps so many refused messages sends no more, so that it cannot grow without end. */
+const MOST_KEPT = 3;
+
+/** Why a sender could not keep another message; undefined if it could. */
+export function keptProblem(sender: Named & { keptCount(): number }): BatonError | undefined {
+	if (sender.keptCount() < MOST_KEPT) return undefined;
+	const { key, context } = sender;
 	const { name: store } = context.store;
 	const message =
 		`Baton: "${key}" of store "${store}" still keeps earlier messages that their recipients' records have refused. ` +
