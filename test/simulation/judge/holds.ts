@@ -106,13 +106,19 @@ export class Holds {
 		this.calls = world.trace.calls.filter(({ server, service }) => server === name && service !== "Messaging");
 		for (const at of flushes)
 			this.ofTails.push({ from: at, until: at + RETRY_SECONDS.tails, excuse: EXCUSES.tails });
+		const lastUpdateOf = new Map<string, TraceCall>();
 		const lastOf = new Map<string, TraceCall>();
 		for (const call of this.calls) {
-			const last = lastOf.get(`${call.service} ${call.store} ${call.key}`);
-			lastOf.set(`${call.service} ${call.store} ${call.key}`, call);
+			const target = `${call.service} ${call.store} ${call.key}`;
+			const [last, update] = [lastOf.get(target), lastUpdateOf.get(target)];
+			lastOf.set(target, call);
+			if (call.op === "UpdateAsync") lastUpdateOf.set(target, call);
 			const follows = last?.answeredAt === call.at;
-			if (follows && call.op === "GetAsync" && last.op === "UpdateAsync") this.checks.add(call);
-			if (this.checks.has(call) && hasFailed(call, this.stoppedAt)) this.unchecked.add(last!);
+			if (call.op === "GetAsync" && update?.answeredAt === call.at) {
+				lastUpdateOf.delete(target);
+				this.checks.add(call);
+				if (hasFailed(call, this.stoppedAt)) this.unchecked.add(update);
+			}
 			// The update has started again, and has got the older version once more.
 			const isBehind = follows && call.outcome === "cancelled" && this.checks.has(last);
 			const isTroubled = isBehind || !isPrompt(call, this.stoppedAt);

@@ -114,6 +114,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		[69201370, 69302670, 69303025],
 		"a partner is erased in a slow commit, and plays again before its end",
 	],
+	["main", [69409858], "another read comes between a refused save and the read that checks it"],
 ];
 
 export = () => {
