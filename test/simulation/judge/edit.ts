@@ -31,6 +31,8 @@ export interface Take {
 	readonly decidedAt: number;
 	/** The holder's keys, this one too, whose locks had to go by their age then, and were too young for that. */
 	readonly young: ReadonlyArray<string>;
+	/** When that server has next had the lock. */
+	regainedAt?: number;
 	/** If it is a will's prepare: the write that has removed the fenced lock. */
 	removal?: Pick<Take, "by" | "call">;
 }

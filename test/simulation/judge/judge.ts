@@ -43,9 +43,7 @@ export class Judge implements Court {
 		private readonly verdicts: Verdicts,
 	) {
 		this.trail = new Trail(world, reader, (edit) =>
-			this.commits.landed(edit, (from) =>
-				this.trail.takesOf(edit.server, edit.key, from, edit.at).some(({ isRelease }) => !isRelease),
-			),
+			this.commits.landed(edit, (from) => this.trail.wasTaken(edit.server, edit.key, from, edit.at)),
 		);
 	}
 

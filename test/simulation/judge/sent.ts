@@ -221,10 +221,7 @@ function judgeDrop(court: Court, edit: Edit, at: number): void {
 	);
 	const isStuck = [...outages, ...freezes].some(({ from, until: to }) => from <= at && to >= span.from);
 	const isCut = (court.holdsOf(server).closingAt ?? math.huge) <= at;
-	const isTaken = span.keys.some((each) => {
-		const isLost = court.trail.takesOf(server, each, span.from, at).some(({ isRelease }) => !isRelease);
-		return isLost || court.trail.takeOf(server, each, at)?.isRelease === false;
-	});
+	const isTaken = span.keys.some((each) => court.trail.wasTaken(server, each, span.from, at));
 	if (isTaken || (!isCut && isStuck)) return court.excuse(edit, EXCUSES.overruled);
 	// It froze before the will was due, and has no time left to write one.
 	if (freezes.some(({ from, until: to }) => from <= edit.at + SENT_SECONDS.commit && to >= at))

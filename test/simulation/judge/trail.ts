@@ -138,9 +138,18 @@ export class Trail {
 			.pop();
 	}
 
-	/** Each such write from `from` to `to`: the player may have joined again meanwhile. */
+	/** Each such write that has left it without the lock at some moment from `from` to `to`. */
 	public takesOf({ name }: Server, key: string, from: number, to: number): ReadonlyArray<Take> {
-		return this.takes.get(`${name} ${key}`)?.filter(({ at }) => at >= from && at <= to) ?? [];
+		return (
+			this.takes
+				.get(`${name} ${key}`)
+				?.filter(({ at, regainedAt = math.huge }) => regainedAt > from && at <= to) ?? []
+		);
+	}
+
+	/** Whether one of those was not its own release. */
+	public wasTaken(server: Server, key: string, from: number, to: number): boolean {
+		return this.takesOf(server, key, from, to).some(({ isRelease }) => !isRelease);
 	}
 
 	/** Whether an overwrite of the edit's record had begun by `at`. An erasure takes the tail out first. */
@@ -213,6 +222,8 @@ export class Trail {
 			};
 			listOf(this.takes, `${was.name} ${key}`).push(take);
 		}
+		const lapse = holder !== was && holder !== undefined ? this.takeOf(holder, key) : undefined;
+		if (lapse !== undefined) lapse.regainedAt = now;
 		if (last?.Seq === FENCED_SEQ && lock?.Token !== last.Token) {
 			const fenced = this.world.servers.find(({ jobId }) => jobId === last.JobId)!;
 			this.takeOf(fenced, key)!.removal = { by, call };

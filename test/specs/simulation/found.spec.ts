@@ -115,6 +115,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 		"a partner is erased in a slow commit, and plays again before its end",
 	],
 	["main", [69409858], "another read comes between a refused save and the read that checks it"],
+	["main", [69402594], "a partner's failed release has landed before the commit, so nobody could store its will"],
 ];
 
 export = () => {
