@@ -62,8 +62,8 @@ export interface Edit {
 	revokedAt?: number;
 	/** When an ordinary tail has taken it over from a will. */
 	unwilledAt?: number;
-	/** When it was first in a will that nobody could store, since another server had taken one of its locks. */
-	overruledAt?: number;
+	/** By key: the takes for which nobody could store the first will that had it. */
+	overruledBy?: ReadonlyMap<string, Take>;
 	/** Whether the spill has it only in a will. */
 	isSpilledInWill?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */

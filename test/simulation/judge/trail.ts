@@ -285,15 +285,16 @@ export class Trail {
 		const idsOfKey = new Map<string, ReadonlySet<defined>>();
 		const willed = this.idsInWill(jobId, T);
 		// Nobody can store a will whose server had lost one of its locks before.
-		const isWhole = [...willed].every(([key]) => this.stored.get(key)?.holder?.jobId === jobId);
+		const gone = [...willed].filter(([key]) => this.stored.get(key)?.holder?.jobId !== jobId);
+		const takes = new Map(gone.map(([key]) => [key, this.takeOf(edits[0].server, key)!]));
 		for (const edit of edits) {
 			const ids =
 				idsOfKey.get(edit.key) ??
 				this.idsWithTail(jobId, edit.key, [...T].mapFiltered(([, tails]) => tails.get(edit.key))[0]);
 			idsOfKey.set(edit.key, ids);
 			const isBequeathed = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
-			const isWilled = isBequeathed && (isWhole || edit.heirs !== undefined);
-			if (isBequeathed && !isWilled) edit.overruledAt ??= now;
+			const isWilled = isBequeathed && (gone.isEmpty() || edit.heirs !== undefined);
+			if (isBequeathed && !isWilled) edit.overruledBy ??= takes;
 			const isThere = ids.has(edit.id) || isWilled;
 			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
 			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);
