@@ -1,4 +1,5 @@
 import { Server } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
 import { TAILS } from "../tailLog";
 import { Court } from "./court";
 import { describe, Edit, Take } from "./edit";
@@ -64,6 +65,16 @@ export function judgeErased(court: Court, edit: Edit): void {
 	});
 }
 
+/** Whether an entry from before the edit has landed late, in place of the lost one. In form 1 it hides the spill too. */
+function isReplaced(court: Court, { server, at: madeAt }: Edit, { at }: Take): boolean {
+	const isEntry = ({ service, store, key, wrote, appliedAt = 0 }: TraceCall): boolean =>
+		service === "MemoryStore" && store === TAILS && key === server.jobId && wrote && appliedAt < at;
+	return court.holdsOf(server).calls.some((late) => {
+		if (!isEntry(late) || late.at >= madeAt) return false;
+		return court.trail.flushes.some((lostAt) => lostAt > madeAt && lostAt < late.appliedAt!);
+	});
+}
+
 /** Why the taker could not have read the tail with this edit. */
 function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	const { server, landed, enteredAt = math.huge, heirs } = edit;
@@ -85,11 +96,13 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	// The taker had read only the will, which the returning holder's writes have ended.
 	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXCUSES.failedWill;
 	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXCUSES.missing;
+	if (isReplaced(court, edit, take)) return EXCUSES.missing;
 	return !isSpilled && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
-function isTold(court: Court, { server, key, at: madeAt }: Edit, take: Take): boolean {
+function isTold(court: Court, edit: Edit, take: Take): boolean {
+	const { server, key } = edit;
 	const { at } = take;
 	const { by, call } = take.removal ?? take;
 	// A taker knows whose lock it took only from the answer of that write.
@@ -100,14 +113,7 @@ function isTold(court: Court, { server, key, at: madeAt }: Edit, take: Take): bo
 		call.answeredAt! < (by!.endedAt ?? math.huge);
 	// Nor can it tell a server that never had a spill from one that a sweep has cleared away.
 	if (!isHeard || (court.trail.listed.get(server.jobId) ?? math.huge) > at) return true;
-	// An entry from before the edit has landed late, in place of the lost one.
-	const isReplaced = court.holdsOf(server).calls.some((late) => {
-		const { service, store, wrote, appliedAt = 0 } = late;
-		if (service !== "MemoryStore" || store !== TAILS || late.key !== server.jobId || !wrote) return false;
-		const isAfterLoss = court.trail.flushes.some((lostAt) => lostAt > madeAt && lostAt < appliedAt);
-		return late.at < madeAt && appliedAt < at && isAfterLoss;
-	});
-	if (isReplaced) return true;
+	if (isReplaced(court, edit, take)) return true;
 	const isSwept = server.world.servers.some((other) =>
 		hasWarned(other, 0, `crashed server ${server.jobId}`, "may be lost"),
 	);
