@@ -96,7 +96,7 @@ export class GuildHall {
 			return;
 		}
 		book.count(`guild not fetched: ${answer.error.type}`);
-		this.lobby.expectCalm(key, answer.error, EVEN_IN_CALM);
+		this.lobby.expectCalmRead(key, answer.error, EVEN_IN_CALM);
 	}
 
 	/** Reads the guild without opening it. Yields. */
@@ -104,7 +104,7 @@ export class GuildHall {
 		const { book } = this.lobby.rules;
 		const since = book.world.now();
 		const answer = this.lobby.guilds.peek(key);
-		if (!answer.success) return this.lobby.expectCalm(key, answer.error, []);
+		if (!answer.success) return this.lobby.expectCalmRead(key, answer.error, []);
 		if (answer.value !== undefined) {
 			book.expectRead(key, answer.value, since, new Set(), `a peek on ${this.lobby.server.name}`);
 		}

@@ -245,7 +245,7 @@ export class Lobby {
 		const { book } = this.rules;
 		const since = this.now();
 		const answer = this.driver.peek(key);
-		if (!answer.success) return this.expectCalm(key, answer.error, ["invalid_record"]);
+		if (!answer.success) return this.expectCalmRead(key, answer.error, ["invalid_record"]);
 		const found = answer.value;
 		// It shows the tail too: updates of a session, on top of what is stored.
 		const unsaved = new Set(found?.deposits.filter((id) => book.deposits[id - 1]?.key === key) ?? []);
@@ -493,8 +493,13 @@ export class Lobby {
 		if (!this.rules.isCalm || isClosing || allowed.includes(cause.type)) return;
 		// Another server has the record with all that was played. The one that gave it up cannot know that.
 		if (cause.type === "unknown_outcome" && this.rules.book.givenUp.hasAny(key)) return;
-		if (this.hasGivenWay(cause)) return this.rules.book.edits.allow(EXCUSES.heldBack);
 		if (!this.isDry()) this.broken(key, `a call failed in calm: ${cause}`);
+	}
+
+	/** The same for a read, which gives way to all other calls. */
+	public expectCalmRead(key: string, cause: BatonError, allowed: ReadonlyArray<string>): void {
+		if (this.rules.isCalm && this.hasGivenWay(cause)) this.rules.book.edits.allow(EXCUSES.heldBack);
+		else this.expectCalm(key, cause, allowed);
 	}
 
 	/** Whether a read was held back while this server found itself short of requests, in each second of its wait. */

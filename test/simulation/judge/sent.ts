@@ -146,7 +146,7 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	const troubles = (): Array<Hold> => [
 		...behindCommits(edit, deadline),
 		// Each retry gives way as the first try does.
-		...holds.ofRecord(key).mapFiltered((failed) => behindCommits(edit, failed.until)[0]),
+		...holds.ofRecord(key).mapFiltered((hold) => (hold.isSlow ? undefined : behindCommits(edit, hold.until)[0])),
 		// A release waits for a transaction's call, also one whose function has refused.
 		...((holds.closingAt ?? math.huge) <= deadline ? holds.ofStores : []),
 		// A flush needs the store's clock, and waits for its server's transactions, which may wait for other keys.
