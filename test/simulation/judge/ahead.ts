@@ -23,7 +23,7 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(court, edit) !== undefined) return true;
 	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
 	// Its server cannot know that yet. Sent wants the warning once it does.
-	if ((edit.overruledAt ?? math.huge) <= storedAt) {
+	if ((edit.overruled?.at ?? math.huge) <= storedAt) {
 		court.excuse(edit, EXCUSES.overruled);
 		return true;
 	}

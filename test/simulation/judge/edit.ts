@@ -62,8 +62,8 @@ export interface Edit {
 	revokedAt?: number;
 	/** When an ordinary tail has taken it over from a will. */
 	unwilledAt?: number;
-	/** By key: the takes for which nobody could store the first will that had it. */
-	overruledBy?: ReadonlyMap<string, Take>;
+	/** When it was first in a will that nobody could store, and by key the writes that had ended locks of that. */
+	overruled?: { readonly at: number; readonly takes: ReadonlyMap<string, Take> };
 	/** Whether the spill has it only in a will. */
 	isSpilledInWill?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */

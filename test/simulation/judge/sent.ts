@@ -112,7 +112,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	if (played <= NOTICE_SECONDS + (isBehind() ? HELD_SECONDS : 0)) return;
 	const isOnTop = !ownCommits(court, edit, at).isEmpty();
 	if (warnsOf(server, at, doneAt, isOnTop ? [...FAILING, "trade"] : FAILING)) return;
-	if (edit.overruledBy !== undefined && doneAt <= overruledSince(court, edit) + NOTICE_SECONDS)
+	if (edit.overruled !== undefined && doneAt <= overruledSince(court, edit) + NOTICE_SECONDS)
 		return court.excuse(edit, EXCUSES.overruled);
 	const text = string.format("%s is in no write for %.1f s, without a warning", describe(edit), played);
 	court.raise({ rule: "told", at: doneAt, key, text, server, edit });
@@ -196,11 +196,11 @@ function foundOut(
 }
 
 /** When its server has first seen that a lock of the edit's will is gone. */
-function overruledSince(court: Court, { server, overruledBy }: Edit): number {
+function overruledSince(court: Court, { server, overruled }: Edit): number {
 	const { unchecked, stoppedAt } = court.holdsOf(server);
 	const isHeard = (call: TraceCall): boolean => !unchecked.has(call) && !hasFailed(call, stoppedAt);
 	let first = math.huge;
-	for (const [key, take] of overruledBy!)
+	for (const [key, take] of overruled!.takes)
 		first = math.min(first, foundOut(court, { server, key, at: take.at, take }, true, isHeard) ?? math.huge);
 	return first;
 }

@@ -294,7 +294,7 @@ export class Trail {
 			idsOfKey.set(edit.key, ids);
 			const isBequeathed = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
 			const isWilled = isBequeathed && (gone.isEmpty() || edit.heirs !== undefined);
-			if (isBequeathed && !isWilled) edit.overruledBy ??= takes;
+			if (isBequeathed && !isWilled) edit.overruled ??= { at: now, takes };
 			const isThere = ids.has(edit.id) || isWilled;
 			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
 			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);
