@@ -5,7 +5,7 @@ type Table = ReadonlyMap<defined, unknown>;
 
 /** So many values of earlier changes stay watched beside those of the last one. */
 const MOST_EARLIER = 200;
-/** Each item that has come or gone costs two passes through its list, in one frame. */
+/** So many of the items that have come or gone stand for all: each costs a few passes through its list, in one frame. */
 const MOST_MOVED = 50;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
@@ -97,8 +97,8 @@ function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
 	// An item that has only changed may have changed again.
 	if (old.size() === made.size()) return false;
 	const moved = [...old.filter((item) => !made.includes(item)), ...made.filter((item) => !old.includes(item))];
-	if (moved.isEmpty() || moved.size() > MOST_MOVED) return false;
-	return moved.every((item) => count(now, item) === count(old, item));
+	const telling = moved.filter((item, index) => index < MOST_MOVED && count(made, item) !== count(old, item));
+	return !telling.isEmpty() && telling.every((item) => count(now, item) === count(old, item));
 }
 
 /**

@@ -72,6 +72,18 @@ const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
 		bob.OnSave.Connect(() => (bob.Data.pets = [{ level: 1 }]));
 		lobby.server.run(() => lobby.store.TradeAsync([ann], () => bob.Data.pets.push(ann.Data.pets.pop()!)));
 	},
+	"by a list that has grown, after a gift of 80 items": ({ lobby, trade }, bob) => {
+		const own: Data["pets"] = [];
+		bob.OnSave.Connect(() => {
+			own.push({ level: -own.size() });
+			bob.Data.pets = copyOf(own);
+		});
+		lobby.server.run(() =>
+			trade(() => {
+				for (const level of $range(1, 80)) bob.Data.pets.push({ level });
+			}),
+		);
+	},
 	"by an assigned list that has grown meanwhile": (market, bob) => {
 		gift(market, 1);
 		bob.Data.pets = [{ level: 2 }];
