@@ -1,4 +1,4 @@
-import { RecordInfo } from "../backend/backend";
+import { RecordInfo, Transform } from "../backend/backend";
 import { WRITE_BYTES } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { asTransform, recordIn } from "../record/shape";
@@ -201,12 +201,13 @@ export class Flusher<T extends object> {
 		const transform = asTransform(decide, userIds, (record) =>
 			this.traffic.recordBytes(record, record.Data as object),
 		);
-		const answer = queue.send<FlushDecision | number>(store, key, "nobody", (value, info) => {
+		const paced: Transform<FlushDecision | number> = (value, info) => {
 			const change = transform(value, info);
 			if (change.write === undefined) return change;
 			const seconds = this.secondsUntilRoom(request, change.write as StoredRecord, value, now);
 			return seconds > 0 ? { report: seconds } : change;
-		});
+		};
+		const answer = queue.send(store, key, "nobody", paced, request.operation);
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (typeIs(report, "number")) {

@@ -20,13 +20,6 @@ export function isDefinite(cause: BatonError): boolean {
 	return cause.type !== "roblox" ? cause.type !== "busy" : cause.retryable === false;
 }
 
-/** For a lock, only a failing store is worth another try at once. */
-export function asFinal<R>(answer: Result<R>): Result<R> {
-	if (answer.success || answer.error.type === "roblox") return answer;
-	const { error: cause } = answer;
-	return err(new BatonError(cause.type, cause.message, { ...cause, retryable: false }));
-}
-
 /** The answer of a write for the updates that were queued before it. */
 export function answerFor<T extends object>(
 	asked: ReadonlyArray<Queued<T>>,

@@ -18,7 +18,7 @@ import { BackOff, Retry } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { COMMIT } from "../util/timing";
 import { FlushAnswer, Flusher, FlushOrder, POLLS } from "./flusher";
-import { answerFor, asFinal, isDefinite, LockOptions } from "./lockOptions";
+import { answerFor, isDefinite, LockOptions } from "./lockOptions";
 import { closedProfile, keptBusy, undecidedOutcome, unflushed } from "./locklessErrors";
 import { SharedData } from "./sharedData";
 import { isCut, LocklessEvent, LocklessState, transition } from "./state";
@@ -228,11 +228,13 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		txTokens(platform).add(token);
 		const request = { lock: { token, expires }, waits, skipsLine };
 		return this.queue.take(() => {
-			let last: Result<unknown> | undefined;
-			const attempt = (operation: Operation) => (last = asFinal(this.flush({ ...request, operation })));
-			const locked = retried(platform, retry, attempt, { deadline, isCancelled, changes: this.changes });
-			// An earlier failure must not keep the caller from waiting. If that try lands yet, its lease is an orphan.
-			if (!waits && last?.success === false && last.error.type === "busy") return last;
+			// Only a failing store is worth another try. Any other error is an answer, which no earlier failure may hide.
+			const attempt = (operation: Operation): Result<Result<FlushAnswer<T>>> => {
+				const flushed = this.flush({ ...request, operation });
+				return !flushed.success && flushed.error.type === "roblox" ? flushed : ok(flushed);
+			};
+			const answered = retried(platform, retry, attempt, { deadline, isCancelled, changes: this.changes });
+			const locked = answered.success ? answered.value : answered;
 			if (!locked.success) return locked;
 			const { record, data } = locked.value;
 			if (record === undefined) return err(keptBusy(name, this.key));

@@ -6,6 +6,7 @@ import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { invariant, isBroken, reportBug } from "../util/invariant";
+import { Operation } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
 import { MOMENT_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
@@ -211,7 +212,13 @@ export class WriteQueue {
 	}
 
 	/** Makes one update of the store. Yields until it is answered, overtaken or timed out. */
-	public send<R>(store: Store, key: string, waiting: Waiting, transform: Transform<R>): Result<Answer<R>> {
+	public send<R>(
+		store: Store,
+		key: string,
+		waiting: Waiting,
+		transform: Transform<R>,
+		operation?: Operation,
+	): Result<Answer<R>> {
 		invariant(
 			this.sending === undefined && this.worker.isRunning,
 			"a profile makes one write at a time, in its queue",
@@ -223,7 +230,7 @@ export class WriteQueue {
 		// Those who wait already have asked before this write was sent, and nobody may ask again. A step has its own timeout.
 		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
 			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
-		const answer = store.update(key, waiting, transform, undefined, ended);
+		const answer = store.update(key, waiting, transform, operation, ended);
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
 		this.timeouts = isSlow ? this.timeouts + 1 : 0;

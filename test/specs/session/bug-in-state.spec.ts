@@ -1,6 +1,7 @@
 import { transaction } from "../../../src";
+import { LocklessHandle } from "../../../src/lockless/locklessHandle";
 import { same } from "../assertions";
-import { ANN, BOB, CAT, playPets } from "../commits/petShop";
+import { ANN, BOB, CAT, GUILD, Pets, playPets } from "../commits/petShop";
 import { BUG } from "./bug";
 import { coreOf } from "./inside";
 
@@ -25,6 +26,23 @@ export = () => {
 				`${shop.warned(BUG)} [${out}] ${saved.answer}`,
 				`1 [${BOB}] true`,
 				"warnings, who is out, and Ann's save",
+			);
+		});
+	});
+
+	it("that of a lockless profile warns once, and closes it without a write", () => {
+		playPets((shop, _, world) => {
+			world.expectThreadErrors.push(BUG, "an invariant is broken");
+			const guild = shop.guild();
+			const { shared } = guild as unknown as LocklessHandle<Pets>;
+			shop.start(() => {
+				guild.edit((data) => (data.coins += 1));
+				shared.reserve();
+				(shared as unknown as { dispatch(event: object): void }).dispatch({ kind: "reserve" });
+			});
+			world.wait(90);
+			expect(`${shop.warned(BUG)} ${guild.active} ${shop.coins(GUILD)} ${shop.of(ANN).active}`).to.equal(
+				"1 false 0 true",
 			);
 		});
 	});

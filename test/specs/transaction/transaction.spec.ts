@@ -275,7 +275,7 @@ export = () => {
 		});
 	});
 
-	it("rule 1.4: a lock of its own that lands after it was given back is an orphan, which the next write clears at once", () => {
+	it("rule 1.4: no lock lands after it was given back, and the next write clears an orphan at once", () => {
 		open(MIXED, (parties, world) => {
 			const [, guild] = MIXED;
 			const { store, key } = guild;
@@ -289,7 +289,12 @@ export = () => {
 				});
 			// Takes the stamp away by which a lock under that token would recognize itself as given back.
 			add().unwrap();
-			world.waitUntil(() => parties.record(guild).Lock !== undefined, 100);
+			world.wait(100);
+			const record = parties.record(guild);
+			expect(record.Lock).to.equal(undefined);
+			const { jobId: JobId, platform } = parties.host.server;
+			const Lock = { JobId, Token: "orphan", Turn: record.Meta.Turn, Seq: 0, Time: platform.time(), Tx: true };
+			world.store(store).set(key, { ...record, Lock });
 			const since = world.now();
 			add().unwrap();
 			must(world.now() - since < 1, `it waited ${world.now() - since} s`);

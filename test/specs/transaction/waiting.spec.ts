@@ -39,17 +39,20 @@ export = () => {
 		});
 	});
 
-	it("a transaction waits for another's lock also if its first try has failed", () => {
-		withParties(MIXED, (parties, _fresh, world) => {
-			const { store, key } = MIXED[1];
-			occupy(parties, MIXED[1]);
-			parties.fault({ store, key, op: "UpdateAsync", count: 1, effect: "failBefore" });
-			parties.start();
-			world.wait(5);
-			world.store(store).set(key, { ...parties.record(MIXED[1]), Lock: undefined });
-			expect(parties.answered().unwrap()).to.equal("committed");
+	for (const effect of ["failBefore", "landLate"] as const)
+		it(`a transaction waits for another's lock also if its first try has failed (${effect})`, () => {
+			withParties(MIXED, (parties, _fresh, world) => {
+				const { store, key } = MIXED[1];
+				occupy(parties, MIXED[1]);
+				parties.fault({ store, key, op: "UpdateAsync", count: 1, effect, seconds: 90 });
+				parties.start();
+				world.wait(5);
+				world.store(store).set(key, { ...parties.record(MIXED[1]), Lock: undefined });
+				expect(parties.answered().unwrap()).to.equal("committed");
+				world.wait(90);
+				expect(parties.record(MIXED[1])!.Lock).to.equal(undefined);
+			});
 		});
-	});
 
 	describe("while a transaction waits for others' locks, a session-locked participant is as any other profile", () => {
 		it("rule 3.1 (I2): its presence flag is withdrawn when its server cannot beat, and nobody steals it", () => {
