@@ -10,6 +10,8 @@ import {
 	GlobalUpdate,
 	hasPost,
 	isClosed,
+	jsonBytes,
+	MOST_DATA_BYTES,
 	ok,
 	Operation,
 	pauseAfter,
@@ -37,6 +39,17 @@ interface PostValue {
 	readonly Template: object;
 }
 
+/** A post on its way to a record. */
+interface Posting {
+	readonly key: string;
+	readonly post: BoundPost;
+	readonly template: object;
+	/** Then its sender must not keep it too (rule E11). */
+	mayBeStored: boolean;
+}
+
+const isUnshared = (record: RawRecord): boolean => isClosed(record) && record.MetaData === undefined;
+
 /** Stores the messages of `TradeAsync` in one store's records, and sees to those that a crash has left there. */
 export class BoundPosts implements Carrier {
 	public readonly place: string;
@@ -61,23 +74,20 @@ export class BoundPosts implements Carrier {
 		return { messenger: this, envelope: { key, name: "TradeAsync", value } };
 	}
 
-	public bind({ key, name, value }: Envelope, Tx: string): Binding {
+	public bind({ key, name, value }: Envelope, Tx: string, again?: StoredMessage): Binding {
 		const { core, library } = this.driver;
 		const { Updates, Template } = value as PostValue;
 		const message: StoredMessage = { Id: Tx, Name: name };
 		const post: BoundPost = { Tx, At: math.floor(core.now()), Updates };
 		this.served.add(`${Tx} ${key}`);
+		const posting: Posting = { key, post, template: Template, mayBeStored: again !== undefined };
 		const bound = retried(library.platform, core.parts.context.retry, (operation) =>
-			this.tryBind(key, post, Template, operation),
+			this.tryBind(posting, operation),
 		);
 		if (bound.success) return { message };
-		const problem = bound.error;
-		// Only a try that has found no such post is refused like this.
-		const isRefused =
-			problem.retryable === false && (problem.kind === "rejected" || problem.type === "invalid_record");
-		if (!isRefused) return { message, problem };
+		if (posting.mayBeStored) return { message, problem: bound.error };
 		this.leave(key, message);
-		return { problem };
+		return { problem: bound.error };
 	}
 
 	public settle(key: string, message: StoredMessage, isCommitted: boolean): boolean {
@@ -97,18 +107,27 @@ export class BoundPosts implements Carrier {
 	}
 
 	/** Makes one try. It waits for no release of the key, which may wait for this commit. Yields. */
-	private tryBind(key: string, post: BoundPost, template: object, operation: Operation): Result<undefined> {
+	private tryBind(posting: Posting, operation: Operation): Result<undefined> {
 		const { core, library, id } = this.driver;
+		const { key, post, template } = posting;
 		const now = library.platform.time();
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			if (isClosed(record) && record.MetaData === undefined) return undefined;
-			return withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
+			if (isUnshared(record)) return undefined;
+			const after = withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
+			// The store's own refusal would count towards the critical state, at each try to send it on.
+			if (after !== undefined && jsonBytes(library.platform.http, after) > MOST_DATA_BYTES) return undefined;
+			posting.mayBeStored = true;
+			return after;
 		};
-		const answer = library.track(() => core.rewrite(key, bound, "caller", operation));
+		const answer = library.track(() => core.rewriteAsStep(key, bound, operation));
 		if (!answer.success) return answer;
-		if (hasPost(answer.value.after ?? answer.value.before, post.Tx)) return ok(undefined);
-		const message = `Baton: "${key}" in store "${id.name}" takes no message until it is shared`;
-		return err(new BatonError("invalid_record", message, { store: id.name, key, retryable: core.settle(key) }));
+		const { before, after = before } = answer.value;
+		// A record that refuses it has changed since any run that took it, whose write can land no more.
+		posting.mayBeStored = hasPost(after, post.Tx);
+		if (posting.mayBeStored) return ok(undefined);
+		const message = `Baton: "${key}" in store "${id.name}" takes no message until it ${isUnshared(before) ? "is shared" : "has room"}`;
+		const retryable = isUnshared(before) && core.settle(key);
+		return err(new BatonError("invalid_record", message, { store: id.name, key, retryable }));
 	}
 
 	/** Makes one try. Yields. */

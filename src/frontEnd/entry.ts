@@ -58,5 +58,5 @@ export { warnOnce } from "../util/warnOnce";
 export { Worker } from "../util/worker";
 export { collectsOf, onServerClosing, useScanner } from "./frontServer";
 export { FrontSession } from "./frontSession";
-export { FrontStore, Rewritten } from "./frontStore";
+export { FrontStore, Rewritten, MOST_DATA_BYTES } from "./frontStore";
 export { TableChange, tradeTables } from "./frontTrade";

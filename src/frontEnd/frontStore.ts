@@ -60,7 +60,7 @@ export interface Viewed {
 }
 
 /** The originals keep no room for ids or an inbox, and what they have stored has to be saved again. */
-const MOST_DATA_BYTES = VALUE_BYTES - 1024;
+export const MOST_DATA_BYTES = VALUE_BYTES - 1024;
 
 /** The originals pause for 20 s at most, and a receipt must not wait longer for the end of an outage. */
 const RETRY: Retry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
@@ -239,6 +239,21 @@ export class FrontStore {
 		};
 		const answer = this.sharing.raw.update(key, waiting, transform, operation);
 		return answer.success ? ok(answer.value.report) : answer;
+	}
+
+	/** The same for a commit's step on anybody's key. It counts as throttled if it would take the reads that its owner needs. */
+	public rewriteAsStep(
+		key: string,
+		change: (record: RawRecord) => RawRecord | undefined,
+		operation: Operation,
+	): Result<Rewritten> {
+		return this.parts.context.store.sparing(key, "caller", "step", (onValue) => {
+			const measured = (record: RawRecord): RawRecord | undefined => {
+				onValue(record);
+				return change(record);
+			};
+			return this.rewrite(key, measured, "caller", operation);
+		});
 	}
 
 	/** One try to learn how a transaction has ended. With `aborts`, an undecided one is aborted. Yields. */

@@ -130,7 +130,7 @@ export = () => {
 			}));
 
 		for (const effect of ["failBefore", "loseAnswer"] as const) {
-			it(`counts once, and holds the trade, while the recipient's writes ${effect}`, () =>
+			it(`counts once while the recipient's writes ${effect}`, () =>
 				play(({ lobby, world, ann }) => {
 					const fault = world.faults.add({ service: "DataStore", key: "c", effect });
 					let answer: string | undefined;
@@ -198,6 +198,36 @@ export = () => {
 				same(ann.Data.pets.size(), 1, "pets");
 			}));
 
+		it("causes no critical state while it waits, and leaves its recipient the quota to join [long]", () =>
+			playFull(({ lobby, world, ann }) => {
+				for (const _ of $range(1, 2)) ann.Data.pets.push({ ...ann.Data.pets[0] });
+				for (const _ of $range(1, 3)) lobby.server.run(() => mail(lobby, ann));
+				world.wait(100);
+				const other = new Lobby(world);
+				other.start("c");
+				same([...lobby.errors, ...other.errors].join(), "", "errors");
+			}));
+
+		it("does not wait with its sender too if it may have landed", () =>
+			play(({ lobby, world, ann }) => {
+				const where = { service: "DataStore", server: lobby.server, key: "c" } as const;
+				const message = "DataStoreService: OperationNotAllowed: Data Store operations blocked.";
+				world.faults.add({ ...where, effect: "loseAnswer", count: 1 });
+				world.faults.add({ ...where, effect: "failBefore", message, count: 2 });
+				lobby.server.run(() => mail(lobby, ann));
+				same((owners(world, ["c"]) + owners(world, ["a"])).size(), 1, "pets");
+			}));
+
+		it("does not hold the trade while its recipient's key is throttled", () =>
+			play(({ lobby, world, ann }) => {
+				const fault = world.faults.add({ service: "DataStore", key: "c", effect: "throttle" });
+				lobby.server.task.spawn(() => mail(lobby, ann));
+				world.wait(30);
+				lobby.server.crash();
+				fault.remove();
+				same(owners(world), "c", "the owners");
+			}));
+
 		it("is not stored by a late write once it waits with its sender [long]", () =>
 			playFull(({ lobby, world, ann }, makeRoom) => {
 				const late = { effect: "delay", stage: "arrive", seconds: 200, until: world.now() + 2 } as const;
@@ -216,7 +246,7 @@ export = () => {
 		it("gives a stuck trade no will, which would store the payment without it", () =>
 			play(({ lobby, world, ann }) => {
 				world.wait(20);
-				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "failBefore" });
+				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "loseAnswer" });
 				lobby.server.task.spawn(() => mail(lobby, ann));
 				world.wait(30);
 				lobby.server.crash();
