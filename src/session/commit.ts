@@ -98,8 +98,8 @@ export class Commit implements QueuedCommit {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
 		const round = (): Result<R> => {
 			const answer = step();
-			if (answer.success || answer.error.kind !== "closing" || !this.isWilled) return answer;
-			// Roblox has ended this server's requests. Giving up would take the will back (rule E21).
+			if (answer.success || answer.error.kind !== "closing" || !isNeeded()) return answer;
+			// Roblox has ended this server's requests. Giving up would drop edits that a will can keep (rule E21).
 			const { error: cause } = answer;
 			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
 		};
