@@ -208,14 +208,14 @@ export const tradeCases = [
 		"trade-crash-takeover",
 		GROUP,
 		"The server dies between prepare and decision: the taker of the lock settles the trade",
-		{ outcome: "aborted", minSeconds: 9, maxSeconds: 18 },
+		{ outcome: "aborted", minSeconds: 9, maxSeconds: 16 },
 		crashTakeover,
 	),
 	storyCase(
 		"close-during-trade",
 		GROUP,
 		"A server shuts down while an outage holds up a trade: the next server commits it, and no coin is copied or lost",
-		{ outcome: "committed", maxSeconds: 18, maxLostSeconds: 0 },
+		{ outcome: "committed", maxSeconds: 16, maxLostSeconds: 0 },
 		closeDuringTrade,
 	),
 	storyCase(
