@@ -11,6 +11,7 @@ import { getStuck, state, WHOLE } from "./stuckShop";
 
 const WILLED = ["trade", "transaction", "purchase"] as const;
 const ENDS = ["crash", "close"] as const;
+const SHUT_DOWN = "402: Request failed. LuaWebService is inaccessible while the experience is shutting down.";
 const JOURNALS = { keyPrefix: "CKTxn_" };
 
 function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
@@ -448,16 +449,22 @@ export = () => {
 		});
 	});
 
+	it("rule E21: a trade gets its will also if Roblox has ended the server's requests before", () => {
+		playPets((shop, other) => {
+			getStuck(shop, "trade", { message: SHUT_DOWN });
+			shop.server.crash();
+			expect(state(other)).to.equal(WHOLE);
+		});
+	});
+
 	for (const kind of WILLED) {
 		it(`rule E21: the will of a ${kind} stays when Roblox ends the closing server's requests`, () => {
 			playPets((shop, other, world) => {
 				const { outage } = getStuck(shop, kind);
-				const message =
-					"402: Request failed. LuaWebService is inaccessible while the experience is shutting down.";
 				shop.start(() => {
 					while (shop.warned("leaves its later edits") === 0) shop.server.task.wait(0.1);
 					outage.remove();
-					shop.outage({ message });
+					shop.outage({ message: SHUT_DOWN });
 				});
 				shop.desert();
 				world.faults.clear();

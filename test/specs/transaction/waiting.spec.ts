@@ -50,7 +50,7 @@ export = () => {
 				world.store(store).set(key, { ...parties.record(MIXED[1]), Lock: undefined });
 				expect(parties.answered().unwrap()).to.equal("committed");
 				world.wait(90);
-				expect(parties.record(MIXED[1])!.Lock).to.equal(undefined);
+				expect(parties.record(MIXED[1]).Lock).to.equal(undefined);
 			});
 		});
 
