@@ -65,6 +65,20 @@ export class Comparer {
 		return (!closing && endedAt - last.leftAt < SAVE_SECONDS) || this.dropIn.isHeldUpAtEnd(last);
 	}
 
+	/** Whether the player comes from a crash, before which a load that was given up had taken the original's lock. */
+	private followsOustedSession({ key, from }: Wait, theirs: Wait): boolean {
+		const last = this.dropIn.visits.filter((visit) => visit.key === key && visit.since < from).pop();
+		const ousted = this.original.visits.filter((visit) => visit.key === key && visit.since < theirs.from).pop();
+		if (last === undefined || ousted === undefined) return false;
+		if (last.server.closing || (last.server.endedAt ?? math.huge) > from) return false;
+		const writes = this.original.world.trace.select({ key, op: "UpdateAsync", since: ousted.since });
+		const writer = writes.filter(({ wrote, at }) => wrote && at < theirs.from).pop()?.server;
+		return [...this.original.waits].some(([id, { key: wanted, server, isServed }]) => {
+			const isGivenUp = id.sub(1, 4) === "join" && wanted === key && !isServed;
+			return isGivenUp && server !== ousted.server && server.name === writer;
+		});
+	}
+
 	/** Whether the player comes from a session that only the drop-in had let in. */
 	private followsOwnSession({ key, from }: Wait): boolean {
 		const joins = [...this.dropIn.waits].filter(
@@ -89,6 +103,7 @@ export class Comparer {
 			this.meetsOwnCrash(wait) ||
 			this.followsOwnSession(wait) ||
 			this.followsCutRelease(wait) ||
+			this.followsOustedSession(wait, theirs) ||
 			original.hasWipedLock(theirs, dropIn);
 		// Without messages, ProfileStore's holder hears of a join only if it happens to save, and ProfileService's then.
 		const isUnheard = library === "ProfileStore" && id.sub(1, 4) === "join" && hasFaults("Messaging");
