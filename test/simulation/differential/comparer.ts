@@ -128,7 +128,9 @@ export class Comparer {
 		const ahead = dropIn.largeWrites.filter(
 			({ key, at }) => key === wait.key && at > wait.from - QUOTA_SECONDS && at < to,
 		);
-		allow(true, EXCUSES.large, wanted + QUOTA_SECONDS * math.min(ahead.size(), MOST_LARGE_WRITES));
+		const shares = ahead.map(({ share }) => share).sort((a, b) => a > b);
+		const minutes = shares.reduce((sum, share, index) => (index < MOST_LARGE_WRITES ? sum + share : sum), 0);
+		allow(true, EXCUSES.large, wanted + QUOTA_SECONDS * minutes);
 		if (seconds <= most + SLACK_SECONDS) return;
 		this.alarms.push({ name: `${id} waits longer`, detail: string.format("%.1f s, not %.1f s", seconds, wanted) });
 	}

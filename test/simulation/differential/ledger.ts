@@ -11,7 +11,8 @@ import { Data, idOfMessage, idsOf } from "./apis";
 export const RETRY_SECONDS = 20;
 /** A call without a fault takes longer only if it waits for a quota. */
 const WAITED_SECONDS = 3;
-const LARGE_BYTES = 2_000_000;
+const LARGE_BYTES = 1_000_000;
+const QUOTA_BYTES = 4_000_000;
 
 /** A session, from its load on. */
 export interface Visit {
@@ -60,8 +61,8 @@ export class Ledger {
 		readonly from: number;
 		readonly to: number;
 	}>();
-	/** The writes of which a key's quota takes only one a minute. */
-	public readonly largeWrites = new Array<{ readonly key: string; readonly at: number }>();
+	/** The writes of which a key's quota takes only three a minute or fewer, each with its share of that minute. */
+	public readonly largeWrites = new Array<{ readonly key: string; readonly at: number; readonly share: number }>();
 	/** By key: the size of its largest record. */
 	public readonly mostBytes = new Map<string, number>();
 	public writes = 0;
@@ -74,7 +75,8 @@ export class Ledger {
 			if (name !== STORE) return;
 			this.written(key, `${writer}`);
 			this.mostBytes.set(key, math.max(packed.bytes, this.mostBytes.get(key) ?? 0));
-			if (packed.bytes > LARGE_BYTES) this.largeWrites.push({ key, at: world.now() });
+			const share = 1 / math.max(1, math.floor(QUOTA_BYTES / packed.bytes));
+			if (packed.bytes > LARGE_BYTES) this.largeWrites.push({ key, at: world.now(), share });
 		};
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: isDropIn ? [STORE] : [], idsOf, idOfMessage }, this.findings);

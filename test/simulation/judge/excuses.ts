@@ -82,7 +82,7 @@ export const EXCUSES = {
 	},
 	quota: { name: "a wait for a throttled key: 60 s more", line: "a minute longer for a throttled key" },
 	large: {
-		name: "a wait for a record over 2 MB: a minute for each write ahead, 4 at most",
+		name: "a wait for a record over 1 MB: 20 s to a minute for each write ahead, 4 at most",
 		line: "for the write that asks for the record",
 	},
 } as const satisfies Record<string, Excuse>;

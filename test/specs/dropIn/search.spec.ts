@@ -55,6 +55,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[67503609], "a closing server's release waits for the key's quota, so the next join waits as after a crash"],
 	[[69010429], "the same if the quota refuses that release, and the join polls its large record rarely"],
 	[[69602201], "the original's abandoned load has ended a session whose server then crashes"],
+	[[69610160], "a hop waits behind the saves of 1.5 MB that the original has lost in a crash"],
 	[[68302031], "a server closes while its join waits for an autosave"],
 	[[3006], "a receipt waits for a retry after a fault of the data store"],
 	[[26191], "a receipt of ProfileService waits for an autosave, which comes at another moment"],
