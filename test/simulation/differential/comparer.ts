@@ -18,6 +18,9 @@ const STEAL_SECONDS = 40;
 /** The same from the start of a load, with its first pause. */
 const AFTER_CRASH_SECONDS = { ProfileStore: 45, ProfileService: 60 };
 
+/** Loads are ordered by their writes, whose latencies differ by so many seconds. */
+const TIE_SECONDS = 0.2;
+
 /** A waiting load uses half of its key's 25 MB of reads a minute. */
 const POLL_SECONDS_A_BYTE = 5e-6;
 
@@ -88,6 +91,15 @@ export class Comparer {
 		return last !== undefined && this.original.waits.get(last[0])?.isServed === false;
 	}
 
+	/** Whether a load was turned away after another server's had begun at almost the same moment. */
+	private hasLostTie({ key, server, from, to }: Wait): boolean {
+		if (to !== math.huge) return false;
+		return [...this.dropIn.waits].some(([id, other]) => {
+			const isRival = id.sub(1, 4) === "join" && other.key === key && other.server !== server;
+			return isRival && math.abs(from - other.from) < TIE_SECONDS;
+		});
+	}
+
 	private checkWait(id: string, wait: Wait): void {
 		const { dropIn, original } = this;
 		const { library } = this.program;
@@ -116,6 +128,7 @@ export class Comparer {
 			this.excuses.push(excuse);
 		};
 		const poll = POLL_SECONDS_A_BYTE * (dropIn.mostBytes.get(wait.key) ?? 0);
+		allow(this.hasLostTie(wait), EXCUSES.tie, seconds);
 		allow(isUnheard, EXCUSES.unheard, STEAL_SECONDS);
 		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library] + poll);
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);

@@ -80,6 +80,7 @@ export const EXCUSES = {
 		name: "a join that meets a lock the original's did not: 45 s or 60 s, and 5 s a megabyte",
 		line: "as long as the original after a crash",
 	},
+	tie: { name: "a load that gives way to an older one: 0.2 s older at most", line: "within 0.2 s of each other" },
 	quota: { name: "a wait for a throttled key: 60 s more", line: "a minute longer for a throttled key" },
 	large: {
 		name: "a wait for a record over 1 MB: 20 s to a minute for each write ahead, 4 at most",
