@@ -343,7 +343,9 @@ export class Game {
 					connection = api.onError((_, __, failed) => (hasFailed ||= failed === key));
 					return true;
 				};
-				const isWritten = edits.overwrites(server, key, readAt, () => api.edit(key, change));
+				// The view's read of the tails may lag behind their writes.
+				const seenAt = readAt - this.world.switches.memoryStaleSeconds;
+				const isWritten = edits.overwrites(server, key, seenAt, () => api.edit(key, change));
 				connection?.Disconnect();
 				if (!isWritten) return;
 				if (!hasFailed) return edits.confirmed(key, [id]);
