@@ -227,11 +227,16 @@ export class Game {
 		const nextFrame = (): number => server.task.wait(0);
 		if (profile.IsActive()) seat.takeMessages();
 		seat.onEnd(() => {
+			// The game hears that its lock is gone, so nothing is promised for what it does later.
+			const isLost =
+				seat.leftAt === undefined &&
+				this.ledger.edits.trail.wasTaken(server, seat.key, seat.since, this.world.now());
 			seat.leftAt ??= this.world.now();
 			for (const name of [...outside].sort()) this.make(name, seat);
 			outside.clear();
 			if (yields?.listener !== "end") return;
 			for (const _ of $range(1, yields.frames)) nextFrame();
+			if (isLost) return enter(profile.Data, `${id}:end`);
 			// No scan looks at a session that has ended. Its last save must.
 			this.make(`${id}:end`, seat, { kind: "session", hasTails: false, saveSeconds: 0 });
 		});

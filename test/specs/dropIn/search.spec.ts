@@ -58,6 +58,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[69610160], "a hop waits behind the saves of 1.5 MB that the original has lost in a crash"],
 	[[69632841], "two servers begin to load a key in the same frame, and the abandoned load writes last"],
 	[[69642888], "an offline edit's read of MemoryStore lags behind a leaver's last generation"],
+	[[69650383], "a listener hears that its lock is gone, and changes Data three frames later"],
 	[[68302031], "a server closes while its join waits for an autosave"],
 	[[3006], "a receipt waits for a retry after a fault of the data store"],
 	[[26191], "a receipt of ProfileService waits for an autosave, which comes at another moment"],
