@@ -111,7 +111,8 @@ class DataStoreBackend implements Backend {
 			if (newest.info?.Version === version) return this.answer(call, sent);
 			this.cached.noteOutdated(key, version);
 			const last = runOn(newest, transform);
-			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
+			// Roblox may have answered the cancel with its outdated copy.
+			if (last.change?.write === undefined) return this.answer(call, { ...sent, last, written: undefined });
 			if (this.platform.clock() - began > RESTART_SECONDS) break;
 		}
 		return err(storeError(call, "retryable", "it has met an outdated copy"));

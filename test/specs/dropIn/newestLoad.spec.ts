@@ -5,6 +5,7 @@ import { World } from "../../../kit/cloud/world";
 import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes";
 import { same } from "../assertions";
+import { Lobby } from "./lobby";
 import { Data, template } from "./programs";
 
 declare const __BATON_BOOT: Boot | undefined;
@@ -128,5 +129,19 @@ export = () => {
 				});
 			}
 		}
+	});
+
+	it("rule 0.4: a load that finds its own late write gets that record, also if a cancel returns the cached one", () => {
+		simulate({ switches: { cancelReturnsStored: true } }, (world) => {
+			const [holder, taker] = [new Lobby(world), new Lobby(world)];
+			const first = holder.start();
+			const where = { service: "DataStore", server: taker.server, key: "a", op: "UpdateAsync" } as const;
+			world.faults.add({ ...where, effect: "landLate", count: 1, seconds: 1.5 });
+			world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+			holder.server.task.delay(1, () => first.EndSession());
+			first.AddUserId(7);
+			const { SessionLoadCount, UserIds } = taker.start();
+			expect(`${SessionLoadCount} ${UserIds.join()}`).to.equal("2 7");
+		});
 	});
 };
