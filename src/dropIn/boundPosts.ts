@@ -111,8 +111,10 @@ export class BoundPosts implements Carrier {
 		const { core, library, id } = this.driver;
 		const { key, post, template } = posting;
 		const now = library.platform.time();
+		let isGivenUp = false;
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			if (isUnshared(record)) return undefined;
+			// A late run must not store what the sender keeps for the next try's refusal.
+			if (isGivenUp || isUnshared(record)) return undefined;
 			const after = withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
 			// The store's own refusal would count towards the critical state, at each try to send it on.
 			if (after !== undefined && jsonBytes(library.platform.http, after) > MOST_DATA_BYTES) return undefined;
@@ -120,6 +122,7 @@ export class BoundPosts implements Carrier {
 			return after;
 		};
 		const answer = library.track(() => core.rewriteAsStep(key, bound, operation));
+		isGivenUp = true;
 		if (!answer.success) return answer;
 		const { before, after = before } = answer.value;
 		// A record that refuses it has changed since any run that took it, whose write can land no more.

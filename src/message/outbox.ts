@@ -228,6 +228,7 @@ export class Outbox<T extends object> {
 		let proposed: ReadonlyArray<Step> = [];
 		/** When the version was written that the last run has found. */
 		let foundAt = math.huge;
+		let isGivenUp = false;
 		const takeBack = (): void => {
 			for (const step of proposed) step.doubts -= 1;
 			proposed = [];
@@ -239,8 +240,8 @@ export class Outbox<T extends object> {
 			operation,
 			isStep: hasStep(sendings),
 			decide: (value, heldTime, keyInfo) => {
-				// A late run must not store a message that its sender keeps by now.
-				const isLate = sendings.some(({ reply }) => reply.resolved);
+				// A late run must not store a message that its sender keeps by now, or will for the next try's refusal.
+				const isLate = (isGivenUp && hasStep(sendings)) || sendings.some(({ reply }) => reply.resolved);
 				// A newer version without the messages: the last run has lost its race, and its write can land no more.
 				if (!isLate && (keyInfo?.updatedTime ?? 0) > foundAt && !holdsAny(value, messages)) takeBack();
 				proposed = [];
@@ -252,6 +253,7 @@ export class Outbox<T extends object> {
 				for (const step of proposed) step.doubts += 1;
 			},
 		});
+		isGivenUp = true;
 		for (const sending of sendings) sending.isTried = false;
 		const isRefused = !tried.success && (tried.error.retryable === false || isKeyThrottled(tried.error));
 		if (isRefused) takeBack();

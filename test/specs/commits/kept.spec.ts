@@ -173,4 +173,21 @@ export = () => {
 			expect(`${other.tips()} ${other.kept()}`).to.equal("1 0");
 		});
 	});
+
+	it("rule E11: a try that has timed out finds room while the next one's refusal is on its way", () => {
+		playPets((shop, _, world) => {
+			shop.setInbox(true);
+			const slow = { key: keyOf(DAN), op: "UpdateAsync", effect: "delay", count: 1 } as const;
+			shop.outage({ ...slow, stage: "arrive", seconds: 16 });
+			const commit = shop.begin("send");
+			world.wait(8);
+			shop.outage({ ...slow, op: "GetAsync", stage: "respond", seconds: 8 });
+			world.wait(7);
+			shop.give(BOB, CAT);
+			shop.setInbox(false);
+			expect(shop.answer(commit)).to.equal("committed");
+			world.wait(100);
+			expect(shop.join(DAN).profile.data.coins).to.equal(1);
+		});
+	});
 };

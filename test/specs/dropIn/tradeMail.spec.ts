@@ -328,4 +328,26 @@ export = () => {
 				same(server.run(() => receive(Mock.StartSessionAsync("r"))).Data.pets.size(), 1, "pets");
 			}));
 	});
+
+	it("rule E11: a try that has timed out finds room while the next one's refusal is on its way [long]", () =>
+		playFull(({ lobby, world, ann }, makeRoom) => {
+			const { server } = lobby;
+			const slow = {
+				service: "DataStore",
+				server,
+				key: "c",
+				op: "UpdateAsync",
+				effect: "delay",
+				count: 1,
+			} as const;
+			world.faults.add({ ...slow, stage: "arrive", seconds: 18 });
+			server.task.spawn(() => mail(lobby, ann));
+			world.wait(8);
+			world.faults.add({ ...slow, op: "GetAsync", stage: "respond", seconds: 8 });
+			world.wait(6);
+			makeRoom();
+			world.wait(200);
+			same(lobby.stored("c").CKBound, undefined, "a second copy, which counts while the marker lasts,");
+			same(owners(world), "c", "the owners");
+		}));
 };
