@@ -1,3 +1,4 @@
+import { isTurnedAway } from "../backend/storeError";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
@@ -98,10 +99,12 @@ export class Commit implements QueuedCommit {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
 		const round = (): Result<R> => {
 			const answer = step();
-			if (answer.success || answer.error.kind !== "closing" || !isNeeded()) return answer;
-			// Roblox has ended this server's requests. Giving up would drop edits that a will can keep (rule E21).
+			if (answer.success || !isNeeded()) return answer;
 			const { error: cause } = answer;
-			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
+			if (cause.kind !== "closing" && !isTurnedAway(cause)) return answer;
+			// Both are outages to a commit: giving up would drop edits that a later try or a will can keep (rule E21).
+			const kind = cause.kind === "closing" ? "closing" : "retryable";
+			return err(new BatonError(cause.type, cause.message, { ...cause, kind, retryable: true }));
 		};
 		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), round, terms);
 	}

@@ -132,7 +132,10 @@ class HttpBackend implements Backend {
 	protected base(answer: HttpAnswer): Step<Base> {
 		if (answer.kind !== "response") return withoutResponse(answer);
 		if (this.hasStoreTime && answer.updatedTime === undefined && (answer.status === 200 || answer.status === 404)) {
-			return { kind: "rejected", text: "the option recordServer is set, but this is not Baton's record server" };
+			return {
+				kind: "rejected",
+				text: `HTTP ${answer.status}: the option recordServer is set, but this is not Baton's record server`,
+			};
 		}
 		if (answer.status === 404) return { kind: "done", value: { precondition: { ifNoneMatch: "*" } } };
 		if (answer.status !== 200) return { kind: "rejected", text: `HTTP ${answer.status}` };
