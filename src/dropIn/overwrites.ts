@@ -1,5 +1,6 @@
 import { gameLine, sameData, stepTo, warnOnce } from "../frontEnd/entry";
 import { Library } from "./library";
+import { EVIDENCE, suspicionsOf } from "./suspicions";
 
 type Table = ReadonlyMap<defined, unknown>;
 
@@ -7,6 +8,10 @@ type Table = ReadonlyMap<defined, unknown>;
 const MOST_EARLIER = 200;
 /** So many of the items that have come or gone stand for all: each costs a few passes through its list, in one frame. */
 const MOST_MOVED = 50;
+/** Play takes a smaller change of a number back all the time. */
+const LEAST_TELLING = 10;
+/** A number is about back within this share of its change. */
+const BACK_SHARE = 0.25;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
@@ -36,6 +41,8 @@ interface Watched extends Difference {
 	/** Whether play has changed it in place, so that a table that play assigns proves nothing. */
 	readonly isPlayed?: boolean;
 }
+
+type Sign = readonly [value: Watched, evidence: number];
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
 
@@ -101,10 +108,23 @@ function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
 	return !telling.isEmpty() && telling.every((item) => count(now, item) === count(old, item));
 }
 
+/** What the first change of a value says, if play may have made it. */
+function evidenceOf({ before, seen }: Watched, now: unknown): number {
+	if (typeIs(now, "number") && typeIs(before, "number") && typeIs(seen, "number")) {
+		const change = math.abs(seen - before);
+		if (math.abs(now - before) > BACK_SHARE * change) return EVIDENCE.holds;
+		return change < LEAST_TELLING ? EVIDENCE.none : seen < before ? EVIDENCE.strong : EVIDENCE.weak;
+	}
+	const isBack = sameData(now, before);
+	if (!isBack && !hasOldItems(now, before, seen)) return EVIDENCE.holds;
+	const wasTaken = typeIs(before, "table") && (seen === undefined || sizeOf(seen) < sizeOf(before));
+	return wasTaken ? EVIDENCE.strong : isBack ? EVIDENCE.none : EVIDENCE.weak;
+}
+
 /**
  * Warns if a game whose truth is outside `Data` writes over what a trade or an escrow has changed there. Play may undo a change
- * too, so only a listener, an assigned table or a change at the session's end counts. It takes snapshots of `Data`, and `data`
- * are the game's tables. Nothing here yields.
+ * too, so only a listener, an assigned copy or a change at the session's end is proof, and all else is evidence. It takes
+ * snapshots of `Data`, and `data` are the game's tables. Nothing here yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
@@ -158,6 +178,7 @@ export class Overwrites {
 		if (!this.isWatching()) return;
 		const isKept = ({ keys, seen }: Watched): boolean => sameData(valueAt(snapshot, keys), seen);
 		const isMadeOfData = this.watched.some((each) => isReplaced(each, data) && isKept(each));
+		const signs = new Array<Sign>();
 		this.watched = this.watched.mapFiltered((each) => {
 			const isAssigned = isReplaced(each, data);
 			if (isKept(each)) return isAssigned ? undefined : isFilled ? { ...each, isSaved: true } : each;
@@ -166,15 +187,43 @@ export class Overwrites {
 			const isBack = sameData(now, before);
 			const isAlmostBack = (): boolean =>
 				isBack || (each.seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after);
+			const suspect = (evidence = evidenceOf(each, now)): void => {
+				if (!each.isPlayed) signs.push([each, evidence]);
+			};
 			if (isFilled) {
 				if (!each.isSaved && isAlmostBack()) this.report(each);
 			} else if (hasLeft) {
 				// A copy that has had the change may have moved anywhere in a whole visit, but hardly gets an item back.
 				if (isBack || (sizeOf(after) < sizeOf(before) && hasOldItems(now, before, after))) this.report(each);
-			} else if (isAssigned) {
-				if (!isMadeOfData && !each.isPlayed && isAlmostBack()) this.report(each);
-			} else if (!isBack) return { ...each, seen: now, isPlayed: true };
+				// What changes only now is a copy's, and has to show the change.
+				else if (!hasOldItems(now, after, before)) suspect(EVIDENCE.strong);
+			} else if (isAssigned && !isMadeOfData && !each.isPlayed && isAlmostBack()) this.report(each);
+			else {
+				suspect();
+				if (!isAssigned && !isBack) return { ...each, seen: now, isPlayed: true };
+			}
 		});
+		this.weigh(signs);
+	}
+
+	/** The strongest sign stands for its function and field: a copy is as before the first of several calls. */
+	private weigh(signs: Array<Sign>): void {
+		const { platform } = this.library;
+		const weighed = new Set<string>();
+		for (const [undone, evidence] of signs.sort(([, a], [, b]) => a > b)) {
+			const { what, by, cure } = undone.author;
+			const place = gameLine(by);
+			const subject = `${place} ${undone.keys[0]}`;
+			if (weighed.has(subject)) continue;
+			weighed.add(subject);
+			if (!suspicionsOf(platform).add(subject, evidence)) continue;
+			warnOnce(
+				platform,
+				`suspected ${place}`,
+				`Baton: ${what} at ${place} changed ${this.pathOf(undone)}, and its next change looks like an overwrite. If that ` +
+					`came from a copy outside Data, a payment or goods can be lost. ${cure}`,
+			);
+		}
 	}
 
 	private report(undone: Watched): void {

@@ -9,6 +9,8 @@ import { Data, template } from "./programs";
 const warned = (lobby: Lobby) =>
 	lobby.server.warnings.filter((text) => text.find("overwrites.spec", 1, true)[0] !== undefined);
 
+const proven = (lobby: Lobby) => warned(lobby).filter((text) => text.find("has undone")[0] !== undefined);
+
 function crownsOf(lobby: Lobby, store: Parameters<typeof stock<Data, undefined, number>>[0] = lobby.store) {
 	return lobby.server.run(() =>
 		stock<Data, undefined, number>(store, "Crown", {
@@ -158,11 +160,64 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 	},
 };
 
+/** A trade changes Bob's coins, and 5 s later something else does. */
+function payThen({ lobby, world, bob, trade }: Market, byTrade: number, later: number): void {
+	lobby.server.run(() => trade(() => (bob.Data.coins += byTrade)));
+	world.wait(5);
+	bob.Data.coins += later;
+	world.wait(5);
+}
+
+const SUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
+	"a Changed handler writes the coins in place": (market) => payThen(market, -100, 101),
+	"a loop writes them in place": (market) => payThen(market, -100, 100),
+	"a handler writes them after two payments": (market, bob) => {
+		payThen(market, -30, 0);
+		payThen(market, -30, 0);
+		bob.Data.coins = 101;
+	},
+	"a handler writes them after an escrow": ({ lobby }, bob) => {
+		const crowns = crownsOf(lobby);
+		lobby.server.run(() => crowns.run(bob, undefined));
+		bob.Data.coins = 101;
+	},
+	"a handler drops three gains in a row": (market) => [1, 2, 3].forEach(() => payThen(market, 100, -99)),
+	"a list is filled anew in place": (market) => [sale(market), market.ann.Data.pets.push({ level: 7 }, { level: 8 })],
+	"an assigned copy has the pet, and its old coins": (market, bob) => {
+		sale(market);
+		bob.Data = { ...copyOf(bob.Data), coins: 100 };
+	},
+	"a copy that has moved far is written at the end": (market, bob) => {
+		sale(market);
+		bob.OnLastSave.Connect(() => (bob.Data.coins = 9000));
+	},
+	"a list without the gift is written at the end": PLAY["a list that is written at the end has used up a gift"],
+};
+
+const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
+	"play earns a little": (market) => payThen(market, -100, 5),
+	"play earns much more than the price": (market) => payThen(market, -100, 1000),
+	"play earns the price now and then": (market) => [5, 100, 5, 100].forEach((coins) => payThen(market, -100, coins)),
+	"play spends a gain": (market) => payThen(market, 100, -100),
+	"play keeps taking a small count back": (market) => [1, 2, 3, 4].forEach(() => payThen(market, -1, 1)),
+	"play uses up each gift": (market, bob) => [1, 2, 3, 4].forEach(() => [gift(market, 1), bob.Data.pets.pop()]),
+	"a bonus at the end follows play": (market, bob) => {
+		payThen(market, -100, 5);
+		bob.OnLastSave.Connect(() => (bob.Data.coins += 500));
+	},
+	"a list with the gift is written at the end": (market, bob) => {
+		gift(market, 1);
+		bob.OnLastSave.Connect(() => (bob.Data.pets = [{ level: 1 }, { level: 2 }]));
+	},
+};
+
 export = () => {
 	describe("rule S32: what the game overwrites", () => {
-		for (const [cases, title, count] of [
-			[OVERWRITES, "is named", 1],
-			[PLAY, "is nothing if", 0],
+		for (const [cases, title, words, count] of [
+			[OVERWRITES, "is named", "has undone", 1],
+			[PLAY, "is not proven if", "has undone", 0],
+			[SUSPECTED, "is suspected if", "changed Data%..* looks like an overwrite", 1],
+			[UNSUSPECTED, "is nothing if", "Baton", 0],
 		] as const) {
 			for (const [name, act] of pairs(cases)) {
 				it(`${title} ${name}`, () =>
@@ -173,7 +228,7 @@ export = () => {
 						world.wait(10);
 						same(
 							warned(lobby)
-								.filter((text) => text.find("has undone")[0] !== undefined)
+								.filter((text) => text.find(words)[0] !== undefined)
 								.size(),
 							count,
 							"warnings",
@@ -212,7 +267,7 @@ export = () => {
 			}));
 
 		for (const isPutBack of [true, false]) {
-			it(`is ${isPutBack ? "named if the game copies a field back" : "no play right before"} as its player leaves`, () =>
+			it(`is ${isPutBack ? "named if the game copies a field back" : "not proven by play right before"} as its player leaves`, () =>
 				play(({ lobby, world, bob, trade, sell }) => {
 					const { server } = lobby;
 					const player = server.join(7);
@@ -230,7 +285,7 @@ export = () => {
 					if (!isPutBack) bob.Data.coins = 100;
 					server.leave(player);
 					world.wait(5);
-					same(warned(lobby).size(), isPutBack ? 1 : 0, "warnings");
+					same(proven(lobby).size(), isPutBack ? 1 : 0, "warnings");
 				}));
 		}
 
@@ -267,7 +322,7 @@ export = () => {
 				expectText(warned(lobby).join(), '"take" of "Crown"', 'Data.coins of "b"');
 			}));
 
-		it("is no play that goes on from the change, in place or by copies", () =>
+		it("is not proven by play that goes on from the change, in place or by copies", () =>
 			play(({ lobby, world, ann, bob, trade, sell }) => {
 				const crowns = crownsOf(lobby);
 				ann.OnSave.Connect(() => {});
@@ -278,7 +333,7 @@ export = () => {
 				ann.Data.coins += 30;
 				ann.Data.pets.clear();
 				lobby.save(ann);
-				same(warned(lobby).join(), "", "warnings");
+				same(proven(lobby).join(), "", "warnings");
 			}));
 	});
 
