@@ -111,8 +111,7 @@ class DataStoreBackend implements Backend {
 			if (newest.info?.Version === version) return this.answer(call, sent);
 			this.cached.noteOutdated(key, version);
 			const last = runOn(newest, transform);
-			// Roblox may have answered the cancel with its outdated copy.
-			if (last.change?.write === undefined) return this.answer(call, { ...sent, last, written: undefined });
+			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
 			if (this.platform.clock() - began > RESTART_SECONDS) break;
 		}
 		return err(storeError(call, "retryable", "it has met an outdated copy"));
@@ -211,15 +210,16 @@ class DataStoreBackend implements Backend {
 		const [answered, value, info] = pcall(() => this.open().UpdateAsync(key, run));
 		isAnswered = answered && value === undefined;
 		// The answer is a copy, so a run of the transform that comes late cannot change it.
-		const written = answered && value !== undefined ? { value, info } : undefined;
-		const mayBeCached = ended(written?.info ?? last?.found.info, busySeconds) && !isMock && runs === 1;
+		const returned = answered && value !== undefined ? { value, info } : undefined;
+		const mayBeCached = ended(returned?.info ?? last?.found.info, busySeconds) && !isMock && runs === 1;
 		const change = last?.change;
 		const isFinal = change !== undefined && "isFinal" in change && change.isFinal === true && !isMock;
 		return {
 			last,
 			mayHaveWritten,
 			isUnchecked: answered && (mayBeCached || isFinal) && last !== undefined && change?.write === undefined,
-			written,
+			// Roblox may answer a cancel with its copy.
+			written: last !== undefined && change?.write === undefined ? undefined : returned,
 			failure: answered ? undefined : tostring(value),
 		};
 	}

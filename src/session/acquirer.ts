@@ -26,6 +26,8 @@ export interface Acquisition {
 /** A lock on its way back. */
 interface Return {
 	readonly key: string;
+	/** Its token, if it is tried again in the background. Each try reads the whole record. */
+	readonly token?: string;
 	readonly backOff: BackOff;
 	readonly operation: Operation;
 }
@@ -33,8 +35,6 @@ interface Return {
 /** Takes session locks, waits for them, and gives back what is not wanted. */
 export class Acquirer<T extends object> {
 	private returning: ReadonlyArray<Return> = [];
-	/** The tokens of those that are tried again in the background. Each try reads the whole record. */
-	private readonly retried = new Set<string>();
 	private isClosing = false;
 	private readonly returned: Changes;
 	private readonly hurried: Changes;
@@ -100,7 +100,8 @@ export class Acquirer<T extends object> {
 		const answer = this.context.store.update(key, "player", asTransform(decide));
 		this.finish(clearing);
 		if (answer.success) return answer.value.report.write !== undefined;
-		if (answer.error.retryable !== false && !this.retried.has(token)) this.tryUntilDone(key, token, decide);
+		const isRetried = this.returning.some((each) => each.token === token);
+		if (answer.error.retryable !== false && !isRetried) this.tryUntilDone(key, token, decide);
 		return true;
 	}
 
@@ -156,8 +157,8 @@ export class Acquirer<T extends object> {
 		return ok({ obstacle: report });
 	}
 
-	private begin(key: string): Return {
-		const begun = { key, backOff: new BackOff(), operation: new Operation(this.context.store.platform) };
+	private begin(key: string, token?: string): Return {
+		const begun = { key, token, backOff: new BackOff(), operation: new Operation(this.context.store.platform) };
 		if (this.isClosing) begun.backOff.close();
 		this.returning = [...this.returning, begun];
 		return begun;
@@ -175,9 +176,8 @@ export class Acquirer<T extends object> {
 		decide: (value: unknown, heldTime?: number, keyInfo?: RecordInfo) => GiveBackDecision,
 	): void {
 		const { store } = this.context;
-		const begun = this.begin(key);
+		const begun = this.begin(key, token);
 		const { backOff, operation } = begun;
-		this.retried.add(token);
 		store.platform.task.spawn(() => {
 			let isReported = false;
 			while (!operation.isOver) {
@@ -195,7 +195,6 @@ export class Acquirer<T extends object> {
 				}
 				this.hurried.wait(backOff.seconds());
 			}
-			this.retried.delete(token);
 			this.finish(begun);
 		});
 	}

@@ -62,7 +62,7 @@ export class Comparer {
 
 	/** Whether the player's last server has ended while the release was under way: just after the leave, or held up by the quota. */
 	private followsCutRelease({ key, from }: Wait): boolean {
-		const last = this.dropIn.visits.filter((visit) => visit.key === key && visit.since < from).pop();
+		const last = this.dropIn.visitBefore(key, from);
 		if (last?.leftAt === undefined) return false;
 		const { closing, endedAt = math.huge } = last.server;
 		return (!closing && endedAt - last.leftAt < SAVE_SECONDS) || this.dropIn.isHeldUpAtEnd(last);
@@ -70,8 +70,8 @@ export class Comparer {
 
 	/** Whether the player comes from a crash, before which a load that was given up had taken the original's lock. */
 	private followsOustedSession({ key, from }: Wait, theirs: Wait): boolean {
-		const last = this.dropIn.visits.filter((visit) => visit.key === key && visit.since < from).pop();
-		const ousted = this.original.visits.filter((visit) => visit.key === key && visit.since < theirs.from).pop();
+		const last = this.dropIn.visitBefore(key, from);
+		const ousted = this.original.visitBefore(key, theirs.from);
 		if (last === undefined || ousted === undefined) return false;
 		if (last.server.closing || (last.server.endedAt ?? math.huge) > from) return false;
 		const writes = this.original.world.trace.select({ key, op: "UpdateAsync", since: ousted.since });

@@ -87,6 +87,10 @@ export class Ledger {
 		this.harms.set(name, detail);
 	}
 
+	public visitBefore(key: string, at: number): Visit | undefined {
+		return this.visits.filter((visit) => visit.key === key && visit.since < at).pop();
+	}
+
 	/** Whether the key's quota of bytes has held up or refused a call in this time. */
 	public isThrottled(key: string, from = 0, to = math.huge): boolean {
 		return this.world.trace.calls.some(({ store, key: called, at, answeredAt = at, fault, failure }) => {
