@@ -94,7 +94,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const isDropIn = edit.terms.isDropIn === true;
 	const isAlone = holds.wasAlone(at, at + SENT_SECONDS.usual);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
-	const isLarge = () => warnsOf(server, at, doneAt, ["size"]);
+	const isLarge = () => warnsOf(server, at, math.max(doneAt, at + NOTICE_SECONDS), ["size"]);
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [
 		...within(SENT_SECONDS.alone, EXCUSES.alone, isAlone),
 		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
