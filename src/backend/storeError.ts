@@ -31,11 +31,6 @@ export function storeError(call: StoreCall, kind: RobloxErrorKind, text: string)
 	return new BatonError("roblox", message, { store, key, kind, retryable: kind === "retryable" });
 }
 
-/** Whether a web server has refused the caller and not the value, as while its key is changed or a proxy stands in. Pure. */
-export function isTurnedAway({ kind, message }: BatonError): boolean {
-	return kind === "rejected" && message.match("HTTP 40[134]")[0] !== undefined;
-}
-
 /** The error of a transform that threw: a bug, not the store's fault. */
 export function transformError(call: StoreCall, text: string): BatonError {
 	return storeError(call, "rejected", `the change could not be decided: ${text}`);

@@ -1,4 +1,3 @@
-import { isTurnedAway } from "../backend/storeError";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
@@ -99,12 +98,10 @@ export class Commit implements QueuedCommit {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
 		const round = (): Result<R> => {
 			const answer = step();
-			if (answer.success || !isNeeded()) return answer;
+			if (answer.success || answer.error.kind !== "closing" || !isNeeded()) return answer;
+			// Roblox has ended this server's requests. Giving up would drop edits that a will can keep (rule E21).
 			const { error: cause } = answer;
-			if (cause.kind !== "closing" && !isTurnedAway(cause)) return answer;
-			// Both are outages to a commit: giving up would drop edits that a later try or a will can keep (rule E21).
-			const kind = cause.kind === "closing" ? "closing" : "retryable";
-			return err(new BatonError(cause.type, cause.message, { ...cause, kind, retryable: true }));
+			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
 		};
 		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), round, terms);
 	}

@@ -1,4 +1,5 @@
 import { HttpRequest, HttpResponse, HttpSecret } from "../../platform/platform";
+import { perPlatform } from "../../util/perPlatform";
 import { answerWithin } from "../../util/timeLimit";
 import { BackendContext } from "../factory";
 import { DEFAULT_SCOPE } from "../limits";
@@ -52,6 +53,9 @@ function strongEtag(response: HttpResponse): string | undefined {
 	return etag !== undefined && etag.match('^".*"$')[0] !== undefined ? etag : undefined;
 }
 
+/** The APIs that have passed a probe of this server, in any store. */
+const workingOf = perPlatform(() => new Set<HttpOptions>());
+
 /** Sends single requests about records to the API. */
 export class HttpClient {
 	private readonly prefix: string;
@@ -89,6 +93,11 @@ export class HttpClient {
 		return this.ask("GET", `${this.context.platform.http.UrlEncode(key)}?versions=${limit}`);
 	}
 
+	/** The API has passed its probe, so address and key are right. Does not yield. */
+	public noteWorking(): void {
+		workingOf(this.context.platform).add(this.options);
+	}
+
 	private ask(method: HttpRequest["Method"], path: string, body?: string, precondition?: Precondition): HttpAnswer {
 		const { platform } = this.context;
 		const [built, request] = pcall(() => this.request(method, path, body, precondition));
@@ -105,7 +114,13 @@ export class HttpClient {
 			const tellsTime = this.options.recordServer === true;
 			return fine ? readResponse(response, tellsTime) : readFailure(tostring(response));
 		});
-		return answer ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
+		if (answer?.kind !== "response") return answer ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
+		const { status } = answer;
+		// A key is being changed, or a proxy stands in. A final refusal would abort commits, and drop the play on top.
+		const isTurnedAway = status === 401 || status === 403 || (status === 404 && method === "PUT");
+		return isTurnedAway && workingOf(platform).has(this.options)
+			? { kind: "unanswered", text: `HTTP ${status}` }
+			: answer;
 	}
 
 	private request(

@@ -39,6 +39,8 @@ class HttpBackend implements Backend {
 	protected readonly client: HttpClient;
 	protected readonly platform: Platform;
 	private trust: Trust = "unknown";
+	/** Then it is the record server, and an answer without the time is a proxy's. */
+	private hasToldTime = false;
 	private probing?: Waiter<ProbeResult>;
 
 	public constructor(
@@ -131,11 +133,10 @@ class HttpBackend implements Backend {
 	/** What the answer to the GET of a record tells. */
 	protected base(answer: HttpAnswer): Step<Base> {
 		if (answer.kind !== "response") return withoutResponse(answer);
+		this.hasToldTime ||= answer.updatedTime !== undefined;
 		if (this.hasStoreTime && answer.updatedTime === undefined && (answer.status === 200 || answer.status === 404)) {
-			return {
-				kind: "rejected",
-				text: `HTTP ${answer.status}: the option recordServer is set, but this is not Baton's record server`,
-			};
+			const kind = this.hasToldTime ? "unanswered" : "rejected";
+			return { kind, text: "the option recordServer is set, but this is not Baton's record server" };
 		}
 		if (answer.status === 404) return { kind: "done", value: { precondition: { ifNoneMatch: "*" } } };
 		if (answer.status !== 200) return { kind: "rejected", text: `HTTP ${answer.status}` };
@@ -200,8 +201,10 @@ class HttpBackend implements Backend {
 			this.probing = running;
 			this.platform.task.spawn(() => {
 				const found = probe(this.client, this.platform);
-				if (found.kind === "honoured") this.trust = "honoured";
-				else if (found.kind === "refused") this.trust = { refused: refusal(found.text) };
+				if (found.kind === "honoured") {
+					this.trust = "honoured";
+					this.client.noteWorking();
+				} else if (found.kind === "refused") this.trust = { refused: refusal(found.text) };
 				this.probing = undefined;
 				running.resolve(found);
 			});

@@ -224,13 +224,24 @@ export = () => {
 		});
 
 		it("does not send again what the API refuses", () => {
-			for (const status of [400, 401, 403, 413]) {
+			for (const status of [400, 413]) {
 				scene(({ api, backend }) => {
 					backend.update("k", increment).unwrap();
 					api.faulty = { next: { PUT: [status] } };
 					const failure = failureOf(backend.update("k", increment));
 					expect(failure.retryable).to.equal(false);
 					expect(countOf(backend, "k")).to.equal(1);
+				});
+			}
+		});
+
+		it("sends again what an API turns away after its probe", () => {
+			for (const status of [401, 403, 404]) {
+				scene(({ api, backend }) => {
+					backend.update("k", increment).unwrap();
+					api.faulty = { next: { PUT: [status] } };
+					backend.update("k", increment).unwrap();
+					expect(countOf(backend, "k")).to.equal(2);
 				});
 			}
 		});
@@ -286,7 +297,7 @@ export = () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", increment).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "loseAnswer", count: 1 });
-				api.faulty = { next: { PUT: [0, 403] } };
+				api.faulty = { next: { PUT: [0, 400] } };
 				const failure = failureOf(backend.update("k", increment));
 				expect(failure.retryable).to.equal(true);
 				expect((api.valueAt(PATH) as { n: number }).n).to.equal(2);
@@ -370,7 +381,7 @@ export = () => {
 						expect(request.headers.get("authorization")).to.equal("Bearer hush");
 						expect(request.headers.get("x-game")).to.equal("mine");
 					}
-					api.faulty = { next: { PUT: [403] } };
+					api.faulty = { next: { PUT: [403, 403, 403] } };
 					expect(holds(failureOf(backend.update("k", increment)).message, "hush")).to.equal(false);
 				},
 				{},

@@ -3,32 +3,141 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { SETTLE_SECONDS } from "../game";
-import { ANN, BOB, CAT, petOf, PetShop } from "./petShop";
+import { ANN, BOB, CAT, keyOf, Kind, petOf, PetShop } from "./petShop";
 import { state, WHOLE } from "./stuckShop";
 
 const URL = "https://data.example.com/v1";
 
+/** The web server takes `writes` more writes, and then answers `status` for `seconds`; with `key`, to one request for that. */
+type Refuse = (status: number, seconds: number, writes?: number, key?: string) => void;
+
+function play(body: (shop: PetShop, other: PetShop, refuse: Refuse) => void): void {
+	simulate({ profile: "live" }, (world) => {
+		const records = new RecordServer();
+		let refusal = { status: 0, ends: 0, writes: 0, key: "" };
+		world.services.web.serve(URL, (request) => {
+			if (
+				refusal.writes <= 0 &&
+				world.now() < refusal.ends &&
+				request.url.gsub("%%5[Ff]", "_")[0].find(refusal.key, 1, true)[0] !== undefined
+			) {
+				if (refusal.key !== "") refusal.ends = 0;
+				return { status: refusal.status };
+			}
+			if (request.method === "PUT") refusal.writes -= 1;
+			return records.handle(request);
+		});
+		const [shop, other] = [1, 2].map(() => new PetShop(world, { backend: httpBackend({ url: URL }) }));
+		world.wait(SETTLE_SECONDS);
+		for (const user of [ANN, BOB, CAT]) shop.join(user);
+		shop.run(() => shop.of(ANN).edit((data) => data.pets.push("dragon")));
+		world.wait(SETTLE_SECONDS);
+		body(
+			shop,
+			other,
+			(status, seconds, writes = 0, key = "") => (refusal = { status, ends: world.now() + seconds, writes, key }),
+		);
+	});
+}
+
+function commitAndGive(shop: PetShop, kind: Kind): void {
+	shop.begin(kind);
+	shop.give(BOB, CAT, petOf(kind));
+	shop.pay(BOB);
+}
+
 export = () => {
-	for (const kind of ["trade", "transaction", "purchase"] as const)
-		for (const status of [401, 403])
-			it(`a ${kind} with edits on top outlasts a minute of HTTP ${status}`, () =>
-				simulate({ profile: "live" }, (world) => {
-					const records = new RecordServer();
-					let refusesUntil = 0;
-					world.services.web.serve(URL, (request) =>
-						world.now() < refusesUntil ? { status } : records.handle(request),
-					);
-					const [shop, other] = [1, 2].map(() => new PetShop(world, { backend: httpBackend({ url: URL }) }));
-					world.wait(SETTLE_SECONDS);
-					for (const user of [ANN, BOB, CAT]) shop.join(user);
-					shop.run(() => shop.of(ANN).edit((data) => data.pets.push("dragon")));
-					world.wait(SETTLE_SECONDS);
-					refusesUntil = world.now() + 60;
-					const commit = shop.begin(kind);
-					shop.give(BOB, CAT, petOf(kind));
-					shop.pay(BOB);
-					same(shop.answer(commit), "committed", "the answer");
+	for (const status of [401, 403]) {
+		for (const [kind, steps] of [
+			["trade", [0, 1, 3]],
+			["transaction", [0, 2, 3]],
+			["purchase", [0]],
+			["send", [0]],
+		] as const)
+			for (const writes of steps)
+				it(`a ${kind} outlasts HTTP ${status} after ${writes} writes`, () =>
+					play((shop, other, refuse) => {
+						refuse(status, 40, writes);
+						commitAndGive(shop, kind);
+						shop.world.wait(90);
+						const ended = shop.ended.join();
+						shop.desert();
+						same(`${state(other, kind)}|${ended}`, `${WHOLE}|`, "owners, coins and kicks");
+					}));
+		for (const kind of ["trade", "transaction", "purchase"] as const) {
+			it(`a ${kind} is whole after a close during HTTP ${status}`, () =>
+				play((shop, other, refuse) => {
+					refuse(status, 60);
+					commitAndGive(shop, kind);
+					shop.world.wait(10);
 					shop.desert();
-					same(state(other, kind), WHOLE, "the owners and Bob's coins");
+					shop.world.wait(60);
+					same(state(other, kind), WHOLE, "owners and coins");
 				}));
+		}
+		for (const writes of [0, 2, 4, 6])
+			for (const seconds of [1.5, 3])
+				it(`a will outlasts ${seconds} s of HTTP ${status} after ${writes} writes of the next server`, () =>
+					play((shop, other, refuse) => {
+						refuse(503, 60);
+						commitAndGive(shop, "trade");
+						shop.world.wait(10);
+						shop.desert();
+						shop.world.wait(60);
+						refuse(status, seconds, writes);
+						same(state(other), WHOLE, "owners and coins");
+					}));
+		it(`a will outlasts one HTTP ${status} for a partner's record`, () =>
+			play((shop, other, refuse) => {
+				refuse(503, 60);
+				commitAndGive(shop, "trade");
+				shop.world.wait(10);
+				shop.desert();
+				shop.world.wait(60);
+				refuse(status, 60, 0, keyOf(BOB));
+				same(state(other), WHOLE, "owners and coins");
+			}));
+		for (const isBack of [false, true])
+			it(`a giver leaves during ten minutes of HTTP ${status}, and joins ${isBack ? "before the close" : "after the close"}`, () =>
+				play((shop, other, refuse) => {
+					refuse(status, 600);
+					shop.give(ANN, CAT);
+					shop.leave(ANN);
+					shop.world.wait(700);
+					if (!isBack) shop.desert();
+					same(other.joinUntilIn(ANN).profile.data.pets.join(), "", "Ann's pets");
+				}));
+		for (const seconds of [20, 120])
+			for (const hasTrade of [false, true])
+				it(`a giver leaves during ${seconds} s of HTTP ${status}, ${hasTrade ? "in" : "without"} a trade`, () =>
+					play((shop, other, refuse) => {
+						refuse(status, seconds, hasTrade ? 4 : 0);
+						if (hasTrade) commitAndGive(shop, "trade");
+						else shop.give(ANN, CAT);
+						shop.leave(hasTrade ? BOB : ANN);
+						shop.world.wait(seconds + 90);
+						shop.desert();
+						same(other.owners(), `${CAT}`, "the owners");
+					}));
+	}
+
+	it("a proxy's 404 in place of the record server ends no session", () =>
+		simulate({ profile: "live" }, (world) => {
+			const records = new RecordServer();
+			let downUntil = 0;
+			world.services.web.serve(URL, (request) => {
+				if (world.now() < downUntil) return { status: 404 };
+				const response = records.handle(request);
+				return {
+					...response,
+					headers: { ...response.headers, "baton-time": `${shop.server.platform.time()}` },
+				};
+			});
+			const shop: PetShop = new PetShop(world, { backend: httpBackend({ url: URL, recordServer: true }) });
+			for (const user of [ANN, BOB, CAT]) shop.join(user);
+			downUntil = world.now() + 40;
+			commitAndGive(shop, "purchase");
+			world.wait(90);
+			same(`${state(shop, "purchase")}|${shop.ended.join()}`, `${WHOLE}|`, "owners, coins and kicks");
+		}));
 };
