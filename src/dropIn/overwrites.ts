@@ -12,6 +12,8 @@ const MOST_MOVED = 50;
 const LEAST_TELLING = 10;
 /** A number is about back within this share of its change. */
 const BACK_SHARE = 0.25;
+/** Seconds within which a loop of the game puts an item back, and a player hardly finds an equal one. */
+const SOON_SECONDS = 10;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
@@ -32,6 +34,8 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
+	/** On the platform's clock. */
+	readonly at: number;
 	/** The game's tables on the way to it. */
 	readonly tables: ReadonlyArray<object>;
 	/** The value at the last look. */
@@ -101,24 +105,31 @@ function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
 	const [old, made] = [before as Array<defined>, after as Array<defined>];
 	const count = (list: object, item: defined): number =>
 		(list as Array<defined>).filter((each) => sameData(each, item)).size();
-	// An item that has only changed may have changed again.
-	if (old.size() === made.size()) return false;
 	const moved = [...old.filter((item) => !made.includes(item)), ...made.filter((item) => !old.includes(item))];
 	const telling = moved.filter((item, index) => index < MOST_MOVED && count(made, item) !== count(old, item));
 	return !telling.isEmpty() && telling.every((item) => count(now, item) === count(old, item));
 }
 
+const distance = (a: unknown, b: unknown): number => (typeIs(a, "number") && typeIs(b, "number") ? math.abs(a - b) : 0);
+
+/** Whether a value has gone on a little from `origin`, and not from `other`. */
+function stemsFrom(now: unknown, origin: unknown, other: unknown): boolean {
+	if (sameData(now, origin) || hasOldItems(now, origin, other)) return true;
+	return typeIs(now, "number") && distance(now, origin) < BACK_SHARE * distance(other, origin);
+}
+
 /** What the first change of a value says, if play may have made it. */
-function evidenceOf({ before, seen }: Watched, now: unknown): number {
-	if (typeIs(now, "number") && typeIs(before, "number") && typeIs(seen, "number")) {
-		const change = math.abs(seen - before);
-		if (math.abs(now - before) > BACK_SHARE * change) return EVIDENCE.holds;
-		return change < LEAST_TELLING ? EVIDENCE.none : seen < before ? EVIDENCE.strong : EVIDENCE.weak;
+function evidenceOf({ before, after, seen }: Watched, now: unknown, isSoon: boolean): number {
+	if (!stemsFrom(now, before, seen)) return EVIDENCE.holds;
+	if (typeIs(before, "number") && typeIs(seen, "number")) {
+		// Later commits may have taken most of it back.
+		if (distance(seen, before) < math.max(LEAST_TELLING, distance(after, before))) return EVIDENCE.none;
+		return seen < before ? EVIDENCE.strong : EVIDENCE.weak;
 	}
-	const isBack = sameData(now, before);
-	if (!isBack && !hasOldItems(now, before, seen)) return EVIDENCE.holds;
-	const wasTaken = typeIs(before, "table") && (seen === undefined || sizeOf(seen) < sizeOf(before));
-	return wasTaken ? EVIDENCE.strong : isBack ? EVIDENCE.none : EVIDENCE.weak;
+	if (!typeIs(before, "table")) return seen === undefined && isSoon ? EVIDENCE.weak : EVIDENCE.none;
+	const hasMovedOn = !sameData(now, before);
+	if (sizeOf(seen) > sizeOf(before)) return hasMovedOn ? EVIDENCE.weak : EVIDENCE.none;
+	return hasMovedOn || isSoon ? EVIDENCE.strong : EVIDENCE.weak;
 }
 
 /**
@@ -152,6 +163,7 @@ export class Overwrites {
 		const added = differences(before, after).map((each) => ({
 			...each,
 			author,
+			at: this.library.platform.clock(),
 			seen: each.after,
 			tables: tablesAt(data, each.keys),
 		}));
@@ -174,6 +186,7 @@ export class Overwrites {
 	/** Ends the watch of each value that is back, or was written anew. */
 	public look(snapshot: object, data: unknown): void {
 		const { isFilled, hasLeft } = this;
+		const { clock } = this.library.platform;
 		this.isFilled = false;
 		if (!this.isWatching()) return;
 		const isKept = ({ keys, seen }: Watched): boolean => sameData(valueAt(snapshot, keys), seen);
@@ -187,7 +200,7 @@ export class Overwrites {
 			const isBack = sameData(now, before);
 			const isAlmostBack = (): boolean =>
 				isBack || (each.seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after);
-			const suspect = (evidence = evidenceOf(each, now)): void => {
+			const suspect = (evidence = evidenceOf(each, now, clock() - each.at < SOON_SECONDS)): void => {
 				if (!each.isPlayed) signs.push([each, evidence]);
 			};
 			if (isFilled) {
@@ -196,7 +209,7 @@ export class Overwrites {
 				// A copy that has had the change may have moved anywhere in a whole visit, but hardly gets an item back.
 				if (isBack || (sizeOf(after) < sizeOf(before) && hasOldItems(now, before, after))) this.report(each);
 				// What changes only now is a copy's, and has to show the change.
-				else if (!hasOldItems(now, after, before)) suspect(EVIDENCE.strong);
+				else suspect(stemsFrom(now, each.seen, before) ? EVIDENCE.holds : EVIDENCE.strong);
 			} else if (isAssigned && !isMadeOfData && !each.isPlayed && isAlmostBack()) this.report(each);
 			else {
 				suspect();
@@ -213,7 +226,9 @@ export class Overwrites {
 		for (const [undone, evidence] of signs.sort(([, a], [, b]) => a > b)) {
 			const { what, by, cure } = undone.author;
 			const place = gameLine(by);
-			const subject = `${place} ${undone.keys[0]}`;
+			// Income hides the overwrite of a low price, which must not speak for a high one.
+			const digits = math.floor(math.log10(distance(undone.after, undone.before)));
+			const subject = `${place} ${undone.keys[0]} ${digits}`;
 			if (weighed.has(subject)) continue;
 			weighed.add(subject);
 			if (!suspicionsOf(platform).add(subject, evidence)) continue;
