@@ -102,7 +102,8 @@ export class ForeignWait {
 				if (asker === tag[1]) return "done";
 				return isLate ? undefined : { ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } };
 			};
-			if (this.change(token, naming)) {
+			// A slow store has taken an earlier try, and would take as long to say so again.
+			if ((!isFirst && this.isAsking(record)) || this.change(token, naming)) {
 				this.asked = { token, at: store.platform.clock() };
 				this.waitsUntil = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
 			}

@@ -97,4 +97,24 @@ export = () => {
 			});
 		});
 	}
+
+	it("a load does not write its request again once it finds it in the record", () => {
+		mixed("ProfileStore", (scene) => {
+			const held = scene.play(scene.old, "a");
+			const lobby = scene.game().attach();
+			const slow = { effect: "delay", stage: "respond", seconds: 15, nth: 2 } as const;
+			scene.world.faults.add({
+				service: "DataStore",
+				op: "UpdateAsync",
+				key: KEY,
+				server: lobby.server,
+				...slow,
+				count: 1,
+			});
+			lobby.coming();
+			scene.world.waitUntil(() => !held.isActive(), 60);
+			// The first try, the request, and the try that finds it.
+			expect(scene.world.trace.count({ op: "UpdateAsync", key: KEY, server: lobby.server })).to.equal(3);
+		});
+	});
 };
