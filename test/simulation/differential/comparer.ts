@@ -11,6 +11,8 @@ const SLACK_SECONDS = 5;
 const SAVE_SECONDS = 2;
 /** A key's quota of bytes counts a minute. */
 const QUOTA_SECONDS = 60;
+/** The longest outage of a key that a wait may meet where the original's call has just got through. */
+const MOST_REFUSED_SECONDS = 60;
 /** A save, a request, a release, and one more of a server in between. */
 const MOST_LARGE_WRITES = 4;
 /** After so many seconds ProfileStore takes a lock whose holder does not answer. */
@@ -133,6 +135,11 @@ export class Comparer {
 		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library] + poll);
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
 		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
+		allow(
+			true,
+			EXCUSES.refusing,
+			most + math.min(dropIn.refusedFor(wait.key, wait.from, to), MOST_REFUSED_SECONDS),
+		);
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);
 		// The original's save has just escaped the change that no record can take.
 		const refusedAt = warnedAt(wait.server, wait.from, `"${wait.key}"`, "is larger than a record's") ?? math.huge;

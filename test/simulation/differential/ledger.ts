@@ -91,6 +91,13 @@ export class Ledger {
 		return this.visits.filter((visit) => visit.key === key && visit.since < at).pop();
 	}
 
+	/** Seconds from the first to the last call for this key that an outage has refused in this time. */
+	public refusedFor(key: string, since: number, upTo: number): number {
+		const calls = this.world.trace.select({ store: STORE, key, since, upTo });
+		const refused = calls.filter(({ fault }) => fault === "failBefore" || fault === "throttle");
+		return refused.isEmpty() ? 0 : refused[refused.size() - 1].at - refused[0].at;
+	}
+
 	/** Whether the key's quota of bytes has held up or refused a call in this time. */
 	public isThrottled(key: string, from = 0, to = math.huge): boolean {
 		return this.world.trace.calls.some(({ store, key: called, at, answeredAt = at, fault, failure }) => {

@@ -71,6 +71,10 @@ export const EXCUSES = {
 		line: "the others wait up to 20 s",
 	},
 	retry: { name: "a wait around faults of the data store: 20 s more", line: "20 s longer around a fault" },
+	refusing: {
+		name: "a wait while an outage refuses its key: that long more, 60 s at most",
+		line: "for an outage that the original's call has just escaped",
+	},
 	autosave: {
 		name: "a wait for ProfileService's autosave: 30 s more",
 		line: "30 s longer for ProfileService's autosave",
