@@ -140,6 +140,8 @@ export class Comparer {
 			EXCUSES.refusing,
 			most + math.min(dropIn.refusedFor(wait.key, wait.from, to), MOST_REFUSED_SECONDS),
 		);
+		// The drop-in looks before it asks, and polls without waiting for the release.
+		allow(true, EXCUSES.slowStore, most + 2 * dropIn.longestDelay(wait.key, wait.from, to));
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);
 		// The original's save has just escaped the change that no record can take.
 		const refusedAt = warnedAt(wait.server, wait.from, `"${wait.key}"`, "is larger than a record's") ?? math.huge;

@@ -98,6 +98,12 @@ export class Ledger {
 		return refused.isEmpty() ? 0 : refused[refused.size() - 1].at - refused[0].at;
 	}
 
+	/** Seconds of the slowest call for this key that a fault has delayed in this time. */
+	public longestDelay(key: string, since: number, upTo: number): number {
+		const calls = this.world.trace.select({ store: STORE, key, since, upTo });
+		return math.max(0, ...calls.map(({ fault, at, answeredAt = at }) => (fault === "delay" ? answeredAt - at : 0)));
+	}
+
 	/** Whether the key's quota of bytes has held up or refused a call in this time. */
 	public isThrottled(key: string, from = 0, to = math.huge): boolean {
 		return this.world.trace.calls.some(({ store, key: called, at, answeredAt = at, fault, failure }) => {

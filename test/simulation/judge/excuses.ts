@@ -75,6 +75,7 @@ export const EXCUSES = {
 		name: "a wait while an outage refuses its key: that long more, 60 s at most",
 		line: "for an outage that the original's call has just escaped",
 	},
+	slowStore: { name: "a wait on a slow data store: two of its delays more", line: "two more calls of a slow store" },
 	autosave: {
 		name: "a wait for ProfileService's autosave: 30 s more",
 		line: "30 s longer for ProfileService's autosave",
