@@ -12,6 +12,10 @@ export const EXCUSES = {
 	slowSave: { name: "a lone player's slow save: 6 s", line: "a lone player's save is not answered" },
 	commit: { name: "behind a commit: 7 s, or 9 s for the drop-in", line: "7 s while trades are being stored" },
 	size: { name: "tails of over 150 KB: 14 s", line: "the unsaved play exceeds 150 KB" },
+	oversize: {
+		name: "tails of over 500 KB: 64 s after that profile's last save",
+		line: "each once a minute to spare its key's quota",
+	},
 	ownCommit: {
 		name: "on top of a slow commit: 39 s after a failed call",
 		line: "and so are commits with edits on top",

@@ -82,6 +82,16 @@ function expectBy(
 	return new Set();
 }
 
+/** An edit that no generation has taken waits for its record's one urgent save a minute. */
+function behindLastSave(court: Court, { server, key, at, landed }: Edit): Array<Hold> {
+	const saves = court
+		.holdsOf(server)
+		.calls.filter((call) => call.key === key && call.wrote && call.at < at + SCAN_SECONDS);
+	const last = saves.pop();
+	if (last === undefined || (landed !== undefined && landed.place !== "record")) return [];
+	return [{ from: at, until: last.at + SENT_SECONDS.uncovered + SENT_SECONDS.usual, excuse: EXCUSES.oversize }];
+}
+
 /** With tails, the edit is in a generation or a save within seconds. Otherwise its server warns. */
 function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const { server, key, at, landed, lapse: take = edit.take } = edit;
@@ -101,7 +111,7 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 		...within(SENT_SECONDS[isDropIn ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
 		...within(SENT_SECONDS.size, EXCUSES.size, isLarge()),
 		// Tails that fit no place wait for the saves of the largest profiles.
-		...(isLarge() ? holds.ofStores : []),
+		...(isLarge() ? [...holds.ofStores, ...behindLastSave(court, edit)] : []),
 		...(needsWill(court, edit, doneAt) ? [] : ownCommits(court, edit, at)),
 		// After an outage, the drop-in's scans fall in step with the first generation.
 		...holds.ofTails.map((hold) => (isDropIn ? { ...hold, until: hold.until + SCAN_SECONDS } : hold)),

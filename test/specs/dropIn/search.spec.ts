@@ -55,6 +55,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[69704940], "the same if a retry gets through just before the warning"],
 	[[69706483, 69706772], "only the original's call has escaped an outage of its key"],
 	[[69705827], "a join takes four calls of 15 s, where the original's takes two"],
+	[[69705528], "a second edit that is too large for the tails waits for the minute since the first one's save"],
 	[[67503609], "a closing server's release waits for the key's quota, so the next join waits as after a crash"],
 	[[69010429], "the same if the quota refuses that release, and the join polls its large record rarely"],
 	[[69602201], "the original's abandoned load has ended a session whose server then crashes"],
