@@ -1,19 +1,12 @@
 import { gameLine, sameData, stepTo, warnOnce } from "../frontEnd/entry";
 import { Library } from "./library";
-import { EVIDENCE, suspicionsOf } from "./suspicions";
+import { distance, hasOldItems, isNearer, sizeOf, stemsFrom } from "./likeness";
+import { EVIDENCE, evidenceOf, suspicionsOf } from "./suspicions";
 
 type Table = ReadonlyMap<defined, unknown>;
 
 /** So many values of earlier changes stay watched beside those of the last one. */
 const MOST_EARLIER = 200;
-/** So many of the items that have come or gone stand for all: each costs a few passes through its list, in one frame. */
-const MOST_MOVED = 50;
-/** Play takes a smaller change of a number back all the time. */
-const LEAST_TELLING = 10;
-/** A number is about back within this share of its change. */
-const BACK_SHARE = 0.25;
-/** Seconds within which a loop of the game puts an item back, and a player hardly finds an equal one. */
-const SOON_SECONDS = 10;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
@@ -49,8 +42,6 @@ interface Watched extends Difference {
 type Sign = readonly [value: Watched, evidence: number];
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
-
-const sizeOf = (value: unknown): number => (typeIs(value, "table") ? (value as Array<defined>).size() : 0);
 
 function addDifferences(found: Array<Difference>, keys: ReadonlyArray<defined>, before: unknown, after: unknown): void {
 	if (sameData(before, after)) return;
@@ -91,45 +82,6 @@ function tablesAt(data: unknown, keys: ReadonlyArray<defined>): ReadonlyArray<ob
 function isReplaced({ keys, tables }: Watched, data: unknown): boolean {
 	const now = tablesAt(data, keys);
 	return tables.some((known, index) => known !== now[index]);
-}
-
-/** A number of the game's own copy may have moved on a little. */
-function isNearer(now: unknown, before: unknown, after: unknown): boolean {
-	if (!typeIs(now, "number") || !typeIs(before, "number") || !typeIs(after, "number")) return false;
-	return math.abs(now - before) < math.abs(now - after);
-}
-
-/** So may a list. Whether each item that has come is gone again, and each that has gone is back. */
-function hasOldItems(now: unknown, before: unknown, after: unknown): boolean {
-	if (!typeIs(now, "table") || !typeIs(before, "table") || !typeIs(after, "table")) return false;
-	const [old, made] = [before as Array<defined>, after as Array<defined>];
-	const count = (list: object, item: defined): number =>
-		(list as Array<defined>).filter((each) => sameData(each, item)).size();
-	const moved = [...old.filter((item) => !made.includes(item)), ...made.filter((item) => !old.includes(item))];
-	const telling = moved.filter((item, index) => index < MOST_MOVED && count(made, item) !== count(old, item));
-	return !telling.isEmpty() && telling.every((item) => count(now, item) === count(old, item));
-}
-
-const distance = (a: unknown, b: unknown): number => (typeIs(a, "number") && typeIs(b, "number") ? math.abs(a - b) : 0);
-
-/** Whether a value has gone on a little from `origin`, and not from `other`. */
-function stemsFrom(now: unknown, origin: unknown, other: unknown): boolean {
-	if (sameData(now, origin) || hasOldItems(now, origin, other)) return true;
-	return typeIs(now, "number") && distance(now, origin) < BACK_SHARE * distance(other, origin);
-}
-
-/** What the first change of a value says, if play may have made it. */
-function evidenceOf({ before, after, seen }: Watched, now: unknown, isSoon: boolean): number {
-	if (!stemsFrom(now, before, seen)) return EVIDENCE.holds;
-	if (typeIs(before, "number") && typeIs(seen, "number")) {
-		// Later commits may have taken most of it back.
-		if (distance(seen, before) < math.max(LEAST_TELLING, distance(after, before))) return EVIDENCE.none;
-		return seen < before ? EVIDENCE.strong : EVIDENCE.weak;
-	}
-	if (!typeIs(before, "table")) return seen === undefined && isSoon ? EVIDENCE.weak : EVIDENCE.none;
-	const hasMovedOn = !sameData(now, before);
-	if (sizeOf(seen) > sizeOf(before)) return hasMovedOn ? EVIDENCE.weak : EVIDENCE.none;
-	return hasMovedOn || isSoon ? EVIDENCE.strong : EVIDENCE.weak;
 }
 
 /**
@@ -200,8 +152,8 @@ export class Overwrites {
 			const isBack = sameData(now, before);
 			const isAlmostBack = (): boolean =>
 				isBack || (each.seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after);
-			const suspect = (evidence = evidenceOf(each, now, clock() - each.at < SOON_SECONDS)): void => {
-				if (!each.isPlayed) signs.push([each, evidence]);
+			const suspect = (evidence?: number): void => {
+				if (!each.isPlayed) signs.push([each, evidence ?? evidenceOf(each, now, clock() - each.at)]);
 			};
 			if (isFilled) {
 				if (!each.isSaved && isAlmostBack()) this.report(each);
