@@ -7,6 +7,8 @@ import { Ledger, Visit, Wait } from "./ledger";
 import { Deed, KEYS, Program, Step, STUDIO_SLOT } from "./program";
 import { BROKEN_TEXT, canonical, LARGE, ODD } from "./values";
 
+const isLarge = (id: string): boolean => id.sub(1, 5) === "large";
+
 /** Gives a server its library. Runs on that server, and may yield. */
 export type OpenApi = (server: Server) => Api;
 
@@ -264,7 +266,7 @@ export class Game {
 	}
 
 	private makeThing(id: string, seat: Seat, value: unknown, name = id): void {
-		this.make(id, seat);
+		this.make(id, seat, { ...this.termsOn(seat.server), isOversize: isLarge(id) });
 		if (value === undefined) return;
 		seat.profile.Data.things.set(name, { id, value });
 		this.ledger.edits.made(seat.server, seat.key, `${id}:thing`, this.termsOn(seat.server));
@@ -375,8 +377,7 @@ export class Game {
 		for (const { key, profile } of seats) {
 			ledger.edits.loaded({ server: host.server, key, ids: idsOf(profile.Data), since: world.now() });
 			for (const [, { id, value }] of profile.Data.things) {
-				const isLarge = id.sub(1, 5) === "large";
-				ledger.things.set(id, isLarge ? `${(value as Array<number>).size()} long` : canonical(value));
+				ledger.things.set(id, isLarge(id) ? `${(value as Array<number>).size()} long` : canonical(value));
 			}
 		}
 	}

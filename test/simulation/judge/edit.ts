@@ -9,6 +9,8 @@ export interface Terms {
 	/** The period of saves or flushes, if it is not left to Baton. */
 	readonly saveSeconds?: number;
 	readonly isDropIn?: boolean;
+	/** The edit has over 500 KB, which no generation takes. */
+	readonly isOversize?: boolean;
 }
 
 /** A write that has stored an edit. */

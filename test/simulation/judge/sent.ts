@@ -82,6 +82,17 @@ function expectBy(
 	return new Set();
 }
 
+/** Whether its server has an unsaved edit that fits no generation, when this one's is due. */
+function meetsOversize({ trail }: Court, edit: Edit): boolean {
+	return trail.edits.some(
+		({ terms, server, at, saved }) =>
+			terms.isOversize === true &&
+			server === edit.server &&
+			at <= edit.at + SENT_SECONDS.usual &&
+			(saved?.at ?? math.huge) > edit.at,
+	);
+}
+
 /** An edit that no generation has taken waits for its record's one urgent save a minute. */
 function behindLastSave(court: Court, { server, key, at, landed }: Edit): Array<Hold> {
 	const saves = court
@@ -104,14 +115,15 @@ function judgeTails(court: Court, edit: Edit, endsAt: number): void {
 	const isDropIn = edit.terms.isDropIn === true;
 	const isAlone = holds.wasAlone(at, at + SENT_SECONDS.usual);
 	const isBehind = () => !court.commits.during(server, at + SENT_SECONDS.usual, at).isEmpty();
-	const isLarge = () => warnsOf(server, at, math.max(doneAt, at + NOTICE_SECONDS), ["size"]);
+	const isLarge = () => warnsOf(server, at, doneAt, ["size"]) || meetsOversize(court, edit);
 	const used = expectBy(court, edit, { deadline: at + SENT_SECONDS.usual, doneAt, what: "write" }, () => [
 		...within(SENT_SECONDS.alone, EXCUSES.alone, isAlone),
 		...within(SENT_SECONDS.slowSave, EXCUSES.slowSave, isAlone && warnsOf(server, at, doneAt, ["save"])),
 		...within(SENT_SECONDS[isDropIn ? "scannedCommit" : "commit"], EXCUSES.commit, isBehind()),
 		...within(SENT_SECONDS.size, EXCUSES.size, isLarge()),
 		// Tails that fit no place wait for the saves of the largest profiles.
-		...(isLarge() ? [...holds.ofStores, ...behindLastSave(court, edit)] : []),
+		...(isLarge() ? holds.ofStores : []),
+		...(meetsOversize(court, edit) ? behindLastSave(court, edit) : []),
 		...(needsWill(court, edit, doneAt) ? [] : ownCommits(court, edit, at)),
 		// After an outage, the drop-in's scans fall in step with the first generation.
 		...holds.ofTails.map((hold) => (isDropIn ? { ...hold, until: hold.until + SCAN_SECONDS } : hold)),

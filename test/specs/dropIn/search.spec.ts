@@ -52,7 +52,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[25607], "only the original's offline edit came before the player, and wiped a lock that was stuck"],
 	[[21799], "a crash 0.1 s after a leave cuts the release off, so the next join waits as after any crash"],
 	[[67502745, 67502845, 67503066], "an edit that is too large for the tails waits for its failing save"],
-	[[69704940], "the same if a retry gets through just before the warning"],
+	[[69704940, 69721243], "the same if the save gets through before the warning is due"],
 	[[69706483, 69706772], "only the original's call has escaped an outage of its key"],
 	[[69705827], "a join takes four calls of 15 s, where the original's takes two"],
 	[[69705528], "a second edit that is too large for the tails waits for the minute since the first one's save"],
