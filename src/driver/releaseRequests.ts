@@ -38,7 +38,8 @@ export class ReleaseRequests<T extends object> {
 	public readonly waiting = new Map<string, ReadonlyArray<Waiting>>();
 	/** Who asked for a lock that is being looked for on the record, by its token. */
 	private readonly clearing = new Map<string, ReadonlyArray<string>>();
-	private readonly ended = new Set<string>();
+	/** By token: how often each server has asked for it since. */
+	private readonly ended = new Map<string, Map<string, number>>();
 	private endedInOrder: Array<string> = [];
 
 	public constructor(private readonly context: RequestsContext<T>) {}
@@ -90,7 +91,7 @@ export class ReleaseRequests<T extends object> {
 	/** A lock of this server is no more: everyone who asked for the key hears of it. Does not yield. */
 	public lockEnded(key: string, token: string): void {
 		if (!this.ended.has(token)) {
-			this.ended.add(token);
+			this.ended.set(token, new Map());
 			this.endedInOrder.push(token);
 			if (this.endedInOrder.size() > REMEMBERED_TOKENS) this.ended.delete(this.endedInOrder.shift()!);
 		}
@@ -115,8 +116,16 @@ export class ReleaseRequests<T extends object> {
 	 */
 	private answerFreed(key: string, requester: string, token: string | undefined): void {
 		if (token === undefined) return this.reply(key, requester);
-		const hasEnded = this.ended.has(token);
-		if (hasEnded) this.reply(key, requester);
+		const requests = this.ended.get(token);
+		const hasEnded = requests !== undefined;
+		if (hasEnded) {
+			this.reply(key, requester);
+			const count = (requests.get(requester) ?? 0) + 1;
+			requests.set(requester, count);
+			// A load that cannot read a large record keeps asking, and a look each time would use up the reads that it waits for.
+			const isPowerOfTwo = (count & (count - 1)) === 0;
+			if (!isPowerOfTwo) return;
+		}
 		const asking = this.clearing.get(token);
 		if (asking !== undefined) {
 			if (!asking.includes(requester)) this.clearing.set(token, [...asking, requester]);

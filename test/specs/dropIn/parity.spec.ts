@@ -708,6 +708,16 @@ export = () => {
 		}
 	}
 
+	for (const seed of [3, 4, 6])
+		it(`a holder that has released 3.9 MB leaves the key's reads to the load, seed ${seed} [long]`, () =>
+			simulate({ seed, profile: "live", switches: { keyThroughput: "wait" } }, (world) => {
+				const profile = new Lobby(world).start();
+				profile.Data.odd = "x".rep(3_900_000);
+				world.waitUntil(() => world.trace.durableWrites({ store: "Players", key: "a" }) === 2, 10);
+				profile.Data.coins = 5;
+				same((new Lobby(world).start() as StoreProfile<Data> | undefined)?.Data.coins, 5, "coins");
+			}));
+
 	describe("state outside Data", () => {
 		function buyHouse(lobby: Lobby, key: string): StoreProfile<Data> {
 			const profile = lobby.start(key);
