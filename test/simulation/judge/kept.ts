@@ -146,6 +146,7 @@ export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	// Its own server has warned.
 	if (excuse === EXCUSES.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
 	if (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")) return;
-	if (excuse !== EXCUSES.returned && !court.blind.has(take!.by!) && !isTold(court, edit, take!))
+	const isBlind = [take!, take!.removal ?? take!].some(({ by }) => by !== undefined && court.blind.has(by));
+	if (excuse !== EXCUSES.returned && !isBlind && !isTold(court, edit, take!))
 		court.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });
 }
