@@ -80,7 +80,7 @@ export class Comparer {
 		const writer = writes.filter(({ wrote, at }) => wrote && at < theirs.from).pop()?.server;
 		return [...this.original.waits].some(([id, { key: wanted, server, isServed }]) => {
 			const isGivenUp = id.sub(1, 4) === "join" && wanted === key && !isServed;
-			return isGivenUp && server !== ousted.server && server.name === writer;
+			return isGivenUp && (server !== ousted.server || ousted.isUnlocked === true) && server.name === writer;
 		});
 	}
 

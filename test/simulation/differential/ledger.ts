@@ -20,6 +20,8 @@ export interface Visit {
 	readonly key: string;
 	readonly since: number;
 	leftAt?: number;
+	/** Its record has been without a lock before the player left. */
+	isUnlocked?: true;
 }
 
 /** An offline edit: when it first began to read, and when it landed. */
@@ -144,7 +146,11 @@ export class Ledger {
 	}
 
 	private written(key: string, writer: string): void {
-		const ids = idsOf(this.world.store(STORE).get<RawRecord>(key)?.Data as Data | undefined);
+		const record = this.world.store(STORE).get<RawRecord>(key);
+		const ids = idsOf(record?.Data as Data | undefined);
+		const visit = this.visitBefore(key, math.huge);
+		if (visit !== undefined && visit.leftAt === undefined && record?.MetaData?.ActiveSession === undefined)
+			visit.isUnlocked = true;
 		this.writes += 1;
 		this.stored.set(key, new Set(ids));
 		this.world.trace.note(writer, `stores ${key}: ${ids.sort().join(" ")}`);

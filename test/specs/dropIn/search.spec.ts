@@ -56,6 +56,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[69706483, 69706772], "only the original's call has escaped an outage of its key"],
 	[[69705827], "a join takes four calls of 15 s, where the original's takes two"],
 	[[69705528], "a second edit that is too large for the tails waits for the minute since the first one's save"],
+	[[69913180], "a load that the original had given up has unlocked its own server's session before the crash"],
 	[[67503609], "a closing server's release waits for the key's quota, so the next join waits as after a crash"],
 	[[69010429], "the same if the quota refuses that release, and the join polls its large record rarely"],
 	[[69602201], "the original's abandoned load has ended a session whose server then crashes"],
