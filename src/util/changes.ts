@@ -14,18 +14,21 @@ export class Changes {
 		told?.resolve(true);
 	}
 
-	/** Yields until the next change, or until `seconds` have passed. */
-	public wait(seconds?: number): void {
+	/** Yields until the next change, or until `seconds` have passed. Returns whether it was a change. */
+	public wait(seconds?: number): boolean {
 		this.told ??= new Waiter<true>(this.platform);
-		this.told.wait(seconds);
+		return this.told.wait(seconds) === true;
 	}
 
 	/** Yields until `isMet` says yes, or until `deadline` on the platform's clock. Returns what it says then. */
 	public until(isMet: () => boolean, deadline = math.huge): boolean {
+		const { clock, task: taskLibrary } = this.platform;
 		while (!isMet()) {
-			const left = deadline - this.platform.clock();
+			const left = deadline - clock();
 			if (left <= 0) return false;
-			this.wait(left < math.huge ? left : undefined);
+			const isTold = this.wait(left < math.huge ? left : undefined);
+			// Giving up must not run inside the teller, which may be between a commit's function and its outcome (rule E2).
+			if (isTold && clock() >= deadline && !isMet()) taskLibrary.wait(0);
 		}
 		return true;
 	}
