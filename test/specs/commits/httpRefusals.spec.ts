@@ -46,6 +46,13 @@ function commitAndGive(shop: PetShop, kind: Kind): void {
 	shop.pay(BOB);
 }
 
+function closeInCommit(shop: PetShop, kind: Kind): void {
+	commitAndGive(shop, kind);
+	shop.world.wait(10);
+	shop.desert();
+	shop.world.wait(60);
+}
+
 export = () => {
 	for (const status of [401, 403]) {
 		for (const [kind, steps] of [
@@ -68,10 +75,7 @@ export = () => {
 			it(`a ${kind} is whole after a close during HTTP ${status}`, () =>
 				play((shop, other, refuse) => {
 					refuse(status, 60);
-					commitAndGive(shop, kind);
-					shop.world.wait(10);
-					shop.desert();
-					shop.world.wait(60);
+					closeInCommit(shop, kind);
 					same(state(other, kind), WHOLE, "owners and coins");
 				}));
 		}
@@ -80,20 +84,14 @@ export = () => {
 				it(`a will outlasts ${seconds} s of HTTP ${status} after ${writes} writes of the next server`, () =>
 					play((shop, other, refuse) => {
 						refuse(503, 60);
-						commitAndGive(shop, "trade");
-						shop.world.wait(10);
-						shop.desert();
-						shop.world.wait(60);
+						closeInCommit(shop, "trade");
 						refuse(status, seconds, writes);
 						same(state(other), WHOLE, "owners and coins");
 					}));
 		it(`a will outlasts one HTTP ${status} for a partner's record`, () =>
 			play((shop, other, refuse) => {
 				refuse(503, 60);
-				commitAndGive(shop, "trade");
-				shop.world.wait(10);
-				shop.desert();
-				shop.world.wait(60);
+				closeInCommit(shop, "trade");
 				refuse(status, 60, 0, keyOf(BOB));
 				same(state(other), WHOLE, "owners and coins");
 			}));
