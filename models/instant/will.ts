@@ -34,10 +34,10 @@ function close(setup: Setup, world: Running, isAnswered: boolean): void {
 	land(world, { kind: "generation", tails, will });
 	for (const player of story.players.filter((each) => tails[each] && will?.tails[each])) {
 		const { commit, sent } = server.sessions[player];
-		const { decision, shares } = server.commits[commit!]!;
+		const { decision, shares, isOff } = server.commits[commit!]!;
 		const isSettled = shares.some((share) => share.player === player && share.progress === "settled");
 		// What E10 stores without a will.
-		const tail = (isSettled && decision === "committed" ? will!.tails : tails)[player]!;
+		const tail = (isSettled && (decision === "committed" || isOff) ? will!.tails : tails)[player]!;
 		const write = { kind: on.stay ? "store" : "unlock", player, tail, seq: sent + 1 } as const;
 		if (isAnswered) {
 			const record = world.records[player];

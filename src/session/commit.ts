@@ -26,9 +26,9 @@ export interface CommitView {
 export class Commit implements QueuedCommit {
 	/** Without a session it never enters the backlog. */
 	public stage: QueuedCommit["stage"] = "writing";
-	/** Whether it was in a will, which another server may store whatever this one decides (rule E20). */
+	/** Whether its outcome was in a will, which another server may store whatever this one decides (rule E20). */
 	public isWilled = false;
-	/** Whether a will was possible when it was passed, so that Baton has not warned then. */
+	/** Whether a will was ever possible since it was passed, so that Baton may not have warned yet. */
 	public wasFit = false;
 	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
 	private views: ReadonlyArray<CommitView> = [];
@@ -61,6 +61,7 @@ export class Commit implements QueuedCommit {
 	public undo(): void {
 		if (this.isUndone) return;
 		this.isUndone = true;
+		this.ids.clear();
 		if (this.stage === "passed") backlogOf(this.platform).touchWill();
 		const views = this.showing();
 		for (const view of views) view.undo();
@@ -78,7 +79,14 @@ export class Commit implements QueuedCommit {
 	}
 
 	public fitsWill(): boolean {
-		return !this.reachesOut && !this.isUndone && this.showing().size() === this.views.size();
+		// Once it is undone, a will has only the later edits, which need nothing else of it.
+		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
+	}
+
+	/** A generation gets its will. */
+	public noteWill(): void {
+		this.wasFit = true;
+		this.isWilled ||= !this.isUndone;
 	}
 
 	/** The ids that it gives a participant's record. */

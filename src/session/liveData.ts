@@ -128,18 +128,23 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.backlog.leave(this);
 	}
 
-	/** Its part of the will, if there is one. From then on its commit counts as willed. Does not yield. */
+	/** Whether another server may store changes that are not stable here. */
+	public isWilled(): boolean {
+		return this.commit !== undefined && (this.commit.isWilled || this.hasWilledEdits);
+	}
+
+	/** Its part of the will, if there is one, which others may store from then on. Does not yield. */
 	public bequeath(): Bequest | undefined {
 		const { commit, backlog } = this;
 		if (commit?.stage !== "passed") return undefined;
 		const of = backlog.willSize();
 		if (of === 0) {
 			// The guarantee stops holding once a will is taken back, or can no longer be made.
-			if (commit.isWilled || commit.wasFit) this.reportPass();
+			if (commit.wasFit) this.reportPass();
 			return undefined;
 		}
 		const { before, base } = this.marks!;
-		commit.isWilled = true;
+		commit.noteWill();
 		const { data } = backlog.parkedOf(this) ?? base;
 		this.hasWilledEdits ||= data !== base.data;
 		return {

@@ -200,7 +200,7 @@ export class SessionCore<T extends object>
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
 		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
-		const unstable = this.live.commit?.isWilled === true ? "unsure" : "lost";
+		const unstable = this.live.isWilled() ? "unsure" : "lost";
 		const problem = lostLock(
 			this.name,
 			why,

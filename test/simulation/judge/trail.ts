@@ -7,7 +7,6 @@ import { World } from "../../../kit/cloud/world";
 import { FENCED_SEQ, shapeOf } from "../../../src/record/shape";
 import { StoredTail, withTail } from "../../../src/record/tail";
 import { StoredRecord } from "../../../src/record/types";
-import { Journal } from "../../../src/recovery/journal";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { decode } from "../../../src/sharing/translate";
 import { landingNow } from "../beats";
@@ -61,8 +60,6 @@ export class Trail {
 	public readonly flushes = new Array<number>();
 	/** By JobId, when each server's first spill has landed: only then can a sweep or a taker find it. */
 	public readonly listed = new Map<string, number>();
-	/** The records whose commit was aborted, by whom and when. */
-	public readonly aborts = new Array<{ readonly key: string; readonly by?: string; readonly at: number }>();
 	private readonly ofKey = new Map<string, Array<Edit>>();
 	private readonly stored = new Map<string, Stored>();
 	/** By server and key: the writes that have ended that server's locks. */
@@ -85,7 +82,6 @@ export class Trail {
 		dataStores.onStored = (shelf, key, version) => {
 			if (shelf.name === TAILS) this.pushSpill(key, version);
 			else if (reader.stores.includes(shelf.name) && key.sub(1, 2) !== "CK") this.pushRecord(key, version);
-			else if (!version.deleted) this.pushDecision(key, version);
 			onStored?.(shelf, key, version);
 		};
 		memory.onStored = (map, jobId, text) => {
@@ -250,14 +246,6 @@ export class Trail {
 			!(claims(each) && claims(taken)) &&
 			this.world.now() - each.heldAt < STALE_SECONDS[claims(each) ? "claiming" : "other"];
 		return [[key, taken] as const, ...this.stored].filter(([, each]) => isYoung(each)).map(([name]) => name);
-	}
-
-	private pushDecision(id: string, { packed: { value }, writer: by }: StoredVersion): void {
-		const journal = typeIs(value, "table") ? (value as Partial<Journal>) : undefined;
-		if (value !== "aborted" && journal?.State !== "Aborted") return;
-		for (const [key, { record }] of this.stored)
-			if (journal?.Entries?.[key] !== undefined || record?.Pending?.Id === id)
-				this.aborts.push({ key, by, at: this.world.now() });
 	}
 
 	private pushSpill(jobId: string, { deleted, packed }: StoredVersion): void {

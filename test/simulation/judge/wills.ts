@@ -4,7 +4,7 @@ import { Court } from "./court";
 import { describe, Edit, isUnawares, Take } from "./edit";
 import { Excuse, EXCUSES } from "./excuses";
 import { hasFailed } from "./holds";
-import { FAILING, hasWarned, warnedAt, warnsOf } from "./warnings";
+import { FAILING, hasWarned, warnsOf } from "./warnings";
 
 /** A taker tries a step of a will for 10 s, and its last try may hang as long. */
 const FAILED_SECONDS = 25;
@@ -25,19 +25,12 @@ export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number
 		call.at <= at &&
 		(call.answeredAt ?? at) + AVOIDED_SECONDS >= madeAt;
 	if (warnsOf(server, madeAt, madeAt, ["trade"]) && court.holdsOf(server).calls.some(isFailedSpill)) return false;
-	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, to, cause = "undecided" }) => {
+	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
 			const isLost = trail.takesOf(server, key, from, at).some((take) => isUnawares({ take, at: from }));
 			return isLost || trail.editsOf(key).some(lacksTails);
 		};
-		// Its server has given it up without dropping an edit, so before the first one. The call answers once it is undone.
-		const isUndone = trail.aborts.some(({ key, by, at: abortedAt }) => {
-			if (by !== server.name || !keys.includes(key) || abortedAt < from || abortedAt > to) return false;
-			return keys.every(
-				(each) => (warnedAt(server, from, `"${each}"`, "edits are dropped") ?? math.huge) > abortedAt,
-			);
-		});
-		return !reachesOut && cause === "undecided" && !isUndone && !keys.some(isOut);
+		return !reachesOut && cause === "undecided" && !keys.some(isOut);
 	});
 }
 
