@@ -48,7 +48,7 @@ export class TailSlot implements TailKey {
 	public confirmed?: SizedTail;
 	/** The collected tail in form 1, if it is not, while the entry is. */
 	public coarse?: SizedTail;
-	/** The marked tail that notes carry, and whether the entry is known to have it. */
+	/** The marked tail that notes carry, and whether it is current and the entry is known to have it. */
 	public mark?: SizedTail;
 	public isMarkStored = false;
 	/** Whether it is among the slots that generations are made of. */
@@ -196,7 +196,7 @@ export class TailSlots {
 			slot.confirmedVersion = slot.collectedVersion;
 			slot.confirmed = slot.collected;
 			slot.isListed = slot.isStale || slot.collected !== undefined;
-			if (!slot.isListed) slot.mark = undefined;
+			if (slot.collected?.tail.R !== true) slot.mark = undefined;
 			isShorter ||= !slot.isListed;
 			slot.source.confirm();
 		}
@@ -230,17 +230,18 @@ export class TailSlots {
 	public adoptMarks(): boolean {
 		let isMissing = false;
 		for (const slot of this.marked) {
-			const mark = slot.collected?.tail.R === true ? slot.collected : undefined;
-			if (mark !== slot.mark) slot.isMarkStored = false;
-			slot.mark = mark;
-			isMissing ||= mark !== undefined && !slot.isMarkStored;
+			if (slot.collected !== slot.mark) slot.isMarkStored = false;
+			// An adopted session's mark may be the only copy of its play, until a generation is answered (rule T4a.3).
+			if (slot.collected?.tail.R !== true) continue;
+			slot.mark = slot.collected;
+			isMissing ||= !slot.isMarkStored;
 		}
 		return isMissing;
 	}
 
 	/** A write of the entry with all adopted marks has been answered. */
 	public confirmMarks(): void {
-		for (const slot of this.marked) slot.isMarkStored = slot.mark !== undefined;
+		for (const slot of this.marked) slot.isMarkStored = slot.mark !== undefined && slot.mark === slot.collected;
 	}
 
 	/** How many players bring quota, 1 or more. Those who have left count until their release is answered. */

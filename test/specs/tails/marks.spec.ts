@@ -3,6 +3,7 @@ import { topicOf } from "../../../src/handoff/wire";
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
 import { must } from "../assertions";
+import { ANN, BOB, CAT, keyOf, playPets } from "../commits/petShop";
 import { Arrival, Coins, Game, KEY, playWith, STORE } from "../game";
 import { awaitBeat, PROFILES, Servers, withoutTails, withServers } from "../handoff/servers";
 
@@ -46,10 +47,10 @@ function stall(servers: Servers) {
 }
 
 /** Whether a server's entry gives the user's lock up. */
-function isMarked(world: World, { server }: Game): boolean {
+function isMarked(world: World, { server }: Pick<Game, "server">, key = KEY): boolean {
 	const entry = world.services.memory.memory.inspect(TAILS_NAME, server.jobId)?.value as Generation | undefined;
 	const tails = entry?.T as unknown as Record<string, Record<string, { R?: true }> | undefined> | undefined;
-	return tails?.[STORE]?.[KEY]?.R === true;
+	return tails?.[STORE]?.[key]?.R === true;
 }
 
 /** Has a server look for a mark in the holder's entry. */
@@ -261,6 +262,24 @@ export = () => {
 				pretendReply(s1, s2);
 				expect(other.wait().cause?.type).to.equal("profile_locked");
 				expect(profile!.active && s1.holds()).to.equal(true);
+			});
+		});
+
+		it("rule T4a.3: the mark stays meanwhile, also if the spill fails and the server crashes", () => {
+			playPets((shop, other, world) => {
+				shop.outage({ effect: "hang", key: keyOf(ANN) });
+				shop.outage();
+				shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
+				for (const user of [ANN, BOB]) shop.pay(user);
+				const coming = other.coming(ANN);
+				world.waitUntil(() => isMarked(world, shop, keyOf(ANN)), 15);
+				other.server.leave(coming.player);
+				world.wait(25);
+				shop.coming(ANN);
+				// Another mark makes a note.
+				other.join(BOB);
+				shop.server.crash();
+				expect(other.joinUntilIn(ANN).profile.data.coins).to.equal(1);
 			});
 		});
 
