@@ -119,6 +119,7 @@ function giftByMail(world: World): Ending {
 	const waitSeconds = world.now() - since;
 	const friend = joined(there.join(FRIEND));
 	there.tellCoins("at the end", [back, friend]);
+	world.trace.note(there.server.name, "a crash before the send would have lost the gift; ctx.send cannot lose one");
 	const isOnce = back.data.coins === COINS - GIFT && friend.data.coins === GIFT;
 	return { outcome: isOnce ? "delivered" : "refused", waitSeconds, since };
 }
