@@ -1,5 +1,7 @@
 import { receipts } from "../../../src";
+import { Generation, TAILS_NAME } from "../../../src/tails/generation";
 import { same } from "../assertions";
+import { STORE } from "../game";
 import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, BOB, CAT, GUILD, keyOf, PetShop, playPets } from "./petShop";
 import { getStuckUndoing, state, WHOLE } from "./stuckShop";
@@ -78,4 +80,38 @@ export = () => {
 			);
 		}
 	});
+
+	for (const effect of ["loseAnswer", "failBefore"] as const)
+		for (const marksAgain of [false, true]) {
+			if (effect === "failBefore" && !marksAgain) continue;
+			it(`rule T4a.3: a kept mark does not hide a later ${marksAgain ? "mark" : "spill"} (${effect})`, () => {
+				playPets((shop, other, world) => {
+					const outage = shop.outage();
+					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
+					for (const user of [ANN, BOB]) shop.pay(user);
+					const blocked = other.outage({ key: keyOf(ANN), durableOnly: true });
+					const coming = other.coming(ANN);
+					world.waitUntil(() => isMarked(shop), 15);
+					other.server.leave(coming.player);
+					world.wait(25);
+					shop.outage({ exceptStore: STORE, effect });
+					for (const user of [BOB, CAT]) shop.outage({ key: keyOf(user) });
+					outage.remove();
+					shop.join(ANN);
+					shop.outage({ key: keyOf(ANN) });
+					shop.pay(ANN);
+					world.wait(40);
+					blocked.remove();
+					other.join(BOB);
+					same(isMarked(shop), true, "whether the mark is kept");
+					if (!marksAgain) shop.server.crash();
+					same(other.joinUntilIn(ANN).profile.data.coins, 2, "Ann's coins");
+				});
+			});
+		}
 };
+
+function isMarked({ world, server }: PetShop): boolean {
+	const entry = world.services.memory.memory.inspect(TAILS_NAME, server.jobId)?.value as Generation | undefined;
+	return entry?.T?.get(STORE)?.get(keyOf(ANN))?.R === true;
+}
