@@ -197,6 +197,7 @@ export class TailSlots {
 			slot.confirmed = slot.collected;
 			slot.isListed = slot.isStale || slot.collected !== undefined;
 			if (slot.collected?.tail.R !== true) slot.mark = undefined;
+			slot.isMarkStored &&= slot.mark !== undefined;
 			isShorter ||= !slot.isListed;
 			slot.source.confirm();
 		}

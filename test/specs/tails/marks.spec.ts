@@ -1,4 +1,6 @@
 import { Generation, TAILS_NAME } from "../../../src/tails/generation";
+import { StoredTail } from "../../../src/record/tail";
+import { TailSlot, TailSlots, TailSource } from "../../../src/tails/slots";
 import { topicOf } from "../../../src/handoff/wire";
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
@@ -398,6 +400,21 @@ export = () => {
 				const { profile, seconds } = s2.arrive(user);
 				expect(profile?.data.coins).to.equal(coins);
 				expect(seconds < 0.8).to.equal(true);
+			}
+		});
+	});
+
+	it("rule T4a.1: the mark from before an adoption does not count as the next one", () => {
+		withServers({}, ({ s1 }) => {
+			const tails: Array<StoredTail> = [{ L: [], R: true }];
+			const source = { collect: () => tails.pop(), confirm: () => {} } as TailSource;
+			const [slots, slot] = [new TailSlots(s1.server.platform), new TailSlot(STORE, KEY, source)];
+			for (const hasMark of [true, false]) {
+				slots.touch(slot, false);
+				slots.collect();
+				slots.confirm();
+				if (slots.adoptMarks()) slots.confirmMarks();
+				expect(slot.isMarkStored).to.equal(hasMark);
 			}
 		});
 	});
