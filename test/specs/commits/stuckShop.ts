@@ -24,6 +24,13 @@ export function getStuckUndoing(shop: PetShop, effect: Fault["effect"]) {
 	return { outages, commit };
 }
 
+export const ENDS = ["crash", "close"] as const;
+
+export function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
+	if (how === "crash") shop.server.crash();
+	else shop.desert();
+}
+
 /** Who has the pet, and Bob's coins. */
 export function state(other: PetShop, kind: Kind = "trade"): string {
 	return `${other.owners(petOf(kind))} ${other.of(BOB).data.coins}`;

@@ -7,17 +7,11 @@ import { STORE } from "../game";
 import { loseTails } from "../handoff/servers";
 import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
-import { getStuck, getStuckUndoing, state, WHOLE } from "./stuckShop";
+import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
 const WILLED = ["trade", "transaction", "purchase"] as const;
-const ENDS = ["crash", "close"] as const;
 const SHUT_DOWN = "402: Request failed. LuaWebService is inaccessible while the experience is shutting down.";
 const JOURNALS = { keyPrefix: "CKTxn_" };
-
-function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
-	if (how === "crash") shop.server.crash();
-	else shop.desert();
-}
 
 /** Without the will, Ann has her pet still. */
 const TORN = `${ANN}, ${CAT} 0`;
@@ -544,28 +538,4 @@ export = () => {
 			}
 		});
 	}
-
-	it("rule E15: the edits after a trade has given up outlast a crash or a close, without that trade", () => {
-		for (const how of ENDS) {
-			for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
-				playPets((shop, other) => {
-					getStuckUndoing(shop, effect);
-					finish(shop, how);
-					same(state(other), WHOLE, `the data after ${effect} and a ${how}`);
-					same(other.record(keyOf(ANN))!.Meta.TransactionIds?.size() ?? 0, 0, "the ids that Ann has");
-					same(shop.warned("is slow") + other.warned("edits are dropped"), 0, "the warnings of a loss");
-				});
-			}
-		}
-	});
-
-	it("rule E20: a trade answers aborted if its wills had only the edits after it gave up", () => {
-		playPets((shop, other) => {
-			const { outages, commit } = getStuckUndoing(shop, "failBefore");
-			for (const outage of outages) outage.remove();
-			same(shop.answer(commit), "aborted", "the answer");
-			shop.desert();
-			same(state(other), WHOLE, "the data");
-		});
-	});
 };

@@ -1,15 +1,11 @@
 import { receipts } from "../../../src";
-import { Generation, TAILS_NAME } from "../../../src/tails/generation";
 import { same } from "../assertions";
-import { STORE } from "../game";
 import { RECENT_RELEASES } from "../releases/builds";
-import { ANN, BOB, CAT, GUILD, keyOf, PetShop, playPets } from "./petShop";
-import { getStuckUndoing, state, WHOLE } from "./stuckShop";
+import { ANN, BOB, CAT, GUILD, keyOf, playPets } from "./petShop";
+import { ENDS, finish, getStuckUndoing, state, WHOLE } from "./stuckShop";
 
 export = () => {
-	for (const how of ["crash", "close"]) {
-		const finish = (shop: PetShop) => (how === "crash" ? shop.server.crash() : shop.desert());
-
+	for (const how of ENDS) {
 		for (const kind of ["guild", "send"] as const) {
 			it(`rule E15: a ${how} keeps the edits after an undone ${kind} transaction, and nothing of it`, () => {
 				playPets((shop, other, world) => {
@@ -21,7 +17,7 @@ export = () => {
 					shop.give(ANN, CAT);
 					shop.pay(BOB);
 					world.wait(8);
-					finish(shop);
+					finish(shop, how);
 					same(state(other), WHOLE, "the data");
 					same(other.tips(), 0, "Dan's coins");
 					same(other.run(() => other.driver.peek(GUILD)).unwrap()?.coins, 0, "the guild's coins");
@@ -37,7 +33,7 @@ export = () => {
 				world.waitUntil(() => shop.of(CAT).data.pets.includes("phoenix"), 60);
 				shop.give(CAT, ANN, "phoenix");
 				world.wait(8);
-				finish(shop);
+				finish(shop, how);
 				same(`${state(other)} ${other.owners("phoenix")}`, `${WHOLE} ${ANN}`, "the data");
 			});
 		});
@@ -49,7 +45,7 @@ export = () => {
 					shop.outage({ key: keyOf(user) });
 					for (const outage of outages) outage.remove();
 					world.wait(20);
-					finish(shop);
+					finish(shop, how);
 					same(state(other), WHOLE, "the data");
 				});
 			});
@@ -62,7 +58,7 @@ export = () => {
 				shop.outage({ key: keyOf(ANN) });
 				for (const outage of outages) outage.remove();
 				world.wait(20);
-				finish(shop);
+				finish(shop, how);
 				same(state(other), `${CAT} 0`, "the data");
 			});
 		});
@@ -81,37 +77,27 @@ export = () => {
 		}
 	});
 
-	for (const effect of ["loseAnswer", "failBefore"] as const)
-		for (const marksAgain of [false, true]) {
-			if (effect === "failBefore" && !marksAgain) continue;
-			it(`rule T4a.3: a kept mark does not hide a later ${marksAgain ? "mark" : "spill"} (${effect})`, () => {
-				playPets((shop, other, world) => {
-					const outage = shop.outage();
-					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
-					for (const user of [ANN, BOB]) shop.pay(user);
-					const blocked = other.outage({ key: keyOf(ANN), durableOnly: true });
-					const coming = other.coming(ANN);
-					world.waitUntil(() => isMarked(shop), 15);
-					other.server.leave(coming.player);
-					world.wait(25);
-					shop.outage({ exceptStore: STORE, effect });
-					for (const user of [BOB, CAT]) shop.outage({ key: keyOf(user) });
-					outage.remove();
-					shop.join(ANN);
-					shop.outage({ key: keyOf(ANN) });
-					shop.pay(ANN);
-					world.wait(40);
-					blocked.remove();
-					other.join(BOB);
-					same(isMarked(shop), true, "whether the mark is kept");
-					if (!marksAgain) shop.server.crash();
-					same(other.joinUntilIn(ANN).profile.data.coins, 2, "Ann's coins");
+	it("rule E15: the edits after a trade has given up outlast a crash or a close, without that trade", () => {
+		for (const how of ENDS) {
+			for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
+				playPets((shop, other) => {
+					getStuckUndoing(shop, effect);
+					finish(shop, how);
+					same(state(other), WHOLE, `the data after ${effect} and a ${how}`);
+					same(other.record(keyOf(ANN))!.Meta.TransactionIds?.size() ?? 0, 0, "the ids that Ann has");
+					same(shop.warned("is slow") + other.warned("edits are dropped"), 0, "the warnings of a loss");
 				});
-			});
+			}
 		}
-};
+	});
 
-function isMarked({ world, server }: PetShop): boolean {
-	const entry = world.services.memory.memory.inspect(TAILS_NAME, server.jobId)?.value as Generation | undefined;
-	return entry?.T?.get(STORE)?.get(keyOf(ANN))?.R === true;
-}
+	it("rule E20: a trade answers aborted if its wills had only the edits after it gave up", () => {
+		playPets((shop, other) => {
+			const { outages, commit } = getStuckUndoing(shop, "failBefore");
+			for (const outage of outages) outage.remove();
+			same(shop.answer(commit), "aborted", "the answer");
+			shop.desert();
+			same(state(other), WHOLE, "the data");
+		});
+	});
+};

@@ -4,7 +4,7 @@ import { TailSlot, TailSlots, TailSource } from "../../../src/tails/slots";
 import { topicOf } from "../../../src/handoff/wire";
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
-import { must } from "../assertions";
+import { must, same } from "../assertions";
 import { ANN, BOB, CAT, keyOf, playPets } from "../commits/petShop";
 import { Arrival, Coins, Game, KEY, playWith, STORE } from "../game";
 import { awaitBeat, PROFILES, Servers, withoutTails, withServers } from "../handoff/servers";
@@ -418,4 +418,33 @@ export = () => {
 			}
 		});
 	});
+
+	for (const effect of ["loseAnswer", "failBefore"] as const)
+		for (const marksAgain of [false, true]) {
+			if (effect === "failBefore" && !marksAgain) continue;
+			it(`rule T4a.3: a kept mark does not hide a later ${marksAgain ? "mark" : "spill"} (${effect})`, () => {
+				playPets((shop, other, world) => {
+					const outage = shop.outage();
+					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
+					for (const user of [ANN, BOB]) shop.pay(user);
+					const blocked = other.outage({ key: keyOf(ANN), durableOnly: true });
+					const coming = other.coming(ANN);
+					world.waitUntil(() => isMarked(world, shop, keyOf(ANN)), 15);
+					other.server.leave(coming.player);
+					world.wait(25);
+					shop.outage({ exceptStore: STORE, effect });
+					for (const user of [BOB, CAT]) shop.outage({ key: keyOf(user) });
+					outage.remove();
+					shop.join(ANN);
+					shop.outage({ key: keyOf(ANN) });
+					shop.pay(ANN);
+					world.wait(40);
+					blocked.remove();
+					other.join(BOB);
+					same(isMarked(world, shop, keyOf(ANN)), true, "whether the mark is kept");
+					if (!marksAgain) shop.server.crash();
+					same(other.joinUntilIn(ANN).profile.data.coins, 2, "Ann's coins");
+				});
+			});
+		}
 };
