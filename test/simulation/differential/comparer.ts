@@ -70,17 +70,18 @@ export class Comparer {
 		return (!closing && endedAt - last.leftAt < SAVE_SECONDS) || this.dropIn.isHeldUpAtEnd(last);
 	}
 
-	/** Whether the player comes from a crash, before which a load that was given up had taken the original's lock. */
+	/** Whether the player comes from a crash, before which the original's lock was wiped, or taken by a load that was given up. */
 	private followsOustedSession({ key, from }: Wait, theirs: Wait): boolean {
 		const last = this.dropIn.visitBefore(key, from);
 		const ousted = this.original.visitBefore(key, theirs.from);
 		if (last === undefined || ousted === undefined) return false;
 		if (last.server.closing || (last.server.endedAt ?? math.huge) > from) return false;
+		if (ousted.isUnlocked === true) return true;
 		const writes = this.original.world.trace.select({ key, op: "UpdateAsync", since: ousted.since });
 		const writer = writes.filter(({ wrote, at }) => wrote && at < theirs.from).pop()?.server;
 		return [...this.original.waits].some(([id, { key: wanted, server, isServed }]) => {
 			const isGivenUp = id.sub(1, 4) === "join" && wanted === key && !isServed;
-			return isGivenUp && (server !== ousted.server || ousted.isUnlocked === true) && server.name === writer;
+			return isGivenUp && server !== ousted.server && server.name === writer;
 		});
 	}
 

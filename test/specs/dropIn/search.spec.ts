@@ -49,6 +49,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[1041], "the original's player never got in, so the crash left no lock there"],
 	[[4191], "the original had turned the player away before, so its next join met no session"],
 	[[5061, 5213, 5276], "the original's offline edit has wiped the lock of a later session, which then crashed"],
+	[[70123710], "the retry of the original's offline edit has wiped the lock of a later session"],
 	[[25607], "only the original's offline edit came before the player, and wiped a lock that was stuck"],
 	[[21799], "a crash 0.1 s after a leave cuts the release off, so the next join waits as after any crash"],
 	[[67502745, 67502845, 67503066], "an edit that is too large for the tails waits for its failing save"],
