@@ -70,6 +70,8 @@ export class Page {
 	private heldTime = 0;
 	private fence?: Fence;
 	private writer?: string;
+	/** By token: who has replaced the stamp of its release. */
+	private readonly restampers = new Map<string, string | undefined>();
 	/** The other server's lock that the last write has taken away: what that server had not saved comes with it. */
 	public taken?: StoredLock;
 
@@ -94,13 +96,13 @@ export class Page {
 		return lock?.Token === token && lock.Turn === this.locks.get(token)?.turn;
 	}
 
-	/** Whether that session has made the last write of all, and no other lock has come since its first. */
+	/** Whether that session has had the last lock, and its own server has replaced its stamp, or else written last. */
 	public isLast(token: string): boolean {
 		const lock = this.locks.get(token);
 		return (
 			lock !== undefined &&
 			lock.turn === this.record?.Meta.Turn &&
-			this.book.serverOf(lock.jobId)?.name === this.writer
+			this.book.serverOf(lock.jobId)?.name === (this.restampers.get(token) ?? this.writer)
 		);
 	}
 
@@ -127,6 +129,8 @@ export class Page {
 		const after = version.packed.value as StoredRecord;
 		this.record = after;
 		this.writer = version.writer;
+		const stamp = before?.Meta.ReleasedToken;
+		if (stamp !== undefined && stamp !== after.Meta.ReleasedToken) this.restampers.set(stamp, version.writer);
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
 		// A message of the holder's server does not undo what a will's executor has prepared.
