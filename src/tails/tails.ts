@@ -356,6 +356,7 @@ export class Tails {
 		this.onCollect.fire();
 		this.context.onCollect();
 		slots.collect();
+		const isOverdue = this.standIn.takeOverdue();
 		const isSpillDown = !this.spill.isOpen() || round.at < avoidedUntil.spill;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();
 		const room = roomFor(players, isSpillDown);
@@ -381,7 +382,7 @@ export class Tails {
 		}
 		this.made = { place: "spill", bytes: batch.bytes, players };
 		slots.keepsForm1 &&= !entry.announcesSpill;
-		return this.holdBack(batch.bytes, players) ?? this.writeSpill(batch);
+		return this.holdBack(batch.bytes, players, isOverdue) ?? this.writeSpill(batch);
 	}
 
 	private writeEntry({ T, bytes }: Batch): Outcome {
@@ -396,11 +397,11 @@ export class Tails {
 		return { kind: "stored", place: "entry", G };
 	}
 
-	/** Why a generation does not go to the spill now; undefined if it does. */
-	private holdBack(bytes: number, players: number): Outcome | undefined {
+	/** Why a generation does not go to the spill now; undefined if it does. `isOverdue`: it makes up for a save. */
+	private holdBack(bytes: number, players: number, isOverdue: boolean): Outcome | undefined {
 		const { budget, slots, standIn } = this;
 		if (!this.context.isBeating()) return { kind: "failed", cause: "heartbeat" };
-		if (!standIn.takeOverdue() && players === 1 && !this.round.isAwaited) {
+		if (!isOverdue && players === 1 && !this.round.isAwaited) {
 			const seconds = budget.loneDelay();
 			if (seconds > MOMENT_SECONDS) return { kind: "postponed", seconds };
 			const only = slots.listed.find((slot) => slot.isAhead() && slots.isAlone(slot));

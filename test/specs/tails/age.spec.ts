@@ -42,6 +42,18 @@ export = () => {
 			});
 		}
 
+		it("gets its warning also if the play fits into the entry by then", () => {
+			withTown(1, (town, world) => {
+				worstLoss(town, 4, () => {});
+				const since = world.now();
+				town.fault({ op: "UpdateAsync", effect: "hang" });
+				world.waitUntil(() => world.trace.count({ key: FIRST.key, op: "UpdateAsync", since }) > 0, 10);
+				town.build(0, 0);
+				world.wait(1);
+				expect(town.gaps.join()).to.equal("save");
+			});
+		});
+
 		it("does not double the writes to a store that is always slow", () => {
 			withTown(1, (town, world) => {
 				const since = world.now();
