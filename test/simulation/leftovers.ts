@@ -5,6 +5,8 @@ import { StoredTails, TAILS } from "./tailLog";
 
 /** A sweep finds a server within 6 min and finishes it 11 min later; a write that lands late makes it begin again. */
 const SWEEP_SECONDS = 40 * 60;
+/** A server visits crashed ones in turn, and rests five times as long as each proof has taken. */
+const VISIT_SECONDS = 80;
 const PRESENCE = "CKPresence";
 
 /** What a server has in either store, in words. With `tailsOnly`, an entry without tails is let be: it expires. */
@@ -59,7 +61,7 @@ export function awaitSweep(book: Book): void {
 	const ended = world.servers.filter(
 		(server) => !server.alive && listed.has(server.jobId) && isLeft(server) && !isRemade(server),
 	);
-	const deadline = world.now() + SWEEP_SECONDS;
+	const deadline = world.now() + SWEEP_SECONDS + VISIT_SECONDS * ended.size();
 	while (ended.some(isLeft) && world.now() < deadline) world.wait(10);
 	for (const server of ended) {
 		const left = leftBy(server, true);
