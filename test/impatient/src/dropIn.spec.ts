@@ -27,7 +27,7 @@ function play(language: string, leaver: number, leavesAt: number): string {
 	ann.Data.pets.push("Rex");
 	for (const { Data } of buyers) Data.coins = 5;
 	for (const price of [-5, 0.5, 0 / 0])
-		expect(server.run(() => sellPet(ann, buyers[0], "Rex", price))).to.equal(false);
+		assert(!server.run(() => sellPet(ann, buyers[0], "Rex", price)), `Rex is sold for ${price}`);
 	let sales = 0;
 	for (const click of $range(1, 40)) {
 		server.server.spawn(() => {
