@@ -2,6 +2,8 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { Lost, standingOf } from "../record/write";
+import { ok, Result } from "../result";
+import { retried } from "../util/operation";
 import { SharedCall } from "../util/sharedCall";
 import { SessionContext } from "./context";
 import { Ledger } from "./ledger";
@@ -23,7 +25,8 @@ export interface InboxHost<T extends object> {
 
 /** Brings the messages in a session's record to its live data, when those can take them. */
 export class SessionInbox<T extends object> {
-	private reads?: SharedCall<true>;
+	private reads?: SharedCall<Result<unknown>>;
+	private isRetrying = false;
 
 	public constructor(
 		private readonly host: InboxHost<T>,
@@ -37,22 +40,17 @@ export class SessionInbox<T extends object> {
 		this.deliver();
 	}
 
-	/** Reads the record's inbox. Yields. If the read fails, the next write of the lock brings the messages. */
+	/** Reads the record's inbox. Yields for one try. Others follow it: the lock's next write may be minutes away. */
 	public read(): void {
 		const { host } = this;
-		const { store } = host.context;
-		this.reads ??= new SharedCall<true>(store.platform, () => {
-			// From before the read: a save that is answered meanwhile may have come after it.
-			const id = this.ledger.nextId();
-			const found = store.readSparing(host.profile.key, "caller");
-			if (!found.success || hasEnded(host.state)) return true;
-			const standing = standingOf(found.value?.value, id);
-			// The messages in a record that another server has are for that server.
-			if (standing.kind !== "lost") this.receive(standing.record.Meta.Inbox);
-			else if (standing.why === "gone" || standing.why === "restored") host.lose(standing);
-			return true;
+		const { platform } = host.context.store;
+		const reads = (this.reads ??= new SharedCall(platform, () => this.readOnce()));
+		if (reads.ask().success || this.isRetrying) return;
+		this.isRetrying = true;
+		platform.task.spawn(() => {
+			retried(platform, host.context.retry, () => (hasEnded(host.state) ? ok(undefined) : reads.ask()));
+			this.isRetrying = false;
 		});
-		this.reads.ask();
 	}
 
 	/** Saves the effect of a message. Yields. Returns whether the record is known to have it. */
@@ -88,5 +86,18 @@ export class SessionInbox<T extends object> {
 		if (data === undefined) return;
 		if (mailbox.needsSave()) host.saveFrom ??= live.version + 1;
 		live.change(data);
+	}
+
+	private readOnce(): Result<unknown> {
+		const { host } = this;
+		// From before the read: a save that is answered meanwhile may have come after it.
+		const id = this.ledger.nextId();
+		const found = host.context.store.readSparing(host.profile.key, "caller");
+		if (!found.success || hasEnded(host.state)) return found;
+		const standing = standingOf(found.value?.value, id);
+		// The messages in a record that another server has are for that server.
+		if (standing.kind !== "lost") this.receive(standing.record.Meta.Inbox);
+		else if (standing.why === "gone" || standing.why === "restored") host.lose(standing);
+		return found;
 	}
 }

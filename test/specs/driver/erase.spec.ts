@@ -61,6 +61,21 @@ export = () => {
 					expect(here.record()).to.equal(undefined);
 				});
 			});
+
+			it(`ends the session on ${where} server although its next reads fail`, () => {
+				simulate({}, (world) => {
+					const here = new Game(world).attach();
+					const there = where === "another" ? new Game(world).attach() : here;
+					world.wait(20);
+					const { profile } = there.join();
+					here.driver.onSaved.connect(() =>
+						there.fault({ key: KEY, op: "GetAsync", count: 3, effect: "failBefore" }),
+					);
+					here.run(() => here.driver.erase(USER)).unwrap();
+					world.waitUntil(() => !profile.active, 6);
+					same(there.server.kicks[0]?.message, "Your data were erased.", "what the player reads");
+				});
+			});
 		}
 
 		it("a save that was on its way lands in vain", () => {
