@@ -22,8 +22,12 @@ export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCal
 }
 
 /** Whether a call has failed, or was too late to count. */
-export function hasFailed({ outcome, failure, at, answeredAt }: TraceCall, now: number): boolean {
-	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= LATE_SECONDS;
+export function hasFailed(
+	{ outcome, failure, at, answeredAt }: TraceCall,
+	now: number,
+	seconds = LATE_SECONDS,
+): boolean {
+	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= seconds;
 }
 
 /** Something that puts a deadline off to `until`, if it has begun by that deadline. */

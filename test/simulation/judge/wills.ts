@@ -10,6 +10,8 @@ import { FAILING, hasWarned, warnsOf } from "./warnings";
 const FAILED_SECONDS = 25;
 /** Rule T5.8: a spill that has failed is left alone for so long. */
 const AVOIDED_SECONDS = 30;
+/** The same rule: from so many seconds on, a write of the spill may count as failed. */
+const SPILL_SECONDS = 2;
 
 /** Whether nothing has kept the commits below an edit from having a will by `at` (rule E15). */
 export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number): boolean {
@@ -21,7 +23,7 @@ export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number
 	const isFailedSpill = (call: TraceCall): boolean =>
 		call.key === server.jobId &&
 		call.service === "DataStore" &&
-		hasFailed(call, at) &&
+		hasFailed(call, at, SPILL_SECONDS) &&
 		call.at <= at &&
 		(call.answeredAt ?? at) + AVOIDED_SECONDS >= madeAt;
 	if (warnsOf(server, madeAt, madeAt, ["trade"]) && court.holdsOf(server).calls.some(isFailedSpill)) return false;
