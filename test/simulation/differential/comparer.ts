@@ -103,6 +103,21 @@ export class Comparer {
 		});
 	}
 
+	/** Whether a load was turned away by the request of an older one, whose calls had all failed until this one began. */
+	private meetsLateRequest({ key, server, from, to }: Wait): boolean {
+		if (to !== math.huge) return false;
+		return [...this.dropIn.waits].some(([id, other]) => {
+			const isRival = id.sub(1, 4) === "join" && other.key === key && other.server !== server;
+			if (!isRival || other.from > from) return false;
+			const calls = this.dropIn.world.trace.select({ key, op: "UpdateAsync", since: other.from });
+			const theirs = calls.filter((call) => call.server === other.server.name);
+			const before = theirs.filter(({ at }) => at < from);
+			const askedAt = theirs.find(({ wrote }) => wrote)?.at ?? math.huge;
+			const isLate = askedAt >= from && askedAt - other.from <= MOST_REFUSED_SECONDS + RETRY_SECONDS;
+			return isLate && !before.isEmpty() && before.every(({ failure }) => failure !== undefined);
+		});
+	}
+
 	private checkWait(id: string, wait: Wait): void {
 		const { dropIn, original } = this;
 		const { library } = this.program;
@@ -132,6 +147,7 @@ export class Comparer {
 		};
 		const poll = POLL_SECONDS_A_BYTE * (dropIn.mostBytes.get(wait.key) ?? 0);
 		allow(this.hasLostTie(wait), EXCUSES.tie, seconds);
+		allow(this.meetsLateRequest(wait), EXCUSES.lateRequest, seconds);
 		allow(isUnheard, EXCUSES.unheard, STEAL_SECONDS);
 		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library] + poll);
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);

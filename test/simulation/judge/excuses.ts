@@ -90,6 +90,10 @@ export const EXCUSES = {
 		line: "as long as the original after a crash",
 	},
 	tie: { name: "a load that gives way to an older one: 0.2 s older at most", line: "within 0.2 s of each other" },
+	lateRequest: {
+		name: "a load that gives way to an older one whose calls had failed: 80 s older at most",
+		line: "a load whose calls fail counts from its first write",
+	},
 	quota: { name: "a wait for a throttled key: 60 s more", line: "a minute longer for a throttled key" },
 	large: {
 		name: "a wait for a record over 1 MB: 20 s to a minute for each write ahead, 4 at most",
