@@ -51,6 +51,16 @@ export = () => {
 			});
 		});
 
+		it("rule 9.15: arrives in play although the holder's next reads fail", () => {
+			withPosts({}, ([here, there], world) => {
+				const { profile } = there.join();
+				there.fault({ key: KEY, op: "GetAsync", count: 3, effect: "failBefore" });
+				here.send(3).unwrap();
+				world.wait(8);
+				expect(profile.data.coins).to.equal(3);
+			});
+		});
+
 		it("waitSeconds: the server that has the player stores it, and the sender hears of that", () => {
 			withPosts({}, ([here, there]) => {
 				there.join();
