@@ -11,11 +11,16 @@ const MOST_UNMEASURED = 4;
 
 interface KeyReads {
 	bytes?: number;
-	/** Reads from before the size was known, and how many reads are under way. */
-	uncharged: number;
+	/** When the reads began that wait for the size to be known, and how many reads are under way. */
+	readonly uncharged: Array<number>;
 	open: number;
 	/** When the bucket is full again, on the platform's clock. */
 	fullAt: number;
+}
+
+/** Seconds in which a key's share makes up for one read of so many bytes. Pure. */
+export function shareSeconds(bytes: number): number {
+	return bytes / BYTES_A_SECOND;
 }
 
 /** Paces this server's reads of each key. An update reads too, so a flood of peeks could throttle a commit. */
@@ -37,13 +42,14 @@ export class ReadShare {
 			return undefined;
 		const startAt = reads.fullAt - BURST_SECONDS;
 		if (startAt > deadline) return undefined;
-		reads.uncharged += 1;
+		// More than these were calls that failed.
+		if (reads.uncharged.push(clock()) > MOST_UNMEASURED + 1) reads.uncharged.shift();
 		reads.open += 1;
 		this.charge(reads);
 		if (startAt > clock()) taskLibrary.wait(startAt - clock());
 		const answer = call((value) => {
 			// Most keys are read once, and need no measuring.
-			if (reads.bytes === undefined && reads.uncharged < 2) return;
+			if (reads.bytes === undefined && reads.uncharged.size() < 2) return;
 			reads.bytes = jsonBytes(http, value);
 			this.charge(reads);
 		});
@@ -53,11 +59,9 @@ export class ReadShare {
 	}
 
 	private charge(reads: KeyReads): void {
-		reads.fullAt = math.max(reads.fullAt, this.platform.clock());
 		if (reads.bytes === undefined) return;
-		// More than these were calls that failed.
-		reads.fullAt += (math.min(reads.uncharged, MOST_UNMEASURED + 1) * reads.bytes) / BYTES_A_SECOND;
-		reads.uncharged = 0;
+		for (const at of reads.uncharged) reads.fullAt = math.max(reads.fullAt, at) + shareSeconds(reads.bytes);
+		reads.uncharged.clear();
 	}
 
 	private readsOf(key: string): KeyReads {
@@ -65,10 +69,10 @@ export class ReadShare {
 		const now = this.platform.clock();
 		if (now - this.tidiedAt > WINDOW_SECONDS) {
 			this.tidiedAt = now;
-			for (const [other, { open, fullAt }] of keys)
-				if (open === 0 && now - fullAt > WINDOW_SECONDS) keys.delete(other);
+			for (const [other, { open, fullAt, uncharged }] of keys)
+				if (open === 0 && now - math.max(fullAt, ...uncharged) > WINDOW_SECONDS) keys.delete(other);
 		}
-		const reads = keys.get(key) ?? { uncharged: 0, open: 0, fullAt: now };
+		const reads = keys.get(key) ?? { uncharged: [], open: 0, fullAt: now };
 		keys.set(key, reads);
 		return reads;
 	}

@@ -1,11 +1,13 @@
+import { shareSeconds } from "../backend/readShare";
 import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { Lost, standingOf } from "../record/write";
-import { ok, Result } from "../result";
-import { retried } from "../util/operation";
+import { Result } from "../result";
+import { BackOff } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { SessionContext } from "./context";
+import { KeyTraffic } from "./keyTraffic";
 import { Ledger } from "./ledger";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
@@ -17,6 +19,7 @@ export interface InboxHost<T extends object> {
 	readonly context: SessionContext<T>;
 	readonly state: SessionState;
 	readonly live: LiveData<DeepReadonly<T>>;
+	readonly writes: { readonly traffic: KeyTraffic };
 	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly isUpdating: boolean };
 	/** A save is due once this version of the data is stable. */
 	saveFrom?: number;
@@ -25,8 +28,8 @@ export interface InboxHost<T extends object> {
 
 /** Brings the messages in a session's record to its live data, when those can take them. */
 export class SessionInbox<T extends object> {
-	private reads?: SharedCall<Result<unknown>>;
-	private isRetrying = false;
+	private reads?: SharedCall<true>;
+	private retry?: { readonly backOff: BackOff; isPlanned: boolean };
 
 	public constructor(
 		private readonly host: InboxHost<T>,
@@ -40,17 +43,15 @@ export class SessionInbox<T extends object> {
 		this.deliver();
 	}
 
-	/** Reads the record's inbox. Yields for one try. Others follow it: the lock's next write may be minutes away. */
+	/** Reads the record's inbox. Yields for one try. If that fails, others follow: the next save may be minutes away. */
 	public read(): void {
-		const { host } = this;
-		const { platform } = host.context.store;
-		const reads = (this.reads ??= new SharedCall(platform, () => this.readOnce()));
-		if (reads.ask().success || this.isRetrying) return;
-		this.isRetrying = true;
-		platform.task.spawn(() => {
-			retried(platform, host.context.retry, () => (hasEnded(host.state) ? ok(undefined) : reads.ask()));
-			this.isRetrying = false;
+		this.reads ??= new SharedCall<true>(this.host.context.store.platform, () => {
+			const found = this.readOnce();
+			if (found.success || found.error.retryable === false) this.retry = undefined;
+			else this.readLater();
+			return true;
 		});
+		this.reads.ask();
 	}
 
 	/** Saves the effect of a message. Yields. Returns whether the record is known to have it. */
@@ -86,6 +87,19 @@ export class SessionInbox<T extends object> {
 		if (data === undefined) return;
 		if (mailbox.needsSave()) host.saveFrom ??= live.version + 1;
 		live.change(data);
+	}
+
+	private readLater(): void {
+		const { host } = this;
+		const retry = (this.retry ??= { backOff: new BackOff(), isPlanned: false });
+		if (retry.isPlanned || hasEnded(host.state)) return;
+		retry.isPlanned = true;
+		// A failed read may have taken quota. Half of the key's share is left to the game's own reads.
+		const least = 2 * shareSeconds(host.writes.traffic.saveBytes(host.live.stable));
+		host.context.store.platform.task.delay(math.max(retry.backOff.next(), least), () => {
+			retry.isPlanned = false;
+			if (this.retry === retry && !hasEnded(host.state)) this.read();
+		});
 	}
 
 	private readOnce(): Result<unknown> {

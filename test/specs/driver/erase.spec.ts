@@ -72,7 +72,7 @@ export = () => {
 						there.fault({ key: KEY, op: "GetAsync", count: 3, effect: "failBefore" }),
 					);
 					here.run(() => here.driver.erase(USER)).unwrap();
-					world.waitUntil(() => !profile.active, 6);
+					world.waitUntil(() => !profile.active, 9);
 					same(there.server.kicks[0]?.message, "Your data were erased.", "what the player reads");
 				});
 			});
