@@ -30,6 +30,11 @@ export class StandIn {
 		});
 	}
 
+	/** A session has ended, so no answer shows in its tail any more. */
+	public forget(slot: TailSlot): void {
+		if (this.watched?.slot === slot) this.watched = undefined;
+	}
+
 	/** The save or a later generation has been answered. */
 	public end(): void {
 		this.watched = undefined;

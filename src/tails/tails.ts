@@ -143,6 +143,7 @@ export class Tails {
 			if (this.context.isBeating() && !this.entry.hasRival) this.spill.keepOpen();
 		}
 		this.slots.remove(slot);
+		this.standIn.forget(slot);
 		this.markBytes.delete(slot);
 	}
 

@@ -54,6 +54,20 @@ export = () => {
 			});
 		});
 
+		it("gets no warning if the player leaves right after a prompt one", () => {
+			for (const after of [0, 0.2, 0.4]) {
+				withTown(1, (town, world) => {
+					worstLoss(town, 4, () => {});
+					const since = world.now();
+					world.waitUntil(() => town.writes({ key: FIRST.key, since }) > 0, 10);
+					world.wait(after);
+					town.release(town.profiles[0]).unwrap();
+					world.wait(5);
+					expect(town.gaps.join()).to.equal("");
+				});
+			}
+		});
+
 		it("does not double the writes to a store that is always slow", () => {
 			withTown(1, (town, world) => {
 				const since = world.now();
