@@ -104,12 +104,13 @@ export class Comparer {
 	}
 
 	/** Whether a load was turned away by the request of an older one, whose calls had all failed until this one began. */
-	private meetsLateRequest({ key, server, from, to }: Wait): boolean {
+	private meetsLateRequest({ key, server, from, to, returnedAt }: Wait): boolean {
 		if (to !== math.huge) return false;
 		return [...this.dropIn.waits].some(([id, other]) => {
 			const isRival = id.sub(1, 4) === "join" && other.key === key && other.server !== server;
 			if (!isRival || other.from > from) return false;
-			const calls = this.dropIn.world.trace.select({ key, op: "UpdateAsync", since: other.from });
+			const upTo = math.min(returnedAt!, other.returnedAt ?? math.huge);
+			const calls = this.dropIn.world.trace.select({ key, op: "UpdateAsync", since: other.from, upTo });
 			const theirs = calls.filter((call) => call.server === other.server.name);
 			const before = theirs.filter(({ at }) => at < from);
 			const askedAt = theirs.find(({ wrote }) => wrote)?.at ?? math.huge;

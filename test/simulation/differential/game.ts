@@ -189,6 +189,7 @@ export class Game {
 			const isGone = (): boolean => player.joining !== wait;
 			// The originals let errors of MessagingService through.
 			const [isAnswered, answer] = pcall(() => api.open(key, cancels ? isGone : undefined));
+			wait.returnedAt = world.now();
 			const handle = isAnswered ? answer : undefined;
 			if (isGone()) return handle?.leave();
 			this.abandon(player);

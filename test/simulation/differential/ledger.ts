@@ -37,6 +37,8 @@ export interface Wait {
 	readonly key: string;
 	readonly from: number;
 	to?: number;
+	/** When a load has returned, whether or not its player was still waiting. */
+	returnedAt?: number;
 	isServed: boolean;
 }
 
