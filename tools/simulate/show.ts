@@ -34,23 +34,23 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
+	const faults = [...counts.keys()].filter((what) => what.startsWith("fault ")).sort();
+	const section = (title: string, rows: ReadonlyArray<string>): Array<string> =>
+		rows.length > 0 ? [title, ...rows.map(row)] : [];
+	const hours = sum(({ serverSeconds }) => serverSeconds) / 3600;
+	// The side games count neither.
+	const played =
+		hours > 0 ? `, ${hours.toFixed(1)} simulated server-hours, ${sum(({ writes }) => writes)} durable writes` : "";
 	return [
-		"Faults that hit a call:",
-		...[...counts.keys()]
-			.filter((what) => what.startsWith("fault "))
-			.sort()
-			.map(row),
-		"Whatever else happened:",
-		...others.map(row),
-		"Rare states reached:",
-		...rareStates.map(row),
+		...section("Faults that hit a call:", faults),
+		...section("Whatever else happened:", others),
+		...section("Rare states reached:", rareStates),
 		...linesOf(
 			counts,
 			EXCUSED,
 			`Excuses, by how many edits or waits needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
 		),
-		`${reports.length} seeds, ${(sum(({ serverSeconds }) => serverSeconds) / 3600).toFixed(1)} simulated server-hours, ` +
-			`${sum(({ writes }) => writes)} durable writes; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
+		`${reports.length} seeds${played}; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");
 }
 

@@ -25,4 +25,5 @@ test("the search prints the judge's counts under their headings", () => {
 	const report: SeedReport = { seed: 1, mood: "calm", serverSeconds: 0, writes: 0, seconds: 0, counts };
 	const text = searchText([report, report], []);
 	assert.match(text, /Excuses.*6 edits were judged.*\n +6 {2}a lone player: 5 s\n.*0 failed$/);
+	assert.doesNotMatch(text, /Faults that hit|server-hours/);
 });
