@@ -119,7 +119,10 @@ function giftByMail(world: World): Ending {
 	const waitSeconds = world.now() - since;
 	const friend = joined(there.join(FRIEND));
 	there.tellCoins("at the end", [back, friend]);
-	world.trace.note(there.server.name, "a crash before the send would have lost the gift; ctx.send cannot lose one");
+	world.trace.note(
+		there.server.name,
+		"a crash between paying and sending can lose the gift, unless a transaction does both",
+	);
 	const isOnce = back.data.coins === COINS - GIFT && friend.data.coins === GIFT;
 	return { outcome: isOnce ? "delivered" : "refused", waitSeconds, since };
 }
