@@ -1,4 +1,4 @@
-import { CLOSE_SECONDS } from "../../../kit/cloud/server";
+import { CLOSE_SECONDS, Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 import { Court } from "./court";
 import { describe, Edit, isUnawares, Terms } from "./edit";
@@ -195,7 +195,15 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 		court.raise({ rule: "told", at: doneAt, key, text: `${describe(edit)} is lost without a word`, server, edit });
 }
 
-/** When a write of the edit's server has first met another's lock. With `isRefused`, a message's write does not count. */
+/** Whether this call's answer has told its server of an erasure or a restore, as the read after a hint does. */
+function endsSession({ world, name }: Server, { key = "", answeredAt }: TraceCall): boolean {
+	const kick = `kick ${key.match("%d+$")[0]}: Your data were `;
+	return world.trace.events.some(
+		({ server, at, text }) => at === answeredAt && server === name && text.sub(1, kick.size()) === kick,
+	);
+}
+
+/** When a call of the edit's server has first met another's lock. With `isRefused`, a message's write does not count. */
 function foundOut(
 	court: Court,
 	{ server, key, at, take }: Pick<Edit, "server" | "key" | "at" | "take">,
@@ -207,13 +215,13 @@ function foundOut(
 	return calls.find(
 		(call) =>
 			call.key === key &&
-			(call.op === "UpdateAsync" || checks.has(call)) &&
 			call.failure === undefined &&
 			!(isRefused && call.wrote) &&
 			isHeard?.(call) !== false &&
 			// A frozen server hears late what the store had answered before the take.
 			(call.appliedAt ?? math.huge) >= take!.at &&
-			(call.answeredAt ?? 0) >= since,
+			(call.answeredAt ?? 0) >= since &&
+			(call.op === "UpdateAsync" || checks.has(call) || endsSession(server, call)),
 	)?.answeredAt;
 }
 
