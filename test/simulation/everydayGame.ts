@@ -111,8 +111,10 @@ export class EverydayGame {
 			this.played.add(player.UserId);
 			const { key, data } = profile;
 			// One that goes on for a player who is back is no load.
-			if (!seen.has(profile)) this.edits.loaded({ server, key, ids: data.log, since: joinedAt.get(player)! });
+			if (seen.has(profile)) return;
 			seen.add(profile);
+			this.edits.loaded({ server, key, ids: data.log, since: joinedAt.get(player)! });
+			profile.onLockLost.connect(() => this.edits.toldLost(server, key));
 		});
 		return place;
 	}

@@ -80,8 +80,8 @@ export interface Edit {
 	confirmedAt?: number;
 	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */
 	overwrittenAt?: number;
-	/** Its game has heard that its lock is lost. */
-	isTold?: boolean;
+	/** When its game has heard that its lock is lost. */
+	toldAt?: number;
 	/** It never landed, and another holder's edit has its id. */
 	isRedone?: boolean;
 	/** A load has lacked it, and that is judged. */

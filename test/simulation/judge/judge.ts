@@ -69,7 +69,7 @@ export class Judge implements Court {
 	/** A profile's `onLockLost` has told the game. */
 	public toldLost(server: Server, key: string): void {
 		for (const edit of this.trail.editsOf(key))
-			if (edit.server === server && edit.take !== undefined) edit.isTold = true;
+			if (edit.server === server && edit.take !== undefined) edit.toldAt ??= this.world.now();
 	}
 
 	public loaded(load: Load): void {

@@ -1,4 +1,4 @@
-import { CLOSE_SECONDS, Server } from "../../../kit/cloud/server";
+import { CLOSE_SECONDS } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 import { Court } from "./court";
 import { describe, Edit, isUnawares, Terms } from "./edit";
@@ -191,22 +191,14 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	if (landed !== undefined || edit.overwrittenAt !== undefined || edit.isRedone === true) return;
 	if (foundOutAt !== undefined) court.excuse(edit, EXCUSES.lostLock);
 	const isOver = foundOutAt !== undefined ? server.alive : endsAt > holds.stoppedAt;
-	if (isOver && edit.isTold !== true && !tellsLoss(server, at, key))
+	if (isOver && edit.toldAt === undefined && !tellsLoss(server, at, key))
 		court.raise({ rule: "told", at: doneAt, key, text: `${describe(edit)} is lost without a word`, server, edit });
-}
-
-/** Whether this call's answer has told its server of an erasure or a restore, as the read after a hint does. */
-function endsSession({ world, name }: Server, { key = "", answeredAt }: TraceCall): boolean {
-	const kick = `kick ${key.match("%d+$")[0]}: Your data were `;
-	return world.trace.events.some(
-		({ server, at, text }) => at === answeredAt && server === name && text.sub(1, kick.size()) === kick,
-	);
 }
 
 /** When a call of the edit's server has first met another's lock. With `isRefused`, a message's write does not count. */
 function foundOut(
 	court: Court,
-	{ server, key, at, take }: Pick<Edit, "server" | "key" | "at" | "take">,
+	{ server, key, at, take, toldAt = -1 }: Pick<Edit, "server" | "key" | "at" | "take" | "toldAt">,
 	isRefused = take!.isRelease,
 	isHeard?: (call: TraceCall) => boolean,
 ): number | undefined {
@@ -215,13 +207,14 @@ function foundOut(
 	return calls.find(
 		(call) =>
 			call.key === key &&
+			// Another read counts only if its answer ends the session, as after an erasure's hint.
+			(call.op === "UpdateAsync" || checks.has(call) || call.answeredAt === toldAt) &&
 			call.failure === undefined &&
 			!(isRefused && call.wrote) &&
 			isHeard?.(call) !== false &&
 			// A frozen server hears late what the store had answered before the take.
 			(call.appliedAt ?? math.huge) >= take!.at &&
-			(call.answeredAt ?? 0) >= since &&
-			(call.op === "UpdateAsync" || checks.has(call) || endsSession(server, call)),
+			(call.answeredAt ?? 0) >= since,
 	)?.answeredAt;
 }
 

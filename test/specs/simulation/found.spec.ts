@@ -121,7 +121,11 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["main", [70200856], "another server's failed load replaces a release's stamp, and a message follows"],
 	["main", [70409285], "two servers sweep after 29 crashes, one visit at a time"],
 	["mixed", [70507550], "a spill times out after 2 s, and the entry has no room for the will"],
-	["everyday", [70750014, 70750057], "a session hears of its erasure late, by a read, and so saves no more"],
+	[
+		"everyday",
+		[70750014, 70750057, 70851077],
+		"a session hears of its erasure late, by a read, and so saves no more",
+	],
 ];
 
 export = () => {
