@@ -472,16 +472,17 @@ export class Tails {
 		if (outcome.kind === "stored" || isTooLarge) this.budget.relieve(slots.listed, made.bytes, made.players);
 	}
 
-	/** A generation may hang, and its failure would then warn too late. Does not yield. */
+	/** A generation or a note may hang, and its failure would then warn too late. Does not yield. */
 	private reportIfLasting(): void {
 		const { platform, covered } = this;
 		// After a freeze or a failed heartbeat, the round that ends the gap has its time.
 		const at = math.max(covered.at + TAILS.lasting, this.round.at + HEARTBEAT.period);
 		platform.task.delay(at - platform.clock(), () => {
-			const isUntold = (this.isInDoubt || this.failures > 0) && this.failures < MOST_FAILURES;
+			const isWriting = this.phase === "generation" || this.phase === "note";
+			const isUntold = (isWriting || this.isInDoubt || this.failures > 0) && this.failures < MOST_FAILURES;
 			if (this.covered !== covered || !isUntold || this.isStopped) return;
 			const { cause, detail } = covered.failure ?? {
-				cause: this.made.place,
+				cause: this.isInDoubt ? this.made.place : "entry",
 				detail: "the write is not answered",
 			};
 			this.coverage.report(cause, detail);
@@ -494,7 +495,10 @@ export class Tails {
 		if (this.isStopped || this.entry.hasRival) return;
 		if (made.place === "spill") {
 			const hasNewMarks = outcome.kind !== "postponed" && slots.adoptMarks();
-			if (hasNewMarks || this.entry.isDue(roomFor(made.players, true))) this.writeEntryNote();
+			if (!hasNewMarks && !this.entry.isDue(roomFor(made.players, true))) return;
+			// The next round, which would watch this generation's age, waits for the note.
+			if (this.covered.at === this.round.at) this.reportIfLasting();
+			this.writeEntryNote();
 		} else if (this.confirmed.place === "entry" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
 			const [G, at] = [this.nextNumber(), platform.clock()];
 			this.spilledAt = at;

@@ -236,6 +236,42 @@ export = () => {
 		});
 	});
 
+	describe("rule T5.8: a slow note is warned of within 10 s of the last generation", () => {
+		const slowDown = ({ world, server }: Town) => {
+			world.faults.add({ service: "MemoryStore", server, op: "SetAsync", effect: "delay", seconds: 2.5 });
+			world.faults.add({ service: "MemoryStore", server, op: "UpdateAsync", effect: "delay", seconds: 5.5 });
+		};
+		const gapsAfter = (town: Town, seconds: number) => {
+			town.world.wait(seconds);
+			return town.gaps.join();
+		};
+
+		it("before the first spill", () => {
+			withTown(CROWD, (town, world) => {
+				awaitBeat(town.server);
+				world.wait(0.2);
+				town.build(6);
+				slowDown(town);
+				expect(gapsAfter(town, 9)).to.equal("");
+				expect(gapsAfter(town, 0.8)).to.equal("entry");
+			});
+		});
+
+		it("behind a spill, when MemoryStore has lost the entry", () => {
+			withSpill((town, world) => {
+				town.build(6);
+				world.services.memory.memory.flush();
+				town.spillFault({ effect: "delay", seconds: 1.5 });
+				awaitBeat(town.server);
+				slowDown(town);
+				world.wait(0.2);
+				town.build(7);
+				expect(gapsAfter(town, 9)).to.equal("");
+				expect(gapsAfter(town, 0.8)).to.equal("entry");
+			});
+		});
+	});
+
 	it("rule T5.8: a slow spill that begins to hang is warned of at its first failure [long]", () => {
 		withSpill((town, world) => {
 			let coins = 5;
