@@ -148,6 +148,13 @@ function behindCommits({ server }: Edit, deadline: number): Array<Hold> {
 		: [];
 }
 
+/** Rules E6 and E7: a save waits for its profile's latest changes, which the commits that run at `dueAt` may hold. */
+function inBacklog({ commits }: Court, { server }: Edit, dueAt: number): Array<Hold> {
+	return commits
+		.during(server, dueAt, dueAt)
+		.map(({ from }) => ({ from, until: from + SENT_SECONDS.commit, excuse: EXCUSES.commit }));
+}
+
 /** Seconds until an edit's save is due. */
 function periodOf({ hasTails, saveSeconds }: Terms, isCovered: boolean): number {
 	if (!hasTails) return saveSeconds ?? SENT_SECONDS.uncovered;
@@ -180,6 +187,8 @@ function judgeSaves(court: Court, edit: Edit, endsAt: number): void {
 	];
 	expectBy(court, edit, { deadline, doneAt, what: "save" }, () => {
 		const others = troubles();
+		if (terms.kind === "session")
+			for (const hold of inBacklog(court, edit, putOff(deadline, others))) others.push(hold);
 		// The save waits for the tails once nothing else holds it.
 		const from = putOff(deadline, others);
 		const isSlow = holds.ofTails.some((hold) => hold.from <= from && hold.until >= at);

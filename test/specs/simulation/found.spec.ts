@@ -119,6 +119,7 @@ const FALSE_ALARMS: ReadonlyArray<Found> = [
 	["economy", [69402716], "a server hears of another commit's lost lock long before it hears of its will's"],
 	["main", [69402878], "a first entry that lands after MemoryStore's loss hides the crashed server's spill"],
 	["main", [70200856], "another server's failed load replaces a release's stamp, and a message follows"],
+	["main", [71107931], "after a freeze, an overdue save becomes a release that waits for another's commit"],
 	["main", [70409285], "two servers sweep after 29 crashes, one visit at a time"],
 	["mixed", [70507550], "a spill times out after 2 s, and the entry has no room for the will"],
 	[

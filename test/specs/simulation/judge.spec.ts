@@ -182,6 +182,18 @@ export = () => {
 			});
 		});
 
+		it("another player's commit holds a save that is due for 7 s, and a later commit no longer", () => {
+			draws(6.8, 7.2, "is in no save by", (seconds, stage, world) => {
+				stage.edit(A, NO_TAILS);
+				world.wait(62);
+				stage.judge.commits.begin(stage.holder, [B], true);
+				world.wait(4);
+				stage.judge.commits.begin(stage.holder, [B], true);
+				world.wait(seconds - 4);
+				stage.save(A, [1]);
+			});
+		});
+
 		it("a failed save is tried again within 35 s", () => {
 			draws(34, 36, "is in no save by", (seconds, stage, world) => {
 				stage.edit(A, NO_TAILS);
