@@ -25,6 +25,10 @@ export const EXCUSES = {
 		line: "write of unsaved play is tried again",
 	},
 	slowTails: { name: "a save behind slow tails: 14 s more", line: "up to 14 s while they are slow" },
+	backlog: {
+		name: "a save behind another player's commit: 7 s from its start",
+		line: "waits for that commit, up to 7 s",
+	},
 	budget: { name: "a save that leaves the last requests to commits: 20 s more", line: "saves wait up to 20 s" },
 	saves: { name: "a failed save: 35 s after it", line: "Saves are retried at least every 35 s" },
 	locked: { name: "a lockless key that others hold: 35 s after a try", line: "or while others hold their key" },

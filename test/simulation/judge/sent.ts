@@ -149,10 +149,12 @@ function behindCommits({ server }: Edit, deadline: number): Array<Hold> {
 }
 
 /** Rules E6 and E7: a save waits for its profile's latest changes, which the commits that run at `dueAt` may hold. */
-function inBacklog({ commits }: Court, { server }: Edit, dueAt: number): Array<Hold> {
+function inBacklog({ commits, trail }: Court, { server, key }: Edit, dueAt: number): Array<Hold> {
+	const changes = trail.editsOf(key).filter((edit) => edit.server === server && edit.at <= dueAt);
 	return commits
 		.during(server, dueAt, dueAt)
-		.map(({ from }) => ({ from, until: from + SENT_SECONDS.commit, excuse: EXCUSES.commit }));
+		.filter(({ from }) => changes.some(({ at }) => at >= from))
+		.map(({ from }) => ({ from, until: from + SENT_SECONDS.commit, excuse: EXCUSES.backlog }));
 }
 
 /** Seconds until an edit's save is due. */

@@ -187,9 +187,21 @@ export = () => {
 				stage.edit(A, NO_TAILS);
 				world.wait(62);
 				stage.judge.commits.begin(stage.holder, [B], true);
+				stage.edit(A, NO_TAILS);
 				world.wait(4);
 				stage.judge.commits.begin(stage.holder, [B], true);
+				stage.edit(A, NO_TAILS);
 				world.wait(seconds - 4);
+				stage.save(A, [1, 2, 3]);
+			});
+		});
+
+		it("another player's commit holds no save of a profile that has not changed behind it", () => {
+			draws(2.8, 3.2, "is in no save by", (seconds, stage, world) => {
+				stage.edit(A, NO_TAILS);
+				world.wait(62);
+				stage.judge.commits.begin(stage.holder, [B], true);
+				world.wait(seconds);
 				stage.save(A, [1]);
 			});
 		});
