@@ -39,6 +39,13 @@ export class DropInWait implements LockWaiter {
 		return this.overdue;
 	}
 
+	public overdueIn({ Token }: StoredLock): number {
+		if (this.met?.token !== Token) return math.huge;
+		const { store, times } = this.foreign;
+		const silentIn = this.aliveAt + PROOF.whole - store.platform.clock();
+		return math.max(silentIn, this.order.secondsLeft(times.stealSeconds, this.met.at));
+	}
+
 	public stop(): void {
 		this.silence?.stop();
 		[this.silence, this.overdue] = [undefined, undefined];

@@ -83,6 +83,8 @@ export interface ClearingRequest {
 	readonly operation?: Operation;
 	/** Or until this moment, at which its caller would take even a young lock without its tail. */
 	readonly overdueAt?: number;
+	/** Seconds until its caller takes this very lock, whatever its age. Does not yield. */
+	readonly overdueIn?: (lock: StoredLock) => number | undefined;
 	/** Whether its caller asks the holders of session locks for them. */
 	readonly asksHolder?: boolean;
 	/** Whether no player waits, so that it gives up no will that can be stored later. */
@@ -330,7 +332,9 @@ export class Clearing<T extends object> {
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
 		this.forgetAge();
 		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
-		if (needsPresence) {
+		// A watch that began now would hold an expired lock for longer than a young one.
+		const isAlmostOverdue = (request.overdueIn?.(lock) ?? math.huge) < PROOF.verdict;
+		if (needsPresence && !isAlmostOverdue) {
 			const { operation, overdueAt = math.huge } = request;
 			const deadline = operation?.deadline ?? context.store.platform.clock() + PROOF.whole;
 			// Its last round of reads has to be over by then.

@@ -29,6 +29,8 @@ export interface LockWaiter {
 	stop?(): void;
 	/** From when it takes the lock of a holder that it cannot watch, on the platform's clock. */
 	readonly overdueAt?: number;
+	/** Seconds until it takes this very lock, unless the holder answers or beats. Does not yield. */
+	overdueIn?(lock: StoredLock): number;
 	/** Given if the newest load of a record is to win. */
 	readonly order?: LoadOrder;
 }
@@ -95,6 +97,7 @@ export class LockWait<T extends object> {
 			abandons,
 			operation,
 			overdueAt: this.other?.overdueAt,
+			overdueIn: (lock) => this.other?.overdueIn?.(lock),
 			asksHolder: waitsForLock && context.handoff !== undefined,
 			takeover: () => this.holder?.takeover() ?? this.other?.takeover?.(),
 			pause: (why, following) => (this.pause(why, following) ? undefined : why),

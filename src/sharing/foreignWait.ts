@@ -65,10 +65,7 @@ export class ForeignWait {
 		if (!this.claim(record)) return STEP_SECONDS;
 		if (this.asked === undefined) return 0;
 		const waited = clock() - this.asked.at;
-		const left = math.max(
-			math.min(ANSWER_SECONDS, stealSeconds) - waited,
-			(since ?? this.asked.at) + stealSeconds - clock(),
-		);
+		const left = this.secondsLeft(stealSeconds, since);
 		if (left <= 0) {
 			take(stealSeconds);
 			return 0;
@@ -79,6 +76,17 @@ export class ForeignWait {
 		}
 		// If little time is left, wait for all of it now, which saves one poll.
 		return waited < STEP_SECONDS ? 0 : left < 1.5 * STEP_SECONDS ? left : STEP_SECONDS;
+	}
+
+	/** Seconds until `ask` takes the record; `math.huge` before this load has asked. Does not yield. */
+	public secondsLeft(stealSeconds: number, since: number | undefined): number {
+		const { asked } = this;
+		if (asked === undefined) return math.huge;
+		const now = this.context.store.platform.clock();
+		return math.max(
+			math.min(ANSWER_SECONDS, stealSeconds) - (now - asked.at),
+			(since ?? asked.at) + stealSeconds - now,
+		);
 	}
 
 	/**
