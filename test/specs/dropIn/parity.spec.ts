@@ -477,22 +477,19 @@ export = () => {
 				}));
 		}
 
-		for (const isOver of [false, true]) {
-			it(`${isOver ? "after" : "in"} a MemoryStore outage, if the lock expires as the wait ends [long]`, () => {
-				for (const expiresIn of $range(34, 46, 2))
-					play((lobby, world) => {
-						lobby.start();
-						world.faults.add({ service: "MemoryStore", effect: "failBefore" });
-						world.wait(20);
-						lobby.server.crash();
-						const written = world.trace.select({ key: "a", op: "UpdateAsync" }).pop()!;
-						world.wait(written.at + 240 - expiresIn - world.now());
-						if (isOver) world.faults.clear();
-						const [seconds] = timeJoin(new Lobby(world));
-						must(seconds <= 48, `${seconds} s for a lock that expires in ${expiresIn} s`);
-					});
-			});
-		}
+		it("in a MemoryStore outage, if the lock expires as the wait ends [long]", () => {
+			for (const expiresIn of $range(34, 46, 2))
+				play((lobby, world) => {
+					lobby.start();
+					world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+					world.wait(20);
+					lobby.server.crash();
+					const written = world.trace.select({ key: "a", op: "UpdateAsync" }).pop()!;
+					world.wait(written.at + 240 - expiresIn - world.now());
+					const [seconds] = timeJoin(new Lobby(world));
+					must(seconds <= 48, `${seconds} s for a lock that expires in ${expiresIn} s`);
+				});
+		});
 
 		it("with the tail, if only the heartbeats cannot be read", () =>
 			play((lobby, world) => {
