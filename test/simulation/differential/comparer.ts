@@ -153,11 +153,9 @@ export class Comparer {
 		allow(meetsOtherLock, EXCUSES.otherLock, AFTER_CRASH_SECONDS[library] + poll);
 		allow(awaitsAutosave, EXCUSES.autosave, most + PERIOD_SECONDS.ProfileService);
 		allow(hasFaults("DataStore"), EXCUSES.retry, most + RETRY_SECONDS);
-		allow(
-			true,
-			EXCUSES.refusing,
-			most + math.min(dropIn.refusedFor(wait.key, wait.from, to), MOST_REFUSED_SECONDS),
-		);
+		const hasEscaped = original.failedCalls(theirs.key, theirs.from, theirs.to!).isEmpty();
+		const outage = dropIn.refusedFor(wait.key, wait.from, to, hasEscaped);
+		allow(true, EXCUSES.refusing, most + math.min(outage, MOST_REFUSED_SECONDS));
 		// The drop-in looks before it asks, and polls without waiting for the release.
 		allow(true, EXCUSES.slowStore, most + 2 * dropIn.longestDelay(wait.key, wait.from, to));
 		allow(dropIn.isThrottled(wait.key, wait.from, to), EXCUSES.quota, most + QUOTA_SECONDS);

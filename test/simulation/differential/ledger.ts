@@ -1,5 +1,6 @@
 import { ServiceName } from "../../../kit/cloud/latency";
 import { Server } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
 import { World } from "../../../kit/cloud/world";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { STORE } from "../fleet/games";
@@ -95,10 +96,16 @@ export class Ledger {
 		return this.visits.filter((visit) => visit.key === key && visit.since < at).pop();
 	}
 
-	/** Seconds from the first to the last call for this key that an outage has refused in this time. */
-	public refusedFor(key: string, since: number, upTo: number): number {
+	/** The calls for this key that an outage has failed in this time. */
+	public failedCalls(key: string, since: number, upTo: number): ReadonlyArray<TraceCall> {
 		const calls = this.world.trace.select({ store: STORE, key, since, upTo });
-		const refused = calls.filter(({ fault }) => fault === "failBefore" || fault === "throttle");
+		return calls.filter(({ fault }) => fault !== undefined && fault !== "delay" && fault !== "loseCommit");
+	}
+
+	/** Seconds from the first to the last of those that it has refused or, with `countsTimeouts`, left unanswered. */
+	public refusedFor(key: string, since: number, upTo: number, countsTimeouts: boolean): number {
+		const calls = this.failedCalls(key, since, upTo);
+		const refused = calls.filter(({ fault }) => countsTimeouts || fault === "failBefore" || fault === "throttle");
 		return refused.isEmpty() ? 0 : refused[refused.size() - 1].at - refused[0].at;
 	}
 

@@ -69,6 +69,7 @@ const FALSE_ALARMS: ReadonlyArray<readonly [seeds: ReadonlyArray<number>, why: s
 	[[3006], "a receipt waits for a retry after a fault of the data store"],
 	[[26191], "a receipt of ProfileService waits for an autosave, which comes at another moment"],
 	[[8176], "a receipt waits out a fault that the original escapes only by luck, as a replay shows"],
+	[[71320135], "a receipt's autosave falls into a minute of timeouts, which begins after the original's save"],
 	[[70520755], "a load fails for 15 s, and then asks for the record after a newer one"],
 	[[67500285], "a receipt is not confirmed, since Data grows beyond 4 MB a moment later"],
 ];
