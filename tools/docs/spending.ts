@@ -27,8 +27,7 @@ const GIVE = "give(player, friend, 60)";
 
 /** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
 const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
-	readmeBonus: { page: "README.md", has: /onReady/ },
-	indexBonus: { page: "docs/index.md", has: /onReady/ },
+	readmeTrade: { page: "README.md", has: /function giveCoins/, call: "giveCoins(player, friend, 60)" },
 	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
 	buyPet: { page: GROWING_PAGE, has: /function buyPet/ },
 	sellPet: { page: GROWN_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },

@@ -23,8 +23,7 @@ const sendCoins: Scene = { look: ({ ann }) => [ann.coins], wanted: [500] };
 
 /** By the names in `tools/docs/spending.ts`. */
 export const DOC_SCENES: Readonly<Record<string, Scene>> = {
-	readmeBonus: joinBonus,
-	indexBonus: joinBonus,
+	readmeTrade: { ...giveCoins, mayWait: true },
 	startedBonus: joinBonus,
 	buyPet: {
 		ann: { coins: 15 },

@@ -140,19 +140,59 @@ export = () => {
 			same(heard.size(), 2, "five minutes later");
 		});
 
-		it("a server whose saves fail is told of", () => {
+		/** The alerts of a server on which `body` runs. */
+		const alertsOf = (body: (lobby: Game) => void): string => {
 			const heard = new Array<string>();
 			const onMetric = alerts(
-				(text) => heard.push(text),
+				(text) => heard.push(text.split(" ")[0]),
 				() => 0,
 			);
-			playWith({ attach: false, driver: { onMetric } }, (lobby) => {
+			playWith({ driver: { onMetric } }, body);
+			return heard.join(", ");
+		};
+		const USERS = [1, 2, 3, 4, 5, 6];
+
+		it("alerts during a MemoryStore outage", () => {
+			const heard = alertsOf((lobby) => {
+				const { profile } = lobby.join();
+				lobby.world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+				lobby.earn(profile, 1).unwrap();
+				lobby.world.wait(30);
+			});
+			same(heard, "tails.uncovered", "the alerts");
+		});
+
+		it("alerts when joins fail", () => {
+			const heard = alertsOf((lobby) => {
+				lobby.fault({ effect: "failBefore" });
+				for (const user of USERS) lobby.arrive(user);
+			});
+			same(heard, "join.failed", "the alerts");
+		});
+
+		it("stays silent when players recover from a crash, or leave while they wait", () => {
+			const heard = alertsOf((lobby) => {
+				const crashed = new Game(lobby.world).attach();
+				for (const user of USERS) crashed.earn(crashed.join(user).profile, 1).unwrap();
+				lobby.world.wait(SETTLE_SECONDS);
+				crashed.server.crash();
+				const impatient = USERS.map((user) => lobby.coming(user).player);
+				lobby.world.wait(1);
+				for (const player of impatient) lobby.server.leave(player);
+				for (const join of USERS.map((user) => lobby.coming(user)))
+					same(join.wait().profile?.data.coins, 1, "the recovered coins");
+			});
+			same(heard, "", "the alerts");
+		});
+
+		it("a server whose saves fail is told of", () => {
+			const heard = alertsOf((lobby) => {
 				const profile = lobby.run(() => lobby.driver.load("k")).unwrap();
 				lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
 				lobby.run(() => profile.update(() => ({ coins: 1 }))).unwrap();
 				lobby.run(() => profile.save());
-				same(heard.size(), 1, "the alerts");
 			});
+			same(heard, "save.failing", "the alerts");
 		});
 	});
 };
