@@ -93,6 +93,7 @@ const INTERNALS = [
 			{ text: "Shared records", link: "/internals/shared-records" },
 			{ text: "Stored formats", link: "/internals/names" },
 			{ text: "Testing Baton", link: "/internals/cloud" },
+			{ text: "The random search", link: "/internals/search" },
 			{ text: "How the benchmarks measure", link: "/internals/benchmarks" },
 			{ text: "Check on Roblox", link: "/internals/live-check" },
 			{ text: "Releasing", link: "/internals/releasing" },
