@@ -11,7 +11,7 @@ import { Profile } from "../../src/session/profile";
 import { trade } from "../../src/transaction/trade";
 import { Judge, Verdicts } from "./judge/judge";
 import { keyOf } from "./lobby";
-import { endFaults } from "./platforms";
+import { endFaults } from "./recovery";
 
 interface Coins {
 	readonly coins: number;

@@ -6,32 +6,17 @@ import { FENCED_SEQ } from "../../src/record/shape";
 import { Book, Deposit, MADE_ANEW } from "./book";
 import { GameSize } from "./gameSize";
 import { judgeHands } from "./hands";
-import { EXCUSES } from "./judge/excuses";
 import { hasWarned } from "./judge/warnings";
 import { awaitSweep, judgeClosed } from "./leftovers";
 import { Game, guildOf, keyOf, Lobby, tokenOf } from "./lobby";
 import { Page } from "./page";
 import { Workload } from "./workload";
-import { endFaults } from "./platforms";
+import { awaitRecovery, endFaults, RECOVERY_SECONDS } from "./recovery";
 
-/** How long a join may take to be answered once nothing goes wrong any more: the write that hangs, and a load's wait. */
-const ANSWER_SECONDS = 70;
-/** So much longer, if its calls wait in Roblox's queue. */
-const EMPTY_BUDGET_SECONDS = 60;
-/** How long the last writes may take to land then: one that hangs is given up after 30 s and pauses 30 s. */
-const SETTLE_SECONDS = 130;
 /** A server judges others' silence only after 13 s of beats. */
 const TRUST_SECONDS = 20;
 /** A load's last call is waited for so long; of a later answer nobody hears. */
 const HEARD_SECONDS = 5;
-/** A join waits 15 s at most for a lock, the next one finishes what it began. */
-const JOIN_SECONDS = 35;
-/** A flush that fails for good is tried again after 30 s; a write that budgets which ran dry hold up takes less. */
-const QUEUE_SECONDS = 40;
-/** The same for a message that such a transaction sends. */
-const PAYMENT_SECONDS = 80;
-/** A transaction of a server that is gone is given so long on a lockless key. */
-const TX_SECONDS = 100;
 
 /**
  * Everything works again: every join that waits is answered, what is not stored lands, and every user can join anywhere,
@@ -39,7 +24,6 @@ const TX_SECONDS = 100;
  */
 export function heal(world: World, rules: Game, workload: Workload, { users, guilds }: GameSize): void {
 	const { book, lobbies } = rules;
-	world.trace.note("world", "heals");
 	endFaults(world);
 	const alive = lobbies.filter((lobby) => lobby.server.alive);
 	for (const { server } of alive) {
@@ -47,17 +31,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		if (server.runner.paused) server.resume();
 		server.crashAtStep(math.huge);
 	}
-	const healedAt = world.now();
-	const waiting = (): Array<Lobby> => alive.filter((lobby) => lobby.server.alive && !lobby.unsettled().isEmpty());
-	const isQueued = (lobby: Lobby): boolean =>
-		lobby
-			.unsettled()
-			.every(({ UserId }) => hasWarned(lobby.server, healedAt, "added to queue", `${keyOf(UserId)}\n`));
-	awaitTrue(world, ANSWER_SECONDS, () => waiting().isEmpty());
-	if (!waiting().isEmpty() && waiting().every(isQueued)) {
-		book.edits.allow(EXCUSES.emptyBudget);
-		awaitTrue(world, EMPTY_BUDGET_SECONDS, () => waiting().isEmpty());
-	}
+	awaitRecovery(world, () => alive.every((lobby) => !lobby.server.alive || lobby.unsettled().isEmpty()));
 	for (const lobby of alive) {
 		if (!lobby.server.alive) continue;
 		for (const player of lobby.unsettled()) {
@@ -73,7 +47,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		alive.every(({ server, market }) => !server.alive || market.open.isEmpty()) &&
 		book.pages.every(({ record }) => isLeft(record, book)) &&
 		book.deposits.every((deposit, index) => isDone(deposit, index + 1, book));
-	awaitTrue(world, SETTLE_SECONDS, isSettled);
+	awaitRecovery(world, isSettled);
 	// I13, bounded: every operation has answered.
 	for (const { server, market } of alive) {
 		if (!server.alive) continue;
@@ -83,7 +57,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	}
 	for (const page of book.pages) judgeLeft(world, book, page);
 	// Every record may be free already, in the frame in which the last player leaves.
-	awaitTrue(world, 1, () => alive.every((lobby) => !lobby.server.alive || lobby.stillActive().isEmpty()));
+	awaitRecovery(world, () => alive.every((lobby) => !lobby.server.alive || lobby.stillActive().isEmpty()), 1);
 	for (const lobby of alive) {
 		if (!lobby.server.alive) continue;
 		for (const key of lobby.stillActive())
@@ -111,9 +85,9 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		return rules.isCalm && (journals > 0 || (!wasDry && markers > lasting));
 	};
 	// Queues that waited for a guild's lock to go by age, and a coordinator's next flush.
-	awaitTrue(world, QUEUE_SECONDS, () => isSettled() && !hasResidue());
+	awaitRecovery(world, () => isSettled() && !hasResidue());
 	// Whoever has met a payment whose server is gone sees to it.
-	awaitTrue(world, PAYMENT_SECONDS, () => !book.letters.hasBound());
+	awaitRecovery(world, () => !book.letters.hasBound());
 	book.letters.judgeEnd();
 	for (const page of book.pages) {
 		if (page.record?.Pending !== undefined) book.broken(page.key, "a transaction is left on the record");
@@ -140,12 +114,6 @@ function judgeNames(book: Book): void {
 				book.broken(key, `it lacks the id of operation ${id}`);
 		}
 	}
-}
-
-/** Yields until `condition` holds, or `seconds` have passed. */
-function awaitTrue(world: World, seconds: number, condition: () => boolean): void {
-	const deadline = world.now() + seconds;
-	while (!condition() && world.now() < deadline) world.wait(0.25);
 }
 
 /** Nobody is anywhere any more: a living server keeps no lock that it was told of, only one whose acquire landed, or was answered, late. */
@@ -200,7 +168,7 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 		token = open !== undefined ? tokenOf(open) : undefined;
 		if (open !== undefined) break;
 		byAge ||= goesByAge();
-		const bound = byAge ? book.staleAfter(page.record?.Lock ?? lock!) + JOIN_SECONDS : JOIN_SECONDS;
+		const bound = byAge ? book.staleAfter(page.record?.Lock ?? lock!) + RECOVERY_SECONDS : RECOVERY_SECONDS;
 		if (world.now() - since() > bound) {
 			book.broken(key, `a join on ${lobby.server.name} fails for ${bound} s after everything has healed`);
 			break;
@@ -210,13 +178,13 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	}
 	const bought = book.operations.all.filter(({ kind, keys }) => kind === "purchase" && keys[0] === key);
 	for (const operation of bought) lobby.server.spawn(() => lobby.market.ask(operation));
-	awaitTrue(world, QUEUE_SECONDS, () => bought.every(({ told }) => told === "committed"));
+	awaitRecovery(world, () => bought.every(({ told }) => told === "committed"));
 	for (const { id, told } of bought) {
 		if (told !== "committed") book.broken(key, `purchase ${id} is not granted after everything has healed`);
 	}
 	for (const player of lobby.playersOf(userId)) lobby.leave(player);
 	const isOver = () => page.record?.Lock?.Token !== token && lobby.driver.get(key) === undefined;
-	awaitTrue(world, QUEUE_SECONDS, () => isOver());
+	awaitRecovery(world, () => isOver());
 	const left = page.record?.Lock;
 	if (left !== undefined && left.Token !== token && triesLeft > 0) {
 		// An acquire of another load has landed late, and is cleared for whoever comes next.
@@ -232,7 +200,7 @@ function visitGuild(world: World, rules: Game, key: string, lobby: Lobby, isFirs
 	const { book } = rules;
 	const page = book.page(key);
 	const lock = page.record?.Lock;
-	const bound = JOIN_SECONDS + (lock !== undefined ? book.staleAfter(lock) : 0) + TX_SECONDS;
+	const bound = RECOVERY_SECONDS + (lock !== undefined ? book.staleAfter(lock) : 0);
 	const started = world.now();
 	lobby.hall.pay(key);
 	lobby.server.spawn(() => lobby.hall.save(key, false));

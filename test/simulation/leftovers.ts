@@ -1,6 +1,6 @@
 import { Server } from "../../kit/cloud/server";
 import { Book, isWallet } from "./book";
-import { isPrompt } from "./judge/holds";
+import { isPrompt } from "./judge/incidents";
 import { StoredTails, TAILS } from "./tailLog";
 
 /** A sweep finds a server within 6 min and finishes it 11 min later; a write that lands late makes it begin again. */
@@ -41,7 +41,7 @@ export function judgeClosed(book: Book): void {
 	const { servers, trace } = book.world;
 	for (const server of servers) {
 		judgeLastBeat(book, server);
-		if (server.alive || !server.tornDown || !server.warnings.isEmpty()) continue;
+		if (server.alive || !server.tornDown) continue;
 		const isDisturbed =
 			trace.events.some(
 				({ server: name, text }) => name === server.name && (text === "pause" || text === "crash"),

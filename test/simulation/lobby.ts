@@ -14,8 +14,8 @@ import { Book, GUILDS, isWallet, WALLETS } from "./book";
 import { GuildHall } from "./guildHall";
 import { deposited, Gift, Holdings, NEW_GUILD, NEW_WALLET } from "./holdings";
 import { Injections } from "../../kit/chaos/injections";
-import { EXCUSES } from "./judge/excuses";
-import { GIVE_WAY } from "./judge/sent";
+import { EXEMPTIONS } from "./judge/exemptions";
+import { hasLowBudget } from "./judge/incidents";
 import { letterOf, Mail } from "./mail";
 import { Market } from "./market";
 import { short } from "./page";
@@ -77,6 +77,8 @@ export const CALM = {
 
 /** How long what budgets that ran dry have held up may still be felt. */
 const DRY_SECONDS = 60;
+/** Rule E13: how long a read waits while the request budget is low. */
+const HELD_BACK_SECONDS = 20;
 
 /** The record's key of a user. */
 export function keyOf(userId: number): string {
@@ -498,17 +500,15 @@ export class Lobby {
 
 	/** The same for a read, which gives way to all other calls. */
 	public expectCalmRead(key: string, cause: BatonError, allowed: ReadonlyArray<string>): void {
-		if (this.rules.isCalm && this.hasGivenWay(cause)) this.rules.book.edits.allow(EXCUSES.heldBack);
+		if (this.rules.isCalm && this.hasGivenWay(cause)) this.rules.book.edits.allow(EXEMPTIONS.lowBudget);
 		else this.expectCalm(key, cause, allowed);
 	}
 
 	/** Whether a read was held back while this server found itself short of requests, in each second of its wait. */
 	private hasGivenWay({ message }: BatonError): boolean {
 		if (message.find("was held back", 1, true)[0] === undefined) return false;
-		for (const back of $range(1, GIVE_WAY.seconds - 1)) {
-			const left = this.server.dataStores.budgetsTold.get(math.floor(this.now()) - back) ?? math.huge;
-			if (left >= GIVE_WAY.requests) return false;
-		}
+		for (const back of $range(1, HELD_BACK_SECONDS - 1))
+			if (!hasLowBudget(this.server, this.now() - back)) return false;
 		return true;
 	}
 

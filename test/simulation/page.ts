@@ -5,8 +5,9 @@ import { sameData } from "../../src/util/sameData";
 import { beatsBetween, cannotTell, landingNow } from "./beats";
 import type { Book } from "./book";
 import { Holdings } from "./holdings";
-import { Holds } from "./judge/holds";
-import { hasWarned } from "./judge/warnings";
+import { LOG_SECONDS } from "./judge/deadlines";
+import { droppedAt } from "./judge/drops";
+import { BACKOFF_SECONDS, Incidents, overlaps } from "./judge/incidents";
 import { KEPT } from "./keptLetters";
 import { Fence, refusedPrepares } from "./latePrepares";
 
@@ -309,7 +310,8 @@ export class Page {
 		this.book.deposits.forEach((deposit, index) => {
 			const { session: of, key, isRefused } = deposit;
 			if (of !== session || key !== this.key || isRefused === true || this.inStore.has(index + 1)) return;
-			if (!hasWarned(deposit.server, deposit.at, `"${key}"`, "edits are dropped"))
+			const edit = this.book.edits.trail.editsOf(key).find(({ id }) => id === index + 1);
+			if (edit === undefined || droppedAt(this.book.edits, edit) === undefined)
 				this.broken(`the lock was given up, and deposit ${index + 1} is lost`);
 		});
 	}
@@ -365,10 +367,11 @@ export class Page {
 		if (silence > SILENT_SECONDS) {
 			// Rule 3.1: a server that reaches the data store withdraws its presence in time.
 			const { flushes } = book.edits.trail;
-			const { ofStores, freezes } = new Holds(holder, flushes);
+			const { ofStores, freezes } = new Incidents(holder, flushes);
 			const since = from - SILENT_SECONDS;
 			if (
-				[...ofStores, ...freezes].some((hold) => hold.until >= since) ||
+				overlaps(ofStores, since - BACKOFF_SECONDS, now) ||
+				overlaps(freezes, since - LOG_SECONDS.usual, now) ||
 				holder.runner.paused ||
 				flushes.some((at) => at >= since) ||
 				isStale

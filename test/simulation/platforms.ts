@@ -62,12 +62,3 @@ export function newWorld(options: WorldOptions): World {
 export function drawWorld(options: GameOptions): World {
 	return newWorld(drawRoblox(options));
 }
-
-/** Seconds for which updates still get older versions once the faults have ended. */
-const OLDER_SECONDS = 30;
-
-/** Ends all faults. Older versions are one: a caller who asks every 30 s, and never gets another, cannot know of it. */
-export function endFaults(world: World): void {
-	world.faults.clear();
-	world.after(OLDER_SECONDS, () => ((world.switches as Writable<Switches>).updateBase = "newest"));
-}

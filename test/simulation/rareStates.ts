@@ -1,4 +1,4 @@
-import { REACHED } from "./judge/sent";
+import { REACHED } from "./judge/deadlines";
 
 /**
  * States that the search has to come by, in the names under which they are counted: what the protocols' rules are for. One
@@ -58,8 +58,8 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"tails moved to the spill",
 	"tails moved to the entry",
 	"taken by way of the spill",
-	REACHED.uncovered,
-	REACHED.covered,
+	REACHED.unlogged,
+	REACHED.logged,
 	"letter kept by its sender",
 	"impatient: edit on top of a commit",
 	"impatient: everybody left",

@@ -1,11 +1,18 @@
 import { fillMemory, slowDown } from "../../bench/strain";
+import { ServiceName } from "../../kit/cloud/latency";
 import { SeededRandom } from "../../kit/cloud/random";
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { DataDriver } from "../../src/driver/dataDriver";
+import { editing } from "../../src/session/editing";
 import { Profile } from "../../src/session/profile";
-import { EXCUSES } from "./judge/excuses";
-import { Judge } from "./judge/judge";
+import { trade } from "../../src/transaction/trade";
+import { CommitSpan } from "./judge/commitSpans";
+import { describe } from "./judge/edit";
+import { Judge, SESSION } from "./judge/judge";
+import { FAILING, warnsOf } from "./judge/warnings";
+import { awaitRecovery } from "./recovery";
+import { SCENARIOS } from "./scenarios";
 import { Findings, SideReport } from "./sideGame";
 import { drawWorld } from "./platforms";
 
@@ -31,20 +38,35 @@ export interface Strain {
 	readonly bytes: number;
 	/** Whether the players come back to a server that starts after the crash. */
 	readonly isFresh: boolean;
+	/** The service whose calls all fail. DataStores return at the crash, since nobody can join without them. */
+	readonly outage?: ServiceName;
+	/** Whether two of the players keep trading. */
+	readonly trades?: boolean;
+	/** By default one more player changes servers before the crash, and the old server does not see that player leave. */
+	readonly hop?: "leaves" | "none";
+}
+
+/** What the players of a strained server are promised, in seconds. */
+export interface Bounds {
+	/** The most progress that the crash may lose. */
+	readonly lossSeconds: number;
+	/** The longest wait for a profile, after a hop or the crash. */
+	readonly joinSeconds: number;
+	/** If set, the server must warn of its log within this time from the start of the strain. */
+	readonly warnSeconds?: number;
 }
 
 const PLOTS = "Plots";
 const REJOIN_SECONDS = 3;
 const PLAY_SECONDS = 0.5;
-/** A server whose heartbeats have failed may have withdrawn its flags, so that its locks go by age. */
-const AGE_SECONDS = 660;
+const TRADE_PAUSE_SECONDS = 3;
 
 /** An attached server, whose players rejoin until they are in. */
 class Place {
 	public readonly server: Server;
 	public readonly profiles = new Map<number, Profile<Plot>>();
-	/** When each player got in, and the time of play that it found. */
-	public readonly arrivals = new Map<number, { readonly at: number; readonly found: number }>();
+	/** By user: the time of the last round in the loaded data. */
+	public readonly arrivals = new Map<number, number>();
 	public readonly metrics = new Array<string>();
 	private readonly driver: DataDriver<Plot>;
 
@@ -73,7 +95,7 @@ class Place {
 			if (loaded.success) {
 				this.edits.loaded({ server, key: loaded.value.key, ids: loaded.value.data.rounds, since });
 				this.profiles.set(user, loaded.value);
-				this.arrivals.set(user, { at: world.now(), found: loaded.value.data.at });
+				this.arrivals.set(user, loaded.value.data.at);
 				return;
 			}
 			world.after(REJOIN_SECONDS, () => {
@@ -83,20 +105,35 @@ class Place {
 		});
 	}
 
+	/** Users 1 and 2 swap their buildings. Call it on this server. Yields. */
+	public swap(): void {
+		const { commits } = this.edits;
+		const [a, b] = [this.profiles.get(1)!, this.profiles.get(2)!];
+		let span: CommitSpan | undefined;
+		const result = trade(
+			a,
+			b,
+			editing((mine, yours) => {
+				span ??= commits.begin(this.server, [a.key, b.key]);
+				[mine.building, yours.building] = [yours.building, mine.building];
+			}),
+		);
+		commits.answered(span, result);
+	}
+
 	public told(start: string): boolean {
 		return this.metrics.some((each) => each.sub(1, start.size()) === start);
 	}
 }
 
-function drawStrain(random: SeededRandom): Strain {
-	const kind = random.integer(1, 5);
+function drawHealthy(random: SeededRandom): Strain {
 	return {
-		memorySeconds: kind <= 2 ? random.between(0.5, 2) : 0,
-		storeSeconds: kind === 2 || kind === 3 ? random.between(1, 4) : 0,
+		memorySeconds: 0,
+		storeSeconds: 0,
 		stage: random.chance(0.5) ? "arrive" : "respond",
 		lateShare: random.chance(0.5) ? 1 : random.between(0.1, 0.9),
-		throttledShare: kind === 4 ? random.between(0.02, 0.3) : 0,
-		isFull: kind === 5,
+		throttledShare: 0,
+		isFull: false,
 		players: random.integer(2, 5),
 		bytes: random.chance(0.4) ? 4000 : 20,
 		isFresh: random.chance(0.5),
@@ -109,17 +146,20 @@ function begin(world: World, strain: Strain): void {
 	if (storeSeconds > 0) slowDown(world, "DataStore", storeSeconds, stage);
 	if (throttledShare > 0) world.faults.add({ service: "MemoryStore", effect: "throttle", chance: throttledShare });
 	if (strain.isFull) fillMemory(world);
+	if (strain.outage !== undefined) world.faults.add({ service: strain.outage, effect: "failBefore" });
 }
 
 /** Under strain, one player changes servers, and then the first server crashes. Yields. */
-export function playStrain(findings: Findings, strain: Strain, playSeconds: number): void {
+function playStrain(findings: Findings, strain: Strain, bounds: Bounds, playSeconds: number): void {
 	const { world } = findings;
 	const edits = new Judge(world, { stores: [PLOTS], idsOf: ({ rounds }: Plot) => rounds }, findings);
 	const [busy, other] = [new Place(world, edits), new Place(world, edits)];
 	const users = new Array<number>(strain.players, 0).map((_, index) => index + 1);
 	const hopper = strain.players + 1;
-	for (const user of [...users, hopper]) busy.admit(user);
-	world.waitUntil(() => busy.profiles.size() === hopper);
+	const everybody = strain.hop === "none" ? users : [...users, hopper];
+	for (const user of everybody) busy.admit(user);
+	world.waitUntil(() => busy.profiles.size() === everybody.size());
+	const terms = { ...SESSION, bytes: strain.bytes * everybody.size() };
 	const played = new Map<number, number>();
 	busy.server.spawn(() => {
 		for (let round = 0; ; round++) {
@@ -127,64 +167,72 @@ export function playStrain(findings: Findings, strain: Strain, playSeconds: numb
 			for (const [user, profile] of busy.profiles) {
 				if (!profile.active) continue;
 				profile.update(({ rounds }) => ({ ...plot, rounds: [...rounds, round] })).unwrap();
-				edits.made(busy.server, profile.key, round);
+				edits.made(busy.server, profile.key, round, terms);
 				played.set(user, plot.at);
 			}
 			busy.server.task.wait(PLAY_SECONDS);
 		}
 	});
+	busy.server.spawn(() => {
+		while (strain.trades === true) {
+			busy.server.task.wait(TRADE_PAUSE_SECONDS);
+			busy.swap();
+		}
+	});
+	const join = (place: Place, joiners: ReadonlyArray<number>): void => {
+		const areIn = (): boolean => joiners.every((user) => place.arrivals.has(user));
+		for (const user of joiners) place.admit(user);
+		awaitRecovery(world, areIn, bounds.joinSeconds);
+		assert(areIn(), `a join on ${place.server.name} waits over ${bounds.joinSeconds} s`);
+	};
 	world.wait(4);
 	begin(world, strain);
+	if (bounds.warnSeconds !== undefined) {
+		world.wait(bounds.warnSeconds);
+		assert(warnsOf(busy.server, 0, FAILING), `no warning within ${bounds.warnSeconds} s`);
+	}
 	world.wait(playSeconds);
-	const mostSeconds = strain.storeSeconds > 0 ? 60 : 30;
-	other.admit(hopper);
-	world.waitUntil(() => other.arrivals.has(hopper), mostSeconds);
-	assert(other.arrivals.get(hopper)!.found === played.get(hopper), "a hop has lost play");
-	assert(!other.told("lock.taken stopped") && !other.told("lock.taken stale"), "a living server has lost a lock");
+	if (strain.hop !== "none") {
+		if (strain.hop === "leaves") busy.server.leave(busy.server.players().find(({ UserId }) => UserId === hopper)!);
+		join(other, [hopper]);
+		assert(other.arrivals.get(hopper) === played.get(hopper), "a hop has lost progress");
+		assert(!other.told("lock.taken stopped") && !other.told("lock.taken stale"), "a living server has lost a lock");
+	}
 
 	const crashedAt = world.now();
 	busy.server.crash();
+	if (strain.outage === "DataStore") world.faults.clear();
 	const taker = strain.isFresh ? new Place(world, edits) : other;
-	for (const user of users) taker.admit(user);
-	// Only throttling makes heartbeats fail. A proof begins anew with each read that fails twice.
-	const isThrottled = (): boolean =>
-		strain.throttledShare > 0.1 || (strain.throttledShare > 0 && busy.told("tails.uncovered heartbeat"));
-	const areIn = (): boolean => users.every((user) => taker.arrivals.has(user));
-	const allowed = (): number => (isThrottled() ? AGE_SECONDS : mostSeconds);
-	world.waitUntil(() => areIn() || world.now() - crashedAt > allowed(), math.huge);
-	const waited = world.now() - crashedAt;
-	if (!areIn()) edits.waited(taker.server, "everybody", allowed());
-	else if (waited > mostSeconds) edits.allow(EXCUSES.throttled);
+	join(taker, users);
 	edits.finish();
-	if (!areIn()) return;
-
-	const arrivals = users.map((user) => taker.arrivals.get(user)!);
-	// Slow calls put the judge's deadlines off one by one. This bounds their sum.
-	const oldest = math.min(...arrivals.map(({ found }) => found));
-	const isWarned = busy.told("tails.uncovered");
-	// A generation that fails for the first time has no warning.
-	const retries = strain.throttledShare > 0 || strain.isFull ? 6 : 0;
-	const mostLost = isWarned ? 75 : 4 + PLAY_SECONDS + 2 * strain.memorySeconds + 2 * strain.storeSeconds + retries;
-	assert(crashedAt - oldest <= mostLost, `${crashedAt - oldest} s of play are lost`);
+	// Progress is lost from the round after the last one that came back.
+	const lost = crashedAt - PLAY_SECONDS - math.min(...users.map((user) => taker.arrivals.get(user)!));
+	assert(lost <= bounds.lossSeconds, `${lost} s of progress are lost, and ${bounds.lossSeconds} s are allowed`);
+	// A crash at any other moment must have kept the bound too.
+	const late = edits.trail.edits.find(
+		({ at, landed }) => math.min(landed?.sentAt ?? crashedAt, crashedAt) - at > bounds.lossSeconds,
+	);
+	if (late !== undefined) findings.broken(late.key, `${describe(late)} is in no write for ${bounds.lossSeconds} s`);
 }
 
-/** The same in a spec's world. Throws if a rule is broken. Returns the judge's counts. Yields. */
-export function playUnderStrain(world: World, strain: Strain, playSeconds: number): ReadonlyMap<string, number> {
+/** The same in a spec's world. Throws if a rule is broken. Yields. */
+export function playUnderStrain(world: World, strain: Strain, bounds: Bounds, playSeconds: number): void {
 	const findings = new Findings(world);
-	playStrain(findings, strain, playSeconds);
+	playStrain(findings, strain, bounds, playSeconds);
 	assert(findings.problems.isEmpty(), findings.problems.join("\n"));
-	return findings.counts;
 }
 
-/** Services are slow, throttled or full, but heartbeats land. */
+/** Plays one of the named scenarios, and checks its bounds. Seeds take the scenarios in turn. */
 export function playStrained(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("strained");
-	const strain = drawStrain(random);
+	const scenario = SCENARIOS[seed % SCENARIOS.size()];
+	const strain = { ...drawHealthy(random), ...scenario.draw(random) };
 	// Its bounds are for one slow call a write, and `older` takes three.
 	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000, switches: { updateBase: "newest" } });
 	const drawn = [...(strain as object as Map<string, unknown>)].map(([name, value]) => `${name} ${value}`).sort();
 	const findings = new Findings(world);
-	return findings.play(`seed ${seed}, under strain (${drawn.join(", ")})`, () =>
-		playStrain(findings, strain, random.between(0, 20)),
+	findings.count(`scenario: ${scenario.name}`);
+	return findings.play(`seed ${seed}, strained: ${scenario.name} (${drawn.join(", ")})`, () =>
+		playStrain(findings, strain, scenario, random.between(0, scenario.playSeconds ?? 20)),
 	);
 }

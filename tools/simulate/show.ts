@@ -1,7 +1,7 @@
 import type { SeedReport } from "../host/protocol.ts";
 
 /** How the counts of the judge begin, as in `test/simulation/judge/judge.ts`. */
-const EXCUSED = "excused: ";
+const EXEMPTED = "exempted: ";
 const JUDGED = "edits judged";
 
 /** A failing seed: what broke, what had to go wrong for it, and what happened. */
@@ -30,7 +30,7 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	const others = [...counts.keys()]
 		.filter(
 			(what) =>
-				!rareStates.includes(what) && !["fault ", EXCUSED, JUDGED].some((start) => what.startsWith(start)),
+				!rareStates.includes(what) && !["fault ", EXEMPTED, JUDGED].some((start) => what.startsWith(start)),
 		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
@@ -47,8 +47,8 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		...section("Rare states reached:", rareStates),
 		...linesOf(
 			counts,
-			EXCUSED,
-			`Excuses, by how many edits or waits needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
+			EXEMPTED,
+			`Exemptions, by how many edits or calls needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
 		),
 		`${reports.length} seeds${played}; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");

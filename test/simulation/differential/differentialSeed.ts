@@ -8,17 +8,14 @@ import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
 import { SeedReport } from "../runSeed";
 import { Api, serviceApi, storeApi } from "./apis";
 import { Alarm, Comparer } from "./comparer";
-import { Game, Luck, OpenApi } from "./game";
+import { Game, OpenApi } from "./game";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
 import { drawRoblox, FOR_ORIGINALS, newWorld } from "../platforms";
 
-/**
- * An alarm stands if the original is free of it with other latencies too, and with a little less luck. The drop-in's saves may
- * take 2 s longer, and a second write, so a fault that the original's save just escapes may hit them.
- */
-const REPLAYS: ReadonlyArray<Luck> = [{}, {}, {}, { lead: 0.5 }, { lead: 1 }, { lead: 2 }, { sparesFirst: true }];
+/** A difference counts only if it also shows in this many replays of the original, each with other latencies. */
+const REPLAYS = 7;
 /** The originals poll in every frame, which at 60 a second would be most of a run's time. */
 const OLD_FRAME_SECONDS = 0.1;
 
@@ -51,12 +48,11 @@ function play(
 	roblox: WorldOptions,
 	isDropIn: boolean,
 	schedule?: ReadonlyArray<number>,
-	luck?: Luck,
 ): Ledger {
 	const world = newWorld(roblox);
 	const ledger = new Ledger(world, isDropIn);
 	world.run(() => {
-		new Game(program, openApi, ledger, luck).play(schedule);
+		new Game(program, openApi, ledger).play(schedule);
 		const errors = world.takeThreadErrors();
 		if (errors !== "") ledger.harm("a thread throws", errors);
 		if (isDropIn) ledger.edits.finish();
@@ -83,20 +79,16 @@ export function compare(program: Program, seed: number, boot: Boot, candidate = 
 	const dropIn = play(program, candidate, roblox, true, original.times);
 	const comparer = new Comparer(program, dropIn, original);
 	let { alarms } = comparer;
-	for (const excuse of comparer.excuses) dropIn.edits.allow(excuse);
-	const delays = program.steps.mapFiltered((step) =>
-		step.kind === "fault" && step.fault.effect === "delay" ? { lead: step.fault.seconds } : undefined,
-	);
-	// A second write takes as long as the store's delay. A slow join may also have put the drop-in's steps off.
-	const replays = [
-		...[...REPLAYS, ...delays].map((luck) => ({ luck, times: original.times })),
-		...delays.map((luck) => ({ luck: { ...luck, endsDelays: true } as const, times: dropIn.times })),
-	];
-	let replay = 0;
-	for (const { luck, times } of replays) {
-		replay += 1;
+	for (const exemption of comparer.exemptions) dropIn.edits.allow(exemption);
+	for (const replay of $range(1, REPLAYS)) {
 		if (alarms.isEmpty()) break;
-		const again = play(program, originalOf(program, boot), { ...roblox, seed: seed + replay }, false, times, luck);
+		const again = play(
+			program,
+			originalOf(program, boot),
+			{ ...roblox, seed: seed + replay },
+			false,
+			original.times,
+		);
 		const standing = new Set(new Comparer(program, dropIn, again).alarms.map(({ name }) => name));
 		alarms = alarms.filter(({ name }) => standing.has(name));
 	}
@@ -145,6 +137,7 @@ export function playDifferential(seed: number, boot: Boot, mayShrink: () => bool
 	if (program.yields !== undefined) count("programs with a yielding listener");
 	for (const step of program.steps)
 		count(step.kind === "fault" ? `fault ${step.fault.service} ${step.fault.effect}` : `step ${step.kind}`);
+	for (const [name] of dropIn.harms) count(`TMP harm ${name.gsub("%d", "")[0]}`);
 	const { world } = dropIn;
 	return {
 		seed,

@@ -1,31 +1,19 @@
-import { FaultPoint } from "../../../kit/cloud/faults";
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Terms } from "../judge/edit";
+import { endFaults, REJOIN_SECONDS } from "../recovery";
 import { Api, Data, enter, Handle, idsOf } from "./apis";
-import { Ledger, Visit, Wait } from "./ledger";
+import { Ledger, Wait } from "./ledger";
 import { Deed, KEYS, Program, Step, STUDIO_SLOT } from "./program";
-import { BROKEN_TEXT, canonical, LARGE, ODD } from "./values";
+import { BROKEN_TEXT, canonical, LARGE, largeBytes, ODD } from "./values";
 
 const isLarge = (id: string): boolean => id.sub(1, 5) === "large";
 
 /** Gives a server its library. Runs on that server, and may yield. */
 export type OpenApi = (server: Server) => Api;
 
-/** How the data store's faults differ in a replay. */
-export interface Luck {
-	/** They begin so many seconds sooner. */
-	readonly lead?: number;
-	/** Delays also end so much sooner. */
-	readonly endsDelays?: true;
-	/** Those that hit a single write do not, as if an earlier write had used them up. */
-	readonly sparesFirst?: true;
-}
-
 /** A player gives up a join after so many seconds. */
 const PATIENCE_SECONDS = 150;
-/** The last load outwaits any lock. */
-const LAST_PATIENCE_SECONDS = 700;
 /** Time for retries, and for writes that land late. */
 const SETTLE_SECONDS = 25;
 /** A key's quota of bytes counts a minute. */
@@ -42,7 +30,12 @@ interface Host {
 	readonly seats: Map<string, Seat>;
 }
 
-interface Seat extends Visit, Handle {
+/** A session, from its load on. */
+interface Seat extends Handle {
+	readonly server: Server;
+	readonly key: string;
+	readonly since: number;
+	leftAt?: number;
 	/** Entries that the game has not copied into `Data` yet. */
 	readonly outside: Set<string>;
 }
@@ -66,7 +59,6 @@ export class Game {
 		private readonly program: Program,
 		private readonly openApi: OpenApi,
 		private readonly ledger: Ledger,
-		private readonly luck: Luck = {},
 	) {
 		this.world = ledger.world;
 	}
@@ -74,7 +66,6 @@ export class Game {
 	/** No step begins before its time in `schedule`, so that a quicker library meets the same faults. Yields. */
 	public play(schedule?: ReadonlyArray<number>): void {
 		const { world, ledger } = this;
-		if (this.luck.lead !== undefined) this.addEarlyFaults(schedule!, this.luck.lead);
 		this.program.steps.forEach((step, index) => {
 			const due = schedule?.[index] ?? 0;
 			const pause = math.max(step.gap, schedule !== undefined ? due + this.late - world.now() : 0);
@@ -87,9 +78,6 @@ export class Game {
 		world.wait(math.max(0, this.faultsEndAt - world.now()) + SETTLE_SECONDS);
 		for (const [, player] of this.players) this.abandon(player);
 		for (const [slot] of table.clone(this.hosts)) this.stop("shutdown", slot);
-		// An original's server may take longer to close, which would spare its last joins a throttled key.
-		world.wait(math.max(0, (schedule?.[this.program.steps.size()] ?? 0) + this.late - world.now()));
-		ledger.times.push(world.now());
 		this.readBack();
 	}
 
@@ -122,26 +110,10 @@ export class Game {
 		host.server.shutdown();
 	}
 
-	private addEarlyFaults(schedule: ReadonlyArray<number>, lead: number): void {
-		this.program.steps.forEach((step, index) => {
-			if (step.kind !== "fault" || step.fault.service !== "DataStore" || step.fault.count !== undefined) return;
-			const { fault, slot } = step;
-			const decides = ({ server }: FaultPoint): boolean => {
-				const isSoon =
-					this.ledger.times.size() <= index && this.world.now() >= schedule[index] + this.late - lead;
-				return isSoon && (slot === undefined || this.hosts.get(slot)?.server.name === server);
-			};
-			this.world.faults.add({ ...fault, decides });
-		});
-	}
-
 	private addFault({ fault, slot, seconds }: Step & { kind: "fault" }): void {
 		const server = slot !== undefined ? this.host(slot).server : undefined;
-		const [from, to] = [this.world.now(), this.world.now() + seconds];
-		const isSpared = this.luck.sparesFirst === true && fault.count !== undefined;
-		const cut = this.luck.endsDelays === true && fault.effect === "delay" ? this.luck.lead! : 0;
-		if (!isSpared) this.world.faults.add({ ...fault, server, until: to - cut });
-		this.ledger.troubles.push({ service: fault.service, from, to });
+		const to = this.world.now() + seconds;
+		this.world.faults.add({ ...fault, server, until: to });
 		if (fault.service === "DataStore") this.faultsEndAt = math.max(this.faultsEndAt, to);
 	}
 
@@ -180,7 +152,7 @@ export class Game {
 	private load(id: string, key: string, { server, api, seats }: Host, cancels: boolean): void {
 		const { world, ledger } = this;
 		const player = this.players.get(key)!;
-		const wait: Wait = { server, key, from: world.now(), isServed: false };
+		const wait: Wait = { kind: "join", server, key, from: world.now(), isServed: false };
 		this.abandon(player);
 		player.seat = undefined;
 		player.joining = wait;
@@ -194,8 +166,7 @@ export class Game {
 			if (isGone()) return handle?.leave();
 			this.abandon(player);
 			if (handle === undefined) {
-				// Whoever is turned away has waited as long as anybody would, unless the server closes.
-				wait.to = server.closing ? world.now() : math.huge;
+				wait.isRejected = !server.closing;
 				return world.trace.note(server.name, `${id} is refused: ${answer}`);
 			}
 			wait.isServed = true;
@@ -204,7 +175,6 @@ export class Game {
 			const seat: Seat = { ...handle, key, server, since: world.now(), outside: new Set() };
 			player.seat = seat;
 			seats.set(key, seat);
-			ledger.visits.push(seat);
 			this.listen(id, seat);
 		});
 	}
@@ -267,7 +237,11 @@ export class Game {
 	}
 
 	private makeThing(id: string, seat: Seat, value: unknown, name = id): void {
-		this.make(id, seat, { ...this.termsOn(seat.server), isOversize: isLarge(id) });
+		const others = [...seat.profile.Data.things].mapFiltered(([, thing]) =>
+			isLarge(thing.id) ? (thing.value as defined) : undefined,
+		);
+		const bytes = isLarge(id) ? largeBytes([...others, value as defined]) : undefined;
+		this.make(id, seat, { ...this.termsOn(seat.server), bytes });
 		if (value === undefined) return;
 		seat.profile.Data.things.set(name, { id, value });
 		this.ledger.edits.made(seat.server, seat.key, `${id}:thing`, this.termsOn(seat.server));
@@ -302,7 +276,7 @@ export class Game {
 
 	private buy(id: string, seat: Seat, variant: number): void {
 		const { ledger, world } = this;
-		const wait: Wait = { server: seat.server, key: seat.key, from: world.now(), isServed: false };
+		const wait: Wait = { kind: "receipt", server: seat.server, key: seat.key, from: world.now(), isServed: false };
 		ledger.waits.set(id, wait);
 		this.make(id, seat);
 		wait.isServed = seat.confirm(id, variant);
@@ -334,7 +308,8 @@ export class Game {
 
 	/** An admin's tool for absent players. An error is its only sign of failure, and then it reads and sets again. */
 	private edit(id: string, key: string, { server, api }: Host): void {
-		const { edits, offlineEdits } = this.ledger;
+		const { edits } = this.ledger;
+		let isMade = false;
 		server.spawn(() => {
 			for (const _ of $range(1, EDIT_TRIES)) {
 				const readAt = this.world.now();
@@ -344,10 +319,8 @@ export class Game {
 					const { seat, joining } = this.players.get(key)!;
 					if (seat !== undefined || joining !== undefined) return false;
 					data.log.set(id, 1);
-					if (!offlineEdits.has(id)) {
-						offlineEdits.set(id, { key, readAt });
-						edits.made(server, key, id, { kind: "commit", hasTails: false });
-					}
+					if (!isMade) edits.made(server, key, id, { kind: "commit", hasTails: false });
+					isMade = true;
 					connection = api.onError((_, __, failed) => (hasFailed ||= failed === key));
 					return true;
 				};
@@ -364,11 +337,14 @@ export class Game {
 	/** All players join a new live server, and take their messages. */
 	private readBack(): void {
 		const { world, ledger } = this;
-		world.faults.clear();
+		endFaults(world);
 		world.wait(SETTLE_SECONDS);
 		const host = this.host(0);
 		for (const key of KEYS) this.load(`the last join of ${key}`, key, host, true);
-		for (const [, player] of this.players) this.awaitJoin(player, LAST_PATIENCE_SECONDS);
+		for (const [, player] of this.players) this.awaitJoin(player, REJOIN_SECONDS);
+		for (const key of KEYS)
+			if (!ledger.waits.get(`the last join of ${key}`)!.isServed)
+				ledger.findings.broken(key, "nobody gets in after the faults have ended");
 		const seats = KEYS.mapFiltered((key) => this.activeSeat(key));
 		// ProfileService hands out a message once a save has locked it.
 		for (const { profile } of seats) host.server.spawn(() => profile.Save());

@@ -35,5 +35,12 @@ export const LARGE: ReadonlyArray<() => defined> = [
 	() => "x".rep(4_300_000),
 ];
 
+/** The size of these values from {@link LARGE} as JSON. */
+export function largeBytes(values: ReadonlyArray<defined>): number {
+	const bytesOf = (value: defined): number =>
+		typeIs(value, "string") ? value.size() : (value as Array<number>).size() * "0.5,".size();
+	return values.reduce<number>((sum, value) => sum + bytesOf(value), 0);
+}
+
 /** What a length limit makes of "Zoé". Roblox refuses it. */
 export const BROKEN_TEXT = "Zoé".sub(1, 3);

@@ -10,7 +10,8 @@ import { Findings, SideReport } from "../sideGame";
 import { drawSwitches } from "../weather";
 import { hasOpenRequest, problemsIn, soldSerials, statusOf } from "./audit";
 import { APIS, BANK, Bazaar, BazaarOptions, Guest, Order, SWORD_PRICE, Wallet } from "./bazaar";
-import { drawWorld, endFaults } from "../platforms";
+import { drawWorld } from "../platforms";
+import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../recovery";
 
 const KEYS = [BANK, "Stall_1", "Stall_2"];
 const LOT_PRICE = 5;
@@ -27,8 +28,6 @@ const EFFECTS: ReadonlyArray<FaultEffect> = [
 	"crashBefore",
 	"crashAfter",
 ];
-/** A lock that nobody can prove dead goes by its age. */
-const RETURN_SECONDS = 1500;
 
 function pick<T extends defined>(random: SeededRandom, list: ReadonlyArray<T>): T {
 	return list[random.integer(0, list.size() - 1)];
@@ -257,7 +256,7 @@ class Fair {
 		// Until the last freeze is over, and the last late write has landed.
 		world.wait(this.isCalm ? 30 : 260);
 		const last = new Bazaar(world, options);
-		const deadline = world.now() + RETURN_SECONDS;
+		const deadline = world.now() + REJOIN_SECONDS;
 		const guests = users.map((user) => {
 			for (;;) {
 				const guest = last.server.run(() => this.enter(last, user));
@@ -267,7 +266,7 @@ class Fair {
 			}
 		});
 		if (users.some((user) => hasOpenRequest(world, user))) this.count("a last visit with open requests");
-		world.waitUntil(() => !users.some((user) => hasOpenRequest(world, user)), 200);
+		world.waitUntil(() => !users.some((user) => hasOpenRequest(world, user)), RECOVERY_SECONDS);
 		if (!world.store("CKAnswers").keys().isEmpty()) this.count("games with archived answers");
 		const books = {
 			wallets: guests.map((guest) => guest.data()),
@@ -276,6 +275,7 @@ class Fair {
 		};
 		for (const problem of problemsIn({ ...books, count: options.count, items: this.items, told: this.told }))
 			this.findings.broken("the books", problem);
+		last.server.shutdown();
 		this.edits.finish();
 	}
 }

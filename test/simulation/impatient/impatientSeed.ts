@@ -9,16 +9,13 @@ import { audit } from "./audit";
 import { Crowd } from "./crowd";
 import { Ledger } from "./ledger";
 import { ABSENT, GUILD, idsOf, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
-import { drawWorld, endFaults } from "../platforms";
+import { drawWorld } from "../platforms";
+import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../recovery";
 
 const USERS = [...PLAYERS, ABSENT];
 /** Two seeds of seven. */
 const HANDLER_SEEDS = [1, 6];
 const INBOX_MESSAGES = 50;
-/** A write that hangs, its pause, and a dead server's transaction on the guild. */
-const ANSWER_SECONDS = 200;
-/** Long enough for a lock to go by age. */
-const JOIN_SECONDS = 700;
 
 /** Plays the impatient players of a seed. */
 export function playImpatient(seed: number): SideReport {
@@ -55,16 +52,15 @@ function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> 
 		crowd.shops.every(
 			({ server, running }) => !server.alive || (running === 0 && !server.runner.paused && !server.closing),
 		);
-	world.trace.note("world", "heals");
 	endFaults(world);
-	awaitThat("every call answers", ANSWER_SECONDS, isIdle);
+	awaitThat("every call answers", RECOVERY_SECONDS, isIdle);
 	for (const shop of crowd.shops) shop.click(() => shop.guild.save());
-	awaitThat("the guild is flushed", ANSWER_SECONDS, isIdle);
+	awaitThat("the guild is flushed", RECOVERY_SECONDS, isIdle);
 	for (const { server } of crowd.shops) server.shutdown();
 
 	const shop = crowd.open(true);
 	const { server, guild } = shop;
-	awaitThat("everybody joins", JOIN_SECONDS, () => {
+	awaitThat("everybody joins", REJOIN_SECONDS, () => {
 		for (const userId of USERS) if (shop.playerOf(userId) === undefined) server.join(userId);
 		return USERS.every((userId) => shop.profileOf(userId) !== undefined);
 	});
@@ -77,7 +73,7 @@ function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> 
 	};
 	for (const { key } of profiles)
 		if (inboxOf(key)?.some(({ Name }) => Name === KEPT) === true) ledger.count("parcel kept by its sender");
-	awaitThat("every parcel arrives", ANSWER_SECONDS, isDelivered, 3);
+	awaitThat("every parcel arrives", RECOVERY_SECONDS, isDelivered, 3);
 	// Asking again for one that was granted would hide its loss.
 	for (const act of ledger.acts.filter(({ kind, told }) => kind === "purchase" && told === undefined)) {
 		server.run(() => shop.askFor(act));

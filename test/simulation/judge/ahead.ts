@@ -1,13 +1,17 @@
 import { Court } from "./court";
+import { droppedAt } from "./drops";
 import { describe, Edit } from "./edit";
-import { EXCUSES } from "./excuses";
-import { RETRY_SECONDS } from "./holds";
-import { droppedAt, HELD_SECONDS, NOTICE_SECONDS, tooLargeAt } from "./sent";
+import { EXEMPTIONS } from "./exemptions";
+import { hasLargeLog, isTooLarge } from "./sizes";
 import { FAILING, warnsOf } from "./warnings";
 import { needsWill } from "./wills";
 
 /** A timer may wake this much early. */
 const MOMENT_SECONDS = 0.05;
+/** Rule E7: other players' edits wait this long for a commit. */
+const HELD_SECONDS = 5;
+/** The longest time from a failed log write to the end of the next one, which is after throttling. */
+const RETRY_SECONDS = 17;
 
 /** How an edit has landed. A mark stands in for a save. */
 function wayOf({ terms, landed }: Edit): string {
@@ -20,11 +24,11 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	const { server, key, at, lapse: take = edit.take } = edit;
 	const { at: storedAt } = later.landed!;
 	// Those losses are judged by themselves.
-	if ((take !== undefined && take.at <= storedAt) || tooLargeAt(court, edit) !== undefined) return true;
+	if ((take !== undefined && take.at <= storedAt) || isTooLarge(court, edit)) return true;
 	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
-	// Its server cannot know that yet. Sent wants the warning once it does.
-	if ((edit.overruled?.at ?? math.huge) <= storedAt) {
-		court.excuse(edit, EXCUSES.overruled);
+	// Its server has logged a will, and cannot know that one of its locks is gone.
+	if ((edit.overruledAt ?? math.huge) <= storedAt) {
+		court.exempt(edit, EXEMPTIONS.overruled);
 		return true;
 	}
 	// Commits queue behind each other, and the backlog passes all of them once the first is slow.
@@ -32,22 +36,16 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 	const isSlow = !court.commits
 		.during(server, storedAt - HELD_SECONDS + MOMENT_SECONDS, math.min(at, storedAt - HELD_SECONDS))
 		.isEmpty();
-	if (isOnTop && isSlow && !needsWill(court, edit, storedAt) && warnsOf(server, at, storedAt, ["trade"])) {
-		court.excuse(edit, EXCUSES.ownCommit);
+	if (isOnTop && isSlow && !needsWill(court, edit, storedAt) && warnsOf(server, at, ["trade"])) {
+		court.exempt(edit, EXEMPTIONS.noWill);
 		return true;
 	}
 	if (wayOf(later) === "generation") return false;
-	const { ofTails, freezes, stoppedAt } = court.holdsOf(server);
-	const since = at - (RETRY_SECONDS.throttled - RETRY_SECONDS.tails);
-	const isFailing = [...ofTails, ...freezes].some((hold) => hold.from <= storedAt && hold.until >= since);
-	// A mark waits for no failing spill, and so may come before the warning of the second failure.
-	const toldBy = storedAt + (later.landed!.place === "mark" ? NOTICE_SECONDS : 0);
-	const isMended =
-		isFailing && later.landed!.place === "mark" && math.min(edit.landed?.at ?? math.huge, stoppedAt) <= toldBy;
-	// The generation that ends the failure leaves the will out, and warns of that.
-	const causes = isOnTop && later.landed!.place === "mark" ? [...FAILING, "trade" as const] : FAILING;
-	if (!isMended && !warnsOf(server, at, toldBy, isFailing ? causes : ["size"])) return false;
-	court.excuse(edit, EXCUSES.savedAhead);
+	const isDisturbed = court.incidentsOf(server).wasLogDisturbed(at - RETRY_SECONDS, storedAt);
+	if (!isDisturbed && !hasLargeLog(court, edit, storedAt)) return false;
+	// A mark does not wait for the second failure, which is the first that Baton reports.
+	if (later.landed!.place !== "mark" && !warnsOf(server, at, FAILING)) return false;
+	court.exempt(edit, EXEMPTIONS.savedAhead);
 	return true;
 }
 
@@ -60,11 +58,11 @@ function firstHalf(edits: ReadonlyArray<Edit>, index: number): Edit | undefined 
 }
 
 /**
- * Sent in order: nothing is stored before the earlier edits of its server, since a crash at that moment would tear a gift.
+ * Checks that nothing is stored before the earlier edits of its server, since a crash then could duplicate an item.
  * `edits` are those of one server.
  */
 export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
-	/** For each way to land, the later edit that came first. An excuse for one way must not hide another. */
+	/** For each way to land, the later edit that came first. An exemption for one way must not hide another. */
 	const first = new Map<string, Edit>();
 	const note = (edit: Edit | undefined): void => {
 		if (edit?.landed === undefined || !edit.terms.hasTails) return;

@@ -1,8 +1,8 @@
 import { Server } from "../../../kit/cloud/server";
 import { CommitSpans } from "./commitSpans";
 import { Alarm, Edit } from "./edit";
-import { Excuse } from "./excuses";
-import { Holds } from "./holds";
+import { Exemption } from "./exemptions";
+import { Incidents } from "./incidents";
 import { Trail } from "./trail";
 
 /** What each rule goes by, and where its verdicts go. */
@@ -11,8 +11,8 @@ export interface Court {
 	readonly commits: CommitSpans;
 	/** The servers that take locks without a look at tails: Studio, the originals, and drivers without handoff. */
 	readonly blind: ReadonlySet<Server>;
-	holdsOf(server: Server): Holds;
+	incidentsOf(server: Server): Incidents;
 	reach(state: string): void;
 	raise(alarm: Alarm): void;
-	excuse(edit: Edit, excuse: Excuse): void;
+	exempt(edit: Edit, exemption: Exemption): void;
 }

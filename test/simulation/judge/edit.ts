@@ -9,8 +9,8 @@ export interface Terms {
 	/** The period of saves or flushes, if it is not left to Baton. */
 	readonly saveSeconds?: number;
 	readonly isDropIn?: boolean;
-	/** The edit has over 500 KB, which no generation takes. */
-	readonly isOversize?: boolean;
+	/** For an edit that adds a large value: the size of the profile with it. */
+	readonly bytes?: number;
 }
 
 /** A write that has stored an edit. */
@@ -64,8 +64,8 @@ export interface Edit {
 	revokedAt?: number;
 	/** When an ordinary tail has taken it over from a will. */
 	unwilledAt?: number;
-	/** When it was first in a will that nobody could store, and by key the writes that had ended locks of that. */
-	overruled?: { readonly at: number; readonly takes: ReadonlyMap<string, Take> };
+	/** When it was first in a will that nobody could store, because one of its locks was gone. */
+	overruledAt?: number;
 	/** Whether the spill has it only in a will. */
 	isSpilledInWill?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */
@@ -80,8 +80,8 @@ export interface Edit {
 	confirmedAt?: number;
 	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */
 	overwrittenAt?: number;
-	/** When its game has heard that its lock is lost. */
-	toldAt?: number;
+	/** Whether `onLockLost` has fired for its session. */
+	isLockLossReported?: boolean;
 	/** It never landed, and another holder's edit has its id. */
 	isRedone?: boolean;
 	/** A load has lacked it, and that is judged. */
@@ -90,7 +90,7 @@ export interface Edit {
 
 /** A rule that was broken. */
 export interface Alarm {
-	readonly rule: "sent" | "kept" | "ahead" | "dropped" | "told" | "waits";
+	readonly rule: "deadline" | "progress" | "kept" | "ahead" | "dropped" | "told";
 	readonly at: number;
 	readonly key: string;
 	readonly text: string;

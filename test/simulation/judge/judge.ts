@@ -1,18 +1,19 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
+import { awaitRecovery, faultsEndedAt } from "../recovery";
 import { judgeAhead } from "./ahead";
 import { CommitSpans } from "./commitSpans";
 import { Court } from "./court";
 import { Alarm, describe, Edit, Terms } from "./edit";
-import { Excuse } from "./excuses";
-import { Holds } from "./holds";
+import { Exemption } from "./exemptions";
+import { Incidents } from "./incidents";
 import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
-import { judgeSent } from "./sent";
+import { checkProgress, isPending } from "./progress";
 import { Reader, Trail } from "./trail";
 import { judgeRevoked } from "./wills";
 
 /** How the search's counts begin. */
-export const EXCUSED = "excused: ";
+export const EXEMPTED = "exempted: ";
 export const JUDGED = "edits judged";
 
 /** Where a game's verdicts go. */
@@ -25,7 +26,7 @@ export interface Verdicts {
 export const SESSION: Terms = { kind: "session", hasTails: true };
 
 /**
- * Judges every edit of a game by two rules, Sent and Kept. The game tells it only what it has done and was answered; all
+ * Checks every edit of a game for safety and progress. The game reports only its calls and their results; everything
  * else comes from the trace. Make it after the game's other listeners of the cloud.
  */
 export class Judge implements Court {
@@ -33,8 +34,8 @@ export class Judge implements Court {
 	public readonly commits = new CommitSpans();
 	public readonly blind = new Set<Server>();
 	private readonly losses = new Array<Loss>();
-	private readonly holds = new Map<Server, Holds>();
-	private readonly excused = new Map<Excuse, Set<Edit>>();
+	private readonly incidents = new Map<Server, Incidents>();
+	private readonly exempted = new Map<Exemption, Set<Edit>>();
 	private readonly alarms = new Array<Alarm>();
 
 	public constructor(
@@ -42,7 +43,7 @@ export class Judge implements Court {
 		reader: Reader,
 		private readonly verdicts: Verdicts,
 	) {
-		this.trail = new Trail(world, reader, (edit) =>
+		this.trail = new Trail(world, reader, this.blind, (edit) =>
 			this.commits.landed(edit, (from) => this.trail.wasTaken(edit.server, edit.key, from, edit.at)),
 		);
 	}
@@ -69,7 +70,7 @@ export class Judge implements Court {
 	/** A profile's `onLockLost` has told the game. */
 	public toldLost(server: Server, key: string): void {
 		for (const edit of this.trail.editsOf(key))
-			if (edit.server === server && edit.take !== undefined) edit.toldAt ??= this.world.now();
+			if (edit.server === server && edit.take !== undefined) edit.isLockLossReported = true;
 	}
 
 	public loaded(load: Load): void {
@@ -85,23 +86,20 @@ export class Judge implements Court {
 		return answer;
 	}
 
-	/** A player has waited longer on this server than the guarantees say. */
-	public waited(server: Server, key: string, mostSeconds: number): void {
-		const text = `a join on ${server.name} waits over ${mostSeconds} s`;
-		this.raise({ rule: "waits", at: this.world.now(), key, text, server });
+	/** Counts an exemption that a game has used for something other than an edit. */
+	public allow({ name }: Exemption): void {
+		this.verdicts.count(EXEMPTED + name);
 	}
 
-	/** Counts an excuse that a game has used for something other than an edit. */
-	public allow({ name }: Excuse): void {
-		this.verdicts.count(EXCUSED + name);
-	}
-
-	/** Call it once, when the game is over. */
+	/** Call it once, when the game is over. If the faults have ended, it yields until running servers have saved. */
 	public finish(): void {
 		const { edits } = this.trail;
-		const { verdicts } = this;
-		for (const edit of edits) judgeSent(this, edit);
-		for (const server of this.world.servers)
+		const { verdicts, world } = this;
+		const healedAt = faultsEndedAt(world);
+		if (healedAt < math.huge)
+			for (const edit of edits) awaitRecovery(world, () => !isPending(edit, healedAt), math.huge);
+		for (const edit of edits) checkProgress(this, edit, healedAt);
+		for (const server of world.servers)
 			judgeAhead(
 				this,
 				edits.filter((edit) => edit.server === server),
@@ -110,7 +108,7 @@ export class Judge implements Court {
 		for (const edit of edits) judgeRevoked(this, edit);
 		for (const loss of this.losses) judgeLoss(this, loss);
 		verdicts.count(JUDGED, edits.size());
-		for (const [{ name }, excused] of this.excused) verdicts.count(EXCUSED + name, excused.size());
+		for (const [{ name }, exempted] of this.exempted) verdicts.count(EXEMPTED + name, exempted.size());
 		// One alarm of each rule for a record tells the story.
 		const told = new Set<string>();
 		for (const alarm of this.alarms.sort((a, b) => a.at < b.at || (a.at === b.at && a.text < b.text))) {
@@ -120,10 +118,10 @@ export class Judge implements Court {
 		}
 	}
 
-	public holdsOf(server: Server): Holds {
-		const holds = this.holds.get(server) ?? new Holds(server, this.trail.flushes);
-		this.holds.set(server, holds);
-		return holds;
+	public incidentsOf(server: Server): Incidents {
+		const incidents = this.incidents.get(server) ?? new Incidents(server, this.trail.flushes);
+		this.incidents.set(server, incidents);
+		return incidents;
 	}
 
 	public reach(state: string): void {
@@ -134,7 +132,7 @@ export class Judge implements Court {
 		this.alarms.push(alarm);
 	}
 
-	public excuse(edit: Edit, excuse: Excuse): void {
-		this.excused.set(excuse, (this.excused.get(excuse) ?? new Set<Edit>()).add(edit));
+	public exempt(edit: Edit, exemption: Exemption): void {
+		this.exempted.set(exemption, (this.exempted.get(exemption) ?? new Set<Edit>()).add(edit));
 	}
 }

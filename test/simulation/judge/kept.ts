@@ -3,13 +3,15 @@ import { TraceCall } from "../../../kit/cloud/trace";
 import { TAILS } from "../tailLog";
 import { Court } from "./court";
 import { describe, Edit, Take } from "./edit";
-import { Excuse, EXCUSES } from "./excuses";
-import { ASKED_SECONDS, isPrompt } from "./holds";
+import { Exemption, EXEMPTIONS } from "./exemptions";
+import { ASKED_SECONDS, isPrompt } from "./incidents";
 import { hasWarned } from "./warnings";
 import { whyUnexecuted } from "./wills";
 
 /** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
 const PROOF_SECONDS = 4;
+/** The time from a failed heartbeat or log write to the end of the next one. */
+const RETRY_SECONDS = 5;
 
 /** No release is given up sooner. */
 const GIVEN_UP_SECONDS = 5;
@@ -69,14 +71,14 @@ export function judgeErased(court: Court, edit: Edit): void {
 function isReplaced(court: Court, { server, at: madeAt }: Edit, { at }: Take): boolean {
 	const isEntry = ({ service, store, key, wrote, appliedAt = 0 }: TraceCall): boolean =>
 		service === "MemoryStore" && store === TAILS && key === server.jobId && wrote && appliedAt < at;
-	return court.holdsOf(server).calls.some((late) => {
+	return court.incidentsOf(server).calls.some((late) => {
 		if (!isEntry(late) || late.at >= madeAt) return false;
 		return court.trail.flushes.some((lostAt) => lostAt > madeAt && lostAt < late.appliedAt!);
 	});
 }
 
 /** Why the taker could not have read the tail with this edit. */
-function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
+function whyUnread(court: Court, edit: Edit, take: Take): Exemption | undefined {
 	const { server, landed, enteredAt = math.huge, heirs } = edit;
 	// A will no longer counts once a later generation has the edit in an ordinary tail.
 	const isSpilled = edit.isSpilled === true && !(edit.isSpilledInWill === true && heirs === undefined);
@@ -84,20 +86,17 @@ function whyUnread(court: Court, edit: Edit, take: Take): Excuse | undefined {
 	// Its release had failed or was given up, the player had come back, and then it has landed after all.
 	if (take.isRelease && take.call !== undefined) {
 		const { at, failure } = take.call;
-		if (at + (failure !== undefined ? 0 : GIVEN_UP_SECONDS) <= edit.at) return EXCUSES.lateRelease;
+		if (at + (failure !== undefined ? 0 : GIVEN_UP_SECONDS) <= edit.at) return EXEMPTIONS.lateRelease;
 	}
 	if (by === undefined || take.isRelease) return undefined;
-	if (court.blind.has(by)) return EXCUSES.unread;
-	const { ofTails, freezes } = court.holdsOf(server);
-	const wasSilent = [...ofTails, ...freezes].some(
-		(hold) => hold.from < decidedAt && hold.until > decidedAt - PROOF_SECONDS,
-	);
-	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXCUSES.returned;
+	if (court.blind.has(by)) return EXEMPTIONS.unread;
+	const wasSilent = court.incidentsOf(server).wasLogDisturbed(decidedAt - PROOF_SECONDS - RETRY_SECONDS, decidedAt);
+	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXEMPTIONS.returned;
 	// The taker had read only the will, which the returning holder's writes have ended.
-	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXCUSES.failedWill;
-	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXCUSES.missing;
-	if (isReplaced(court, edit, take)) return EXCUSES.missing;
-	return !isSpilled && court.holdsOf(by).wasCutOff(server, decidedAt) ? EXCUSES.missing : undefined;
+	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXEMPTIONS.failedWill;
+	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXEMPTIONS.missing;
+	if (isReplaced(court, edit, take)) return EXEMPTIONS.missing;
+	return !isSpilled && court.incidentsOf(by).wasCutOff(server, decidedAt) ? EXEMPTIONS.missing : undefined;
 }
 
 /** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
@@ -130,23 +129,23 @@ function isTold(court: Court, edit: Edit, take: Take): boolean {
 /** Call it at the end of the game, since the warning of a loss may follow the load. */
 export function judgeLoss(court: Court, { edit, load, at }: Loss): void {
 	const { key, server, take, saved, landed, confirmedAt } = edit;
-	if (edit.overwrittenAt !== undefined) return court.excuse(edit, EXCUSES.overwritten);
+	if (edit.overwrittenAt !== undefined) return court.exempt(edit, EXEMPTIONS.overwritten);
 	// An escrow's lost step is made again under its id, so the record may get it after the load.
 	const isInTail = (saved?.at ?? math.huge) > at && confirmedAt === undefined && take !== undefined;
-	// Its own server has had to warn of that, whatever became of the tails afterwards.
-	if (isInTail && edit.revokedAt !== undefined) return court.excuse(edit, EXCUSES.noWill);
-	const excuse = isInTail ? (whyUnread(court, edit, take) ?? whyUnexecuted(court, edit, take)) : undefined;
+	// `judgeRevoked` checks the cause and the warning.
+	if (isInTail && edit.revokedAt !== undefined) return court.exempt(edit, EXEMPTIONS.noWill);
+	const exemption = isInTail ? (whyUnread(court, edit, take) ?? whyUnexecuted(court, edit, take)) : undefined;
 	const had =
 		landed !== undefined
 			? string.format("was in the %s at %.3f", (saved ?? landed).place, (saved ?? landed).at)
 			: "was confirmed";
 	const text = `${describe(edit)} ${had}, and a load on ${load.server.name} lacks it`;
-	if (excuse === undefined) return court.raise({ rule: "kept", at, key, text, server, edit });
-	court.excuse(edit, excuse);
+	if (exemption === undefined) return court.raise({ rule: "kept", at, key, text, server, edit });
+	court.exempt(edit, exemption);
 	// Its own server has warned.
-	if (excuse === EXCUSES.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
-	if (excuse === EXCUSES.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")) return;
+	if (exemption === EXEMPTIONS.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
+	if (exemption === EXEMPTIONS.failedWill && hasWarned(server, edit.at, `"${key}"`, "edits")) return;
 	const isBlind = [take!, take!.removal ?? take!].some(({ by }) => by !== undefined && court.blind.has(by));
-	if (excuse !== EXCUSES.returned && !isBlind && !isTold(court, edit, take!))
+	if (exemption !== EXEMPTIONS.returned && !isBlind && !isTold(court, edit, take!))
 		court.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });
 }

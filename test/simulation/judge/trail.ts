@@ -12,7 +12,7 @@ import { decode } from "../../../src/sharing/translate";
 import { landingNow } from "../beats";
 import { headOf, Place, StoredTails, TAILS } from "../tailLog";
 import { Edit, Landing, Take } from "./edit";
-import { isPrompt } from "./holds";
+import { hasFailed, isPrompt } from "./incidents";
 import { hasWarned } from "./warnings";
 
 /** How a game's data tell their own history. Keys are unique among its stores. */
@@ -74,6 +74,7 @@ export class Trail {
 	public constructor(
 		private readonly world: World,
 		private readonly reader: Reader,
+		private readonly blind: ReadonlySet<Server>,
 		private readonly onLanded: (edit: Edit) => void,
 	) {
 		const { dataStores } = world;
@@ -201,9 +202,8 @@ export class Trail {
 			(each) =>
 				each.key === key && each.server.name === call?.server && call.at >= each.from && call.at <= each.to,
 		);
-		// Its server has said that it could not read the tail, so a save since that read is news to it too.
-		const isBlind =
-			overwrite !== undefined && hasWarned(overwrite.server, overwrite.readAt, `"${key}"`, "may lack");
+		// Without the log, an overwrite knows only of the edits that were saved before its read.
+		const isBlind = overwrite !== undefined && this.lacksLog(overwrite);
 		let take: Take | undefined;
 		if (was !== undefined && was !== holder) {
 			const isRelease = by === was && record?.Meta.ReleasedToken !== undefined;
@@ -233,9 +233,16 @@ export class Trail {
 			if (!isThere && overwrite !== undefined && knownAt >= overwrite.readAt)
 				edit.overwrittenAt ??= overwrite.from;
 			if (edit.saved !== undefined || edit.isRedone === true) continue;
-			if (take !== undefined && edit.server === was) edit.take ??= take;
+			if (edit.server === was && edit.terms.kind === "session") edit.take ??= take;
 			if (isThere) edit.saved = this.land(edit, { at: now, place: "record", sentAt });
 		}
+	}
+
+	/** Whether an overwrite could not read the log, and has warned of that. */
+	private lacksLog({ server, key, readAt }: Overwrite): boolean {
+		const reads = this.world.trace.select({ server, store: TAILS, since: readAt });
+		const hasCause = this.blind.has(server) || reads.some((call) => hasFailed(call, this.world.now()));
+		return hasCause && hasWarned(server, readAt, `"${key}"`, "may lack");
 	}
 
 	/** Only a lock that claims a heartbeat goes by a proof, and a taker has one only if its own lock does. */
@@ -274,7 +281,6 @@ export class Trail {
 		const willed = this.idsInWill(jobId, T);
 		// Nobody can store a will whose server had lost one of its locks before.
 		const gone = [...willed].filter(([key]) => this.stored.get(key)?.holder?.jobId !== jobId);
-		const takes = new Map(gone.map(([key]) => [key, this.takeOf(edits[0].server, key)!]));
 		for (const edit of edits) {
 			const ids =
 				idsOfKey.get(edit.key) ??
@@ -282,7 +288,7 @@ export class Trail {
 			idsOfKey.set(edit.key, ids);
 			const isBequeathed = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
 			const isWilled = isBequeathed && (gone.isEmpty() || edit.heirs !== undefined);
-			if (isBequeathed && !isWilled) edit.overruled ??= { at: now, takes };
+			if (isBequeathed && !isWilled) edit.overruledAt ??= now;
 			const isThere = ids.has(edit.id) || isWilled;
 			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
 			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);

@@ -9,7 +9,6 @@ const WARNINGS = {
 	entry: "cannot be kept in MemoryStore",
 	spill: "cannot be kept in the data store",
 	size: "players change more than can be kept",
-	save: "the save of a lone player is slow",
 	slow: "a save went ahead",
 	trade: "a trade, transaction or purchase is slow",
 };
@@ -37,12 +36,12 @@ export function hasWarned(server: Server, since: number, ...parts: Array<string>
 	return warnedAt(server, since, ...parts) !== undefined;
 }
 
-/** Whether a warning of one of these causes stands for some moment from `from` to `to`. */
-export function warnsOf(server: Server, from: number, to: number, causes: ReadonlyArray<Cause>): boolean {
+/** Whether a warning of one of these causes covers `from`, or has come since. */
+export function warnsOf(server: Server, from: number, causes: ReadonlyArray<Cause>): boolean {
 	return causes.some((cause) => {
 		// Presence warns once for an outage of any length.
 		const since = cause === "heartbeat" ? 0 : from - QUIET_SECONDS;
-		return (warnedAt(server, since, WARNINGS[cause]) ?? math.huge) <= to;
+		return hasWarned(server, since, WARNINGS[cause]);
 	});
 }
 

@@ -2,7 +2,7 @@ import { World } from "../../../kit/cloud/world";
 import { Data, idOfMessage, idsOf, template } from "../differential/apis";
 import { Library, STORE } from "../fleet/games";
 import { Judge } from "../judge/judge";
-import { endFaults } from "../platforms";
+import { endFaults, REJOIN_SECONDS } from "../recovery";
 import { Findings } from "../sideGame";
 import { GUILD, GUILDS, keyOfSide, PETS, Shop, Side } from "./shop";
 
@@ -11,8 +11,6 @@ export const SIDES: ReadonlyArray<Side> = ["coins", "pets"];
 const SETTLE_SECONDS = 70;
 /** Three autosaves of ProfileService. */
 const MAIL_SECONDS = 100;
-/** Long enough for a lock to go by age. */
-const JOIN_SECONDS = 800;
 
 export interface TownOptions {
 	readonly library: Library;
@@ -94,13 +92,12 @@ export class Town {
 	/** Everything works again, the servers close, and everybody joins a new one. Then all is judged. Yields. */
 	public finish(): void {
 		const { world, findings } = this;
-		world.trace.note("world", "heals");
 		endFaults(world);
 		for (const { server } of this.shops) if (server.alive) server.heal();
 		world.wait(SETTLE_SECONDS);
 		for (const { server } of this.shops) server.shutdown();
 		const users = [...this.users].sort((a, b) => a < b);
-		const last = this.open(users, JOIN_SECONDS);
+		const last = this.open(users, REJOIN_SECONDS);
 		if (this.awaitsMail) world.wait(MAIL_SECONDS);
 		const kept = new Map([[GUILD, idsOf(last.server.run(() => last.guilds.peek(GUILD)).unwrap() as Data)]]);
 		for (const user of users) {

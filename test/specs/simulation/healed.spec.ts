@@ -205,7 +205,7 @@ export = () => {
 					other.server.shutdown();
 				});
 			expect(closing(true)).to.equal("");
-			expectText(closing(false), "is lost without a word");
+			expectText(closing(false), "is not saved at shutdown");
 		});
 
 		it("calls that fail since the services of a closing server have gone, or since budgets ran dry lately", () => {
@@ -229,6 +229,18 @@ export = () => {
 				world.wait(61);
 			};
 			expect(failing(long)).to.equal(told);
+		});
+
+		it("a read that is held back, but only after 20 s of a low request budget", () => {
+			const heldBack = (lowSeconds: number) =>
+				healed((lobby, { book: { world } }) => {
+					world.wait(30);
+					for (const back of $range(1, lowSeconds))
+						lobby.server.dataStores.budgetsTold.set(math.floor(world.now()) - back, 0);
+					lobby.expectCalmRead(LEFT, new BatonError("roblox", "the read was held back"), []);
+				});
+			expect(heldBack(20)).to.equal("");
+			expectText(heldBack(10), "a call failed in calm");
 		});
 
 		it("nobody: a teleport that arrives when the game is over brings no player, who would never leave", () => {

@@ -5,7 +5,8 @@ import { StoredRecord } from "../../../src/record/types";
 import { ok } from "../../../src/result";
 import { Coverage, GapCause } from "../../../src/tails/coverage";
 import { Terms } from "../../simulation/judge/edit";
-import { Judge } from "../../simulation/judge/judge";
+import { Judge, SESSION } from "../../simulation/judge/judge";
+import { endFaults } from "../../simulation/recovery";
 import { Findings } from "../../simulation/sideGame";
 import { TAILS } from "../../simulation/tailLog";
 import { expectText, same } from "../assertions";
@@ -38,14 +39,26 @@ class Stage {
 	/** By another server than the holder, this takes the lock. */
 	public save(key: string, log: Array<number>, server = this.holder): void {
 		const Lock = { JobId: server.jobId, Token: server.name, Turn: 1, Seq: log.size(), Time: 0 };
-		const record = { Data: { log }, Lock, Meta: { Turn: 1, Migrations: [] } };
-		server.run(() => pcall(() => server.dataStores.GetDataStore(STORE).UpdateAsync(key, () => $tuple(record))));
+		this.write(server, key, { Data: { log }, Lock, Meta: { Turn: 1, Migrations: [] } });
 	}
 
-	public generation(key: string, log: Array<number>): void {
+	public release(key: string, log: Array<number>): void {
+		const { holder } = this;
+		this.write(holder, key, { Data: { log }, Meta: { Turn: 1, Migrations: [], ReleasedToken: holder.name } });
+	}
+
+	/** One DataStore call of this server fails. */
+	public failOnce(server = this.holder): void {
+		this.world.faults.add({ service: "DataStore", effect: "failBefore", count: 1 });
+		this.save(A, [], server);
+	}
+
+	/** With `isWill`, the log is in a will instead of the tail. */
+	public generation(key: string, log: Array<number>, isWill = false): void {
 		const { holder } = this;
 		const { Data } = this.world.store(STORE).get<StoredRecord>(key)!;
-		const tail = { L: [[holder.name, 0, 99]], P: patchOf({ log }, [Data as defined]) };
+		const whole = { L: [[holder.name, 0, 99]], P: patchOf({ log }, [Data as defined]) };
+		const tail = isWill ? { L: whole.L, N: { ...whole, Of: 1 } } : whole;
 		const map = holder.platform.memoryStores.GetHashMap(TAILS);
 		holder.run(() =>
 			pcall(() => map.UpdateAsync(holder.jobId, () => ({ V: 2, G: 1, T: { d: { [key]: tail } } }), 999)),
@@ -73,6 +86,14 @@ class Stage {
 		this.save(key, log, this.other);
 		this.judge.loaded({ server: this.other, key, ids: log, since });
 	}
+
+	public reportLoss(): void {
+		this.holder.platform.warn(`"${A}": its changes are lost`);
+	}
+
+	private write(server: Server, key: string, record: object): void {
+		server.run(() => pcall(() => server.dataStores.GetDataStore(STORE).UpdateAsync(key, () => $tuple(record))));
+	}
 }
 
 function verdictOn(play: (stage: Stage, world: World) => void): string {
@@ -99,7 +120,7 @@ function draws<V>(good: V, bad: V, text: string, play: (value: V, stage: Stage, 
 }
 
 export = () => {
-	describe("Sent", () => {
+	describe("deadlines", () => {
 		it("an edit is in a generation within 4 s, although its server never crashes", () => {
 			draws(3.9, 4.1, "is in no write by", (seconds, stage, world) => {
 				stage.edit();
@@ -126,48 +147,26 @@ export = () => {
 			});
 		});
 
-		it("a failed generation puts the deadline off to 4 s after it", () => {
-			draws(0.8, 1.3, "is in no write by", (seconds, stage, world) => {
-				stage.edit();
-				stage.failFor(6);
+		it("an edit has no deadline within 35 s of a failed call, and a warning does not extend that", () => {
+			draws(34, 36, "is in no write by", (seconds, stage, world) => {
+				stage.failOnce();
 				world.wait(seconds);
-				stage.generation(A, [1]);
+				stage.edit();
+				for (const cause of ["entry", "size", "slow"] as const) stage.warn(cause);
+				world.wait(20);
 			});
 		});
 
-		it("generations that fail for over 10 s need their warning, and a save within 75 s and 14 more for slow tails", () => {
-			const failing = (warns: boolean, seconds: number, stage: Stage): void => {
+		it("a commit holds an edit for 7 s, unless it is the edit's own and can have no will", () => {
+			const during = (key: string, sends: boolean, seconds: number, stage: Stage): void => {
+				const span = stage.judge.commits.begin(stage.holder, [key], sends);
 				stage.edit();
-				if (warns) stage.warn("entry");
-				stage.failFor(seconds);
-				stage.save(A, [1]);
-			};
-			draws(true, false, "without a warning", (warns, stage) => failing(warns, 12, stage));
-			draws(88, 90, "is in no save by", (seconds, stage) => failing(true, seconds, stage));
-		});
-
-		it("slow generations that work must have the edit soon", () => {
-			draws(3, 8, "is in no write by", (times, stage, world) => {
-				stage.edit();
-				stage.warn("slow");
-				world.faults.add({ service: "MemoryStore", effect: "delay", seconds: 2.5 });
-				for (const _ of $range(1, times * 2 - 3)) stage.generation(A, []);
-				stage.generation(A, [1]);
-			});
-		});
-
-		it("another player's commit holds an edit for 7 s, and its own for 35 s and 4 more without a failed call", () => {
-			const during = (key: string) => (seconds: number, stage: Stage, world: World) => {
-				// With a message, it gets no will.
-				const span = stage.judge.commits.begin(stage.holder, [key], true);
-				stage.edit();
-				stage.warn("trade");
-				world.wait(seconds);
+				stage.world.wait(seconds);
 				stage.judge.commits.answered(span, ok(undefined));
 				stage.generation(A, [1]);
 			};
-			draws(6.9, 7.1, "is in no write by", during(B));
-			draws(38, 40, "is in no write by", during(A));
+			draws(6.9, 7.1, "is in no write by", (seconds, stage) => during(B, true, seconds, stage));
+			draws(true, false, "is in no write by", (sends, stage) => during(A, sends, 20, stage));
 		});
 
 		it("an edit is in its record within 460 s with tails, and a minute without, and 5 s for the write", () => {
@@ -181,56 +180,54 @@ export = () => {
 				world.wait(seconds);
 			});
 		});
+	});
 
-		it("another player's commit holds a save that is due for 7 s, and a later commit no longer", () => {
-			draws(6.8, 7.2, "is in no save by", (seconds, stage, world) => {
+	describe("progress", () => {
+		it("an edit is saved within 200 s after the faults end, even if the game stops sooner", () => {
+			draws(199, 201, "is not saved 200 s after", (seconds, stage, world) => {
 				stage.edit(A, NO_TAILS);
-				world.wait(62);
-				stage.judge.commits.begin(stage.holder, [B], true);
-				stage.edit(A, NO_TAILS);
-				world.wait(4);
-				stage.judge.commits.begin(stage.holder, [B], true);
-				stage.edit(A, NO_TAILS);
-				world.wait(seconds - 4);
-				stage.save(A, [1, 2, 3]);
+				stage.failOnce();
+				world.wait(500);
+				endFaults(world);
+				world.after(seconds, () => coroutine.wrap(() => stage.save(A, [1]))());
 			});
 		});
 
-		it("another player's commit holds no save of a profile that has not changed behind it", () => {
-			draws(2.8, 3.2, "is in no save by", (seconds, stage, world) => {
-				stage.edit(A, NO_TAILS);
-				world.wait(62);
-				stage.judge.commits.begin(stage.holder, [B], true);
-				world.wait(seconds);
-				stage.save(A, [1]);
+		it("a crash permits the loss of an unsaved edit, and a warning does not", () => {
+			draws(true, false, "is given up without a cause", (crashes, stage, world) => {
+				stage.edit();
+				stage.reportLoss();
+				if (crashes) stage.holder.crash();
+				endFaults(world);
 			});
 		});
 
-		it("a failed save is tried again within 35 s", () => {
-			draws(34, 36, "is in no save by", (seconds, stage, world) => {
-				stage.edit(A, NO_TAILS);
-				world.wait(60);
-				world.faults.add({ service: "DataStore", effect: "failBefore", count: 1 });
-				stage.save(A, [1]);
-				world.wait(seconds);
-				stage.save(A, [1]);
+		it("a release has every edit, even if the server crashes afterwards", () => {
+			draws([1], [], "is left out of its release", (log, stage, world) => {
+				stage.edit();
+				world.wait(1);
+				stage.release(A, log);
+				stage.holder.crash();
 			});
 		});
 
-		it("a server that closes saves, and says so if it cannot", () => {
-			draws(true, false, "is in no save by", (saves, stage) => {
-				stage.edit(A, NO_TAILS);
-				if (saves) stage.save(A, [1]);
-				stage.holder.shutdown();
+		const CAUSES: ReadonlyArray<readonly [string, (stage: Stage) => void]> = [
+			["an outage", (stage) => stage.failOnce()],
+			["a lost lock", (stage) => stage.load(A, [])],
+			["data over 4 MB", (stage) => stage.edit(A, { ...SESSION, bytes: 4_300_000 })],
+		];
+		for (const [name, cause] of CAUSES) {
+			it(`a loss at shutdown needs a warning and a cause, such as ${name}`, () => {
+				const close = (hasCause: boolean, warns: boolean, stage: Stage): void => {
+					stage.edit(A, NO_TAILS);
+					if (hasCause) cause(stage);
+					if (warns) stage.reportLoss();
+					stage.holder.shutdown();
+				};
+				draws(true, false, "is not saved at shutdown", (hasCause, stage) => close(hasCause, true, stage));
+				draws(true, false, "is lost without a warning", (warns, stage) => close(true, warns, stage));
 			});
-			draws(true, false, "lost without a word", (warns, stage, world) => {
-				stage.edit(A, NO_TAILS);
-				world.faults.add({ service: "DataStore", effect: "failBefore" });
-				stage.save(A, [1]);
-				if (warns) stage.holder.platform.warn(`"${A}": its changes are lost`);
-				stage.holder.shutdown();
-			});
-		});
+		}
 
 		it("edits are dropped with a commit only if its server was in trouble", () => {
 			draws(true, false, "is dropped with its commit", (fails, stage, world) => {
@@ -239,6 +236,32 @@ export = () => {
 				if (fails) world.faults.add({ service: "DataStore", effect: "failBefore" });
 				stage.save(A, []);
 				stage.holder.platform.warn(`"${A}": its edits are dropped`);
+			});
+		});
+	});
+
+	describe("order", () => {
+		it("a save ahead of the log needs a warning, and a failing or large log", () => {
+			const saveAhead = (cause: string, warns: boolean, stage: Stage): void => {
+				stage.edit(A, { ...SESSION, bytes: cause === "size" ? 600_000 : 0 });
+				stage.edit(B);
+				if (cause === "fault") stage.failFor(1);
+				stage.save(B, [2]);
+				if (warns) stage.warn("size");
+			};
+			for (const cause of ["fault", "size"]) {
+				draws(cause, "none", "the later edit 2", (each, stage) => saveAhead(each, true, stage));
+				draws(true, false, "the later edit 2", (warns, stage) => saveAhead(cause, warns, stage));
+			}
+		});
+
+		it("the log passes a slow commit's edits only if it can have no will, whatever Baton warns of", () => {
+			draws(true, false, "the later edit 2", (sends, stage, world) => {
+				stage.judge.commits.begin(stage.holder, [A], sends);
+				for (const key of [A, B]) stage.edit(key);
+				for (const cause of ["trade", "entry"] as const) stage.warn(cause);
+				world.wait(6);
+				stage.generation(B, [2]);
 			});
 		});
 
@@ -260,7 +283,7 @@ export = () => {
 		});
 	});
 
-	describe("Kept", () => {
+	describe("loads", () => {
 		const crashed = (stage: Stage): void => {
 			stage.edit();
 			stage.generation(A, [1]);
@@ -300,6 +323,65 @@ export = () => {
 			draws(true, false, "was in the entry at", (isBlind, stage) => {
 				if (isBlind) stage.judge.blind.add(stage.other);
 				crashed(stage);
+				stage.load(A, []);
+			});
+		});
+
+		it("a will is withdrawn only after a fault, whatever Baton warns of", () => {
+			draws(true, false, "has left the will without a cause", (fails, stage) => {
+				stage.judge.commits.begin(stage.holder, [A]);
+				stage.edit();
+				stage.generation(A, [1], true);
+				if (fails) stage.failFor(1);
+				stage.warn("trade");
+				stage.generation(B, []);
+			});
+		});
+
+		it("a load may lack a will only if its calls for that will have failed", () => {
+			draws(true, false, "was in the entry at", (fails, stage, world) => {
+				stage.judge.commits.begin(stage.holder, [A]);
+				stage.edit();
+				stage.generation(A, [1], true);
+				stage.holder.crash();
+				world.wait(300);
+				if (fails) stage.failOnce(stage.other);
+				stage.load(A, []);
+			});
+		});
+
+		it("a takeover may miss what a returning holder has logged in the last 4 s", () => {
+			draws(3, 5, "was in the entry at", (seconds, stage, world) => {
+				stage.failFor(10);
+				stage.edit();
+				stage.generation(A, [1]);
+				world.wait(seconds);
+				stage.load(A, []);
+			});
+		});
+
+		it("a failed release that lands late may lose only the edits made after it", () => {
+			draws(true, false, "was in the entry at", (editsAfter, stage, world) => {
+				if (!editsAfter) stage.edit();
+				world.wait(1);
+				world.faults.add({ service: "DataStore", effect: "landLate", count: 1 });
+				stage.release(A, []);
+				if (editsAfter) stage.edit();
+				stage.generation(A, [1]);
+				world.wait(10);
+				stage.load(A, []);
+			});
+		});
+
+		it("an overwrite may lack a logged edit only if it cannot read the log, whatever it warns of", () => {
+			draws(true, false, "was in the record at", (isBlind, stage, world) => {
+				if (isBlind) stage.judge.blind.add(stage.other);
+				stage.edit();
+				stage.generation(A, [1]);
+				const readAt = world.now();
+				stage.release(A, [1]);
+				stage.other.platform.warn(`"${A}" may lack changes`);
+				stage.judge.overwrites(stage.other, A, readAt, () => stage.save(A, [], stage.other));
 				stage.load(A, []);
 			});
 		});

@@ -1,5 +1,6 @@
 import { fillMemory, slowDown } from "../../../bench/strain";
 import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
 import { DataDriver } from "../../../src";
 import { playUnderStrain, Strain } from "../../simulation/strained";
 import { must } from "../assertions";
@@ -30,14 +31,19 @@ const STRAINS: Record<string, Partial<Strain>> = {
 	"a full MemoryStore, and a server that starts in it": { isFull: true },
 };
 
+function playWithin(world: World, changes: Partial<Strain>, playSeconds: number): void {
+	const strain = { ...NONE, ...changes };
+	const retries = strain.throttledShare > 0 || strain.isFull ? 6 : 0;
+	const lossSeconds = 4 + 2 * strain.memorySeconds + 2 * strain.storeSeconds + retries;
+	playUnderStrain(world, strain, { lossSeconds, joinSeconds: strain.storeSeconds > 0 ? 60 : 30 }, playSeconds);
+}
+
 // Rule 3.5.
 export = () => {
 	for (const [name, strain] of pairs(STRAINS)) {
 		it(`with ${name}, a hop loses nothing, and the players of a crashed server are in soon [long]`, () => {
 			for (const seed of $range(1, 3))
-				simulate({ seed, profile: "live" }, (world) =>
-					playUnderStrain(world, { ...NONE, ...strain }, 4 * seed),
-				);
+				simulate({ seed, profile: "live" }, (world) => playWithin(world, strain, 4 * seed));
 		});
 	}
 
@@ -46,7 +52,7 @@ export = () => {
 		it(`with MemoryStore ${memorySeconds} s late, a server that has just had a hop lets a crashed one's players in soon [long]`, () => {
 			for (const seed of $range(1, 40))
 				simulate({ seed, profile: "live" }, (world) =>
-					playUnderStrain(world, { ...NONE, memorySeconds, isFresh: false }, 0.37 * seed),
+					playWithin(world, { memorySeconds, isFresh: false }, 0.37 * seed),
 				);
 		});
 	}

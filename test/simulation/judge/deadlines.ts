@@ -1,0 +1,67 @@
+import { Court } from "./court";
+import { describe, Edit, isUnawares } from "./edit";
+import { BACKOFF_SECONDS, hasLowBudget, overlaps } from "./incidents";
+import { hasLargeLog } from "./sizes";
+import { needsWill } from "./wills";
+
+/** Seconds within which an edit is sent to the log, as `docs/ship.md` promises. */
+export const LOG_SECONDS = { usual: 4, alone: 5, commit: 7, dropInCommit: 9 };
+/** The default autosave periods, and the time that a due save may take. */
+const SAVE_SECONDS = { unlogged: 60, logged: 460, write: 5 };
+/** The search counts saves this late, to show that games last long enough to test the periods. */
+const LATE_SAVE_SECONDS = { unlogged: 50, logged: 390 };
+export const REACHED = {
+	unlogged: `a save after over ${LATE_SAVE_SECONDS.unlogged} s without tails`,
+	logged: `a save after over ${LATE_SAVE_SECONDS.logged} s with tails`,
+};
+
+/** When an autosave or flush must have sent the edit, if nothing goes wrong. */
+export function saveDueAt({ at, terms }: Edit): number {
+	return at + (terms.saveSeconds ?? SAVE_SECONDS[terms.hasTails ? "logged" : "unlogged"]) + SAVE_SECONDS.write;
+}
+
+/** Whether something outside its server may have kept the edit from being saved in this interval. */
+export function isSaveBlocked(court: Court, { server, key, terms }: Edit, from: number, to: number): boolean {
+	const incidents = court.incidentsOf(server);
+	if (incidents.wereStoresDisturbed(from, to)) return true;
+	if (terms.kind !== "lockless") return false;
+	const waits = incidents.lockWaits(key, (call) => court.trail.wasLocked(call));
+	return overlaps(waits, from - BACKOFF_SECONDS, to);
+}
+
+/** When the edit must be in the log. Infinite if it has to wait for its own commit. */
+function logDueAt(court: Court, edit: Edit): number {
+	const { server, key, at, terms } = edit;
+	const usual = at + LOG_SECONDS.usual;
+	if (court.commits.during(server, usual, at).isEmpty())
+		return overlaps(court.incidentsOf(server).alone, at, usual) ? at + LOG_SECONDS.alone : usual;
+	const dueAt = at + LOG_SECONDS[terms.isDropIn === true ? "dropInCommit" : "commit"];
+	return court.commits.during(server, at, at, key).isEmpty() || needsWill(court, edit, dueAt) ? dueAt : math.huge;
+}
+
+/** Checks that an edit is logged and saved on time. It has these deadlines only while its server meets no trouble. */
+export function checkDeadlines(court: Court, edit: Edit): void {
+	const { server, key, at, terms, landed, saved, lapse: take = edit.take } = edit;
+	const incidents = court.incidentsOf(server);
+	const endsAt = math.min(
+		incidents.stoppedAt - (incidents.hasClosed ? server.world.switches.teardownSeconds : 0),
+		edit.overwrittenAt ?? math.huge,
+		isUnawares({ take, at }) ? take!.at : math.huge,
+	);
+	const expectBy = (dueAt: number, doneAt: number, what: string): void => {
+		if (doneAt <= dueAt || isSaveBlocked(court, edit, at, dueAt) || hasLargeLog(court, edit, dueAt)) return;
+		if (incidents.wasLogDisturbed(at - BACKOFF_SECONDS, dueAt)) return;
+		const text = string.format("%s is in no %s by %.3f (%.3f)", describe(edit), what, dueAt, doneAt);
+		court.raise({ rule: "deadline", at: dueAt, key, text, server, edit });
+	};
+	const loggedAt = math.min(landed?.sentAt ?? endsAt, endsAt);
+	if (terms.hasTails && loggedAt > at + LOG_SECONDS.usual) expectBy(logDueAt(court, edit), loggedAt, "write");
+
+	const [dueAt, savedAt] = [saveDueAt(edit), math.min(saved?.sentAt ?? endsAt, endsAt)];
+	// Saves yield to commits (rules E6 and E13).
+	const yields =
+		hasLowBudget(server, dueAt) || !court.commits.during(server, dueAt, dueAt - SAVE_SECONDS.write).isEmpty();
+	if (!yields) expectBy(dueAt, savedAt, "save");
+	const kind = landed?.place === "record" ? "unlogged" : "logged";
+	if (savedAt < math.min(dueAt, endsAt) && savedAt - at > LATE_SAVE_SECONDS[kind]) court.reach(REACHED[kind]);
+}

@@ -1,0 +1,87 @@
+/** A case in which a check does not apply. Its cause is an injected fault or the game's data, never a warning. */
+export interface Exemption {
+	/** The search counts its uses under this name. */
+	readonly name: string;
+	/** What the trace must show. */
+	readonly cause: string;
+	readonly permits: string;
+}
+
+/** `npm run simulate -- --write` copies this table to `docs/internals/search.md`. */
+export const EXEMPTIONS = {
+	crash: {
+		name: "crash",
+		cause: "The server crashes, or ends while it is frozen.",
+		permits: "Edits that it had neither logged nor saved are lost.",
+	},
+	shutdown: {
+		name: "shutdown in an outage",
+		cause: "During a shutdown or in the 35 s before it, the server freezes, a DataStore call fails or is slow, or another server holds a lockless key.",
+		permits: "The last save is missing. Edits that are not logged are lost.",
+	},
+	lostLock: {
+		name: "lost lock",
+		cause: "The session lock ends without its holder's knowledge.",
+		permits: "Edits that were neither logged nor saved by then are lost.",
+	},
+	overruled: {
+		name: "commit aborted from outside",
+		cause: "During a commit, a participant's lock is taken, the server freezes, or a DataStore call fails or is slow.",
+		permits: "The participants' edits since the commit began are lost.",
+	},
+	noWill: {
+		name: "commit without a will",
+		cause: "A slow commit has a lockless key, a message or a profile without a log; or it is aborted, loses a participant, or meets a failing log or a freeze.",
+		permits: "Other edits are stored before the participants' edits, which are lost if the server ends.",
+	},
+	failedWill: {
+		name: "will not applied",
+		cause: "The next server's calls for a will fail, one of its locks cannot be taken with the others, or its holder returns.",
+		permits: "The participants' edits since the commit began are lost.",
+	},
+	savedAhead: {
+		name: "save ahead of the log",
+		cause: "The log is over 150 KB, or within the last 17 s the server froze, or a heartbeat or log write failed or was slow.",
+		permits: "A save or message is stored before earlier edits of other players.",
+	},
+	tooLarge: {
+		name: "data over 4 MB",
+		cause: "A drop-in's `Data` grows beyond the size of a record.",
+		permits: "The session's unsaved edits are lost.",
+	},
+	missing: {
+		name: "log unavailable",
+		cause: "MemoryStore loses the log, or fails when the next server reads it.",
+		permits: "Edits since the last save are lost.",
+	},
+	unread: {
+		name: "log not supported",
+		cause: "Studio, an original library or a driver without handoff takes the lock.",
+		permits: "Edits since the last save are lost.",
+	},
+	returned: {
+		name: "holder returns too late",
+		cause: "A frozen or disconnected server resumes while its lock is being taken.",
+		permits: "Edits logged from 4 s before the takeover are lost.",
+	},
+	lateRelease: {
+		name: "late release",
+		cause: "A release fails or times out, the player rejoins, and the release is applied after all.",
+		permits: "Edits since the rejoin are lost.",
+	},
+	overwritten: {
+		name: "overwrite",
+		cause: "A restore, erasure or offline edit replaces the data.",
+		permits: "Edits that it could not have read are lost.",
+	},
+	lowBudget: {
+		name: "low request budget",
+		cause: "The server's request budget has been low for 20 s.",
+		permits: "A read fails although no fault is injected.",
+	},
+	racingLoads: {
+		name: "racing loads",
+		cause: "Two servers load a key through a drop-in, within 0.2 s of each other or after a fault.",
+		permits: "The newer load returns `nil` instead of the older one.",
+	},
+} as const satisfies Record<string, Exemption>;

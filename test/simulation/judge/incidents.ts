@@ -1,0 +1,143 @@
+import { Server } from "../../../kit/cloud/server";
+import { TraceCall } from "../../../kit/cloud/trace";
+import { LINES_MAP } from "../../../src/lockless/turnstile";
+
+/** Seconds that no call takes unless a fault or a queue holds it up. */
+const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };
+/** Seconds after which a server no longer waits for a call. */
+const GIVEN_UP_SECONDS = 30;
+/** From so many seconds on, a heartbeat counts as failed although it lands. */
+const LATE_SECONDS = 2.9;
+/** How long before it takes a lock a server has asked for its holder's tails. */
+export const ASKED_SECONDS = 15;
+/** The longest back-off: an incident can affect its server for this long after it ends. */
+export const BACKOFF_SECONDS = 35;
+/** Below this request budget, Baton may keep the remaining requests for commits (rule E13). */
+const LOW_BUDGET = 52;
+
+/** Whether a call was answered with no error, and within the usual latency. */
+export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCall, now = math.huge): boolean {
+	const seconds = service === "DataStore" ? USUAL_SECONDS.DataStore : USUAL_SECONDS.MemoryStore;
+	// A call that lands after its caller has heard an error has the outcome of that landing.
+	return outcome !== "failed" && failure === undefined && (answeredAt ?? now) - at <= seconds;
+}
+
+/** Whether a call has failed, or was too late to count. */
+export function hasFailed(
+	{ outcome, failure, at, answeredAt }: TraceCall,
+	now: number,
+	seconds = LATE_SECONDS,
+): boolean {
+	return outcome === "failed" || failure !== undefined || (answeredAt ?? now) - at >= seconds;
+}
+
+/** Whether Roblox reported a low request budget to the server in this second. */
+export function hasLowBudget({ dataStores }: Server, second: number): boolean {
+	return (dataStores.budgetsTold.get(math.floor(second)) ?? math.huge) < LOW_BUDGET;
+}
+
+/** An interval of virtual seconds. */
+export interface Span {
+	readonly from: number;
+	readonly to: number;
+}
+
+interface CallSpan extends Span {
+	readonly call: TraceCall;
+}
+
+export function overlaps(spans: ReadonlyArray<Span>, from: number, to: number): boolean {
+	return spans.some((span) => span.from <= to && span.to >= from);
+}
+
+function spanOf(call: TraceCall): CallSpan {
+	return { from: call.at, to: math.min(call.answeredAt ?? math.huge, call.at + GIVEN_UP_SECONDS), call };
+}
+
+/** What went wrong for one server, as the trace shows it. Baton's own warnings play no part. */
+export class Incidents {
+	/** When it last ran: now, its end, or the start of the pause in which it ended. */
+	public readonly stoppedAt: number;
+	/** Whether it has closed by itself, and so could have gone on trying. */
+	public readonly hasClosed: boolean;
+	/** When it began to close. */
+	public readonly closingAt?: number;
+	public readonly calls: ReadonlyArray<TraceCall>;
+	public readonly freezes = new Array<Span>();
+	/** Heartbeats and log writes that failed, were slow or were rejected, and wipes of MemoryStore. */
+	public readonly ofLog = new Array<Span & { readonly call?: TraceCall }>();
+	/** Failed and slow calls of records, journals and markers. */
+	public readonly ofStores = new Array<CallSpan>();
+	/** The times with at most one player. */
+	public readonly alone = [{ from: 0, to: math.huge }];
+
+	public constructor(
+		{ world, name, jobId, tornDown, endedAt = world.now() }: Server,
+		flushes: ReadonlyArray<number>,
+	) {
+		let pausedAt: number | undefined;
+		const players = new Set<string>();
+		for (const { at, server, text } of world.trace.events) {
+			if (server !== name || at > endedAt) continue;
+			if (text.sub(1, 9) === "shutdown ") this.closingAt = at;
+			if (text.sub(1, 5) === "join " && players.add(text.sub(6)).size() === 2)
+				this.alone[this.alone.size() - 1].to = at;
+			if (text.sub(1, 6) === "leave " && players.delete(text.sub(7)) && players.size() === 1)
+				this.alone.push({ from: at, to: math.huge });
+			if (text === "pause") pausedAt ??= at;
+			if (text !== "resume" || pausedAt === undefined) continue;
+			this.freezes.push({ from: pausedAt, to: at });
+			pausedAt = undefined;
+		}
+		this.stoppedAt = pausedAt ?? endedAt;
+		this.hasClosed = tornDown && pausedAt === undefined;
+		this.calls = world.trace.calls.filter(({ server, service }) => server === name && service !== "Messaging");
+		for (const at of flushes) this.ofLog.push({ from: at, to: at });
+		/** By key: when its last update returned, and the read that verified that update (rule 0.4). */
+		const [updatedAt, verifiedAt] = [new Map<string, number | undefined>(), new Map<string, number | undefined>()];
+		for (const call of this.calls) {
+			const target = `${call.service} ${call.store} ${call.key}`;
+			const verifies = call.op === "GetAsync" && updatedAt.get(target) === call.at;
+			if (verifies) verifiedAt.set(target, call.answeredAt);
+			if (call.op === "UpdateAsync") updatedAt.set(target, call.answeredAt);
+			const isCancelled = call.outcome === "cancelled";
+			const isDisturbed = !isPrompt(call, this.stoppedAt);
+			if (call.key === jobId) {
+				if ((isDisturbed || isCancelled) && (verifies || call.op !== "GetAsync")) this.ofLog.push(spanOf(call));
+			} else if (call.service === "DataStore") {
+				// A retry that cancels again was given an outdated version twice.
+				if (isDisturbed || (isCancelled && verifiedAt.get(target) === call.at))
+					this.ofStores.push(spanOf(call));
+			}
+		}
+	}
+
+	/** Whether the server froze or had trouble with its log in this interval. */
+	public wasLogDisturbed(from: number, to: number): boolean {
+		return overlaps(this.ofLog, from, to) || overlaps(this.freezes, from, to);
+	}
+
+	/** Whether the server froze or had trouble with its records in this interval, or was still backing off from that. */
+	public wereStoresDisturbed(from: number, to: number): boolean {
+		return [this.ofStores, this.freezes].some((spans) => overlaps(spans, from - BACKOFF_SECONDS, to));
+	}
+
+	/** Its waits for lockless keys of this key's kind, such as guilds: a flush queues behind transactions on any of them. */
+	public lockWaits(key: string, wasLocked: (call: TraceCall) => boolean): Array<Span> {
+		const kind = `^${key.match("^%a+")[0]}`;
+		const isOfKind = (name: string): boolean => name.find(kind)[0] === 1;
+		const isWait = (call: TraceCall): boolean =>
+			call.store === LINES_MAP
+				? isOfKind(call.key!.match("[^/]*$")[0] as string)
+				: call.op === "UpdateAsync" && !call.wrote && isOfKind(call.key!) && wasLocked(call);
+		return this.calls.filter(isWait).map(spanOf);
+	}
+
+	/** Whether MemoryStore has failed to tell it of `holder`, just before it took a lock from that server. */
+	public wasCutOff({ jobId }: Server, takenAt: number): boolean {
+		return this.calls.some((call) => {
+			const isLately = call.at <= takenAt && call.at >= takenAt - ASKED_SECONDS;
+			return isLately && call.service === "MemoryStore" && call.key === jobId && hasFailed(call, takenAt);
+		});
+	}
+}

@@ -1,0 +1,64 @@
+import { LOCK_EXPIRY_SECONDS, RECOVERY_SECONDS } from "../recovery";
+import { Court } from "./court";
+import { checkDeadlines, isSaveBlocked, saveDueAt } from "./deadlines";
+import { checkDrop, droppedAt } from "./drops";
+import { describe, Edit, isUnawares } from "./edit";
+import { Exemption, EXEMPTIONS } from "./exemptions";
+import { isTooLarge } from "./sizes";
+import { hasWarned, tellsLoss } from "./warnings";
+
+/** Whether Baton has to store the edit by itself. Commits and messages are stored by their own calls, and may fail. */
+function isAutosaved({ terms, isRedone }: Edit): boolean {
+	return (terms.kind === "session" || terms.kind === "lockless") && isRedone !== true;
+}
+
+function isReportedLost({ server, key, at, isLockLossReported = false }: Edit): boolean {
+	return isLockLossReported || tellsLoss(server, at, key) || hasWarned(server, at, `"${key}"`, "is larger than");
+}
+
+/** When the edit must be saved at the latest, if the faults ended at `healedAt`. */
+function recoveryDueAt(edit: Edit, healedAt: number): number {
+	// A crashed server may have left a session lock on a lockless key.
+	const freeAt = healedAt + (edit.terms.kind === "lockless" ? LOCK_EXPIRY_SECONDS : 0);
+	return math.max(saveDueAt(edit), freeAt) + RECOVERY_SECONDS;
+}
+
+/** Whether the game has to run on before {@link checkProgress} can tell what became of the edit. */
+export function isPending(edit: Edit, healedAt: number): boolean {
+	const { server, saved, landed, take, overwrittenAt } = edit;
+	if (saved !== undefined || overwrittenAt !== undefined || !server.alive || !isAutosaved(edit)) return false;
+	if (take !== undefined && landed !== undefined) return false;
+	return server.world.now() <= recoveryDueAt(edit, healedAt) && !isReportedLost(edit);
+}
+
+/**
+ * Checks that the edit's server has saved it, or that an exemption permits its loss. A loss also needs a report, but a
+ * report alone permits nothing. `healedAt` is infinite if the faults have not ended.
+ */
+export function checkProgress(court: Court, edit: Edit, healedAt: number): void {
+	if (!isAutosaved(edit)) return;
+	const dropped = droppedAt(court, edit);
+	if (dropped !== undefined) return checkDrop(court, edit, dropped);
+	const { server, key, landed, saved, take } = edit;
+	const { stoppedAt, closingAt, hasClosed } = court.incidentsOf(server);
+	const dueAt = recoveryDueAt(edit, healedAt);
+	const fail = (problem: string, at = stoppedAt): void =>
+		court.raise({ rule: "progress", at, key, text: `${describe(edit)} ${problem}`, server, edit });
+	/** A logged edit is not lost yet: `kept.ts` checks that the next load has it. */
+	const permit = (exemption: Exemption): void => {
+		if (landed !== undefined) return;
+		court.exempt(edit, exemption);
+		if ((hasClosed || stoppedAt > dueAt) && !isReportedLost(edit)) fail("is lost without a warning");
+	};
+	if (isTooLarge(court, edit)) return permit(EXEMPTIONS.tooLarge);
+	checkDeadlines(court, edit);
+	if (edit.overwrittenAt !== undefined || (saved?.sentAt ?? math.huge) <= math.min(dueAt, stoppedAt)) return;
+	if (isUnawares(edit) && take!.at <= stoppedAt) return permit(EXEMPTIONS.lostLock);
+	if (stoppedAt > dueAt) return fail(`is not saved ${RECOVERY_SECONDS} s after the faults have ended`, dueAt);
+	if (saved === undefined && take !== undefined && !isUnawares(edit))
+		return fail("is left out of its release", take.at);
+	if (server.alive) return healedAt < math.huge ? fail("is given up without a cause") : undefined;
+	if (!hasClosed) return permit(EXEMPTIONS.crash);
+	if (isSaveBlocked(court, edit, closingAt!, stoppedAt)) return permit(EXEMPTIONS.shutdown);
+	fail("is not saved at shutdown");
+}

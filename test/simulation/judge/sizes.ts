@@ -1,0 +1,26 @@
+import { Court } from "./court";
+import { Edit } from "./edit";
+
+/** Above this size, the log cannot be written with every heartbeat. */
+const LARGE_LOG_BYTES = 150_000;
+const RECORD_BYTES = 4 * 1024 * 1024;
+
+/** Whether the edit's server had too many unsaved changes for its log, at some time between the edit and `to`. */
+export function hasLargeLog({ trail }: Court, { server, at: from }: Edit, to: number): boolean {
+	return trail.edits.some(
+		({ terms, server: of, at, saved, take }) =>
+			(terms.bytes ?? 0) > LARGE_LOG_BYTES &&
+			of === server &&
+			at <= to &&
+			((saved ?? take)?.at ?? math.huge) > from,
+	);
+}
+
+/** Whether the edit's session outgrew a record before the edit was stored. */
+export function isTooLarge({ trail }: Court, { server, key, take, landed }: Edit): boolean {
+	const isOfSession = (other: Edit): boolean => other.server === server && other.take === take;
+	return (
+		landed === undefined &&
+		trail.editsOf(key).some((other) => isOfSession(other) && (other.terms.bytes ?? 0) > RECORD_BYTES)
+	);
+}

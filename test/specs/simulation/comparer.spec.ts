@@ -1,0 +1,46 @@
+import { World } from "../../../kit/cloud/world";
+import { Comparer } from "../../simulation/differential/comparer";
+import { Ledger, Wait } from "../../simulation/differential/ledger";
+import { Action, Program } from "../../simulation/differential/program";
+
+const FAULT: Action = { kind: "fault", fault: { service: "DataStore", effect: "failBefore" }, seconds: 5 };
+const CRASH: Action = { kind: "crash", slot: 0 };
+const REJECTED = { isServed: false, isRejected: true };
+
+/** The alarms for a join at 10 s that the original serves in 1 s. `earlier` happens at 0 s. */
+function alarmsOf(join: Partial<Wait>, earlier?: Action, rival?: Partial<Wait>): string {
+	const world = new World({ seed: 1 });
+	const [dropIn, original] = [new Ledger(world, true), new Ledger(world, false)];
+	const served: Wait = { kind: "join", server: world.startServer(), key: "k", from: 10, to: 11, isServed: true };
+	original.waits.set("join", served);
+	dropIn.waits.set("join", { ...served, ...join });
+	if (rival !== undefined) dropIn.waits.set("rival", { ...served, server: world.startServer(), ...rival });
+	dropIn.times.push(0);
+	const steps = earlier !== undefined ? [{ ...earlier, id: "earlier", gap: 0 }] : [];
+	const traits = { profile: "live", cancels: false, hasStudio: false, hasOutside: false } as const;
+	const program: Program = { ...traits, library: "ProfileStore", steps };
+	return new Comparer(program, dropIn, original).alarms.map(({ name }) => name).join();
+}
+
+export = () => {
+	it("compares waits without faults and after a crash, but not after a fault", () => {
+		expect(alarmsOf({ to: 15 })).to.equal("");
+		expect(alarmsOf({ to: 17 })).to.equal("join waits longer");
+		expect(alarmsOf({ to: 59 }, CRASH)).to.equal("");
+		expect(alarmsOf({ to: 61 }, CRASH)).to.equal("join waits longer");
+		expect(alarmsOf({ to: 100 }, FAULT)).to.equal("");
+	});
+
+	it("compares results after a fault too, except for a timeout", () => {
+		expect(alarmsOf(REJECTED, FAULT)).to.equal("join is rejected");
+		expect(alarmsOf({ ...REJECTED, to: 130 }, FAULT)).to.equal("");
+		expect(alarmsOf({ ...REJECTED, to: 130 })).to.equal("join is rejected");
+	});
+
+	it("lets an older load win only in a tie, or if it is still running after a fault", () => {
+		expect(alarmsOf(REJECTED, undefined, { from: 9.9 })).to.equal("");
+		expect(alarmsOf(REJECTED, undefined, { from: 5 })).to.equal("join is rejected");
+		expect(alarmsOf(REJECTED, FAULT, { from: 5 })).to.equal("");
+		expect(alarmsOf(REJECTED, FAULT, { from: 5, returnedAt: 6 })).to.equal("join is rejected");
+	});
+};
