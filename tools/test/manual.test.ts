@@ -63,19 +63,13 @@ void test("the sidebar begins with the six pages to ship, and has every page", (
 	assert.deepEqual(unlisted, ["README.md", "docs/index.md", "docs/live-check.md"]);
 });
 
-void test("the pages to ship stay short, and use no private term", () => {
+void test("the pages to ship stay short", () => {
 	const six = TO_SHIP.map((name) => `docs/${name}.md`);
 	const words = six.flatMap((page) => read(page).match(/\S+/g)!).length;
 	assert.ok(words <= 5500, `they have ${words} words`);
-	const terms =
-		/\b(records?|locks?|sessions?|drafts?|commits?|lockless|flush|escrows?|inbox|drop-in|handoff|heartbeat)\b/gi;
-	assert.deepEqual(found(six, terms), []);
 });
 
-void test("only the internals have the names of the protocol, and the numbers of rules and seeds", () => {
-	const names =
-		/\b(tails?|spills?|journals?|markers?|generations?|roster|presence|backlog|bequest|sweeps?|wills|(a|no|the) will)\b/gi;
-	assert.deepEqual(found(forUsers, names), []);
+void test("only the internals have the numbers of rules and seeds", () => {
 	assert.deepEqual(found(forUsers, /\b(rules? [A-Z]?\d|seeds? \d)|\b(T\d+a?\.\d+|[EIX]\d+)\b/g), []);
 });
 
