@@ -6,12 +6,18 @@ import type { OrdersReport, SeedReport } from "../host/protocol.ts";
 import { textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
+import { placeOfCommit } from "../simulate/commitPlace.ts";
+import { compareTraces } from "../simulate/compare.ts";
 import { search } from "../simulate/play.ts";
 import { playOrders, type OrdersOptions } from "../simulate/playOrders.ts";
 import { failureText, failureTextOf, neverReached, searchText } from "../simulate/show.ts";
 import { orderFailureText, ordersText } from "../simulate/showOrders.ts";
+import { generateSearchPage, SEARCH_PAGE } from "../simulate/tables.ts";
 
-const GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "drill", "differential"];
+const DEFAULT_GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "drill"];
+const GAMES = [...DEFAULT_GAMES, "differential"];
+/** The seeds of `--compare`. Half of them play the larger main game, which begins at seed 1000000. */
+const COMPARED = { first: 999_900, count: 200 };
 
 const USAGE = `npm run simulate                    plays random games on the emulated cloud for 60 s, on every core
 npm run simulate -- --seconds <s>   for so long; --first <n>: from this seed on
@@ -21,6 +27,10 @@ npm run simulate -- --keep <folder> writes the report and the whole trace of eac
 npm run simulate -- --game <name>   plays only one game of each seed: ${GAMES.join(", ")}
                                     differential, the originals against the drop-in, is played only when named
 npm run simulate -- --fleet         plays servers on ProfileStore, ProfileService and Baton together, then a rollback
+npm run simulate -- --compare <commit>
+                                    compares the trace hashes of ${COMPARED.count} seeds with those of that commit;
+                                    takes --first, --count, --seed, --game and --fleet
+npm run simulate -- --write         updates the tables of scenarios and exemptions in docs/internals/search.md
 npm run simulate -- --small [case]  plays small cases in every order of arrive, apply and respond that differs from the
                                     plain one in at most 2 decisions; --depth <n>: in so many
 npm run simulate -- --small <case> --order <order>
@@ -38,7 +48,9 @@ function readArguments() {
 			options: {
 				seconds: { type: "string" },
 				count: { type: "string" },
-				first: { type: "string", default: "1" },
+				first: { type: "string" },
+				compare: { type: "string" },
+				write: { type: "boolean" },
 				seed: { type: "string" },
 				game: { type: "string" },
 				keep: { type: "string" },
@@ -50,10 +62,11 @@ function readArguments() {
 				help: { type: "boolean" },
 			},
 		});
+		const defaults = values.compare !== undefined ? COMPARED : { first: 1, count: Number.MAX_SAFE_INTEGER };
 		const numbers = {
 			seconds: Number(values.seconds ?? (values.count === undefined ? 60 : Number.MAX_SAFE_INTEGER)),
-			count: Number(values.count ?? Number.MAX_SAFE_INTEGER),
-			first: Number(values.first),
+			count: Number(values.count ?? defaults.count),
+			first: Number(values.first ?? defaults.first),
 			seed: Number(values.seed ?? 1),
 			depth: Number(values.depth),
 		};
@@ -69,6 +82,11 @@ function readArguments() {
 			throw new UsageError("--fleet is a game of its own, and takes no --game");
 		if (values.game !== undefined && !GAMES.includes(values.game))
 			throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
+		if (values.compare !== undefined) {
+			const unused = (["seconds", "small", "keep", "trace"] as const).find((name) => values[name] !== undefined);
+			if (unused !== undefined) throw new UsageError(`--compare takes no --${unused}`);
+			if (numbers.count === 0) throw new UsageError("--compare needs at least one seed");
+		}
 		const [only, ...others] = positionals;
 		if (only !== undefined && (values.small !== true || others.length > 0))
 			throw new UsageError(`"${others[0] ?? only}" is one argument too many`);
@@ -103,10 +121,24 @@ async function playSmall(
 }
 
 async function main(): Promise<boolean> {
-	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, keep, help, ...orders } = readArguments();
+	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, keep, help, compare, write, ...orders } =
+		readArguments();
 	if (help === true) {
 		print(USAGE);
 		return true;
+	}
+	if (write === true) {
+		writeFileSync(SEARCH_PAGE, await generateSearchPage());
+		print(`Updated ${SEARCH_PAGE}`);
+		return true;
+	}
+	if (compare !== undefined) {
+		return compareTraces({
+			before: await placeOfCommit(compare),
+			after: await makeTestPlace(),
+			seeds: isSingle ? [seed] : Array.from({ length: count }, (_, index) => first + index),
+			games: fleet === true ? ["fleet"] : game !== undefined ? [game] : DEFAULT_GAMES,
+		});
 	}
 	const place = await makeTestPlace();
 	if (small === true) return playSmall(place, { ...orders, trace });

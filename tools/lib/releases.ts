@@ -27,18 +27,18 @@ export function lackedIn(text: string): Release | undefined {
 	return RELEASES.find((release) => text.includes(`release ${release} is missing`));
 }
 
-/** Writes these paths of a release into `folder`, from the repository's history. */
-export async function checkOut(release: Release, paths: ReadonlyArray<string>, folder: string): Promise<void> {
+/** Writes these paths of a commit into `folder`, from the repository's history. */
+export async function checkOut(commit: string, paths: ReadonlyArray<string>, folder: string): Promise<void> {
 	mkdirSync(folder, { recursive: true });
 	// An index of its own leaves the developer's staged changes alone.
 	const index = join(folder, ".index");
 	const { code, output } = await runProgram(
 		"git",
-		["--work-tree", folder, "restore", "--overlay", "--source", release, "--", ...paths],
+		["--work-tree", folder, "restore", "--overlay", "--source", commit, "--", ...paths],
 		{ env: { ...process.env, GIT_INDEX_FILE: index } },
 	);
 	rmSync(index, { force: true });
-	if (code !== 0) throw new StepFailure(`git cannot check out release ${release}`, output);
+	if (code !== 0) throw new StepFailure(`git cannot check out ${commit}`, output);
 }
 
 /** The compiled package of a release. The test place includes it if it is there. */

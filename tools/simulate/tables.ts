@@ -1,0 +1,45 @@
+import { readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import { format, resolveConfig } from "prettier";
+import { withTable } from "../bench/document.ts";
+import { fromRoot } from "../lib/root.ts";
+
+export const SEARCH_PAGE = fromRoot("docs", "internals", "search.md");
+export const WRITE_COMMAND = "npm run simulate -- --write";
+
+type Row = Readonly<Record<string, string | number | undefined>>;
+
+/** The rows of a table that a module of the search exports. Its types are those of roblox-ts, so it is imported by URL. */
+export async function rowsOf(file: string, name: string): Promise<Array<Row>> {
+	const url = pathToFileURL(fromRoot("test", "simulation", file)).href;
+	return Object.values(((await import(url)) as Record<string, Record<string, Row>>)[name]!);
+}
+
+/** `columns` maps each field to its heading. */
+function tableOf(rows: ReadonlyArray<Row>, columns: Readonly<Record<string, string>>): string {
+	const line = (row: Row): string =>
+		`| ${Object.keys(columns)
+			.map((field) => row[field] ?? "-")
+			.join(" | ")} |`;
+	return [columns, {}, ...rows].map(line).join("\n");
+}
+
+/** The text of {@link SEARCH_PAGE} with its tables generated from the source. */
+export async function generateSearchPage(): Promise<string> {
+	const tables = {
+		"the scenarios": tableOf(await rowsOf("scenarios.ts", "SCENARIOS"), {
+			name: "Scenario",
+			lossSeconds: "Progress lost, s",
+			joinSeconds: "Wait to join, s",
+			warnSeconds: "Warning within, s",
+		}),
+		"the exemptions": tableOf(await rowsOf("judge/exemptions.ts", "EXEMPTIONS"), {
+			name: "Exemption",
+			cause: "Cause",
+			permits: "What it permits",
+		}),
+	};
+	let text = readFileSync(SEARCH_PAGE, "utf8");
+	for (const [what, table] of Object.entries(tables)) text = withTable(text, what, table, WRITE_COMMAND);
+	return format(text, { ...(await resolveConfig(SEARCH_PAGE)), filepath: SEARCH_PAGE });
+}
