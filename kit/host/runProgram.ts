@@ -1,9 +1,10 @@
 import type { WorkerInput } from "./protocol.js";
 import { startWorker, type WorkerHandle, type WorkerListener } from "./startWorker.js";
+import { Watchdog } from "./watchdog.js";
 
 /**
  * Runs a Luau program of the host in a worker. Resolves when it has ended well; rejects when it throws, exits without a
- * result or takes longer than the limit.
+ * result or exceeds the limit of CPU time.
  */
 export function runLuauProgram<Event extends { readonly type: string }>(
 	input: WorkerInput,
@@ -13,8 +14,9 @@ export function runLuauProgram<Event extends { readonly type: string }>(
 	const limitSeconds = options.limitSeconds ?? 120;
 	return new Promise((resolve, reject) => {
 		let isEnded = false;
+		const watchdog = new Watchdog();
 		const settle = (failure?: string): void => {
-			clearTimeout(timer);
+			watchdog.stop();
 			if (failure === undefined) resolve();
 			else reject(new Error(failure));
 		};
@@ -29,9 +31,9 @@ export function runLuauProgram<Event extends { readonly type: string }>(
 				settle(isEnded ? undefined : "the Luau VM's thread ended without a result");
 			},
 		});
-		const timer = setTimeout(() => {
-			settle(`${input.program} has not ended within ${limitSeconds} s of real time: an endless loop?`);
+		watchdog.start(limitSeconds, () => {
+			settle(`${input.program} has not ended within ${limitSeconds} s of CPU time: an endless loop?`);
 			void worker.terminate();
-		}, limitSeconds * 1000);
+		});
 	});
 }

@@ -1,6 +1,7 @@
 import { StepFailure, textOf } from "./failure.js";
 import type { Notice, OpenedProject, ProjectWish, SpecEvent, SpecResult, WorkerInput } from "./protocol.js";
 import { startWorker, type WorkerHandle, type WorkerListener } from "./startWorker.js";
+import { Watchdog } from "./watchdog.js";
 
 export interface SpecFailure {
 	/** The spec module's path in the place. */
@@ -31,7 +32,7 @@ export interface SpecOptions {
 	readonly leavesOut?: string;
 	/** Spec modules run at once, each in a worker and VM of its own. */
 	readonly workers?: number;
-	/** Real seconds that a spec (or the loading of a module) may take. */
+	/** CPU seconds that a spec (or the loading of a module) may take. */
 	readonly limitSeconds?: number;
 	/** The Luau program to run, instead of the one that runs specs. */
 	readonly program?: string;
@@ -47,6 +48,8 @@ export interface SpecOptions {
 	readonly onNotice?: (notice: Notice) => void;
 	/** Hears how each spec of a module has ended. */
 	readonly onResults?: (path: string, results: ReadonlyArray<SpecResult>) => void;
+	/** Called with each failure as soon as its module has ended. */
+	readonly onFailure?: (failure: SpecFailure) => void;
 	readonly onProgress?: (done: number, total: number, path: string) => void;
 }
 
@@ -55,7 +58,7 @@ export const NO_MODULE = "no spec module was found to run";
 
 const MODULES_PER_WORKER = 4;
 
-/** Real seconds until a worker must have started its first module. */
+/** CPU seconds until a worker must have started its first module. */
 const START_SECONDS = 120;
 
 async function answerOf({ openProject }: SpecOptions, wish: ProjectWish): Promise<OpenedProject | string> {
@@ -84,6 +87,10 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		tellKnown = resolve;
 	});
 
+	const fail = (failure: SpecFailure): void => {
+		failures.push(failure);
+		options.onFailure?.(failure);
+	};
 	const take = (paths: Array<string>): void => {
 		if (queue !== undefined) return;
 		// The longest modules are those of trades and transactions, the last by name. At the end, short ones are better:
@@ -97,13 +104,13 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		times.push({ path, seconds: results.reduce((sum, { seconds = 0 }) => sum + seconds, 0) });
 		// An `init.spec` may hold only the hooks of its folder.
 		if (results.length === 0 && !path.endsWith("/init.spec"))
-			failures.push({ path, name: "(the module)", message: "it has no spec", trace: "" });
+			fail({ path, name: "(the module)", message: "it has no spec", trace: "" });
 		for (const result of results) {
 			if (result.status === "passed") passed += 1;
 			else if (result.status === "skipped") skipped += 1;
 			else if (result.status === "failed") {
 				const { name, message = "", trace = "" } = result;
-				failures.push({ path, name, message, trace });
+				fail({ path, name, message, trace });
 			}
 			if (result.seconds !== undefined) slowest.push({ name: result.name, seconds: result.seconds });
 		}
@@ -118,26 +125,25 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 			let ranInFile: Array<SpecResult> = [];
 			let isOver = false;
 			let isFinished = false;
-			let timer: NodeJS.Timeout | undefined;
+			const watchdog = new Watchdog();
 			const lose = (message: string): void => {
 				if (isOver) return;
 				isOver = true;
-				clearTimeout(timer);
+				watchdog.stop();
 				const unrun = current === undefined ? "" : "; the specs after it in this file did not run";
 				const lost = {
 					name: current?.name ?? "(starting the place)",
 					status: "failed",
 					message: message + unrun,
 				} as const;
-				if (current === undefined) failures.push({ path: "", name: lost.name, message, trace: "" });
+				if (current === undefined) fail({ path: "", name: lost.name, message, trace: "" });
 				else settle(current.path, [...ranInFile, lost]);
 				void worker.terminate().then(() => resolve());
 			};
 			const arm = (seconds: number): void => {
-				clearTimeout(timer);
-				timer = setTimeout(() => {
-					lose(`it neither ended nor failed within ${seconds} s of real time: an endless loop?`);
-				}, seconds * 1000);
+				watchdog.start(seconds, () => {
+					lose(`it neither ended nor failed within ${seconds} s of CPU time: an endless loop?`);
+				});
 			};
 			const hear = (event: SpecEvent): void => {
 				if (event.type === "log") options.onLog?.(event.text, event.warning === true);
@@ -174,7 +180,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 					onNext: () => queue?.shift() ?? "",
 					onQuestion: async ({ text }) => {
 						// A compiler's time is not the spec's.
-						clearTimeout(timer);
+						watchdog.stop();
 						const answer = await answerOf(options, JSON.parse(text) as ProjectWish);
 						if (!isOver) arm(limitSeconds);
 						return JSON.stringify(answer);
@@ -185,7 +191,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 					onExit: () => {
 						if (isFinished && !isOver) {
 							isOver = true;
-							clearTimeout(timer);
+							watchdog.stop();
 							resolve();
 						} else lose("the Luau VM's thread ended without a result");
 					},
@@ -209,11 +215,11 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 	await Promise.all([first, ...Array.from({ length: Math.max(0, workers - 1) }, () => keepWorking())]);
 
 	for (const path of queue ?? []) {
-		failures.push({ path, name: "(the module)", message: "it was not run: no worker was left", trace: "" });
+		fail({ path, name: "(the module)", message: "it was not run: no worker was left", trace: "" });
 	}
 	if (passed === 0 && failures.length === 0) {
 		const why = total === 0 ? NO_MODULE : "no spec ran";
-		failures.push({ path: "", name: "(all specs)", message: why, trace: "" });
+		fail({ path: "", name: "(all specs)", message: why, trace: "" });
 	}
 	slowest.sort((a, b) => b.seconds - a.seconds);
 	times.sort((a, b) => b.seconds - a.seconds);

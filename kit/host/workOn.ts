@@ -1,12 +1,13 @@
 import type { WorkerInput } from "./protocol.js";
 import { startWorker, type WorkerHandle, type WorkerListener } from "./startWorker.js";
+import { Watchdog } from "./watchdog.js";
 
 /** Work that comes in pieces. */
 export interface Work<Event> extends WorkerInput {
 	/** The next piece of it, as text; undefined when there is no more. */
 	readonly next: () => string | undefined;
 	readonly onEvent: (event: Event) => void;
-	/** Real seconds after which a worker that tells nothing is taken to be in an endless loop. Default: never. */
+	/** CPU seconds after which a worker that tells nothing is taken to be in an endless loop. Default: never. */
 	readonly silentSeconds?: number;
 	/** Starts a worker. Default: one that has the host's own programs. */
 	readonly start?: (input: WorkerInput, listener: WorkerListener<Event>) => WorkerHandle;
@@ -25,18 +26,17 @@ function workAlone<Event extends { readonly type: string }>(work: Work<Event>): 
 	return new Promise((resolve, reject) => {
 		let current: string | undefined;
 		let isEnded = false;
-		let timer: NodeJS.Timeout | undefined;
+		const watchdog = new Watchdog();
 		const fail = (message: string): void => {
-			clearTimeout(timer);
+			watchdog.stop();
 			reject(new Error(`${input.program} ${current ?? "(none)"}: ${message}`));
 		};
 		const wind = (): void => {
 			if (silentSeconds === undefined) return;
-			clearTimeout(timer);
-			timer = setTimeout(() => {
-				fail(`nothing was heard for ${silentSeconds} s: an endless loop?`);
+			watchdog.start(silentSeconds, () => {
+				fail(`nothing was heard for ${silentSeconds} s of CPU time: an endless loop?`);
 				void worker.terminate();
-			}, silentSeconds * 1000);
+			});
 		};
 		const worker = start(input, {
 			onEvent: (event) => {
@@ -51,7 +51,7 @@ function workAlone<Event extends { readonly type: string }>(work: Work<Event>): 
 			},
 			onCrash: fail,
 			onExit: () => {
-				clearTimeout(timer);
+				watchdog.stop();
 				if (isEnded) resolve();
 				else fail("the Luau VM's thread ended without a result");
 			},

@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { luauLiteral } from "../../kit/host/luauLiteral.js";
 import { startWorker, type WorkerHandle } from "../../kit/host/startWorker.js";
+import { Watchdog } from "../../kit/host/watchdog.js";
 import type { HostEvent } from "../host/protocol.ts";
 import { fromRoot } from "../lib/root.ts";
 import type { DoubleEnd } from "./double.ts";
 import { buildTree, compiled, folderOf, INCLUDE } from "./liveInput.ts";
 
-/** Real seconds for one piece of work, which takes a few. */
+/** CPU seconds for one piece of work, which takes a few. */
 const LIMIT_SECONDS = 240;
 
 /** The emulator's times do not grow with a value's size. The scene `lateRead` needs its large value to be slow. */
@@ -53,13 +54,13 @@ export class EmulatedTasks {
 
 	/** Runs Luau that sees the cloud as `world`, and answers its result. One call at a time. */
 	public async evaluate(work: string): Promise<unknown> {
-		let timer: NodeJS.Timeout | undefined;
+		const watchdog = new Watchdog();
 		const answer = new Promise((resolve, reject) => {
 			this.pending = { resolve, reject };
-			timer = setTimeout(() => reject(new Error("the emulated tasks do not end")), LIMIT_SECONDS * 1000);
+			watchdog.start(LIMIT_SECONDS, () => reject(new Error("the emulated tasks do not end")));
 		});
 		this.hand(work);
-		return answer.finally(() => clearTimeout(timer));
+		return answer.finally(() => watchdog.stop());
 	}
 
 	public async close(): Promise<void> {

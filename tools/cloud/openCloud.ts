@@ -160,7 +160,7 @@ export class OpenCloud {
 
 	/** Waits for the end of a task that may run for `seconds`. */
 	public async endOf(task: Task, seconds: number): Promise<TaskEnd> {
-		const deadline = performance.now() + (seconds + BOOT_SECONDS) * 1000 * this.haste;
+		const deadline = performance.now() + (seconds + BOOT_SECONDS) * 1000;
 		for (;;) {
 			const { state } = task;
 			if (state === "COMPLETE" || state === "FAILED" || state === "CANCELLED") {

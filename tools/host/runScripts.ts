@@ -9,7 +9,7 @@ export interface ScriptRun {
 
 /**
  * Runs the server scripts of a place in real Luau, on a virtual clock, until they have nothing left to do. Rejects when
- * they do not come to an end within the limit of real seconds.
+ * they do not come to an end within the limit of CPU seconds.
  */
 export async function runScripts(place: string, options: { limitSeconds?: number } = {}): Promise<ScriptRun> {
 	const output: Array<string> = [];

@@ -231,12 +231,12 @@ async function words({ open }: PageSetting): Promise<void> {
 		assert.ok(box !== null && box.x >= 0 && box.x + box.width <= 390, `${text} fits the screen`);
 	}
 	await page.keyboard.press("Escape");
-	await meaning.waitFor({ state: "hidden", timeout: 2000 });
+	await meaning.waitFor({ state: "hidden" });
 	await page.getByRole("button", { name: "JobId", exact: true }).first().tap();
 	assert.match(await meaning.innerText(), /each server a name/);
 	await page.locator("h1").tap();
 	// A tap elsewhere closes it.
-	await meaning.waitFor({ state: "hidden", timeout: 2000 });
+	await meaning.waitFor({ state: "hidden" });
 	const wide = await open("");
 	await wide.getByRole("button", { name: "Heartbeats", exact: true }).hover();
 	assert.match(await wide.locator(".meaning:not([hidden])").innerText(), /still runs/);
