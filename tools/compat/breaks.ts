@@ -10,6 +10,14 @@ export interface Break {
 	readonly reason: string;
 }
 
+/** Classifies interfaces by name. One that matches neither must keep its members, and may gain only optional ones. */
+export interface Roles {
+	/** Interfaces that only programs supply. Each must accept what it did. */
+	readonly inputs: RegExp;
+	/** Interfaces that only the package implements. Each must keep its members, and may gain required ones. */
+	readonly outputs: RegExp;
+}
+
 /** The claim that type `from` is assignable to type `to`. */
 type Claim = readonly [name: string, from: string, to: string];
 
@@ -80,7 +88,7 @@ function claimsOf(
 	node: ts.Declaration,
 	today: ts.Declaration,
 	was: string,
-	isInput: boolean,
+	{ inputs, outputs }: Roles,
 ): Array<Claim> {
 	const now = `now.${name}`;
 	const value = (label: string, before: string, after: string): Array<Claim> => [
@@ -104,7 +112,9 @@ function claimsOf(
 		];
 	}
 	const claims: Array<Claim> = [[name, `keyof ${before}`, `keyof ${after}`]];
-	if (isInput) return [...claims, [name, before, after]];
+	if (inputs.test(name)) return [...claims, [name, before, after]];
+	if (ts.isInterfaceDeclaration(type) && !outputs.test(name))
+		claims.push([`implements ${name}`, `RequiredKeys<${after}>`, `RequiredKeys<${before}>`]);
 	for (const member of type.members) {
 		const key = member.name?.getText();
 		if (hasFlag(member, ts.ModifierFlags.NonPublicAccessibilityModifier) || isSameDependent(member, today))
@@ -122,13 +132,11 @@ function claimsOf(
 
 const HELPERS = `interface Data { coins: number }
 type Arguments<F> = F extends (...args: infer A) => unknown ? A : F extends new (...args: infer A) => unknown ? A : [];
+type RequiredKeys<T> = keyof { [K in keyof T as {} extends Pick<T, K> ? never : K]: 0 };
 type Arity<F> = Extract<keyof Arguments<F>, \`\${number}\`>;`;
 
-/**
- * What of `released` has gone or narrowed in `today`. An interface whose name matches `inputs` is one that programs
- * supply: it must accept what it did. Any other must offer what it did.
- */
-export function findBreaks(released: Declarations, today: Declarations, inputs: RegExp): Array<Break> {
+/** Returns the changes in `today` that break a program written for `released`. */
+export function findBreaks(released: Declarations, today: Declarations, roles: Roles): Array<Break> {
 	const options = { ...today.options, noUnusedLocals: false };
 	const files = new Map([...released.files, ...today.files]);
 	const both = programOf([...files.keys()], options, files);
@@ -157,7 +165,7 @@ export function findBreaks(released: Declarations, today: Declarations, inputs: 
 	const claims = [...kept].flatMap(([node, name]) => {
 		const source = ts.isVariableDeclaration(node) ? name : `Was${name}`;
 		imports.push(`import { ${source} as Was${name} } from ${specifierOf(node.getSourceFile().fileName)};`);
-		return claimsOf(name, node as ts.Declaration, after.get(name)!, `Was${name}`, inputs.test(name));
+		return claimsOf(name, node as ts.Declaration, after.get(name)!, `Was${name}`, roles);
 	});
 	const path = today.entry.replace(/\.d\.ts$/, ".claims.ts");
 	// One claim a line, so that a diagnostic's line names it.

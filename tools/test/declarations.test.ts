@@ -11,6 +11,14 @@ import { fromRoot, root } from "../lib/root.ts";
 const INPUTS =
 	/Options$|^(TransactionConfig|Platform|Backend|Kernel.*|SchedulerLike|HandoffDriver|Legacy.*|Migration|SecretHeader|ErrorDetails|ReadRecord|RecordInfo|Answer|Chaos|DataSource|Fault|WebResponse)$/;
 
+/** The handles that only Baton creates. A game may implement any other exported interface. */
+const OUTPUTS = /^((Lockless|Service|Store)?Profile|ServiceStore|StoreOfProfiles|TransactionContext|ChaosPlayer)$/;
+
+const ROLES = { inputs: INPUTS, outputs: OUTPUTS };
+
+/** These gained required members in 0.4.0, whose programs now use them. The comparison with 7bb660d2 rejects any more. */
+const SIGNALS = ["implements SignalConnection", "implements Subscribable"];
+
 const EXCEPTIONS: Partial<Record<Release, ReadonlyArray<string>>> = {
 	"0c1bb75": [
 		// These have their former types only with `api: "0.1"`, which the specs and the released example check.
@@ -23,7 +31,11 @@ const EXCEPTIONS: Partial<Record<Release, ReadonlyArray<string>>> = {
 		"all of SessionEndReason",
 		// Its verdict has one more value, `givenUp`, which needs a claim that this release could not make.
 		"Recovery.resolve",
+		...SIGNALS,
 	],
+	"70559e7": SIGNALS,
+	"47c3ce2": SIGNALS,
+	"2e3cb52": SIGNALS,
 };
 
 const PACKAGES = [
@@ -59,7 +71,7 @@ for (const { name, tsconfig, entry, sources, since } of PACKAGES) {
 			const folder = fromRoot("build", "sources", release);
 			await checkOut(release, sources, folder);
 			const today = todayOf(tsconfig, entry);
-			const breaks = findBreaks(declarationsOf(fromRoot(tsconfig), folder, entry), today, INPUTS)
+			const breaks = findBreaks(declarationsOf(fromRoot(tsconfig), folder, entry), today, ROLES)
 				.filter((each) => EXCEPTIONS[release]?.includes(each.name) !== true)
 				.map((each) => `${each.name}: ${each.reason}`);
 			assert.ok(breaks.length === 0, breaks.join("\n"));
@@ -117,6 +129,7 @@ export interface OpenOptions { name: string; wait?: number | boolean }
 export interface Profile<T> { data: T; reason: Reason; save(key: string | number, force?: boolean): number }
 export declare class Driver { private secret; constructor(options?: OpenOptions); static make(): Driver }
 export declare function trade<T>(profile: Profile<T>): string;
+export interface Connection { label?: string; disconnect(): void }
 export interface Fields { set<D, K extends keyof D>(data: D, field: K): void }
 `;
 
@@ -130,7 +143,7 @@ function brokenBy(text: string, replacement: string): string {
 		};
 	};
 	assert.ok(SAMPLE.includes(text));
-	const breaks = findBreaks(declare("was", SAMPLE), declare("now", SAMPLE.replace(text, replacement)), INPUTS);
+	const breaks = findBreaks(declare("was", SAMPLE), declare("now", SAMPLE.replace(text, replacement)), ROLES);
 	return [...new Set(breaks.map(({ name }) => name))].join();
 }
 
@@ -153,6 +166,10 @@ test("the comparison passes additions, and finds each kind of removal and narrow
 		[", force?: boolean", "", "Profile.save"],
 		["force?", "force", "Profile.save"],
 		["field: K", "field: K, value: D[K]", "Fields.set"],
+		["disconnect(): void", "disconnect(): void; Destroy?(): void", ""],
+		["disconnect(): void", "disconnect(): void; Destroy(): void", "implements Connection"],
+		["label?", "label", "implements Connection"],
+		["Connection {", "Connection extends Fields {", "implements Connection"],
 		["options?", "options", "new Driver"],
 		["static make", "static create", "Driver.make"],
 	] as const;
