@@ -8,7 +8,7 @@ import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The commits of the earlier releases, oldest first. */
-export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52"] as const;
+export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2"] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Whether the git history has a release: a shallow clone may not, and a ZIP download has no history. */
@@ -73,13 +73,14 @@ async function compileRelease(release: Release): Promise<void> {
 	}
 }
 
+export function unbuiltReleases(): ReadonlyArray<Release> {
+	return RELEASES.filter((release) => !existsSync(releaseBuild(release)));
+}
+
 /** Compiles each earlier release that the history has, once for a checkout. Answers those that have no build. */
 export async function compileReleases(): Promise<ReadonlyArray<Release>> {
-	const missing: Array<Release> = [];
-	for (const release of RELEASES) {
-		if (existsSync(releaseBuild(release))) continue;
+	for (const release of unbuiltReleases()) {
 		if (await isInHistory(release)) await step(`compile release ${release}`, () => compileRelease(release));
-		else missing.push(release);
 	}
-	return missing;
+	return unbuiltReleases();
 }

@@ -7,7 +7,7 @@ import { runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 
 // The released commands, flags, variables and routes. A release adds to these lists; nothing leaves them.
-// The first line of flags is that of 70559e7, the second what 47c3ce2 has added, a third what 2e3cb52 has.
+// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52 and 7bb660d2 added, in that order.
 
 const COMMANDS = [
 	{
@@ -17,6 +17,7 @@ const COMMANDS = [
 			"--yes --json --fresh --store=S --scope=S --key=P_{UserId} --id=x --limit=5 --per-minute=5",
 			"--at=x --from=x --column=x --out=x --audit-log=x --abandon-transaction=x --create --purge",
 			"--value-column=x --field-column=x --to=handler --undo-days=5",
+			"--as-text=x",
 		],
 		named: [
 			...["look", "versions", "send", "restore", "erase", "sweep", "undo", "reopen"].map(
@@ -39,7 +40,12 @@ const COMMANDS = [
 	{
 		command: "baton-kit chaos",
 		script: "kit/cli/main.ts",
-		flags: ["--seconds=1 --games=1 --first=1 --seed=1 --trace --whole", "--place=x --strict", "--keep-going"],
+		flags: [
+			"--seconds=1 --games=1 --first=1 --seed=1 --trace --whole",
+			"--place=x --strict",
+			"--keep-going",
+			"--compare=x",
+		],
 		named: [],
 	},
 ];

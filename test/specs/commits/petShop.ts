@@ -175,6 +175,8 @@ interface Scene extends WorldOptions {
 	readonly kilobytes?: number;
 	/** What the other server runs. */
 	readonly release?: Release;
+	/** What `shop` runs. */
+	readonly shopRelease?: Release;
 }
 
 /** Ann, Bob and Cat play on `shop` with live latencies; `other` is empty. */
@@ -184,7 +186,8 @@ export function playPets(body: (shop: PetShop, other: PetShop, world: World) => 
 		for (const key of [...[ANN, BOB, CAT, DAN].map(keyOf), GUILD]) {
 			world.store(STORE).set(key, recordWith({ coins: 0, pets: key === keyOf(ANN) ? ["dragon"] : [], plot }));
 		}
-		const [shop, other] = [new PetShop(world, scene.driver), new PetShop(world, scene.driver, scene.release)];
+		const shop = new PetShop(world, scene.driver, scene.shopRelease);
+		const other = new PetShop(world, scene.driver, scene.release);
 		world.wait(SETTLE_SECONDS);
 		for (const user of [ANN, BOB, CAT]) shop.join(user);
 		body(shop, other, world);

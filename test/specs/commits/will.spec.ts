@@ -5,7 +5,7 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { must, same } from "../assertions";
 import { STORE } from "../game";
 import { loseTails } from "../handoff/servers";
-import { RECENT_RELEASES } from "../releases/builds";
+import { RECENT_RELEASES, WILL_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
 import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
@@ -495,6 +495,8 @@ export = () => {
 	});
 
 	for (const release of RECENT_RELEASES) {
+		const readsWills = WILL_RELEASES.includes(release);
+
 		it(`rule E21: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
 			for (const nth of [1, 2]) {
 				playPets(
@@ -505,7 +507,7 @@ export = () => {
 						shop.desert();
 						// A record that is settled takes its edits.
 						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
-							nth === 1 ? `${ANN} 0` : `${BOB} 1`,
+							nth === 1 && !readsWills ? `${ANN} 0` : `${BOB} 1`,
 						);
 					},
 					{ release },
@@ -530,7 +532,7 @@ export = () => {
 						other.joinUntilIn(ANN);
 						expect(other.answer(other.begin("purchase"))).to.equal("committed");
 						expect(`${state(other, "purchase")} ${other.owners()}`).to.equal(
-							isStored ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
+							isStored || readsWills ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
 						);
 					},
 					{ release },

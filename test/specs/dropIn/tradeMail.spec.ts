@@ -61,12 +61,14 @@ function playFull(body: (market: Market, makeRoom: () => void) => void): void {
 	});
 }
 
-function oldStore(world: World, kind: "0.3.0" | "ProfileStore") {
+const COMMITS = { "0.3.0": "2e3cb52", "0.4.0": "7bb660d2" } as const;
+
+function oldStore(world: World, kind: keyof typeof COMMITS | "ProfileStore") {
 	const server = world.startServer();
 	const library =
-		kind === "0.3.0"
+		kind !== "ProfileStore"
 			? server.run(() =>
-					(releasedModule("2e3cb52", "dropIn", "profileStore") as { create: typeof create }).create(
+					(releasedModule(COMMITS[kind], "dropIn", "profileStore") as { create: typeof create }).create(
 						server.platform,
 					),
 				)
@@ -144,7 +146,13 @@ export = () => {
 				}));
 		}
 
-		for (const ending of ["goes on", "closes", "crashes", "is followed by one of 0.3.0"]) {
+		for (const ending of [
+			"goes on",
+			"closes",
+			"crashes",
+			"is followed by one of 0.3.0",
+			"is followed by one of 0.4.0",
+		]) {
 			if (boot === undefined) continue;
 			it(`waits with its sender for a full record, and keeps the gift on top, if the server ${ending} [long]`, () =>
 				playFull(({ lobby, world, ann, bob }, makeRoom) => {
@@ -158,8 +166,9 @@ export = () => {
 					if (ending === "crashes") lobby.server.crash();
 					else if (ending !== "goes on") lobby.server.shutdown();
 					makeRoom();
-					if (ending === "is followed by one of 0.3.0") {
-						const { server, store } = oldStore(world, "0.3.0");
+					for (const [version] of pairs(COMMITS)) {
+						if (ending !== `is followed by one of ${version}`) continue;
+						const { server, store } = oldStore(world, version);
 						server.run(() => (store.StartSessionAsync("a").Data.coins += 1));
 						world.wait(40);
 						server.shutdown();
@@ -277,7 +286,7 @@ export = () => {
 				same(lobby.stored("c").CKBound, undefined, "bound messages");
 			}));
 
-		for (const kind of boot !== undefined ? (["0.3.0", "ProfileStore"] as const) : []) {
+		for (const kind of boot !== undefined ? (["0.3.0", "0.4.0", "ProfileStore"] as const) : []) {
 			it(`reaches a new player on a server of ${kind}, who starts from the template`, () =>
 				play(({ lobby, world, ann }) => {
 					lobby.server.run(() => mail(lobby, ann));
@@ -295,7 +304,8 @@ export = () => {
 					lobby.server.crash();
 					const { server, store } = oldStore(world, kind);
 					const cat = server.run(() => receive(store.StartSessionAsync("c")));
-					same(cat.Data.pets.size(), 0, "pets there");
+					if (kind === "0.4.0") world.wait(10);
+					same(cat.Data.pets.size(), kind === "0.4.0" ? 1 : 0, "pets there");
 					server.run(() => cat.EndSession());
 					world.wait(5);
 					same(owners(world), "c", "the owners");

@@ -4,7 +4,7 @@ import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { replace } from "../../mutants/seam";
 import { must, same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
-import { Release } from "../releases/builds";
+import { ESCROW_RELEASES, Release } from "../releases/builds";
 import { awaitBeat, loseTails, withoutTails } from "./servers";
 
 /** A holder with 5 unsaved coins in a MemoryStore that is kept full, and that hears no request. */
@@ -57,15 +57,17 @@ export = () => {
 			must(holder.holds(), "the holder has lost its lock");
 		}));
 
-	it("rule T4.7: a server of 2e3cb52 keeps its lock while it lives, and is proved to have stopped after its crash", () =>
-		playFull((holder, world) => {
-			const other = new Game(world).attach();
-			const { player, cause } = other.arrive();
-			same(cause?.type, "profile_locked", "the end of the join");
-			other.server.leave(player);
-			holder.server.crash();
-			same(other.arrive().profile?.data.coins, 5, "the coins");
-		}, "2e3cb52"));
+	for (const release of ESCROW_RELEASES) {
+		it(`rule T4.7: a server of ${release} keeps its lock while it lives, and is proved to have stopped after its crash`, () =>
+			playFull((holder, world) => {
+				const other = new Game(world).attach();
+				const { player, cause } = other.arrive();
+				same(cause?.type, "profile_locked", "the end of the join");
+				other.server.leave(player);
+				holder.server.crash();
+				same(other.arrive().profile?.data.coins, 5, "the coins");
+			}, release));
+	}
 
 	it("rule T4.7: the lock of a server that never had room for a heartbeat goes only by its age [long]", () =>
 		playFull((_, world) => {

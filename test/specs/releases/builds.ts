@@ -3,7 +3,7 @@ import { ReplicatedStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 
 /** The commits of the earlier releases, oldest first. `tools/lib/releases.ts` compiles them into the test place. */
-export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52"] as const;
+export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2"] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Those that have tails, messages and leaderboards. */
@@ -14,6 +14,9 @@ export const RECENT_RELEASES = LATER_RELEASES.filter((release) => release !== "7
 
 /** Those that have escrows, stocks, kept messages and the roster. */
 export const ESCROW_RELEASES = RECENT_RELEASES.filter((release) => release !== "47c3ce2");
+
+/** Those that store wills, retried journals and Roblox values. */
+export const WILL_RELEASES: ReadonlyArray<Release> = ESCROW_RELEASES.filter((release) => release !== "2e3cb52");
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;
@@ -28,7 +31,7 @@ export function released(release: Release): typeof Baton {
 export function releasedModule(release: Release, ...path: Array<string>): unknown {
 	const include = ReplicatedStorage.FindFirstChild("include")!;
 	const build = include.FindFirstChild("earlier")?.FindFirstChild(release);
-	// By these words `npm test` knows a spec that it has to skip without the git history.
+	// The test commands match this message to skip or defer the spec.
 	if (build === undefined) error(`release ${release} is missing in this place`, 2);
 	// The modules of a package get their runtime from the importer.
 	// eslint-disable-next-line @typescript-eslint/no-require-imports -- Roblox's require
