@@ -12,7 +12,8 @@ jobs:
     test:
         name: ${{ matrix.os }}, Node ${{ matrix.node }}
         runs-on: ${{ matrix.os }}
-        timeout-minutes: 40
+        # Only the jobs of Node 24 run the slow tests.
+        timeout-minutes: ${{ matrix.node == 24 && 120 || 40 }}
         strategy:
             fail-fast: false
             matrix:
@@ -28,7 +29,7 @@ jobs:
                   node-version: ${{ matrix.node }}
                   cache: npm
             - run: npm ci --no-audit --no-fund
-            # Luau's type checker: with it, npm test checks the types for Luau games.
+            # Luau's type checker: with it, test:rest checks the types for Luau games.
             - run: |
                   gh release download 0.735 --repo luau-lang/luau --pattern "luau-ubuntu.zip" --dir "$RUNNER_TEMP"
                   unzip "$RUNNER_TEMP/luau-ubuntu.zip" luau-analyze -d "$RUNNER_TEMP/luau"
@@ -37,6 +38,8 @@ jobs:
               env:
                   GH_TOKEN: ${{ github.token }}
             - run: npm test
+            - run: npm run test:rest
+              if: matrix.node == 24
             - run: npm run test:install
             - run: npm start
             - run: npm run docs

@@ -13,7 +13,7 @@ jobs:
         permissions:
             contents: write
         runs-on: ubuntu-latest
-        timeout-minutes: 60
+        timeout-minutes: 90
         steps:
             - uses: actions/checkout@v7
               with:
@@ -23,7 +23,7 @@ jobs:
               with:
                   node-version: 24
             - run: npm ci --no-audit --no-fund
-            - run: npm test
+            - run: npm run test:all
             - run: npm run package
             # The release exists already if the tag was made on GitHub's release page, or if this job runs again.
             - run: |

@@ -1,24 +1,21 @@
 import { checkChangedToolTypes, checkFormat, lintChanged } from "../lib/checks.ts";
-import { note, print } from "../lib/report.ts";
+import { note, print, printFailures } from "../lib/report.ts";
 import { makePlaceWithReleases } from "../lib/testPlace.ts";
 import { finish } from "../suite/finish.ts";
-import { emptyAreas, leftOutText, unmarkedLines } from "../suite/leftOut.ts";
+import { checkAreas, leftOutText, unmarkedLines } from "../suite/leftOut.ts";
 import { checkSpecs, type Results, selectionOf } from "../suite/specs.ts";
 import { Tally } from "../suite/tally.ts";
 
 // `npm run test:quick` checks all types, lints what has changed since the last run, and runs the specs but for those that
 // tools/host/luau/quick.luau leaves out. It takes the words and --times of `npm test`; they narrow only the specs.
 const selection = { ...selectionOf(process.argv.slice(2)), leavesOut: "quick" };
-const tally = new Tally();
+const tally = new Tally({ onFailures: printFailures });
 
 /** Compiling the place checks the types of all that becomes Luau. */
 async function specLane(): Promise<Results | undefined> {
 	const { place, missing } = await makePlaceWithReleases();
 	const results = await checkSpecs(tally, place, missing, selection);
-	for (const area of selection.words.length === 0 ? emptyAreas(results) : []) {
-		const message = "Every area needs a spec without [long].";
-		tally.fail({ path: `test/specs/${area}`, name: "no spec of this area has run", message, trace: "" });
-	}
+	if (selection.words.length === 0) checkAreas(tally, results);
 	for (const line of unmarkedLines(results)) note(line);
 	return results;
 }
@@ -31,6 +28,8 @@ async function toolLane(): Promise<void> {
 
 const [results] = await Promise.all([tally.guard("specs", specLane), toolLane()]);
 if (results !== undefined) {
-	print(`Left to npm test: ${leftOutText(results)}, the tools' tests, the docs, the packages and the example games.`);
+	print(
+		`Left to npm run test:all: ${leftOutText(results)}, the tools' tests, the docs, the packages and the example games.`,
+	);
 }
 finish(tally);

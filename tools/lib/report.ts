@@ -4,9 +4,15 @@ import ora from "ora";
 const active = new Map<string, string>();
 const spinner = ora({ stream: process.stderr, discardStdin: false });
 
+const PROGRESS_SECONDS = 20;
+
+function progressText(): string {
+	return [...active].map(([title, note]) => (note === "" ? title : `${title}: ${note}`)).join(" · ");
+}
+
 function refresh(): void {
 	if (!process.stderr.isTTY) return;
-	const text = [...active].map(([title, note]) => (note === "" ? title : `${title}: ${note}`)).join(" · ");
+	const text = progressText();
 	if (active.size === 0) spinner.stop();
 	else if (spinner.isSpinning) spinner.text = text;
 	else spinner.start(text);
@@ -28,13 +34,25 @@ export function note(text: string): void {
 	writeLine(process.stderr, text);
 }
 
+/** Prints the running steps at intervals if stderr is not a terminal, because a log has no spinner. */
+export function logProgress(): void {
+	if (process.stderr.isTTY) return;
+	setInterval(() => {
+		if (active.size > 0) note(`… ${progressText()}`);
+	}, PROGRESS_SECONDS * 1000).unref();
+}
+
 /** Says that a check did not run, and why. */
 export function skip(title: string, why: string): void {
 	note(`- ${title}: skipped, ${why}`);
 }
 
 /** Runs one step of a command with a line of progress on stderr. Several may run at once. */
-export async function step<T>(title: string, work: (progress: (text: string) => void) => Promise<T>): Promise<T> {
+export async function step<T>(
+	title: string,
+	work: (progress: (text: string) => void) => Promise<T>,
+	isPassed: (value: T) => boolean = () => true,
+): Promise<T> {
 	const started = performance.now();
 	const end = (symbol: string): void => {
 		active.delete(title);
@@ -48,7 +66,7 @@ export async function step<T>(title: string, work: (progress: (text: string) => 
 			active.set(title, text);
 			refresh();
 		});
-		end("✔");
+		end(isPassed(value) ? "✔" : "✖");
 		return value;
 	} catch (error) {
 		end("✖");

@@ -1,5 +1,6 @@
 import type { SpecResult } from "../../kit/host/protocol.js";
 import type { Results } from "./specs.ts";
+import type { Tally } from "./tally.ts";
 
 /** Real seconds from which a spec of the quick run is told to get the mark. */
 const LONG_SECONDS = 2;
@@ -24,6 +25,14 @@ function isLeftOut({ status }: SpecResult): boolean {
 export function emptyAreas(results: Results): ReadonlyArray<string> {
 	const isRun = ({ status }: SpecResult): boolean => status === "passed" || status === "failed";
 	return byArea(results).flatMap(([area, specs]) => (specs.some(isRun) ? [] : [area]));
+}
+
+/** Records a failure for each of the {@link emptyAreas}. */
+export function checkAreas(tally: Tally, results: Results): void {
+	for (const area of emptyAreas(results)) {
+		const message = "Every area needs a spec without [long].";
+		tally.fail({ path: `test/specs/${area}`, name: "no spec of this area has run", message, trace: "" });
+	}
 }
 
 /** How many specs were left out, in all and of each area. */

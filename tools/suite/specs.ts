@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import type { SpecResult } from "../../kit/host/protocol.js";
-import { runSpecs } from "../host/runSpecs.ts";
+import { runSpecs, type SpecFailure } from "../host/runSpecs.ts";
 import { lackedIn, type Release } from "../lib/releases.ts";
 import { note, step } from "../lib/report.ts";
 import { sourceOf } from "../lib/testPlace.ts";
@@ -16,6 +16,10 @@ export interface Selection {
 	readonly tellsTimes: boolean;
 	/** The file of `tools/host/luau` that chooses specs to leave out. */
 	readonly leavesOut?: string;
+	/** Receives each spec that lacks the build of a release. Such a spec then counts neither as skipped nor as failed. */
+	readonly defer?: (name: string) => void;
+	/** The names that `defer` received in the preceding run. */
+	readonly deferred?: ReadonlyArray<string>;
 }
 
 const TIMES = "--times";
@@ -34,38 +38,47 @@ export async function checkSpecs(
 	tally: Tally,
 	place: string,
 	missing: ReadonlyArray<Release>,
-	{ words, tellsTimes, leavesOut }: Selection,
+	{ words, tellsTimes, leavesOut, defer, deferred }: Selection,
 ): Promise<Results> {
 	const results = new Map<string, ReadonlyArray<SpecResult>>();
-	const run = await step("specs", (progress) =>
-		runSpecs({
-			place,
-			accepts: (path) => words.every((word) => sourceOf(path).toLowerCase().includes(word)),
-			leavesOut,
-			workers: Math.min(MOST_WORKERS, availableParallelism()),
-			limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
-			onLog: (text, isWarning) => {
-				note(isWarning ? `warning: ${text}` : text);
-			},
-			onResults: (path, ofFile) => results.set(sourceOf(path), ofFile),
-			onProgress: (done, total, path) => {
-				progress(`${done}/${total} ${sourceOf(path)}`);
-			},
-		}),
+	let hasFailed = false;
+	const onFailure = (failure: SpecFailure): void => {
+		// A spec ends where it asks for a build that is not there. So it needs no mark, and cannot pass without it.
+		const release = lackedIn(failure.message);
+		if (release === undefined || !missing.includes(release)) {
+			hasFailed = true;
+			tally.fail({ ...failure, path: sourceOf(failure.path) });
+		} else if (defer !== undefined) defer(failure.name);
+		else tally.lack(release, sourceOf(failure.path));
+	};
+	const run = await step(
+		"specs",
+		(progress) =>
+			runSpecs({
+				place,
+				accepts: (path) => words.every((word) => sourceOf(path).toLowerCase().includes(word)),
+				leavesOut,
+				deferred,
+				onFailure,
+				workers: Math.min(MOST_WORKERS, availableParallelism()),
+				limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
+				onLog: (text, isWarning) => {
+					note(isWarning ? `warning: ${text}` : text);
+				},
+				onResults: (path, ofFile) => results.set(sourceOf(path), ofFile),
+				onProgress: (done, total, path) => {
+					progress(`${done}/${total} ${sourceOf(path)}`);
+				},
+			}),
+		() => !hasFailed,
 	);
 	tally.passed += run.passed;
 	tally.skipped += run.skipped;
-	for (const failure of run.failures) {
-		// A spec ends where it asks for a build that is not there. So it needs no mark, and cannot pass without it.
-		const release = lackedIn(failure.message);
-		if (release !== undefined && missing.includes(release)) tally.lack(release, sourceOf(failure.path));
-		else tally.fail({ ...failure, path: sourceOf(failure.path) });
-	}
 	if (run.skipped > 0) note(`${run.skipped} specs are skipped`);
 	if (tellsTimes)
 		for (const { path, seconds } of run.times) note(`${seconds.toFixed(1).padStart(6)} s  ${sourceOf(path)}`);
 	// The quick run has a stricter limit of its own.
-	for (const { name, seconds } of leavesOut === undefined ? run.slowest : [])
+	for (const { name, seconds } of leavesOut !== "quick" ? run.slowest : [])
 		if (seconds > SLOW_SECONDS) note(`slow: ${seconds.toFixed(1)} s ${name}`);
 	return results;
 }

@@ -8,6 +8,13 @@ interface Lack {
 	readonly title: string;
 }
 
+interface TallyOptions {
+	/** Whether a comparison that lacks its release is a failure. */
+	readonly needsReleases?: boolean;
+	/** Called as soon as something fails. */
+	readonly onFailures?: (failures: ReadonlyArray<Failure>) => void;
+}
+
 /** Counts what a test command has run, and what it could not. */
 export class Tally {
 	public passed = 0;
@@ -15,12 +22,17 @@ export class Tally {
 	public skipped = 0;
 	private readonly failed: Array<Failure> = [];
 	private readonly lacks: Array<Lack> = [];
+	private readonly needsReleases: boolean;
+	private readonly onFailures: TallyOptions["onFailures"];
 
-	/** With `needsReleases`, a comparison that lacks its release is a failure. */
-	public constructor(private readonly needsReleases: boolean = process.env.CI === "true") {}
+	public constructor({ needsReleases = process.env.CI === "true", onFailures }: TallyOptions) {
+		this.needsReleases = needsReleases;
+		this.onFailures = onFailures;
+	}
 
 	public fail(...failures: ReadonlyArray<Failure>): void {
 		this.failed.push(...failures);
+		this.onFailures?.(failures);
 	}
 
 	/** Notes a comparison that did not run, because its release is not there. */

@@ -110,7 +110,7 @@ void test("comments of the package name no document that its readers do not have
 
 void test("the docs say how many games the specs play", () => {
 	const [, seeds] = /const SEEDS = (\d+);/.exec(read("test/specs/simulation/games.ts"))!;
-	assert.ok(read("docs/internals/cloud.md").includes(`\`npm test\` plays ${seeds} seeds`));
+	assert.ok(read("docs/internals/cloud.md").includes(`${seeds} fixed seeds`));
 });
 
 void test("the recipes of the docs are those that the specs play", () => {

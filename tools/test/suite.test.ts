@@ -33,8 +33,38 @@ test("the quick run leaves out marked specs, and all cases of a long loop but th
 	assert.deepEqual(emptyAreas(results), ["slow"]);
 });
 
+test("test:rest runs exactly the specs that npm test omitted or deferred", async () => {
+	const ran: Array<string> = [];
+	await runFixture(
+		{ "mixed.spec.luau": SPECS },
+		{
+			leavesOut: "rest",
+			deferred: ["mixed fixture few 1", "mixed fixture few 3"],
+			onResults: (_, all) =>
+				ran.push(...all.filter(({ status }) => status !== "leftOut").map(({ name }) => name)),
+		},
+	);
+	const cases = [1, 2, 3, 5, 6, 7].map((index) => `case ${index}`);
+	const expected = ["marked [long]", "all [long] inside", ...cases, "few 1", "few 3"];
+	assert.deepEqual(
+		ran,
+		expected.map((name) => `mixed fixture ${name}`),
+	);
+});
+
+test("a failure is reported before the next module runs", async () => {
+	const events: Array<string> = [];
+	const tally = new Tally({ onFailures: () => events.push("failure") });
+	const source = describing(`it("fails", function() print("run") error("failed") end)`);
+	await runFixture(
+		{ "a.spec.luau": source, "b.spec.luau": source },
+		{ onLog: (text) => events.push(text), onFailure: (failure) => tally.fail(failure) },
+	);
+	assert.deepEqual(events, ["run", "failure", "run", "failure"]);
+});
+
 function lacking(needsReleases: boolean): Tally {
-	const tally = new Tally(needsReleases);
+	const tally = new Tally({ needsReleases });
 	for (const title of ["a.spec.ts", "example", "a.spec.ts"]) tally.lack("70559e7", title);
 	return tally;
 }

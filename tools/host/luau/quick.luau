@@ -1,4 +1,4 @@
--- Which specs of a module `npm run test:quick` leaves out.
+-- Which specs of a module `npm test` and `npm run test:quick` leave out.
 
 -- In the title of an `it` or a `describe`: each of its specs takes long.
 local LONG = "[long]"

@@ -1,0 +1,3 @@
+import { runSuite } from "../suite/run.ts";
+
+await runSuite("all", process.argv.slice(2));

@@ -1,0 +1,3 @@
+import { runSuite } from "../suite/run.ts";
+
+await runSuite("rest", process.argv.slice(2));
