@@ -3,15 +3,15 @@ import { test } from "node:test";
 import { Watchdog } from "../../kit/host/watchdog.js";
 
 const CASES = [
-	{ machine: "an idle machine", cores: 1, workers: 1, expected: 10 },
-	{ machine: "a busy machine", cores: 0.125, workers: 1, expected: 80 },
-	{ machine: "one core that four workers share", cores: 1, workers: 4, expected: 40 },
-	{ machine: "a machine where other threads of the process work too", cores: 4, workers: 1, expected: 10 },
-	{ machine: "a worker that hangs", cores: 0, workers: 1, expected: 200 },
+	{ setting: "an idle machine", cores: 1, workers: 1, expected: 10 },
+	{ setting: "a busy machine", cores: 0.125, workers: 1, expected: 80 },
+	{ setting: "one core that four workers share", cores: 1, workers: 4, expected: 40 },
+	{ setting: "other active threads", cores: 4, workers: 1, expected: 10 },
+	{ setting: "a worker that hangs", cores: 0, workers: 1, expected: 200 },
 ];
 
-for (const { machine, cores, workers, expected } of CASES) {
-	test(`a limit of 10 CPU seconds expires after ${expected} simulated seconds on ${machine}`, (t) => {
+for (const { setting, cores, workers, expected } of CASES) {
+	test(`a limit of 10 CPU seconds expires after ${expected} simulated seconds with ${setting}`, (t) => {
 		let now = 0;
 		let isExpired = false;
 		t.mock.timers.enable({ apis: ["setInterval"] });
