@@ -21,8 +21,13 @@ export const LONG_FILES = [
 	"deskLists",
 	"durability",
 	"failures",
+	"kitCompile",
+	"layers",
+	"limits",
 	"live",
 	"mutate",
+	"operations",
+	"scripts",
 	"types",
 	"warnings",
 ];

@@ -27,8 +27,8 @@ import type { Tally } from "./tally.ts";
 
 /** Describes the steps of this file that `npm test` omits. */
 export const LONG_STEPS =
-	"lint, format, the cost tables and pictures, the Studio and Open Cloud runners, the published desk, the live check, " +
-	"the Luau and tutorial games, the kit's commands, and the other packed games, including those of earlier releases";
+	"lint, format, the code, tables and pictures of the docs, the Studio and Open Cloud runners, the published desk, " +
+	"the live check, the kit's commands, and the Luau, tutorial and other games, including those of earlier releases";
 
 async function checkPlace(tally: Tally, testPlace: string): Promise<void> {
 	await tally.check("cost tables of the docs", (progress) => checkCostTable(testPlace, progress));
@@ -80,11 +80,9 @@ async function checkBuilds(tally: Tally, scope: Scope, placeReady: Promise<strin
 /** These steps need no build. */
 async function checkSources(tally: Tally, scope: Scope): Promise<void> {
 	await tally.guard("tests of the tools", () => runNodeTests(tally, scope));
-	if (scope !== "rest") {
-		await tally.check("types of the tools and the page", checkToolTypes);
-		await tally.check("code in the documentation", checkDocCode);
-	}
+	if (scope !== "rest") await tally.check("types of the tools and the page", checkToolTypes);
 	if (scope === "short") return;
+	await tally.check("code in the documentation", checkDocCode);
 	await tally.check("lint", lint);
 	await tally.check("format", checkFormat);
 }
