@@ -1,3 +1,4 @@
+import { Watchdog } from "../../kit/host/watchdog.js";
 import type { HostEvent } from "../host/protocol.ts";
 import { startWorker } from "../host/startWorker.ts";
 
@@ -20,7 +21,7 @@ export interface Job {
 	/** The seeds of the random search that follow: up to this one, and from `firstSeed` or 1. */
 	readonly seeds?: number;
 	readonly firstSeed?: number;
-	/** Real seconds that a spec or seed may take; one that a fault makes endless counts as failed. Default: 60. */
+	/** CPU seconds that a spec or seed may take; one that a fault makes endless counts as failed. Default: 60. */
 	readonly limitSeconds?: number;
 }
 
@@ -85,14 +86,14 @@ export async function playJobs<J extends Job>(
 			let passed: Array<Ran> = [];
 			let caught: Catch | undefined;
 			let current: { path: string; name: string } | { seed: number };
-			let timer: NodeJS.Timeout | undefined;
+			const watchdog = new Watchdog();
 			let end: "none left" | "stopped" | undefined;
 			const fail = (message: string): void => {
 				caught ??=
 					"seed" in current ? { kind: "seed", ...current, message } : { kind: "spec", ...current, message };
 			};
 			const settle = (): void => {
-				clearTimeout(timer);
+				watchdog.stop();
 				const played = job!;
 				job = undefined;
 				onPlayed(played, { passed, caught, seconds: (performance.now() - began) / 1000 });
@@ -106,9 +107,8 @@ export async function playJobs<J extends Job>(
 			};
 			const begin = (what: typeof current): void => {
 				current = what;
-				clearTimeout(timer);
 				const seconds = job!.limitSeconds ?? LIMIT_SECONDS;
-				timer = setTimeout(() => stop(`it has not ended within ${seconds.toFixed(0)} s`), seconds * 1000);
+				watchdog.start(seconds, () => stop(`it has not ended within ${seconds.toFixed(0)} s`));
 			};
 			const hear = (event: HostEvent): void => {
 				if (event.type === "file") begin({ path: event.path, name: "(loading the module)" });
