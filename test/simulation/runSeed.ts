@@ -60,7 +60,7 @@ export interface SeedOptions {
 	readonly spared?: ReadonlySet<string>;
 	/** The only game to play: `main`, or the name of a side game. */
 	readonly only?: string;
-	/** Leaves out the games that only the search plays, and not `npm test`. */
+	/** Leaves out the games that only the search plays, and not the specs. */
 	readonly isSpec?: boolean;
 }
 

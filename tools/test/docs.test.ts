@@ -5,6 +5,7 @@ import { blocksOf } from "../docs/blocks.ts";
 import { problemsIn } from "../docs/check.ts";
 import { crashOf, pictureOf, THEMES } from "../docs/picture.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
+import { rowsOf } from "../simulate/tables.ts";
 
 const PAGE = [
 	"# Title",
@@ -86,10 +87,12 @@ void test("the text in place of the picture says what the picture shows", () => 
 	}
 });
 
-void test("the picture promises the seconds of the guarantees, and shows no crash that costs more", () => {
-	const promise = /A crash costs at most (\d+) s of play\.\*\* That is (\d+) s for .*? and (\d+) s while/;
+void test("the picture promises the seconds that the search checks, and shows no crash that costs more", async () => {
 	const drawn = /at most (\d+) seconds of play.*That is (\d+) for .* and (\d+) while/s;
-	const seconds = promise.exec(read("docs/ship.md"))!.slice(1);
+	const scenarios = await rowsOf("scenarios.ts", "SCENARIOS");
+	const seconds = ["healthy", "one player", "trading"].map((wanted) =>
+		String(scenarios.find(({ name }) => name === wanted)!.lossSeconds),
+	);
 	assert.deepEqual(drawn.exec(read("docs/public/crash-light.svg"))?.slice(1), seconds);
 	const crash = { coinsBefore: 25, coinsAfter: 25, waitSeconds: 12, lostSeconds: Number(seconds[0]) + 1 };
 	assert.throws(() => pictureOf(crash, THEMES.light), /more than the picture promises/);

@@ -40,7 +40,7 @@ const SPOILED: ReadonlyArray<
 	],
 ];
 
-/** `npm test` plays the programs up to this seed, but for those with megabytes, which take minutes here. */
+/** The specs play the programs up to this seed, but for those with megabytes, which take minutes here. */
 const SEEDS = 40;
 
 function expectNoAlarm(seed: number): void {
