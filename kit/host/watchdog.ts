@@ -1,7 +1,7 @@
 const TICK_SECONDS = 0.25;
 
 /** The fraction of real time that always counts, so that a worker that hangs without using the CPU is stopped too. */
-const MIN_SHARE = 1 / 20;
+const MIN_SHARE = 1 / 10;
 
 const running = new Set<Watchdog>();
 

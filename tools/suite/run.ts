@@ -12,8 +12,13 @@ import { LONG_STEPS, runSteps } from "./steps.ts";
 import { Tally } from "./tally.ts";
 
 async function runSelected(tally: Tally, selection: Selection): Promise<void> {
+	// Few specs need an earlier release, and compiling those takes minutes. So the first pass runs without them.
+	const deferred: Array<string> = [];
+	const defer = (name: string) => deferred.push(name);
+	await checkSpecs(tally, await makeTestPlace(compileEditedTests), unbuiltReleases(), { ...selection, defer });
+	if (deferred.length === 0) return;
 	const { place, missing } = await makePlaceWithReleases(compileEditedTests);
-	await checkSpecs(tally, place, missing, selection);
+	await checkSpecs(tally, place, missing, { ...selection, leavesOut: "deferred", deferred });
 }
 
 async function runShort(tally: Tally, selection: Selection): Promise<void> {

@@ -7,7 +7,7 @@ const CASES = [
 	{ setting: "a busy machine", cores: 0.125, workers: 1, expected: 80 },
 	{ setting: "one core that four workers share", cores: 1, workers: 4, expected: 40 },
 	{ setting: "other active threads", cores: 4, workers: 1, expected: 10 },
-	{ setting: "a worker that hangs", cores: 0, workers: 1, expected: 200 },
+	{ setting: "a worker that hangs", cores: 0, workers: 1, expected: 100 },
 ];
 
 for (const { setting, cores, workers, expected } of CASES) {
