@@ -1,7 +1,7 @@
 import { Switches } from "../../kit/cloud/switches";
 import { World } from "../../kit/cloud/world";
 
-/** The one bound on progress: once the faults have ended, every call returns and every due save is stored within it. */
+/** The one bound on progress: once the faults have ended, every join returns and every due save is stored within it. */
 export const RECOVERY_SECONDS = 200;
 /** A crashed server's session lock may have to expire first. The bound then counts from its expiry. */
 export const LOCK_EXPIRY_SECONDS = 600;

@@ -50,6 +50,13 @@ export const SCENARIOS: ReadonlyArray<Scenario> = [
 		draw: () => ({ outage: "DataStore", bytes: 20, trades: true, hop: "none" }),
 	},
 	{
+		name: "DataStores down for up to 30 s, large changes",
+		lossSeconds: 35,
+		joinSeconds: 30,
+		warnSeconds: 10,
+		draw: () => ({ outage: "DataStore", bytes: 4000, hop: "none" }),
+	},
+	{
 		name: "DataStores up to 4 s late",
 		lossSeconds: 12,
 		joinSeconds: 60,

@@ -222,10 +222,10 @@ export function playUnderStrain(world: World, strain: Strain, bounds: Bounds, pl
 	assert(findings.problems.isEmpty(), findings.problems.join("\n"));
 }
 
-/** Plays one of the named scenarios, and checks its bounds. Seeds take the scenarios in turn. */
+/** Plays one of the named scenarios, and checks its bounds. */
 export function playStrained(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("strained");
-	const scenario = SCENARIOS[seed % SCENARIOS.size()];
+	const scenario = SCENARIOS[random.integer(0, SCENARIOS.size() - 1)];
 	const strain = { ...drawHealthy(random), ...scenario.draw(random) };
 	// Its bounds are for one slow call a write, and `older` takes three.
 	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000, switches: { updateBase: "newest" } });

@@ -60,7 +60,8 @@ export class Comparer {
 
 	private checkRejection(id: string, { key, server, from, to = math.huge }: Wait): void {
 		const isFaulty = this.followsFault(to);
-		if (isFaulty && to - from >= LOAD_TIMEOUT_SECONDS) return;
+		const canTimeOut = this.program.library === "ProfileStore" && !this.program.cancels;
+		if (isFaulty && canTimeOut && to - from >= LOAD_TIMEOUT_SECONDS) return;
 		const hasRival = [...this.dropIn.waits].some(([, other]) => {
 			if (other.kind !== "join" || other.key !== key || other.server === server) return false;
 			const overlaps = other.from <= to && (other.returnedAt ?? other.server.endedAt ?? math.huge) >= from;

@@ -137,7 +137,6 @@ export function playDifferential(seed: number, boot: Boot, mayShrink: () => bool
 	if (program.yields !== undefined) count("programs with a yielding listener");
 	for (const step of program.steps)
 		count(step.kind === "fault" ? `fault ${step.fault.service} ${step.fault.effect}` : `step ${step.kind}`);
-	for (const [name] of dropIn.harms) count(`TMP harm ${name.gsub("%d", "")[0]}`);
 	const { world } = dropIn;
 	return {
 		seed,

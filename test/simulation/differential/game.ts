@@ -1,7 +1,7 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Terms } from "../judge/edit";
-import { endFaults, REJOIN_SECONDS } from "../recovery";
+import { awaitRecovery, endFaults, REJOIN_SECONDS } from "../recovery";
 import { Api, Data, enter, Handle, idsOf } from "./apis";
 import { Ledger, Wait } from "./ledger";
 import { Deed, KEYS, Program, Step, STUDIO_SLOT } from "./program";
@@ -76,9 +76,25 @@ export class Game {
 			this.act(step);
 		});
 		world.wait(math.max(0, this.faultsEndAt - world.now()) + SETTLE_SECONDS);
+		this.awaitCalls();
 		for (const [, player] of this.players) this.abandon(player);
 		for (const [slot] of table.clone(this.hosts)) this.stop("shutdown", slot);
 		this.readBack();
+	}
+
+	/** If a join or receipt is still waiting, ends the faults and checks that it returns. Yields. */
+	private awaitCalls(): void {
+		const { world, ledger } = this;
+		// A receipt whose session has ended waits for nothing: Roblox repeats it on the next server.
+		const isPending = ({ kind, server, key, from, to }: Wait): boolean =>
+			to === undefined && server.alive && (kind === "join" || (this.activeSeat(key)?.since ?? math.huge) <= from);
+		const pending = () => [...ledger.waits].filter(([, wait]) => isPending(wait));
+		// Large data stays throttled, or cannot be saved at all.
+		if (pending().isEmpty() || this.program.steps.some(({ kind }) => kind === "large")) return;
+		endFaults(world);
+		awaitRecovery(world, () => pending().isEmpty());
+		for (const [id, { key }] of pending())
+			ledger.findings.broken(key, `${id} does not return after the faults have ended`);
 	}
 
 	private act(step: Step): void {

@@ -10,8 +10,8 @@ import { needsWill } from "./wills";
 const MOMENT_SECONDS = 0.05;
 /** Rule E7: other players' edits wait this long for a commit. */
 const HELD_SECONDS = 5;
-/** The longest time from a failed log write to the end of the next one, which is after throttling. */
-const RETRY_SECONDS = 17;
+/** Baton reports a failing log from its second failure on, which takes up to this long. */
+const NOTICE_SECONDS = 10;
 
 /** How an edit has landed. A mark stands in for a save. */
 function wayOf({ terms, landed }: Edit): string {
@@ -41,10 +41,12 @@ function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
 		return true;
 	}
 	if (wayOf(later) === "generation") return false;
-	const isDisturbed = court.incidentsOf(server).wasLogDisturbed(at - RETRY_SECONDS, storedAt);
-	if (!isDisturbed && !hasLargeLog(court, edit, storedAt)) return false;
-	// A mark does not wait for the second failure, which is the first that Baton reports.
-	if (later.landed!.place !== "mark" && !warnsOf(server, at, FAILING)) return false;
+	const incidents = court.incidentsOf(server);
+	if (!incidents.wasLogDisturbed(at, storedAt) && !hasLargeLog(court, edit, storedAt)) return false;
+	// A mark does not wait for a failing spill, so a brief failure can end before Baton reports it.
+	const isMark = later.landed!.place === "mark";
+	const isBrief = isMark && math.min(edit.landed?.at ?? math.huge, incidents.stoppedAt) <= storedAt + NOTICE_SECONDS;
+	if (!isBrief && !warnsOf(server, at, isOnTop && isMark ? [...FAILING, "trade"] : FAILING)) return false;
 	court.exempt(edit, EXEMPTIONS.savedAhead);
 	return true;
 }

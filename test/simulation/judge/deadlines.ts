@@ -23,10 +23,10 @@ export function saveDueAt({ at, terms }: Edit): number {
 /** Whether something outside its server may have kept the edit from being saved in this interval. */
 export function isSaveBlocked(court: Court, { server, key, terms }: Edit, from: number, to: number): boolean {
 	const incidents = court.incidentsOf(server);
-	if (incidents.wereStoresDisturbed(from, to)) return true;
+	if (overlaps(incidents.ofStores, from, to) || overlaps(incidents.freezes, from, to)) return true;
 	if (terms.kind !== "lockless") return false;
 	const waits = incidents.lockWaits(key, (call) => court.trail.wasLocked(call));
-	return overlaps(waits, from - BACKOFF_SECONDS, to);
+	return overlaps(waits, from, to);
 }
 
 /** When the edit must be in the log. Infinite if it has to wait for its own commit. */
@@ -39,18 +39,23 @@ function logDueAt(court: Court, edit: Edit): number {
 	return court.commits.during(server, at, at, key).isEmpty() || needsWill(court, edit, dueAt) ? dueAt : math.huge;
 }
 
-/** Checks that an edit is logged and saved on time. It has these deadlines only while its server meets no trouble. */
-export function checkDeadlines(court: Court, edit: Edit): void {
+/**
+ * Checks that an edit is logged and saved on time, unless it was dropped first. It has these deadlines only while its
+ * server meets no trouble.
+ */
+export function checkDeadlines(court: Court, edit: Edit, droppedAt = math.huge): void {
 	const { server, key, at, terms, landed, saved, lapse: take = edit.take } = edit;
 	const incidents = court.incidentsOf(server);
 	const endsAt = math.min(
 		incidents.stoppedAt - (incidents.hasClosed ? server.world.switches.teardownSeconds : 0),
 		edit.overwrittenAt ?? math.huge,
+		droppedAt,
 		isUnawares({ take, at }) ? take!.at : math.huge,
 	);
+	const since = at - BACKOFF_SECONDS;
 	const expectBy = (dueAt: number, doneAt: number, what: string): void => {
-		if (doneAt <= dueAt || isSaveBlocked(court, edit, at, dueAt) || hasLargeLog(court, edit, dueAt)) return;
-		if (incidents.wasLogDisturbed(at - BACKOFF_SECONDS, dueAt)) return;
+		if (doneAt <= dueAt || overlaps(incidents.ofLog, since, dueAt)) return;
+		if (isSaveBlocked(court, edit, since, dueAt) || hasLargeLog(court, edit, dueAt)) return;
 		const text = string.format("%s is in no %s by %.3f (%.3f)", describe(edit), what, dueAt, doneAt);
 		court.raise({ rule: "deadline", at: dueAt, key, text, server, edit });
 	};
@@ -61,7 +66,14 @@ export function checkDeadlines(court: Court, edit: Edit): void {
 	// Saves yield to commits (rules E6 and E13).
 	const yields =
 		hasLowBudget(server, dueAt) || !court.commits.during(server, dueAt, dueAt - SAVE_SECONDS.write).isEmpty();
-	if (!yields) expectBy(dueAt, savedAt, "save");
+	// A session that has lost its lock finds that out with this save, and accepts no edit afterwards.
+	const last = isUnawares(edit)
+		? court.trail
+				.editsOf(key)
+				.filter((other) => other.take === edit.take)
+				.pop()
+		: undefined;
+	if (!yields) expectBy(dueAt, math.max(savedAt, last?.at ?? 0), "save");
 	const kind = landed?.place === "record" ? "unlogged" : "logged";
 	if (savedAt < math.min(dueAt, endsAt) && savedAt - at > LATE_SAVE_SECONDS[kind]) court.reach(REACHED[kind]);
 }

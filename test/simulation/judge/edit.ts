@@ -94,7 +94,6 @@ export interface Alarm {
 	readonly at: number;
 	readonly key: string;
 	readonly text: string;
-	/** The server of the edit, or the one that waits. */
 	readonly server: Server;
 	readonly edit?: Edit;
 }

@@ -1,4 +1,4 @@
-/** A case in which a check does not apply. Its cause is an injected fault or the game's data, never a warning. */
+/** A case in which a check does not apply. Its cause is a failure in the trace or the game's data, never a warning. */
 export interface Exemption {
 	/** The search counts its uses under this name. */
 	readonly name: string;
@@ -16,7 +16,7 @@ export const EXEMPTIONS = {
 	},
 	shutdown: {
 		name: "shutdown in an outage",
-		cause: "During a shutdown or in the 35 s before it, the server freezes, a DataStore call fails or is slow, or another server holds a lockless key.",
+		cause: "During a shutdown, the server freezes, a DataStore call fails or is slow, or another server holds a lockless key.",
 		permits: "The last save is missing. Edits that are not logged are lost.",
 	},
 	lostLock: {
@@ -41,7 +41,7 @@ export const EXEMPTIONS = {
 	},
 	savedAhead: {
 		name: "save ahead of the log",
-		cause: "The log is over 150 KB, or within the last 17 s the server froze, or a heartbeat or log write failed or was slow.",
+		cause: "The log is over 150 KB, or since 17 s before the earlier edit the server has frozen, or a heartbeat or log write has failed or been slow.",
 		permits: "A save or message is stored before earlier edits of other players.",
 	},
 	tooLarge: {

@@ -12,6 +12,8 @@ const LATE_SECONDS = 2.9;
 export const ASKED_SECONDS = 15;
 /** The longest back-off: an incident can affect its server for this long after it ends. */
 export const BACKOFF_SECONDS = 35;
+/** The longest time from a failed heartbeat or log write to the end of the next one. */
+const LOG_RETRY_SECONDS = 17;
 /** Below this request budget, Baton may keep the remaining requests for commits (rule E13). */
 const LOW_BUDGET = 52;
 
@@ -112,14 +114,9 @@ export class Incidents {
 		}
 	}
 
-	/** Whether the server froze or had trouble with its log in this interval. */
+	/** Whether the server froze or had trouble with its log in this interval, or had yet to retry after that. */
 	public wasLogDisturbed(from: number, to: number): boolean {
-		return overlaps(this.ofLog, from, to) || overlaps(this.freezes, from, to);
-	}
-
-	/** Whether the server froze or had trouble with its records in this interval, or was still backing off from that. */
-	public wereStoresDisturbed(from: number, to: number): boolean {
-		return [this.ofStores, this.freezes].some((spans) => overlaps(spans, from - BACKOFF_SECONDS, to));
+		return [this.ofLog, this.freezes].some((spans) => overlaps(spans, from - LOG_RETRY_SECONDS, to));
 	}
 
 	/** Its waits for lockless keys of this key's kind, such as guilds: a flush queues behind transactions on any of them. */

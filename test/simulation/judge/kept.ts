@@ -10,8 +10,6 @@ import { whyUnexecuted } from "./wills";
 
 /** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
 const PROOF_SECONDS = 4;
-/** The time from a failed heartbeat or log write to the end of the next one. */
-const RETRY_SECONDS = 5;
 
 /** No release is given up sooner. */
 const GIVEN_UP_SECONDS = 5;
@@ -90,7 +88,7 @@ function whyUnread(court: Court, edit: Edit, take: Take): Exemption | undefined 
 	}
 	if (by === undefined || take.isRelease) return undefined;
 	if (court.blind.has(by)) return EXEMPTIONS.unread;
-	const wasSilent = court.incidentsOf(server).wasLogDisturbed(decidedAt - PROOF_SECONDS - RETRY_SECONDS, decidedAt);
+	const wasSilent = court.incidentsOf(server).wasLogDisturbed(decidedAt - PROOF_SECONDS, decidedAt);
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXEMPTIONS.returned;
 	// The taker had read only the will, which the returning holder's writes have ended.
 	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXEMPTIONS.failedWill;

@@ -13,7 +13,7 @@ function isAutosaved({ terms, isRedone }: Edit): boolean {
 }
 
 function isReportedLost({ server, key, at, isLockLossReported = false }: Edit): boolean {
-	return isLockLossReported || tellsLoss(server, at, key) || hasWarned(server, at, `"${key}"`, "is larger than");
+	return isLockLossReported || tellsLoss(server, at, key);
 }
 
 /** When the edit must be saved at the latest, if the faults ended at `healedAt`. */
@@ -37,21 +37,28 @@ export function isPending(edit: Edit, healedAt: number): boolean {
  */
 export function checkProgress(court: Court, edit: Edit, healedAt: number): void {
 	if (!isAutosaved(edit)) return;
-	const dropped = droppedAt(court, edit);
-	if (dropped !== undefined) return checkDrop(court, edit, dropped);
 	const { server, key, landed, saved, take } = edit;
 	const { stoppedAt, closingAt, hasClosed } = court.incidentsOf(server);
 	const dueAt = recoveryDueAt(edit, healedAt);
 	const fail = (problem: string, at = stoppedAt): void =>
 		court.raise({ rule: "progress", at, key, text: `${describe(edit)} ${problem}`, server, edit });
 	/** A logged edit is not lost yet: `kept.ts` checks that the next load has it. */
-	const permit = (exemption: Exemption): void => {
+	const permit = (exemption: Exemption, isReported = () => isReportedLost(edit)): void => {
 		if (landed !== undefined) return;
 		court.exempt(edit, exemption);
-		if ((hasClosed || stoppedAt > dueAt) && !isReportedLost(edit)) fail("is lost without a warning");
+		if ((hasClosed || stoppedAt > dueAt) && !isReported()) fail("is lost without a warning");
 	};
-	if (isTooLarge(court, edit)) return permit(EXEMPTIONS.tooLarge);
-	checkDeadlines(court, edit);
+	if (isTooLarge(court, edit)) {
+		// Baton warns once in a session, so the warning may be older than the edit.
+		const since = court.trail.takeOf(server, key, edit.at)?.at ?? 0;
+		return permit(
+			EXEMPTIONS.tooLarge,
+			() => hasWarned(server, since, `"${key}"`, "is larger than") || isReportedLost(edit),
+		);
+	}
+	const dropped = droppedAt(court, edit);
+	checkDeadlines(court, edit, dropped);
+	if (dropped !== undefined) return checkDrop(court, edit, dropped);
 	if (edit.overwrittenAt !== undefined || (saved?.sentAt ?? math.huge) <= math.min(dueAt, stoppedAt)) return;
 	if (isUnawares(edit) && take!.at <= stoppedAt) return permit(EXEMPTIONS.lostLock);
 	if (stoppedAt > dueAt) return fail(`is not saved ${RECOVERY_SECONDS} s after the faults have ended`, dueAt);

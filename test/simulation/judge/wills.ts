@@ -1,3 +1,4 @@
+import { Server } from "../../../kit/cloud/server";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Court } from "./court";
 import { describe, Edit, isUnawares, Take } from "./edit";
@@ -10,18 +11,24 @@ const FAILED_SECONDS = 25;
 /** Rule T5.8: a log write that takes this long may count as failed. */
 const TIMEOUT_SECONDS = 2;
 
+/** Whether the server's log has failed in this interval or was still avoiding a failed store, and it has warned of that. */
+function hasFailingLog(court: Court, server: Server, from: number, to: number): boolean {
+	const failures = court
+		.incidentsOf(server)
+		.ofLog.filter((span) => overlaps([span], from - BACKOFF_SECONDS, to))
+		.mapFiltered(({ call }) => call)
+		.filter((call) => call.outcome === "cancelled" || hasFailed(call, to, TIMEOUT_SECONDS));
+	// One failure of the spill is enough to leave a will no room. Baton reports that as a slow commit.
+	const lacksSpill = failures.some(({ service }) => service === "DataStore");
+	return !failures.isEmpty() && warnsOf(server, from, lacksSpill ? [...FAILING, "trade"] : FAILING);
+}
+
 /** Whether nothing has kept the commits below an edit from having a will by `at` (rule E15). */
 export function needsWill(court: Court, { server, at: madeAt }: Edit, at: number): boolean {
 	const { commits, trail } = court;
 	const lacksTails = ({ server: of, terms }: Edit): boolean =>
 		of === server && terms.kind === "session" && !terms.hasTails;
-	// After a failed write, the log avoids that store, and the other may have no room for a will.
-	const failures = court
-		.incidentsOf(server)
-		.ofLog.filter(
-			({ call }) => call !== undefined && (call.outcome === "cancelled" || hasFailed(call, at, TIMEOUT_SECONDS)),
-		);
-	if (overlaps(failures, madeAt - BACKOFF_SECONDS, at)) return false;
+	if (hasFailingLog(court, server, madeAt, at)) return false;
 	return commits.during(server, at, madeAt).every(({ reachesOut, keys, from, cause = "undecided" }) => {
 		const isOut = (key: string): boolean => {
 			const isLost = trail.takesOf(server, key, from, at).some((take) => isUnawares({ take, at: from }));
@@ -36,7 +43,7 @@ export function judgeRevoked(court: Court, edit: Edit): void {
 	const { server, key, revokedAt: at } = edit;
 	if (at === undefined || court.trail.isOverwritten(edit, at)) return;
 	// A partner's save or mark does not wait for a slow log, and ends the will.
-	const hasCause = !needsWill(court, edit, at) || court.incidentsOf(server).wasLogDisturbed(at - TIMEOUT_SECONDS, at);
+	const hasCause = !needsWill(court, edit, at) || court.incidentsOf(server).wasLogDisturbed(at, at);
 	const isReported = warnsOf(server, at, [...FAILING, "trade"]) || hasWarned(server, edit.at, "edits are dropped");
 	if (hasCause && isReported) return;
 	const text = `${describe(edit)} has left the will without a ${hasCause ? "warning" : "cause"}`;

@@ -10,7 +10,6 @@ const ACTIONS: ReadonlyArray<Action> = [
 	{ kind: "buy", key, variant: 0 },
 	{ kind: "message", key, slot: 1 },
 	{ kind: "earn", key, variant: 0 },
-	{ kind: "leave", key },
 ];
 
 /** Ways to spoil a library, and the alarm that each must raise. */
@@ -34,6 +33,18 @@ const SPOILED: ReadonlyArray<
 		({ open }) => ({ open: (of, cancel) => (cancel === undefined ? undefined : open(of, cancel)) }),
 	],
 	["nobody gets in", ({ open }) => ({ open: (of, cancel) => (cancel === undefined ? open(of, cancel) : undefined) })],
+	[
+		"buy does not return",
+		({ open }, pause) => ({
+			open: (of, cancel) => ({
+				...open(of, cancel)!,
+				confirm: () => {
+					pause(1000);
+					return false;
+				},
+			}),
+		}),
+	],
 	[
 		"buy is granted before it is stored",
 		({ open }) => ({ open: (of, cancel) => ({ ...open(of, cancel)!, confirm: () => true }) }),

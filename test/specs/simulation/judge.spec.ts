@@ -229,6 +229,35 @@ export = () => {
 			});
 		}
 
+		it("one warning of data over 4 MB covers the session's later edits", () => {
+			draws(true, false, "is lost without a warning", (warns, stage, world) => {
+				stage.edit(A, { ...SESSION, bytes: 4_300_000 });
+				if (warns) stage.holder.platform.warn(`"${A}" is larger than a record's limit`);
+				world.wait(1);
+				stage.edit();
+				stage.holder.shutdown();
+			});
+		});
+
+		it("an outage that ended before the shutdown permits no loss", () => {
+			draws(false, true, "is not saved at shutdown", (hasEnded, stage, world) => {
+				stage.edit(A, NO_TAILS);
+				stage.failOnce();
+				if (hasEnded) world.wait(10);
+				stage.reportLoss();
+				stage.holder.shutdown();
+			});
+		});
+
+		it("a session without its lock accepts edits only until its next save is due", () => {
+			draws(60, 70, "is in no save by", (seconds, stage, world) => {
+				stage.load(A, []);
+				stage.edit(A, NO_TAILS);
+				world.wait(seconds);
+				stage.edit(A, NO_TAILS);
+			});
+		});
+
 		it("edits are dropped with a commit only if its server was in trouble", () => {
 			draws(true, false, "is dropped with its commit", (fails, stage, world) => {
 				stage.judge.commits.begin(stage.holder, [A]);
