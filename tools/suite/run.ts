@@ -8,8 +8,10 @@ import { checkAreas, leftOutText } from "./leftOut.ts";
 import { LONG_FILES } from "./nodeTests.ts";
 import type { Scope } from "./scope.ts";
 import { checkSpecs, type Selection, selectionOf } from "./specs.ts";
-import { LONG_STEPS, runSteps } from "./steps.ts";
 import { Tally } from "./tally.ts";
+
+/** The steps load compilers and database drivers, which would add seconds to a run of selected specs. */
+const loadSteps = () => import("./steps.ts");
 
 async function runSelected(tally: Tally, selection: Selection): Promise<void> {
 	// Few specs need an earlier release, and compiling those takes minutes. So the first pass runs without them.
@@ -33,6 +35,7 @@ async function runShort(tally: Tally, selection: Selection): Promise<void> {
 		checkAreas(tally, results);
 		return results;
 	});
+	const { LONG_STEPS, runSteps } = await loadSteps();
 	const [results] = await Promise.all([specs, runSteps(tally, "short", placeReady)]);
 	print("\nLeft to npm run test:all:");
 	if (results !== undefined) print(`- ${leftOutText(results)}`);
@@ -48,6 +51,7 @@ async function runLong(tally: Tally, scope: Scope, selection: Selection): Promis
 		const place = await placeReady;
 		if (place !== undefined) await checkSpecs(tally, place, unbuiltReleases(), { ...selection, ...rest });
 	});
+	const { runSteps } = await loadSteps();
 	await Promise.all([specs, runSteps(tally, scope, placeReady)]);
 }
 
