@@ -10,6 +10,8 @@ export interface Finished {
 export interface ProcessOptions {
 	readonly cwd?: string;
 	readonly env?: NodeJS.ProcessEnv;
+	/** Milliseconds after which the program is killed. */
+	readonly timeout?: number;
 }
 
 /** Runs a program without a shell and collects what it prints. */
@@ -19,7 +21,7 @@ export function runProgram(
 	options: ProcessOptions = {},
 ): Promise<Finished> {
 	return new Promise((resolve, reject) => {
-		const child = spawn(program, args, { ...options, stdio: ["ignore", "pipe", "pipe"] });
+		const child = spawn(program, args, { ...options, killSignal: "SIGKILL", stdio: ["ignore", "pipe", "pipe"] });
 		const chunks: Array<Buffer> = [];
 		child.stdout.on("data", (chunk: Buffer) => chunks.push(chunk));
 		const results: Array<Buffer> = [];

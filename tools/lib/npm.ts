@@ -14,13 +14,13 @@ function npmScript(): string | undefined {
 	return candidates.find((path) => path !== undefined && /\.c?js$/.test(path) && existsSync(path));
 }
 
-/** Runs npm and answers what it printed. */
-export async function npm(args: ReadonlyArray<string>, cwd: string): Promise<string> {
+/** Runs npm and returns its output. Throws if it fails, or exceeds `timeout` milliseconds. */
+export async function npm(args: ReadonlyArray<string>, cwd: string, timeout?: number): Promise<string> {
 	const script = npmScript();
 	const { code, output } =
 		script !== undefined
-			? await runProgram(process.execPath, [script, ...args], { cwd })
-			: await runProgram("npm", args, { cwd });
+			? await runProgram(process.execPath, [script, ...args], { cwd, timeout })
+			: await runProgram("npm", args, { cwd, timeout });
 	if (code !== 0) throw new StepFailure(`npm ${args.join(" ")} failed`, output);
 	return output;
 }

@@ -62,7 +62,13 @@ export async function makeGame(
 	}
 	progress("install");
 	const tarballs = kit === undefined ? [tarball] : [tarball, kit];
-	await npm(["install", ...tarballs, "--prefer-offline", "--no-audit", "--no-fund"], game);
+	const install = (minutes: number) =>
+		npm(["install", ...tarballs, "--prefer-offline", "--no-audit", "--no-fund"], game, minutes * 60_000);
+	// npm can hang while it unpacks a tarball. The retry has enough time for a slow network.
+	await install(1).catch(() => {
+		rmSync(join(game, "node_modules"), { recursive: true, force: true });
+		return install(15);
+	});
 	progress("compile");
 	await compile(path.join("/"), ["-p", game, "--rojo", join(game, "default.project.json")]);
 	const place = `${game}.rbxlx`;
