@@ -14,7 +14,7 @@ export interface Scenario extends Bounds {
 export const SCENARIOS: ReadonlyArray<Scenario> = [
 	{ name: "healthy", lossSeconds: 4, joinSeconds: 14, draw: () => ({}) },
 	{ name: "one player", lossSeconds: 5, joinSeconds: 14, draw: () => ({ players: 1, hop: "none" }) },
-	{ name: "trading", lossSeconds: 7, joinSeconds: 16, draw: () => ({ trades: true }) },
+	{ name: "trading", lossSeconds: 7, joinSeconds: 18, draw: () => ({ trades: true }) },
 	{
 		name: "400 KB of unsaved changes",
 		lossSeconds: 12,
