@@ -7,8 +7,8 @@ import { SHUTDOWN } from "../util/timing";
 /** The threads of a server's escrows. */
 export class Work {
 	public isClosing = false;
-	/** Of each thread that runs: what cuts its idle waits short. */
-	private readonly running = new Set<{ readonly wake?: () => void }>();
+	/** What wakes each running thread. A set of tables would iterate in a different order on each run. */
+	private readonly running = new Array<{ readonly wake?: () => void }>();
 	private readonly ended: Changes;
 
 	public constructor(private readonly platform: Platform) {
@@ -25,10 +25,10 @@ export class Work {
 	/** Runs `body` at once, in a thread that a closing server waits for. Does not yield. */
 	public start(body: () => void, wake?: () => void): void {
 		const job = { wake };
-		this.running.add(job);
+		this.running.push(job);
 		this.platform.task.spawn(() => {
 			body();
-			this.running.delete(job);
+			this.running.remove(this.running.indexOf(job));
 			this.ended.tell();
 		});
 	}
