@@ -47,8 +47,17 @@ export async function compareTraces({ before, after, seeds, games }: Comparison)
 	for (const game of games) {
 		const playBoth = async (some: ReadonlyArray<number>, trace?: boolean) =>
 			[await play(before, game, some, trace), await play(after, game, some, trace)] as const;
-		const [old, current] = await step(`play ${game} on both builds`, () => playBoth(seeds));
-		const changed = seeds.filter((seed) => old.hashes.get(seed) !== current.hashes.get(seed));
+		const differing = async (some: ReadonlyArray<number>): Promise<Array<number>> => {
+			const [old, current] = await playBoth(some);
+			return some.filter((seed) => old.hashes.get(seed) !== current.hashes.get(seed));
+		};
+		const suspects = await step(`play ${game} on both builds`, () => differing(seeds));
+		if (suspects.length === 0) continue;
+		// Two runs of one build can, rarely, order the calls of one frame differently.
+		const changed = await differing(suspects);
+		const unstable = suspects.filter((seed) => !changed.includes(seed));
+		if (unstable.length > 0)
+			print(`${game}: these seeds differed once, but matched in a replay: ${unstable.join(", ")}`);
 		differences += changed.length;
 		if (changed.length === 0) continue;
 		const [from, to] = await playBoth(changed.slice(0, 1), true);
