@@ -20,8 +20,8 @@ export class Gallery<T extends object> implements Replicas<T> {
 	/** Asks for everybody's snapshots, and follows the server from then on. */
 	public listen(remote: RemoteEvent): void {
 		remote.OnClientEvent.Connect((sequence: number, patch: Patch, owner?: Player) => {
-			// A player who is gone arrives as nil.
-			if (owner !== undefined && !this.of(owner).receive(sequence, patch)) remote.FireServer();
+			// The owner is nil if that Player has left, or has not replicated yet. A new player's snapshot must be resent.
+			if (owner === undefined || !this.of(owner).receive(sequence, patch)) remote.FireServer();
 		});
 		remote.FireServer();
 	}

@@ -116,6 +116,22 @@ export = () => {
 			same(gallery.of(ann).get()?.team[0], "Rex", "Ann's pet");
 		}));
 
+	it("a client requests a snapshot again if it arrived before its Player", () =>
+		withTeams(({ lobby, world, network }) => {
+			const { player: bob } = lobby.join(2);
+			const gallery = network.watch(bob);
+			network.endOf(bob).unknownUserId = 1;
+			const { player: ann } = lobby.join(1);
+			world.wait(7);
+			expect(gallery.of(ann).get()).to.equal(undefined);
+			network.endOf(bob).unknownUserId = undefined;
+			world.wait(6);
+			same(gallery.of(ann).get()?.team[0], "Pet 1001", "Ann's pet");
+			const { calls } = network;
+			world.wait(30);
+			same(network.calls, calls, "events after the snapshot");
+		}));
+
 	it("the replica of a player who has left keeps its data, and is forgotten", () =>
 		withTeams(({ lobby, world, network, equip }) => {
 			const [ann, bob] = [1, 2].map((user) => lobby.join(user).player);

@@ -19,6 +19,8 @@ export class ClientEnd {
 	/** All that was sent to it, as JSON. */
 	public readonly got = new Array<string>();
 	public isLosing = false;
+	/** The user whose Player has not replicated to this client, and so arrives as nil. */
+	public unknownUserId?: number;
 
 	public constructor(private readonly send: (...args: Array<unknown>) => void) {}
 
@@ -57,6 +59,7 @@ export class Network<T extends object, V extends object> {
 		const client = this.endOf(player);
 		const text = encodeJson([sequence, patch]);
 		client.got.push(text);
+		if (owner?.UserId === client.unknownUserId) owner = undefined;
 		if (!client.isLosing) client.OnClientEvent.handler!(sequence, (decodeJson(text) as Array<unknown>)[1], owner);
 	}
 
