@@ -250,9 +250,11 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Saves and releases the player's profile. Call it before `TeleportAsync`. Then the player does not have to wait on
-	 * the next server. Teleport only if it has worked. If the teleport fails, call `profile.reacquire()`. Yields. Throws
-	 * before `attach`.
+	 * Saves and releases the player's profile, so that the next server does not wait for the session lock. Call it before
+	 * `TeleportAsync`, and teleport only if it succeeds. Yields. Throws before `attach`.
+	 *
+	 * The profile is closed even if the release fails. Get it with `profileOf` first, and call `profile.reacquire()`
+	 * whenever the player stays: after a failed release, an error from `TeleportAsync`, or `TeleportInitFailed`.
 	 *
 	 * Errors: `released` if the player has no open profile, and those of `profile.release`.
 	 */
