@@ -1,3 +1,5 @@
+import { t } from "@rbxts/t";
+
 /**
  * Asks the holder to release a key. Field names are the wire format and never change. A message that older builds must not
  * read gets a field `V`: they pass over it.
@@ -45,36 +47,36 @@ export interface AckMessage {
 	readonly N: number;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+export const isRequest: t.check<RequestMessage> = t.interface({
+	V: t.none,
+	T: t.literal("Q"),
+	D: t.string,
+	K: t.string,
+	R: t.string,
+	L: t.optional(t.string),
+	M: t.optional(t.literal(true)),
+});
 
-const isText = (field: unknown): boolean => typeIs(field, "string");
-const isNumber = (field: unknown): boolean => typeIs(field, "number") && field === field;
+export const isReply: t.check<ReplyMessage> = t.interface({
+	V: t.none,
+	T: t.literal("R"),
+	D: t.string,
+	K: t.string,
+	E: t.optional(t.string),
+});
 
-/** Makes the check for messages of one kind that this build may read. */
-function checkOf<T extends { readonly T: string }>(
-	kind: T["T"],
-	hasFields: (message: Fields) => boolean,
-): (value: unknown) => value is T {
-	return (value): value is T => {
-		const message = value as Fields;
-		return typeIs(value, "table") && message.V === undefined && message.T === kind && hasFields(message);
-	};
-}
+export const isHint: t.check<HintMessage> = t.interface({
+	V: t.none,
+	T: t.literal("M"),
+	D: t.string,
+	K: t.string,
+	L: t.string,
+	R: t.optional(t.string),
+	A: t.optional(t.string),
+	N: t.optional(t.number),
+});
 
-export const isRequest = checkOf<RequestMessage>(
-	"Q",
-	({ D, K, R, L = "", M = true }) => isText(D) && isText(K) && isText(R) && isText(L) && M === true,
-);
-
-export const isReply = checkOf<ReplyMessage>("R", ({ D, K, E = "" }) => isText(D) && isText(K) && isText(E));
-
-export const isHint = checkOf<HintMessage>(
-	"M",
-	({ D, K, L, R = "", A = "", N = 0 }) =>
-		isText(D) && isText(K) && isText(L) && isText(R) && isText(A) && isNumber(N),
-);
-
-export const isAck = checkOf<AckMessage>("A", ({ L, N }) => isText(L) && isNumber(N));
+export const isAck: t.check<AckMessage> = t.interface({ V: t.none, T: t.literal("A"), L: t.string, N: t.number });
 
 /** The topic that a server listens to. */
 export function topicOf(jobId: string): string {

@@ -1,23 +1,24 @@
 // The instances by which data reach a player's screen. Clients load this module, too.
 
+import { Players, ReplicatedStorage } from "@rbxts/services";
+
 const CLIENT_MODULE = "BatonClient";
 /** The attribute of a remote whose events name an owner. */
 const TO_EVERYBODY = "ToEverybody";
 
-const storage = (): ReplicatedStorage => game.GetService("ReplicatedStorage");
 const remoteName = (name: string): string => `Baton_${name}`;
 
 /** Roblox's `task`, for a client: it has no `Platform`. */
 export const clientTasks = (): typeof task => task;
-export const clientPlayers = (): Players => game.GetService("Players");
+export const clientPlayers = (): Players => Players;
 
 /** Makes the RemoteEvent of a replica; undefined if it exists already. Does not yield. */
 export function createRemote(name: string, isPublic: boolean): RemoteEvent | undefined {
-	if (storage().FindFirstChild(remoteName(name)) !== undefined) return undefined;
+	if (ReplicatedStorage.FindFirstChild(remoteName(name)) !== undefined) return undefined;
 	const remote = new Instance("RemoteEvent");
 	remote.Name = remoteName(name);
 	if (isPublic) remote.SetAttribute(TO_EVERYBODY, true);
-	remote.Parent = storage();
+	remote.Parent = ReplicatedStorage;
 	return remote;
 }
 
@@ -27,14 +28,14 @@ export function isForEverybody(remote: Instance): boolean {
 
 /** Yields until the server has made it. */
 export function waitForRemote(name: string): RemoteEvent {
-	return storage().WaitForChild(remoteName(name)) as RemoteEvent;
+	return ReplicatedStorage.WaitForChild(remoteName(name)) as RemoteEvent;
 }
 
 /** The Luau package lives where clients cannot see it, so its client module is copied out. Does not yield. */
 export function shareClientModule(): void {
 	const module = script.Parent?.Parent?.FindFirstChild(CLIENT_MODULE);
-	if (module !== undefined && storage().FindFirstChild(CLIENT_MODULE) === undefined)
-		module.Clone().Parent = storage();
+	if (module !== undefined && ReplicatedStorage.FindFirstChild(CLIENT_MODULE) === undefined)
+		module.Clone().Parent = ReplicatedStorage;
 }
 
 /** Tells the values that Baton has made from the game's own. */

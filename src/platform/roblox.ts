@@ -1,13 +1,14 @@
+import {
+	DataStoreService,
+	HttpService,
+	MemoryStoreService,
+	MessagingService,
+	Players,
+	RunService,
+	ServerStorage,
+} from "@rbxts/services";
 import { ownedTasks } from "./ownedTasks";
 import { DataStoresService, HttpsService, Platform } from "./platform";
-
-const DataStoreService = game.GetService("DataStoreService");
-const HttpService = game.GetService("HttpService");
-const MemoryStoreService = game.GetService("MemoryStoreService");
-const MessagingService = game.GetService("MessagingService");
-const Players = game.GetService("Players");
-const RunService = game.GetService("RunService");
-const ServerStorage = game.GetService("ServerStorage");
 
 // Made while this module loads: the threads belong to the module, not to the first script that calls it.
 const tasks = ownedTasks(task as unknown as Platform["task"]);

@@ -1,5 +1,6 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
+import { bundleDependencies } from "./dependencies.ts";
 
 const IMPORT = /TS\.import\(script, script((?:\.Parent)*)((?:, "\w+")*)\)/g;
 
@@ -22,6 +23,7 @@ function clientFiles(compiled: string): Array<string> {
 export function makeClientPart(compiled: string, folder: string): void {
 	rmSync(folder, { recursive: true, force: true });
 	for (const file of clientFiles(compiled)) cpSync(join(compiled, file), join(folder, file));
+	bundleDependencies(folder, ["services"]);
 	writeFileSync(join(folder, "init.luau"), 'return _G[script].import(script, script, "client")\n');
 	writeFileSync(join(folder, "index.d.ts"), 'export * from "../out/client";\n');
 }

@@ -8,6 +8,7 @@ const PACKAGE = /\/@rbxts\/baton(\/.*)?$/;
 /** All that a client may get of Baton, below `@rbxts/baton`. */
 const FOR_CLIENTS = [
 	"/client",
+	"/client/node_modules/@rbxts/services",
 	...["", "/gallery", "/receiver", "/replica"].map((name) => `/client/client${name}`),
 	...["applyPatch", "bytes", "patchFormat", "probe", "robloxValues"].map((name) => `/client/data/${name}`),
 	...["instances", "ownedTasks"].map((name) => `/client/platform/${name}`),

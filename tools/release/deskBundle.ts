@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { dependencySource } from "../lib/dependencies.ts";
 import { StepFailure } from "../lib/failure.ts";
 import { withoutComments } from "./comments.ts";
 import { RUNTIME } from "./luauPackage.ts";
@@ -24,7 +25,10 @@ function sourceOf(compiled: string, path: string): string {
 
 /** The desk with all that it needs, as one Luau chunk. `compiled` is where the test place was compiled to. */
 export function deskBundle(compiled: string): string {
-	const modules = new Map<string, string>([["runtime", RUNTIME]]);
+	const modules = new Map<string, string>([
+		["runtime", RUNTIME],
+		["include/node_modules/@rbxts/t/lib/ts", dependencySource("t")],
+	]);
 	const add = (path: string): void => {
 		if (modules.has(path)) return;
 		// Before those that it imports: two modules may import each other's types.

@@ -16,6 +16,7 @@ const KEPT = [
 	["ReplicatedStorage", "include", "RuntimeLib"],
 	["ReplicatedStorage", "include", "Promise"],
 	["ReplicatedStorage", "include", "node_modules", "@rbxts", "testez"],
+	["ReplicatedStorage", "include", "node_modules", "@rbxts", "services"],
 ];
 
 const PACKAGE = ["ServerScriptService", "Baton", "src"];
@@ -95,6 +96,7 @@ export async function packKit(testPlace: string, folder: string): Promise<void> 
 	const licenses = [["@rbxts", "testez"], ["roblox-ts"]].map((name) =>
 		readFileSync(fromRoot("node_modules", ...name, "LICENSE"), "utf8"),
 	);
+	licenses.push("host/parts.js includes @rbxts/services (ISC).");
 	licenses.push("host/engine.data is generated from @rbxts/types (MIT) and rbx-dom's reflection database (MIT).");
 	writeFileSync(fromRoot("kit", "out", "licenses.md"), licenses.join("\n\n"));
 	await npm(["pack", "--pack-destination", folder], fromRoot("kit"));

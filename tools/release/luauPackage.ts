@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import { DEPENDENCIES, dependencySource } from "../lib/dependencies.ts";
 import { StepFailure } from "../lib/failure.ts";
 import { fromRoot } from "../lib/root.ts";
 import { withoutComments } from "./comments.ts";
@@ -26,6 +27,7 @@ return runtime
 `;
 
 const IMPORT = /TS\.import\(script, (script(?:\.Parent)*)((?:, "\w+")*)\)/g;
+const LIBRARY = /TS\.import\(script, TS\.getModule\(script, "@rbxts", "(\w+)"\)[\w.]*\)/g;
 
 /** A compiled module that needs no runtime library of roblox-ts. `depth`: how many folders it is below the top one. */
 function standalone(source: string, depth: number, file: string): string {
@@ -33,6 +35,7 @@ function standalone(source: string, depth: number, file: string): string {
 	const code = withoutComments(source)
 		.replace(/^local TS = _G\[script\]\n/m, "")
 		.replace(IMPORT, (_, from: string, names: string) => `require(${from}${pathOf(names)})`)
+		.replace(LIBRARY, (_, name: string) => `require(${top}.vendor.${name})`)
 		.replace(/TS\.instanceof\(/g, `require(${top}.vendor.runtime).instanceof(`);
 	const rest = /\bTS\b.*/.exec(code);
 	if (rest !== null) throw new StepFailure(`${file} needs more of the runtime library: ${rest[0]}`);
@@ -55,6 +58,7 @@ export function makeLuauPackage(folder: string): void {
 	const vendor = join(folder, "vendor");
 	mkdirSync(vendor, { recursive: true });
 	writeFileSync(join(vendor, "runtime.luau"), RUNTIME);
+	for (const name of DEPENDENCIES) writeFileSync(join(vendor, `${name}.luau`), dependencySource(name));
 	writeFileSync(join(folder, "data", "firstIndex.luau"), "return { FIRST_INDEX = 1 }\n");
 	makeLuauClient(folder);
 	const entry = luauEntry(readFileSync(join(compiled, "init.luau"), "utf8"));
