@@ -63,7 +63,12 @@ world:run(function()
 		colors = BatonClient.replicas("Colors")
 	end)
 	for _ = 1, 3 do
-		world:wait(1.3)
+		-- A change reaches the client a frame later, so the comparison must not fall on the frame of a new coin.
+		local coins: number = ann.leaderstats.Coins.Value
+		repeat
+			world:wait(0.1)
+		until ann.leaderstats.Coins.Value ~= coins
+		world:wait(0.3)
 		client.deliver()
 		assert(own:get().coins == ann.leaderstats.Coins.Value, "the coins on the client and in the player list")
 	end
