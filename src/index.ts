@@ -22,6 +22,7 @@ export { Api01, TradeResult, TransactionConfig } from "./compat/types01";
 export { Draft, editing, EditPath } from "./session/editing";
 export { FieldOf, NumberFieldOf } from "./session/fields";
 export { ErasureTemplate } from "./driver/erase";
+export { Health, health, ServiceStatus } from "./driver/health";
 export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
 export { ProfileObserver } from "./driver/observers";
 export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./driver/options";

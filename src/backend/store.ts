@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
+import { healthMonitorOf } from "../util/healthMonitor";
 import { isBroken, reportBug } from "../util/invariant";
 import { Operation, retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
@@ -110,6 +111,7 @@ export class Store {
 			return answer;
 		};
 		const heard = answerWithin(platform, seconds, call, ended, () => checkSeconds);
+		this.monitor(heard);
 		if (heard !== undefined) return heard;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);
@@ -179,6 +181,7 @@ export class Store {
 	public within<R>(what: string, key: string, waiting: Waiting, call: () => Result<R>): Result<R> {
 		const began = this.platform.clock();
 		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
+		this.monitor(answer);
 		return answer ?? this.unanswered(what, key, began);
 	}
 
@@ -219,6 +222,12 @@ export class Store {
 		const { pace } = this;
 		// After a timeout, one slow answer is enough to tell that the store is slow.
 		return timeoutOf(waiting, (tries?.timeouts ?? 0) > 0 ? pace.lastLimit() : pace.steadyLimit(), tries);
+	}
+
+	/** Reports a request to `health`. `answer` is undefined after a timeout. A rejected value is not the service's fault. */
+	private monitor(answer: Result<unknown> | undefined): void {
+		const isSuccess = answer !== undefined && (answer.success || answer.error.kind === "rejected");
+		if (this.traits.isDataStore) healthMonitorOf(this.platform).dataStores.record(isSuccess);
 	}
 
 	/** Makes a call of the backend. A game's own may throw, although it must not. */

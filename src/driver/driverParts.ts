@@ -15,6 +15,7 @@ import { KeySlots } from "../session/keySlots";
 import { LockContext } from "../session/lockWait";
 import { Session } from "../session/session";
 import { ForeignWait } from "../sharing/foreignWait";
+import { healthMonitorOf } from "../util/healthMonitor";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
@@ -178,6 +179,17 @@ export class DriverParts<T extends object> {
 			onBarred: hears.onBarred,
 			onRequests: (session) => this.onRequests(session),
 		});
+		// Data in memory ends with the server, saved or not.
+		if (store.traits.isShared) healthMonitorOf(platform).drivers.add(this);
+	}
+
+	/** See `MonitoredDriver`. Does not yield. */
+	public unprotectedSince(): number {
+		let since = math.huge;
+		for (const { writes } of this.slots.sessions())
+			since = math.min(since, writes.changeTimes.unprotectedSince(writes.lastStored()));
+		for (const profile of this.lockless.all) since = math.min(since, profile.unsavedSince());
+		return since;
 	}
 
 	/** Somebody has taken, put back or removed the record in play, and what this server does with the data has to follow. */
@@ -224,6 +236,7 @@ export class DriverParts<T extends object> {
 		this.acquirer.waitUntilGivenBack(deadline);
 		endHurry?.();
 		this.context.store.budget?.holders.delete(this.slots);
+		if (this.unprotectedSince() === math.huge) healthMonitorOf(platform).drivers.delete(this);
 		const left = this.slots.keys();
 		if (left.isEmpty()) {
 			const givesBack = this.acquirer.isGivingBack();

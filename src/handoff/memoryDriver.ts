@@ -2,6 +2,7 @@ import { isMemoryFull } from "../backend/robloxErrors";
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { healthMonitorOf } from "../util/healthMonitor";
 import { Attempted, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
 
 /** What came of one run of an update's function. */
@@ -157,7 +158,9 @@ export class MemoryDriver<T extends defined> {
 		const { platform, retry, patience } = this;
 		// Baton's own calls act on a lack of room, which a second try's timeout must not hide. A game's try again.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
-		return callService(platform, retry, () => body(this.open()), hooks);
+		const answer = callService(platform, retry, () => body(this.open()), hooks);
+		healthMonitorOf(platform).memoryStore.record(answer.success);
+		return answer;
 	}
 
 	/** At first use, since `GetHashMap` throws in an unpublished place. */

@@ -1,5 +1,6 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
+import { healthMonitorOf } from "../util/healthMonitor";
 import { HANDOFF } from "../util/timing";
 import { warnOnce } from "../util/warnOnce";
 import { Drivers } from "./drivers";
@@ -91,6 +92,7 @@ export class Requests {
 
 	private send(topic: string, message: RequestMessage | ReplyMessage | HintMessage | AckMessage): void {
 		const sent = this.messages.publish(topic, message);
+		healthMonitorOf(this.platform).messaging.record(sent.success);
 		if (!sent.success && !this.isUnheard) {
 			const what = "this server cannot ask others for locks or answer them, so changing servers takes longer";
 			this.platform.warn(signed(`${what}: ${sent.error.message}`));
@@ -102,6 +104,7 @@ export class Requests {
 	private keepSubscribing(): void {
 		while (!this.isStopped) {
 			const subscribed = this.messages.subscribe(topicOf(this.jobId), (message) => this.receive(message));
+			healthMonitorOf(this.platform).messaging.record(subscribed.success);
 			if (subscribed.success) {
 				this.subscription = subscribed.value;
 				if (this.isStopped) subscribed.value.disconnect();

@@ -123,6 +123,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return !this.updates.list().isEmpty() || !this.memory.decisions.noted.isEmpty();
 	}
 
+	/** When the oldest unsaved update was queued, on the platform's clock. Infinite if there is none. */
+	public unsavedSince(): number {
+		return this.updates.list()[0]?.at ?? math.huge;
+	}
+
 	/** How many updates are not known to be stored. */
 	public countQueued(): number {
 		return this.updates.list().size() + this.held.size();

@@ -114,7 +114,7 @@ export class SharedData<T extends object> implements CommitView {
 	private push(change: Change<T>): void {
 		const extras = extrasOf(this.context.store.platform);
 		if (extras === undefined && this.held.isEmpty()) {
-			this.updates.push(change);
+			this.updates.push(change, this.context.store.platform.clock());
 			return;
 		}
 		const update: Held<T> = { change, isDue: extras === undefined };
@@ -129,7 +129,7 @@ export class SharedData<T extends object> implements CommitView {
 	protected release(stays: (update: Held<T>) => boolean): void {
 		const left = this.held.filter(stays);
 		const hasDropped = left.size() < this.held.size();
-		while (left[0]?.isDue === true) this.updates.push(left.shift()!.change);
+		while (left[0]?.isDue === true) this.updates.push(left.shift()!.change, this.context.store.platform.clock());
 		this.held = left;
 		if (hasDropped) this.replay();
 		this.announce();

@@ -9,6 +9,8 @@ export type Change<T extends object> = (data: DeepReadonly<T>) => DeepReadonly<T
 /** An update that is not known to be stored. */
 export interface Queued<T extends object> {
 	readonly change: Change<T>;
+	/** When it was queued, in seconds on the server's clock. */
+	readonly at?: number;
 	/** Stamp of the first flush that carried it; undefined before. */
 	number?: number;
 	/** Why it was dropped, where it was. */
@@ -54,8 +56,8 @@ export class UpdateQueue<T extends object> {
 		return this.items;
 	}
 
-	public push(change: Change<T>): void {
-		this.items = [...this.items, { change }];
+	public push(change: Change<T>, at?: number): void {
+		this.items = [...this.items, { change, at }];
 	}
 
 	/**

@@ -61,7 +61,10 @@ export class SessionCore<T extends object>
 		this.key = key;
 		this.name = { store: name, key };
 		this.live = new LiveData(platform, data, {
-			onLive: (latest) => (this.profile.shown.data = context.gate.forGame(latest)),
+			onLive: (latest) => {
+				this.profile.shown.data = context.gate.forGame(latest);
+				this.writes.changeTimes.record(latest);
+			},
 			onStable: (hasNewData, isLate) => {
 				ledger.forgetReplaced();
 				this.writes.tail.touch(hasNewData);

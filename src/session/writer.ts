@@ -9,6 +9,7 @@ import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { Autosaved } from "./autosave";
 import { backlogOf } from "./backlog";
+import { ChangeTimes } from "./changeTimes";
 import { SessionContext } from "./context";
 import { KeyTraffic } from "./keyTraffic";
 import { LastLook } from "./lastLook";
@@ -26,6 +27,7 @@ import { Unsaved } from "./unsaved";
 export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
 	readonly lastLook: Pick<LastLook, "plan" | "isPending">;
+	readonly changeTimes: Pick<ChangeTimes, "unprotectedSince">;
 	/** From now on the driver's tails have this session's unsaved changes. */
 	joinTails(): void;
 	/** Whether the record may lack the latest data. */
@@ -74,6 +76,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly tail: TailLink;
 	public readonly traffic: KeyTraffic;
 	public readonly lastLook: LastLook;
+	public readonly changeTimes: ChangeTimes;
 	/** Data that the next holder is known to get: by a mark, or because its record has shown them. */
 	public handedOn?: object;
 	private isUrged = false;
@@ -96,18 +99,23 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			host.changes.tell();
 		});
 		this.traffic = new KeyTraffic(context, key);
+		this.changeTimes = new ChangeTimes(context.store.platform.clock, live.latest);
 		this.tail = new TailLink(context.store.place, key, {
 			prepare: () => this.unsaved.prepare(live.stable),
 			collect: () => {
 				// While tails keep the changes, the next write may be minutes away.
 				this.traffic.warnIfLarge(live.stable);
 				const [tail, bequest] = [this.unsaved.collect(host.state, this.partOf(live.stable)), live.bequeath()];
+				this.changeTimes.collected = bequest?.data ?? live.stable;
 				return bequest !== undefined
 					? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames)
 					: tail;
 			},
 			coarse: () => this.unsaved.coarse(),
-			confirm: () => this.unsaved.confirm(),
+			confirm: () => {
+				this.unsaved.confirm();
+				this.changeTimes.logged = this.changeTimes.collected;
+			},
 			player: () => host.profile.player,
 			canSave: () => host.state.kind === "open" && !this.queue.isWorking(),
 			save: () => this.queue.keepUp(),

@@ -1,0 +1,38 @@
+import { perPlatform } from "./perPlatform";
+
+/** One failed request is common on a healthy service. */
+const FAILURES_IN_A_ROW = 2;
+/** Baton retries a write well within this time. Without a newer failure, nothing shows that the service still fails. */
+const EXPIRY_SECONDS = 60;
+
+/** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
+export class ServiceMonitor {
+	private failures = 0;
+	private failedAt = -math.huge;
+
+	public constructor(private readonly clock: () => number) {}
+
+	/** A request has ended. A timeout counts as a failure. */
+	public record(isSuccess: boolean): void {
+		this.failures = isSuccess ? 0 : this.failures + 1;
+		if (!isSuccess) this.failedAt = this.clock();
+	}
+
+	public status(): "ok" | "failing" {
+		return this.failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < EXPIRY_SECONDS ? "failing" : "ok";
+	}
+}
+
+/** A driver, as `health` sees it. */
+export interface MonitoredDriver {
+	/** When its oldest change was made that is neither saved nor logged, on the platform's clock. Infinite if there is none. */
+	unprotectedSince(): number;
+}
+
+/** What `health` reads of a server. */
+export const healthMonitorOf = perPlatform(({ clock }) => ({
+	dataStores: new ServiceMonitor(clock),
+	memoryStore: new ServiceMonitor(clock),
+	messaging: new ServiceMonitor(clock),
+	drivers: new Set<MonitoredDriver>(),
+}));

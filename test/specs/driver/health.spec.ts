@@ -1,0 +1,75 @@
+import { health } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { Game, play, playWith } from "../game";
+
+const healthOf = ({ server }: Game) => health(server.platform);
+
+export = () => {
+	it("counts a change until the log has it, and makes no request", () => {
+		play((lobby, world) => {
+			const { profile } = lobby.join();
+			world.wait(30.5);
+			expect(healthOf(lobby).unprotectedSeconds).to.equal(0);
+			lobby.earn(profile, 1);
+			world.wait(0.5);
+			const calls = world.trace.count();
+			expect(healthOf(lobby).unprotectedSeconds).to.be.near(0.5, 0.1);
+			expect(world.trace.count()).to.equal(calls);
+			world.wait(4);
+			expect(healthOf(lobby).unprotectedSeconds).to.equal(0);
+		});
+	});
+
+	it("counts from the oldest unsaved change without a log, and on a lockless key", () => {
+		playWith(
+			{ driver: { tails: false, autosaveSeconds: 3600, flushSeconds: 3600, lockTtlSeconds: 36000 } },
+			(lobby, world) => {
+				for (const profile of [
+					lobby.join().profile,
+					lobby.run(() => lobby.driver.lockless("Guild").unwrap()),
+				]) {
+					for (const _ of $range(1, 2)) {
+						lobby.run(() => profile.update(({ coins }) => ({ coins: coins + 1 })).unwrap());
+						world.wait(3);
+					}
+					expect(healthOf(lobby).unprotectedSeconds).to.be.near(6, 0.2);
+					lobby.save(profile).unwrap();
+					expect(healthOf(lobby).unprotectedSeconds).to.equal(0);
+				}
+			},
+		);
+	});
+
+	it("reports both stores and a drop-in's changes during an outage, and clears afterwards", () => {
+		play((lobby, world) => {
+			const store = lobby.run(() => create(lobby.server.platform).New("Pets", { pets: 0 }));
+			const profile = lobby.run(() => store.StartSessionAsync("Player_7")!);
+			for (const service of ["DataStore", "MemoryStore"] as const)
+				world.faults.add({ service, effect: "failBefore" });
+			profile.Data.pets += 1;
+			world.wait(30);
+			const during = healthOf(lobby);
+			expect(`${during.dataStores} ${during.memoryStore} ${during.messaging}`).to.equal("failing failing ok");
+			expect(during.unprotectedSeconds >= 20).to.equal(true);
+			world.faults.clear();
+			world.wait(40);
+			const after = healthOf(lobby);
+			expect(`${after.dataStores} ${after.memoryStore} ${after.unprotectedSeconds}`).to.equal("ok ok 0");
+		});
+	});
+
+	it("reports MessagingService for a minute after its last failure", () => {
+		play((lobby, world) => {
+			new Game(world).attach().join();
+			world.faults.add({ service: "Messaging", effect: "failBefore" });
+			lobby.arrive();
+			expect(healthOf(lobby).messaging).to.equal("failing");
+			world.wait(65);
+			expect(healthOf(lobby).messaging).to.equal("ok");
+		});
+	});
+
+	it("rejects a call with a colon", () => {
+		expect(() => health({} as never)).to.throw("call it with a dot");
+	});
+};
