@@ -313,13 +313,14 @@ export class Session implements Scanned {
 	}
 
 	/** Notes the game's tables as they are now. The game may also assign other ones. */
-	public checkpoint(): { readonly isUnchanged: () => boolean; readonly restore: () => void } {
+	public checkpoint(): { readonly changed: () => ReadonlyArray<object>; readonly restore: () => void } {
 		const { host } = this;
 		const [data, fields] = [host.data(), host.fields()];
 		const tables = new Checkpoint([{ data, fields }]);
 		const restoreWatch = this.overwrites.checkpoint();
 		return {
-			isUnchanged: () => host.data() === data && tables.isUnchanged() && sameData(host.fields(), fields),
+			// Replacing `Data` or another field changes the profile itself.
+			changed: () => (host.data() === data && sameData(host.fields(), fields) ? tables.changed() : [host]),
 			restore: () => {
 				tables.restore();
 				host.assign(data, fields);

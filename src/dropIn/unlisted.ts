@@ -22,19 +22,20 @@ function refusal(session: Session, what: string, problem: keyof typeof CAUSES): 
 }
 
 function addTables(found: Set<object>, value: unknown): Set<object> {
+	if (typeIs(value, "buffer")) return found.add(value);
 	if (!typeIs(value, "table") || found.has(value)) return found;
 	found.add(value);
 	for (const [, child] of pairs(value)) addTables(found, child);
 	return found;
 }
 
-/** Whether the game has handed tables of an ended session on to an open one, which stores their changes. */
-function livesOn(ended: Session, open: ReadonlyArray<Session>): boolean {
+/** Whether the game has handed all `changed` tables of an ended session on to open ones, which store the changes. */
+function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): boolean {
 	const inUse = addTables(
 		new Set(),
 		open.map((session) => [session.data()]),
 	);
-	return [...addTables(new Set(), ended.data())].some((each) => inUse.has(each) && !table.isfrozen(each));
+	return changed.every((each) => inUse.has(each));
 }
 
 /** A `TableWatch`: a profile of the drop-in that a commit's function changes takes part in that commit. Does not yield. */
@@ -57,7 +58,8 @@ export function watchUnlisted(
 		}));
 	return () => {
 		for (const { session, snapshot, losses, before } of others) {
-			if (before.isUnchanged() || (snapshot === undefined && livesOn(session, open))) continue;
+			const changed = before.changed();
+			if (changed.isEmpty() || (snapshot === undefined && livesOn(changed, open))) continue;
 			extras.onUndo(() => {
 				before.restore();
 				session.dropOutcome();

@@ -4,6 +4,16 @@ type Table = Map<unknown, unknown>;
 
 const isFrozen = (value: object): boolean => table.isfrozen(value);
 
+function differs(source: Table, copy: Table): boolean {
+	for (const [key] of pairs(source)) if (!copy.has(key)) return true;
+	for (const [key, child] of copy) {
+		const now = rawget(source, key);
+		// NaN differs from itself.
+		if (!rawequal(now, child) && (now === now || child === child)) return true;
+	}
+	return false;
+}
+
 /** Takes tables back to an earlier state in place, so that every alias of the game stays valid. Nothing here yields. */
 export class Checkpoint {
 	private readonly tables = new Map<Table, Table>();
@@ -25,16 +35,15 @@ export class Checkpoint {
 	}
 
 	public isUnchanged(): boolean {
-		for (const [source, copy] of this.tables) {
-			for (const [key] of pairs(source)) if (!copy.has(key)) return false;
-			for (const [key, child] of copy) {
-				const now = rawget(source, key);
-				// NaN differs from itself.
-				if (!rawequal(now, child) && (now === now || child === child)) return false;
-			}
-		}
-		for (const [bytes, text] of this.buffers) if (buffer.tostring(bytes) !== text) return false;
-		return true;
+		return this.changed().isEmpty();
+	}
+
+	/** The noted tables and buffers whose own contents differ now. */
+	public changed(): Array<object> {
+		const changed = new Array<object>();
+		for (const [source, copy] of this.tables) if (differs(source, copy)) changed.push(source);
+		for (const [bytes, text] of this.buffers) if (buffer.tostring(bytes) !== text) changed.push(bytes);
+		return changed;
 	}
 
 	public restore(): void {

@@ -175,6 +175,28 @@ export = () => {
 					}));
 			}
 
+			it(`stops the commit if an ended profile only shares another table with an open one: ${kind}`, () =>
+				playPets((shop) => {
+					const store = storeOf(shop);
+					const commit = commitOf(shop, kind, store);
+					const [ended, open] = shop.run(() => ["a", "heir"].map((key) => store.StartSessionAsync(key)));
+					open.Data.pets = ended.Data.pets;
+					shop.run(() => ended.EndSession());
+					const answer = shop.run(() =>
+						commit(() => {
+							ended.Data.coins -= 100;
+							open.Data.coins += 100;
+						}),
+					);
+					must(answer !== "committed", "the commit is stored");
+					same(`${ended.Data.coins} ${open.Data.coins}`, "0 0", "the coins");
+					same(
+						shop.run(() => commit(() => open.Data.pets.push("cat"))),
+						"committed",
+						"a change of the shared table",
+					);
+				}));
+
 			it(`of a lockless profile counts only if the commit does: ${kind}`, () =>
 				playPets((shop) => {
 					const [commit, guild] = [commitOf(shop, kind), shop.guild()];
