@@ -45,6 +45,7 @@ export class HandoffLink<T extends object> {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
+		context.observer!.peers.hasOtherBackend ||= !context.store.traits.isDataStore;
 		executorOf(context.store.platform).drivers.set(context.store.place, context);
 		context.observer!.sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
@@ -104,16 +105,13 @@ export class HandoffLink<T extends object> {
 					({ lock }) => !lock.maySayPresent() && used.flag(),
 					(session) => session.writes.queue.keepUp(),
 				),
-			onCollect: () => {
-				// What the scan has just found, or a commit has just let go, is of this instant too.
-				backlogOf(platform).flush();
-				// Nobody comes back to a closing server. So it gives its locks up before another server asks.
-				if (context.isClosing) for (const session of slots.sessions()) session.lock.mark();
-			},
+			// What the scan has just found, or a commit has just let go, is of this instant too.
+			onCollect: () => backlogOf(platform).flush(),
 			onTakenForDead: () => {
 				for (const session of this.parts.slots.sessions()) session.lock.doubt();
 			},
 		});
+		used.requestBox.listen(() => !slots.sessions().isEmpty());
 		used.start(scheduler);
 	}
 

@@ -157,8 +157,13 @@ export class Records {
 		const remove = (): boolean => {
 			const record = raw.read(key)?.record ?? {};
 			if (needsLoad(record) && !core.settle(key)) return false;
+			// The log goes first, because only the record's lock names the server that has the tail (rule T5.11).
+			const erased = core.eraseTail(key, record);
+			if (!erased.success) {
+				library.platform.warn(signed(erased.error.message));
+				return false;
+			}
 			raw.remove(key);
-			core.eraseTail(key, record);
 			this.tellHolder(key, record);
 			return true;
 		};

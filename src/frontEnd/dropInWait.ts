@@ -6,7 +6,7 @@ import { LockWaiter } from "../session/lockWait";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
 import { leftFor } from "../tails/generation";
-import { HANDOFF, PROOF } from "../util/timing";
+import { PROOF } from "../util/timing";
 
 /**
  * One load's wait by the rules of the original: the newest load wins, and no player stays out for longer than there. So
@@ -18,8 +18,7 @@ export class DropInWait implements LockWaiter {
 	private met?: { readonly token: string; readonly at: number };
 	private overdue?: Takeover;
 	private silence?: Silence;
-	/** When a request was last left in MemoryStore, and a heartbeat was last seen. */
-	private boxedAt = -math.huge;
+	/** When a heartbeat was last seen. */
 	private aliveAt = -math.huge;
 
 	public constructor(
@@ -69,10 +68,6 @@ export class DropInWait implements LockWaiter {
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
 				// It lives, so it keeps its lock, but no message seems to reach it. An older release reads only the record.
-				if (now - this.boxedAt >= HANDOFF.box / 3) {
-					this.boxedAt = now;
-					handoff.requestBox.leave(lock.JobId, { D: this.foreign.store.place, K: this.key, L: lock.Token });
-				}
 				order.ask(record!, at, () => {});
 				return 0;
 			}

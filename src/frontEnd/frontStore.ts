@@ -154,8 +154,7 @@ export class FrontStore {
 			parts.link.enter();
 			parts.runOn(scheduler);
 			parts.link.start(scheduler);
-			const { tails, handoff } = parts.context;
-			handoff?.requestBox.listen(() => !parts.slots.sessions().isEmpty());
+			const { tails } = parts.context;
 			if (tails === undefined) return;
 			if (tails.scanned.isEmpty())
 				tails.onCollect.connect(() => collectsOf(platform).fire(tails.hasUnscannedAhead()));
@@ -268,11 +267,11 @@ export class FrontStore {
 		this.sharing.nudge(record);
 	}
 
-	/** A record is removed: so is what its holder has written ahead. Yields. */
-	public eraseTail(key: string, { Lock }: RawRecord): void {
+	/** Erases a record's unsaved changes from its holder's log. Yields. Errors: `roblox`. */
+	public eraseTail(key: string, { Lock }: RawRecord): Result<undefined> {
 		const { observer, store } = this.parts.context;
-		if (Lock?.Presence !== undefined)
-			observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+		if (Lock?.Presence === undefined) return ok(undefined);
+		return observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
 	}
 
 	private closeBy(deadline: number): boolean {

@@ -44,7 +44,7 @@ export class Handoff {
 	public readonly peers: PeerTails;
 	/** Clears away what crashed servers have left. */
 	public readonly sweep: Sweep;
-	/** Carries the drop-in's requests for locks while messages do not arrive. */
+	/** Carries requests for locks while messages do not arrive. */
 	public readonly requestBox: RequestBox;
 	/** @deprecated Use `sweep.finishers`. */
 	public readonly finishers: Map<string, Finisher>;

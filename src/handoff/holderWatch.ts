@@ -39,6 +39,8 @@ export class HolderWatch {
 	private repeat?: thread;
 	/** No request for the lock is sent after this, on the platform's clock. */
 	private asksUntil = math.huge;
+	/** When the request for this lock was last left in MemoryStore. */
+	private boxedAt = -math.huge;
 	private stopped = false;
 
 	public constructor(
@@ -60,6 +62,7 @@ export class HolderWatch {
 			this.stopAsking();
 			// Later, a new holder would send its player away for a load that has given up by then, and nobody would play.
 			this.asksUntil = before === undefined ? math.huge : operation.deadline - HANDOFF.handover;
+			this.boxedAt = -math.huge;
 			this.ask(lock);
 		}
 		const life = lock.Presence === true && lock.Tx !== true ? this.handoff.lifeOf(lock.JobId) : undefined;
@@ -131,6 +134,15 @@ export class HolderWatch {
 		// Only when the first request had no effect, so that a usual handoff costs no second message.
 		if (!isRepeat) return;
 		taskLibrary.spawn(() => this.handoff.requestUnscoped(driverName, key, lock.JobId, lock.Token, isForNobody));
+		// MessagingService may be down, and a lost message causes no error.
+		if (lock.Presence === undefined || clock() - this.boxedAt < HANDOFF.box / 3) return;
+		this.boxedAt = clock();
+		this.handoff.requestBox.leave(lock.JobId, {
+			D: driverName,
+			K: key,
+			L: lock.Token,
+			M: isForNobody || undefined,
+		});
 	}
 
 	private stopAsking(): void {

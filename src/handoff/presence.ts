@@ -129,7 +129,7 @@ export class Presence {
 			if (!this.isFailing) {
 				const what =
 					"this server's presence cannot be written to MemoryStore, so other servers cannot see that this one runs. " +
-					"A crash may cost players up to a minute of play. If the data store fails, too, other servers may take the records of players who join them";
+					"After a crash, its players may have to wait for their session locks to expire. If the data store fails, too, other servers may take the records of players who join them";
 				warn(signed(`${what}: ${answer.error.message}`));
 			}
 			this.isFailing = true;
@@ -167,6 +167,11 @@ export class Presence {
 		if (this.isStopped() || !this.isBeating()) return false;
 		if (this.claim === "withdrawn" && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.claim = "untold";
 		return this.claim !== "withdrawn";
+	}
+
+	/** Whether heartbeats have only just begun to fail, so that locks may still have to drop `Presence`. Does not yield. */
+	public isWithdrawing(): boolean {
+		return this.isFailing && this.platform.clock() - (this.beatAt ?? -math.huge) < HEARTBEAT.trust;
 	}
 
 	/** The number of a server's last beat; `none` once that has expired. Yields. */

@@ -4,7 +4,7 @@ import { MemoryDriver } from "./memoryDriver";
 import { isRequest, RequestMessage } from "./wire";
 
 /** The MemoryStore map of requests. Keys are the holders' JobIds. */
-const REQUESTS_MAP = "CKRequests";
+export const REQUESTS_MAP = "CKRequests";
 /** The newest so many requests stay in a box: about 10 KB. */
 const MOST_REQUESTS = 50;
 
@@ -15,6 +15,8 @@ export class RequestBox {
 	private readonly boxes: MemoryDriver<ReadonlyArray<RequestMessage>>;
 	/** A box is looked at while one of these says that it holds locks. */
 	private readonly holders = new Array<() => boolean>();
+	/** By holder: the requests that wait for the write under way. Separate writes of one key would conflict. */
+	private readonly queued = new Map<string, Array<RequestMessage>>();
 	private isStopped = false;
 
 	public constructor(
@@ -22,18 +24,19 @@ export class RequestBox {
 		private readonly jobId: string,
 		private readonly onRequest: (request: RequestMessage) => void,
 	) {
-		this.boxes = new MemoryDriver(platform, REQUESTS_MAP, { ttlSeconds: HANDOFF.box, retries: 0 });
+		this.boxes = new MemoryDriver(platform, REQUESTS_MAP, {
+			ttlSeconds: HANDOFF.box,
+			retries: 2,
+			retrySeconds: 0.25,
+		});
 	}
 
 	/** Leaves a request for `holder`, in the background. One that fails is left again by its load. Does not yield. */
 	public leave(holder: string, request: Omit<RequestMessage, "T" | "R">): void {
 		const message: RequestMessage = { ...request, T: "Q", R: this.jobId };
-		this.platform.task.spawn(() =>
-			this.boxes.update(holder, (box) => {
-				const others = requestsIn(box).filter((other) => idOf(other) !== idOf(message));
-				return [...others.filter((_, index) => index > others.size() - MOST_REQUESTS), message];
-			}),
-		);
+		const queue = this.queued.get(holder);
+		if (queue !== undefined) queue.push(message);
+		else this.platform.task.spawn(() => this.write(holder, [message]));
 	}
 
 	/** Looks at this server's box from now on, while `holdsLocks`. Does not yield. */
@@ -43,6 +46,19 @@ export class RequestBox {
 
 	public stop(): void {
 		this.isStopped = true;
+	}
+
+	/** Writes these requests, and then those that were queued meanwhile. Yields. */
+	private write(holder: string, requests: ReadonlyArray<RequestMessage>): void {
+		const queue = new Array<RequestMessage>();
+		this.queued.set(holder, queue);
+		const ids = new Set(requests.map(idOf));
+		this.boxes.update(holder, (box) => {
+			const all = [...requestsIn(box).filter((other) => !ids.has(idOf(other))), ...requests];
+			return all.filter((_, index) => index >= all.size() - MOST_REQUESTS);
+		});
+		this.queued.delete(holder);
+		if (!queue.isEmpty()) this.write(holder, queue);
 	}
 
 	private keepLooking(): void {

@@ -80,6 +80,8 @@ export class ServerParts {
 			roster,
 			lag: () => pace.lag(),
 			isBeating: () => !presence.isFailing,
+			isWithdrawing: () => presence.isWithdrawing(),
+			hasOtherBackend: () => this.peers.hasOtherBackend,
 			metric: (name, value, tags) => {
 				for (const driver of drivers.all) driver.metric?.(name, value, tags);
 			},

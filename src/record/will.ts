@@ -1,3 +1,4 @@
+import { TAILS } from "../util/timing";
 import { RecordRules, refusalOf } from "./entry";
 import { Claim, ownershipOf } from "./ownership";
 import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
@@ -36,6 +37,8 @@ export type WillDecision =
 	| { readonly write: StoredRecord }
 	/** `unfit`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
 	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "held" | "lapsed"; readonly isFinal?: true }
+	/** This server's `check` or migrations reject the result. Another version of the game may accept it. */
+	| { readonly write?: undefined; readonly keep: "refused"; readonly reason: string }
 	/** The old commit has to be decided first. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
@@ -70,9 +73,11 @@ export function prepareWill(value: unknown, heldTime: number | undefined, reques
 	// The patches no longer fit if somebody has edited the record under the lock.
 	if (willed === record || (newest === record && countsFor(tail, Lock))) return UNFIT;
 	const before = pointer !== undefined ? afterTrade(newest, trade!) : newest;
-	if ([before, willed].some((each) => refusalOf(record, each, problemOf) !== undefined)) return UNFIT;
+	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, willed, problemOf);
+	if (reason !== undefined) return { keep: "refused", reason };
 	const parts = packPending({ migrations: willed.Meta.Migrations, names: bequest.Ids ?? [] });
-	const prepared = { Id: id, Data: willed.Data, JobId: jobId, ...parts };
+	// Without `Expires`, a lockless fetch would abort a will that has to wait for more than a minute.
+	const prepared = { Id: id, Data: willed.Data, JobId: jobId, Expires: TAILS.refused, ...parts };
 	return { write: { ...before, Pending: prepared, Lock: { ...Lock, Seq: FENCED_SEQ } } };
 }
 

@@ -17,7 +17,7 @@ import { FENCED_SEQ, Outcome } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { Takeover } from "../record/takeover";
 import { StoredLock, StoredPending } from "../record/types";
-import { Err, err, ok, Result } from "../result";
+import { err, ok, Result } from "../result";
 import { FoundTails, isWillOf, leftFor } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { Operation, retried } from "../util/operation";
@@ -87,7 +87,7 @@ export interface ClearingRequest {
 	readonly overdueIn?: (lock: StoredLock) => number | undefined;
 	/** Whether its caller asks the holders of session locks for them. */
 	readonly asksHolder?: boolean;
-	/** Whether no player waits, so that it gives up no will that can be stored later. */
+	/** Set by sweeps, which never give up a will that another server or a later try could apply. */
 	readonly sparesWill?: boolean;
 	/** What its caller knows that lets the next try take another server's lock. Does not yield. */
 	readonly takeover?: () => Takeover | undefined;
@@ -144,7 +144,7 @@ export class Clearing<T extends object> {
 
 	private tries<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		for (let tries = 1; ; tries++) {
-			const tried = this.executeWill() ?? attempt(this.knowledge());
+			const tried: Result<Tried<R>> = this.executeWill() ?? attempt(this.knowledge());
 			// A will is given up for one key that fails, and not for an outage.
 			if (!tried.success && this.executed?.execution === "failing") this.executed = undefined;
 			if (tried.success && "through" in tried.value) return ok(tried.value.through);
@@ -158,16 +158,33 @@ export class Clearing<T extends object> {
 	}
 
 	/** A will comes before any of its locks is taken (rule E18). Yields if there is one. Returns why no try may follow yet. */
-	private executeWill(): Err | undefined {
-		const { context, request } = this;
+	private executeWill(): Result<Tried<never>> | undefined {
+		const { store, markers } = this.context;
+		const { key, purpose, operation, sparesWill, memory } = this.request;
 		const takeover = this.nextTakeover();
-		const will = takeover?.will;
-		if (will === undefined || will.id === this.executed?.id) return undefined;
-		const execution = executorOf(context.store.platform).execute({ ...takeover!, will }, context.markers);
-		const isPutOff = execution === "lapsed" || (execution === "failing" && request.sparesWill === true);
-		if (isPutOff) return err(unresolvedTransaction(context.store.name, request.key));
+		if (takeover?.will === undefined || takeover.will.id === this.executed?.id) return undefined;
+		const { will, proof, silentToken } = takeover;
+		const execute = (): Execution => executorOf(store.platform).execute({ ...takeover, will }, markers);
+		const unresolved = unresolvedTransaction(store.name, key);
+		let execution = execute();
+		const isFinal = isOutcome(execution) || execution === "unfit";
+		if (execution === "lapsed" || (!isFinal && sparesWill === true)) return err(unresolved);
+		// A place that lacks a driver may be the game's only entrance, so its players cannot wait for another.
+		if (!isFinal && !(execution === "elsewhere" && purpose === "load")) {
+			const refusal = typeIs(execution, "table") ? execution.refusal : undefined;
+			const limit = refusal !== undefined ? TAILS.refused : TAILS.failingWill;
+			const left = this.leaveToOthers(will.jobId, proof?.token ?? silentToken!, limit);
+			const putOff = (why: BatonError, isOver = operation !== undefined && operation.left() <= 0) =>
+				isOver ? ok({ failed: why }) : err(why);
+			if (!left.success) return putOff(left.error);
+			if (left.value > 0 && refusal === undefined) return putOff(unresolved);
+			if (left.value > 0) return putOff(refusedTail(store.name, key, refusal!, left.value), purpose === "load");
+			// The failure may stem from an outage that has just ended, so the last try follows the spill's answer.
+			if (execution === "failing") execution = execute();
+			if (execution === "lapsed") return err(unresolved);
+		}
 		this.executed = { id: will.id, execution };
-		if (isOutcome(execution)) request.memory.decisions.find(will.id, execution);
+		if (isOutcome(execution)) memory.decisions.find(will.id, execution);
 	}
 
 	private nextTakeover(): Takeover | undefined {
@@ -359,17 +376,25 @@ export class Clearing<T extends object> {
 		return { again: watch?.failure ?? again, atOnce: false };
 	}
 
-	/** Leaves the tail to other servers for a while, and calls their sweeps. */
-	private refused({ JobId, Token }: StoredLock, reason: string): Step {
+	/**
+	 * Leaves a lock's tail or will to other servers for `seconds` from the first call on any server, and calls their sweeps.
+	 * Yields. Returns the seconds that are left. Errors: `roblox`.
+	 */
+	private leaveToOthers(jobId: string, token: string, seconds: number): Result<number> {
 		const { store, observer } = this.context;
-		const { key } = this.request;
-		const noted = noteRefusal(observer!.peers.spills, JobId, { driver: store.place, key, token: Token });
-		if (!noted.success) return { again: noted.error, atOnce: false };
-		const left = TAILS.refused - (noted.value ?? math.huge);
-		const why = refusedTail(store.name, key, reason, math.max(0, left));
-		this.sparesTail = left > 0;
+		const noted = noteRefusal(observer!.peers.spills, jobId, { driver: store.place, key: this.request.key, token });
+		if (!noted.success) return noted;
+		const left = math.max(0, seconds - (noted.value ?? math.huge));
+		if (left > 0) observer!.sweep.call(jobId);
+		return ok(left);
+	}
+
+	private refused({ JobId, Token }: StoredLock, reason: string): Step {
+		const left = this.leaveToOthers(JobId, Token, TAILS.refused);
+		if (!left.success) return { again: left.error, atOnce: false };
+		const why = refusedTail(this.context.store.name, this.request.key, reason, left.value);
+		this.sparesTail = left.value > 0;
 		if (!this.sparesTail) return { again: why, atOnce: true };
-		observer!.sweep.call(JobId);
 		// A flush keeps its edits, and comes again.
 		return this.request.purpose === "load" ? { failed: why } : { again: why, atOnce: false };
 	}

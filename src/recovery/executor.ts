@@ -15,8 +15,16 @@ import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 
-/** Why a will has no decision: a record cannot take it, a step fails for now, or its server may be back. */
-type Hindrance = "unfit" | "failing" | "lapsed";
+/**
+ * Why a will has no decision:
+ *
+ * - `unfit`: it can no longer be applied, for example because one of its locks was taken.
+ * - `elsewhere`: this server lacks the driver of a participant.
+ * - `failing`: a request keeps failing, or a participant's lock cannot be taken yet.
+ * - `lapsed`: its server may be back.
+ * - `refusal`: this version of the game rejects a participant's data, for that reason.
+ */
+type Hindrance = "unfit" | "elsewhere" | "failing" | "lapsed" | { readonly refusal: string };
 
 /** How far a server has got with a will. */
 export type Execution = Outcome | Hindrance;
@@ -24,7 +32,8 @@ export type Execution = Outcome | Hindrance;
 /** The evidence against a will's server, and the will. */
 type Case = Takeover & { readonly will: Will };
 
-const STEPS = quickFor(COMMIT.recovery);
+/** Longer than the timeout of one request, so that a slow request is retried. */
+const STEPS = quickFor(COMMIT.write);
 
 /**
  * Stores the wills of stopped servers, each by one transaction (rule E18). Any number of servers may. None aborts a will: a
@@ -38,7 +47,7 @@ export class Executor {
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** Yields until the will is decided, or cannot be from here now. A step that fails is tried for 10 s. */
+	/** Yields until the will is decided, or cannot be from here now. A step that fails is tried for 15 s. */
 	public execute(found: Case, markers: MarkerStore): Execution {
 		const { id } = found.will;
 		const shared = this.running.get(id) ?? new Waiter<Execution>(this.platform);
@@ -48,7 +57,7 @@ export class Executor {
 				const [fine, execution] = pcall(() => this.decide(found, markers));
 				this.running.delete(id);
 				if (!fine) this.platform.warn(`Baton: storing the will ${id} threw: ${execution}`);
-				shared.resolve(fine ? execution : "unfit");
+				shared.resolve(fine ? execution : "failing");
 			});
 		}
 		return shared.wait()!;
@@ -60,11 +69,8 @@ export class Executor {
 		const known = this.tried(() => markers.read(id));
 		if (!known.success) return "failing";
 		if (known.value !== undefined) return known.value;
-		const isWhole = heirs.every(
-			({ driver, tail }) => tail.N?.Of === heirs.size() && this.drivers.get(driver)?.markers === markers,
-		);
-		// An overdue lock tells nothing of its holder's others.
-		if (!isWhole || found.proof?.isOverdue === true) return "unfit";
+		if (heirs.some(({ tail }) => tail.N?.Of !== heirs.size())) return "unfit";
+		if (heirs.some(({ driver }) => this.drivers.get(driver)?.markers !== markers)) return "elsewhere";
 		const steps = new Array<Hindrance | "prepared">();
 		runAll(
 			this.platform,
@@ -75,8 +81,9 @@ export class Executor {
 			),
 		);
 		if (steps.includes("lapsed")) return "lapsed";
-		if (steps.includes("unfit") || steps.size() < heirs.size()) return "unfit";
-		if (steps.includes("failing")) return "failing";
+		if (steps.includes("unfit")) return "unfit";
+		for (const step of steps) if (typeIs(step, "table")) return step;
+		if (steps.includes("failing") || steps.size() < heirs.size()) return "failing";
 		const decided = markers.decide(id, "committed", STEPS);
 		return decided.success ? decided.value : "failing";
 	}
@@ -92,7 +99,9 @@ export class Executor {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
 		const { will, proof, holds } = found;
-		if (proof === undefined && store.backend.hasStoreTime) store.learnTime();
+		// An overdue lock proves nothing about its holder's other locks, so those must have expired.
+		const isStopped = proof !== undefined && proof.isOverdue !== true;
+		if (!isStopped && store.backend.hasStoreTime) store.learnTime();
 		const claim = { ...claimOf(context, ""), asksPresence: true, holds };
 		const { problemOf } = context.gate.rules;
 		const request = {
@@ -101,15 +110,20 @@ export class Executor {
 			jobId: will.jobId,
 			tail,
 			claim,
-			isStopped: proof !== undefined,
+			isStopped,
 			problemOf,
 		};
 		const transform = asTransform((value, heldTime): WillDecision => prepareWill(value, heldTime, request));
 		const answer = this.tried(() => store.update(key, "caller", transform));
-		if (!answer.success) return answer.error.retryable === false ? "unfit" : "failing";
+		if (!answer.success) return answer.error.kind === "rejected" ? "unfit" : "failing";
 		const { report } = answer.value;
 		if (report.write !== undefined) return "prepared";
-		if (report.keep === "held") return "failing";
+		if (report.keep === "held") {
+			// The lock may take minutes to expire, and quick retries would use up the server's request budget.
+			this.platform.task.wait(COMMIT.recovery);
+			return "failing";
+		}
+		if (report.keep === "refused") return { refusal: report.reason };
 		if (report.keep !== "pending" && report.keep !== "pointer") return report.keep;
 		if (report.keep === "pending") {
 			const outcome = markers.decide(report.id, "aborted", STEPS);
@@ -120,7 +134,9 @@ export class Executor {
 		const { pointer } = report;
 		if (!isPointer(pointer)) return "unfit";
 		const recovery = new Recovery(store);
-		const decided = recovery.update(pointer.Key, (value) => decideJournal(value, pointer.Token, "Aborted"));
+		const decided = this.tried(() =>
+			recovery.update(pointer.Key, (value) => decideJournal(value, pointer.Token, "Aborted")),
+		);
 		if (!decided.success) return "failing";
 		const journal = journalIn(decided.value);
 		const entry = journal !== undefined ? entryOf(journal, key) : undefined;

@@ -1,6 +1,6 @@
 import { takeoverBy } from "../handoff/lifeWatch";
 import { Entered, entryOf, Obstacle } from "../record/entry";
-import { asTransform, shapeOf } from "../record/shape";
+import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
@@ -48,8 +48,10 @@ export function finishRecord<T extends object>(
 			: { write: { ...entry.record, Lock: undefined }, entered: entry };
 	};
 	const profile: TailKey = { driver: store.place, key };
+	const tail = tailFor(tails, profile, lock.Token);
 	// A holder that is back renews its locks, which ends the range of their tails.
-	const isUrgent = isWanted && tails.entry?.X !== undefined && countsFor(tailFor(tails, profile, lock.Token), lock);
+	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
+	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
 	const life = isUrgent ? context.observer!.lifeOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
 	// The sweep's own proof is seconds old by now.
@@ -62,7 +64,7 @@ export function finishRecord<T extends object>(
 		purpose: "load",
 		memory: new KeyMemory(context),
 		token: "",
-		sparesWill: !isWanted,
+		sparesWill: true,
 		takeover: () => proved,
 		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});

@@ -99,7 +99,7 @@ function withHolderTail<T extends object>(
 	const entered = enter();
 	const lock = entered.success ? entered.value.record.Lock : undefined;
 	if (!entered.success || lock?.Presence === undefined || observer === undefined) return entered;
-	const tails = observer.peers.read(lock.JobId);
+	const tails = observer.peers.read(lock.JobId, lock.Presence);
 	const gap = tails.success ? tails.value.gap : tails.error.message;
 	if (gap !== undefined) {
 		store.platform.warn(

@@ -245,8 +245,8 @@ export class CommitSide<T extends object> {
 	public cut(): void {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
-		const isFindable = session.writes.tail.hasBequeathed() && context.handoff?.presence.flag() === true;
-		const bequest = isFindable ? live.bequeath() : undefined;
+		// Even a will that is not logged yet stays: a generation without it could hold one half of a gift.
+		const bequest = live.bequeath();
 		if (bequest !== undefined) return this.leaveToWill(bequest.data);
 		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
 		this.session.writes.queue.overtake();

@@ -16,6 +16,8 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	readonly foreign?: object;
 	/** Whether an announced restart is a few seconds away. Then no trade or transaction begins. */
 	readonly isRestarting: boolean;
+	/** Whether the driver is closing. */
+	readonly isClosing: boolean;
 	/** With a weekly leaderboard: what the tail of a key has to tell whoever recovers it. Does not yield. */
 	readonly playedWeek?: (key: string, userIds?: ReadonlyArray<number>) => PlayedWeek | undefined;
 }

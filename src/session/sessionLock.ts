@@ -9,7 +9,7 @@ import { Writer } from "./writer";
 
 /** What a {@link SessionLock} asks of its session. Nothing here yields. */
 export interface LockHost {
-	readonly context: Pick<SessionContext<object>, "store" | "handoff">;
+	readonly context: Pick<SessionContext<object>, "store" | "handoff" | "isClosing">;
 	readonly name: ProfileName;
 	readonly state: SessionState;
 	readonly changes: Changes;
@@ -65,12 +65,14 @@ export class SessionLock {
 	}
 
 	/** Gives up the lock in the next generation, since the release is not answered. Returns false if that cannot be. */
-	public mark(): boolean {
+	private mark(): boolean {
 		const { state, name, context, live, writes } = this.host;
 		if (state.kind !== "leaving" || !live.isStable()) return false;
 		if (state.isMarked === true || isWrittenByTrade(state)) return state.isMarked === true;
 		writes.lastLook.hurry();
 		if (writes.lastLook.isPending()) return false;
+		// The other players of a closing server come back as of its last generation, so no mark may be newer (rule T4a.6).
+		if (context.isClosing && !writes.tail.isWritten()) return false;
 		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
 		// A mark is final, so it is made only if MemoryStore can hold its whole tail.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))

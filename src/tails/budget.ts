@@ -1,4 +1,4 @@
-import { TAILS } from "../util/timing";
+import { HEARTBEAT, TAILS } from "../util/timing";
 import { TailSlot } from "./slots";
 
 // Nothing here is needed for safety: these rules decide only cost, and the age of what comes back after a crash.
@@ -46,6 +46,7 @@ export class WriteBudget {
 	private readonly writes = new Array<{ readonly at: number }>();
 	/** A token bucket for the spill's bytes: when it was, or would have been, empty. */
 	private emptyAt = -math.huge;
+	private spilledAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
@@ -60,11 +61,21 @@ export class WriteBudget {
 		return writes.isEmpty() ? 0 : writes[writes.size() - 1].at + TAILS.lone - this.clock();
 	}
 
+	/**
+	 * Seconds until the next generation while MemoryStore fails; 0 or less if it may go now. All servers fail over at once,
+	 * and small ones would exhaust the experience's write quota if they wrote with every heartbeat.
+	 */
+	public failoverDelay(players: number): number {
+		const period = TAILS.failover / players;
+		return period > HEARTBEAT.period ? this.spilledAt + period - this.clock() : 0;
+	}
+
 	/** A generation of so many bytes goes to the spill now. */
 	public spill(bytes: number): void {
 		const now = this.clock();
 		const fullSince = now - MOST_SPILL_BYTES / SPILL_BYTES_A_SECOND;
 		this.emptyAt = math.max(this.emptyAt, fullSince) + bytes / SPILL_BYTES_A_SECOND;
+		this.spilledAt = now;
 		this.recent().push({ at: now });
 	}
 
@@ -76,8 +87,9 @@ export class WriteBudget {
 	}
 
 	/** Saves the profiles with the largest tails, as far as that pays. `bytes` are those of their generation. */
-	public relieve(slots: ReadonlyArray<TailSlot>, bytes: number, players: number): void {
-		const fitting = roomFor(players, false) * FULL_SHARE;
+	public relieve(slots: ReadonlyArray<TailSlot>, bytes: number, players: number, isFailingOver = false): void {
+		// In a failover, no number of saves would bring the generations back to the entry.
+		const fitting = isFailingOver ? TARGET_SPILL_BYTES : roomFor(players, false) * FULL_SHARE;
 		const isBehind = bytes > BEHIND_BYTES;
 		if (bytes <= fitting || (players === 1 && !isBehind && this.loneDelay() > 0)) return;
 		const used = this.recent().size();

@@ -27,7 +27,7 @@ export interface Generation {
 	 * that may have been under way then leave their tails out.
 	 */
 	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
-	/** Only in a spill: the locks whose tails a check has refused, each with the Unix seconds of the first refusal. */
+	/** Only in a spill: the locks whose tail or will a load could not apply, each with the Unix seconds of its first try. */
 	readonly W?: ReadonlyArray<readonly [driver: string, key: string, token: string, since: number]>;
 	/**
 	 * Only in an open entry: the name of the copy of Baton that wrote it, and blanks. It keeps room for a note or the closing,

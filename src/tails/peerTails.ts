@@ -13,6 +13,11 @@ const TRIES = 3;
 
 /** Reads, closes and clears the tails of other servers. Every method yields, unless it says otherwise. */
 export class PeerTails {
+	/**
+	 * Whether a driver of this server keeps its records outside DataStores. Such a game must work during a DataStore outage,
+	 * so it writes and reads a spill only if the entry announces it (rule T5.4).
+	 */
+	public hasOtherBackend = false;
 	/** By JobId: the tails that were applied here, and are yet to be discarded. */
 	private readonly applied = new Map<string, Array<LockedKey>>();
 
@@ -26,9 +31,17 @@ export class PeerTails {
 		return readEntry(this.entries, jobId);
 	}
 
-	/** A server's newest tails, for a reader. Writes nothing. Errors: `roblox` if the spill cannot be read. */
-	public read(jobId: string): Result<FoundTails> {
-		return completed(this.readEntry(jobId), () => readSpill(this.spills, jobId));
+	/**
+	 * A server's newest tails, for a reader. Writes nothing. `isBeating`: its lock claims a heartbeat, so an unannounced
+	 * spill is not worth a request. Errors: `roblox` if the spill cannot be read, unless the entry is in form 1.
+	 */
+	public read(jobId: string, isBeating = false): Result<FoundTails> {
+		const entry = this.readEntry(jobId);
+		const plain = inForm1(entry);
+		if (plain !== undefined && (isBeating || this.hasOtherBackend)) return ok({ entry: plain });
+		const spill = readSpill(this.spills, jobId);
+		if (spill.success) return ok(combined(entry, spill.value));
+		return plain !== undefined ? ok({ entry: plain, gap: spill.error.message }) : spill;
 	}
 
 	/**
@@ -45,12 +58,12 @@ export class PeerTails {
 		this.change(jobId, seen, (entry) => ({ ...entry }));
 	}
 
-	/** Closes the spill too, unless `entry` rules out that it has tails. Errors: `roblox`; then no lock may be taken. */
+	/** Closes the spill too, which may be newer than any `entry`. Errors: `roblox`; then no lock may be taken. */
 	public closeSpill(jobId: string, entry: EntryRead): Result<FoundTails> {
-		return completed(entry, () => {
-			const spill = closeSpill(this.spills, jobId, this.ownJobId);
-			return spill.success ? ok(spill.value?.value) : spill;
-		});
+		const plain = inForm1(entry);
+		if (plain !== undefined && this.hasOtherBackend) return ok({ entry: plain });
+		const spill = closeSpill(this.spills, jobId, this.ownJobId);
+		return spill.success ? ok(combined(entry, spill.value?.value)) : spill;
 	}
 
 	/**
@@ -100,15 +113,15 @@ function closed(entry: Generation, closer: string): Generation {
 	return { ...entry, Z: undefined, X: closer.sub(1, entry.Z?.size() ?? 0) };
 }
 
-/** Adds the spill to an entry, unless that is in form 1: then the server has never spilled. */
-function completed(entry: EntryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
-	if (typeIs(entry, "table") && entry.V === PLAIN_FORM) return ok({ entry });
-	const found = getSpill();
-	if (!found.success) return found;
-	const spill = found.value;
-	if (entry === "failed") return ok({ spill, gap: "its entry in MemoryStore cannot be read" });
-	if (entry === "none") return ok({ spill, gap: spill && "MemoryStore no longer has its entry" });
-	return ok({ entry, spill });
+/** Returns the entry if it does not announce a spill. */
+function inForm1(entry: EntryRead): Generation | undefined {
+	return typeIs(entry, "table") && entry.V === PLAIN_FORM ? entry : undefined;
+}
+
+function combined(entry: EntryRead, spill: Generation | undefined): FoundTails {
+	if (entry === "failed") return { spill, gap: "its entry in MemoryStore cannot be read" };
+	if (entry === "none") return { spill, gap: spill && "MemoryStore no longer has its entry" };
+	return { entry, spill };
 }
 
 function withoutApplied(entry: Generation, applied: LockedKey): Generation {

@@ -109,7 +109,7 @@ export class TailSlots {
 		slot.isListed = true;
 	}
 
-	/** Forgets an ended session at once: while MemoryStore fails, nothing is collected. */
+	/** Forgets an ended session at once, since an outage can stop the rounds. */
 	public remove(slot: TailSlot): void {
 		if (slot.isAhead()) this.ahead -= 1;
 		if (slot.collected !== undefined || slot.confirmed !== undefined) this.isChanged = true;
@@ -170,21 +170,6 @@ export class TailSlots {
 			from = to! + separator.size();
 		}
 		this.stale = [];
-	}
-
-	/** Leaves the will out of the collected tails if only then they take `room` bytes at most. Returns whether it has. */
-	public dropWill(room: number): boolean {
-		const heirs = this.listed.filter(({ collected }) => collected?.tail.N !== undefined);
-		const bare = (slot: TailSlot, { tail }: SizedTail): SizedTail => this.sized(slot, { ...tail, N: undefined });
-		const tails = new Map(heirs.map((slot) => [slot, bare(slot, slot.collected!)]));
-		if (heirs.isEmpty() || this.batchOf((slot) => tails.get(slot) ?? slot.collected).bytes > room) return false;
-		for (const slot of heirs) {
-			slot.collected = tails.get(slot);
-			slot.coarse &&= bare(slot, slot.coarse);
-			// The next generation may have room.
-			this.touch(slot, false);
-		}
-		return true;
 	}
 
 	/** The generation of the collected tails has been answered. */

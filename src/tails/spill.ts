@@ -17,7 +17,7 @@ export interface ClosedSpill {
 	readonly age: number;
 }
 
-/** This server's spill: the data store key for generations that do not fit MemoryStore. */
+/** This server's spill: the data store key for generations that MemoryStore cannot take. */
 export class OwnSpill {
 	/** Why the last call failed. */
 	public problem = "the spill is not open yet";
@@ -132,6 +132,15 @@ export function readSpill(store: Store, jobId: string): Result<Generation | unde
 	return ok(isGeneration(value) ? value : undefined);
 }
 
+/** Whether a server has written a generation to its open spill within the last 30 s. False if that is not known. Yields. */
+export function isSpilling(store: Store, jobId: string): boolean {
+	const read = store.read(jobId, "caller");
+	if (!read.success || read.value === undefined) return false;
+	const { value, info } = read.value;
+	const age = (store.now() ?? math.huge) - (info.updatedTime ?? 0);
+	return isGeneration(value) && value.G > 0 && value.X === undefined && age < TAILS.avoid;
+}
+
 /**
  * Closes a server's spill in the name of `closer`. Undefined if it has none, unless this call `makes` an empty one, to
  * count the grace by. Yields. Errors: `roblox`.
@@ -160,8 +169,8 @@ export function closeSpill(
 }
 
 /**
- * Notes in a server's spill that a player waits for a server that accepts its tail. Yields. Returns for how many seconds
- * that has been so; undefined if that key holds no spill. Errors: `roblox`.
+ * Notes in a server's spill that a player waits for a server that can apply its tail or will. Yields. Returns for how many
+ * seconds that has been so; undefined if that key holds no spill. Errors: `roblox`.
  */
 export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Result<number | undefined> {
 	const now = math.floor(store.now() ?? store.platform.time());

@@ -4,7 +4,7 @@ import { SWEEP } from "../util/timing";
 import { FoundTails, profilesIn, TailKey, TAILS_NAME } from "./generation";
 import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
-import { closeSpill } from "./spill";
+import { closeSpill, isSpilling } from "./spill";
 
 /** Servers that one sweep visits of each list, and the spills that it lists to choose them from. */
 const MOST_SERVERS = 20;
@@ -151,7 +151,8 @@ export class Sweep {
 	private visit(jobId: string): number | undefined {
 		const { context, peers, roster } = this;
 		const isSilent = (): boolean => this.state === "running" && context.isSilent(jobId);
-		if (!isSilent()) return undefined;
+		// A server that has only lost MemoryStore keeps its log in the spill, and each closing would cost it a generation.
+		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
 		const tails = context.prove(jobId);
 		this.proofSeconds = math.max(1, this.platform.clock() - began);

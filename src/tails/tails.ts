@@ -48,6 +48,10 @@ export interface TailsContext extends EntryContext {
 	readonly lag: () => number;
 	/** Whether the last heartbeat was answered. */
 	readonly isBeating: () => boolean;
+	/** As `Presence.isWithdrawing`. */
+	readonly isWithdrawing: () => boolean;
+	/** As `PeerTails.hasOtherBackend`. */
+	readonly hasOtherBackend: () => boolean;
 	/** The tails are about to be collected. Does not yield. */
 	readonly onCollect: () => void;
 	readonly metric: Metric;
@@ -55,8 +59,8 @@ export interface TailsContext extends EntryContext {
 
 /**
  * The write-ahead log of a server. Each round writes one generation, the unsaved changes of all profiles at one instant,
- * whole to one place: the entry if it fits, else the spill. A record gets data only as an answered generation has them,
- * so that all players of a crashed server come back at one instant.
+ * whole to one place: the entry if it fits and MemoryStore works, else the spill. A record gets data only as an answered
+ * generation has them, so that all players of a crashed server come back at one instant.
  */
 export class Tails {
 	/** Fires right before each generation is collected: the last moment for changes that it is to have. */
@@ -140,7 +144,7 @@ export class Tails {
 		// An older release's erasure closes the spill, and a sweep's grace counts from then. A spill in use finds out itself.
 		if (isErased && this.made.place !== "spill") {
 			this.spill.invalidate();
-			if (this.context.isBeating() && !this.entry.hasRival) this.spill.keepOpen();
+			if (!this.entry.hasRival) this.spill.keepOpen();
 		}
 		this.slots.remove(slot);
 		this.standIn.forget(slot);
@@ -158,7 +162,7 @@ export class Tails {
 		const now = this.platform.clock();
 		this.round = { number: this.round.number + 1, at: now, hasBeaten, isAwaited: this.next.isAwaited };
 		this.next = { at: math.huge, isAwaited: false };
-		if (this.isEnabled && hasBeaten && !this.entry.hasRival) this.spill.keepOpen();
+		if (this.isEnabled && !this.entry.hasRival) this.spill.keepOpen();
 		if (this.isEnabled) this.reportIfLasting();
 		this.phase = "generation";
 		const [fine, result] = pcall(() => this.writeGeneration());
@@ -186,8 +190,8 @@ export class Tails {
 		let hold = TAILS.hold.entry;
 		while (!(this.isSettled() && (this.confirmedRound >= wanted || this.isCurrent(slot)))) {
 			if (this.isStopped || this.failures >= MOST_FAILURES) return false;
-			// Locks must withdraw their presence in time, so nothing waits for the spill while heartbeats fail.
-			if (!this.context.isBeating()) hold = TAILS.hold.entry;
+			// A lock must drop `Presence` before the heartbeat expires, so its save cannot wait long for the spill.
+			if (this.context.isWithdrawing()) hold = TAILS.hold.entry;
 			// The generation under way, and then the next.
 			else if (this.made.place === "spill")
 				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * this.spill.putSeconds());
@@ -229,12 +233,14 @@ export class Tails {
 
 	/** Whether a crash would cost this profile only seconds of play. Does not yield. */
 	public covers(slot: TailSlot): boolean {
-		return !slot.isListed || this.coverage.isCovered();
+		// Servers of 0.4.0 and earlier read the spill only once the entry announces it.
+		const isReadable = this.confirmed.place === "entry" || this.entry.announcesSpill;
+		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
 
 	/** Changes that a commit has held back are stable now, and must not wait for the next heartbeat. Does not yield. */
 	public catchUp(): void {
-		if (this.context.isBeating()) this.request();
+		if (this.context.isBeating() || this.canFailOver()) this.request();
 	}
 
 	/** Generations go on without the changes that wait for a slow commit. `detail` names a participant. Does not yield. */
@@ -270,11 +276,14 @@ export class Tails {
 		this.entry.exists = false;
 	}
 
-	/** A heartbeat has failed, so no round follows it. Does not yield. */
+	/** A heartbeat has failed, so the next generations skip MemoryStore and go to the spill. Does not yield. */
 	public skip(): void {
-		this.coverage.fallBehind();
+		this.avoid("entry");
+		// Games alert on this metric, so it is reported even if the spill takes over.
 		this.coverage.report("heartbeat");
 		this.changes.tell();
+		if (this.canFailOver()) this.platform.task.spawn(() => this.write(false));
+		else this.coverage.fallBehind();
 	}
 
 	/** A driver closes, and its last saves need the time: until the result is called, none waits longer for a slow spill. */
@@ -326,6 +335,20 @@ export class Tails {
 		return this.confirmed.place === "spill" || this.entry.exists;
 	}
 
+	/** Whether generations may go to the spill while the entry cannot be written (rule T5.4). */
+	private canFailOver(): boolean {
+		return this.isEnabled && (this.entry.announcesSpill || !this.context.hasOtherBackend());
+	}
+
+	/** Whether this round avoids the entry because MemoryStore has failed (rule T5.8). */
+	private isFailingOver(): boolean {
+		return this.canFailOver() && this.round.at < this.avoidedUntil.entry;
+	}
+
+	private avoid(place: Place): void {
+		this.avoidedUntil[place] = this.platform.clock() + TAILS.avoid;
+	}
+
 	/** Asks for a round on behalf of somebody who waits. All who ask until it starts share it. */
 	private request(): void {
 		const { platform, round } = this;
@@ -364,25 +387,19 @@ export class Tails {
 		const isEntryDue = this.confirmed.place === "entry" && entry.isDue(room);
 		if (!slots.isChanged && !isEntryDue) return { kind: "unchanged" };
 		slots.isChanged = false;
-		let batch = slots.generation();
-		const most = isSpillDown ? room : MOST_SPILL_BYTES;
-		if (batch.bytes > most && slots.dropWill(most)) {
-			this.coverage.report("trade", "the tails have no room for its players' edits");
-			batch = slots.generation();
-		}
-		const avoidsEntry = entry.announcesSpill && round.at < avoidedUntil.entry && !isSpillDown;
+		const batch = slots.generation();
+		const avoidsEntry = this.isFailingOver() && !(isSpillDown && this.context.isBeating());
 		if (batch.bytes <= room && !avoidsEntry) {
 			this.made = { place: "entry", bytes: batch.bytes, players };
 			const coarse = slots.keepsForm1 && !entry.announcesSpill ? slots.coarseGeneration() : undefined;
 			slots.keepsForm1 = coarse !== undefined && coarse.bytes <= room;
 			const outcome = this.writeEntry(slots.keepsForm1 ? coarse! : batch);
-			if (outcome.kind !== "failed" || !this.context.isBeating() || entry.hasRival) return outcome;
-			// A passing error is no reason to leave the form that older releases read.
-			if (isSpillDown || !(entry.announcesSpill || entry.isFull())) return outcome;
-			avoidedUntil.entry = round.at + TAILS.avoid;
+			if (outcome.kind !== "failed" || entry.hasRival) return outcome;
+			this.avoid("entry");
+			// A full MemoryStore still accepts the note that announces the spill.
+			if (isSpillDown || !(this.canFailOver() || entry.isFull())) return outcome;
 		}
 		this.made = { place: "spill", bytes: batch.bytes, players };
-		slots.keepsForm1 &&= !entry.announcesSpill;
 		return this.holdBack(batch.bytes, players, isOverdue) ?? this.writeSpill(batch);
 	}
 
@@ -401,8 +418,13 @@ export class Tails {
 	/** Why a generation does not go to the spill now; undefined if it does. `isOverdue`: it makes up for a save. */
 	private holdBack(bytes: number, players: number, isOverdue: boolean): Outcome | undefined {
 		const { budget, slots, standIn } = this;
-		if (!this.context.isBeating()) return { kind: "failed", cause: "heartbeat" };
-		if (!isOverdue && players === 1 && !this.round.isAwaited) {
+		if (!this.context.isBeating() && !this.canFailOver()) return { kind: "failed", cause: "heartbeat" };
+		const canWait = !isOverdue && !this.round.isAwaited;
+		if (canWait && this.isFailingOver()) {
+			// Only the first retry is exempt, since the failures may come from the write quota itself.
+			const seconds = this.failures === 1 ? 0 : budget.failoverDelay(players);
+			if (seconds > MOMENT_SECONDS) return { kind: "postponed", seconds };
+		} else if (canWait && players === 1) {
 			const seconds = budget.loneDelay();
 			if (seconds > MOMENT_SECONDS) return { kind: "postponed", seconds };
 			const only = slots.listed.find((slot) => slot.isAhead() && slots.isAlone(slot));
@@ -431,8 +453,12 @@ export class Tails {
 		const { entry, spill, platform } = this;
 		// Commonly a mark follows its generation. A player who changes servers must not wait for a spill that keeps failing.
 		const hasNewMarks = this.failures > 0 && this.slots.adoptMarks();
-		if (hasNewMarks || !entry.announcesSpill) this.writeEntryNote();
-		if (!entry.announcesSpill) return { kind: "failed", cause: "entry", detail: entry.problem };
+		// In a failover the announcement follows the generation, so that a hanging MemoryStore cannot delay it.
+		if (hasNewMarks || !(entry.announcesSpill || this.isFailingOver())) this.writeEntryNote();
+		if (!entry.announcesSpill && !this.canFailOver())
+			return { kind: "failed", cause: "entry", detail: entry.problem };
+		// From now on the entry must outlive the spill, and only form 2 does (see `lifeOf`).
+		this.slots.keepsForm1 = false;
 		const G = this.nextNumber();
 		this.budget.spill(bytes);
 		this.spilledAt = platform.clock();
@@ -441,7 +467,9 @@ export class Tails {
 		if (put === "stored") return { kind: "stored", place: "spill", G };
 		// The entry may be closed as well, or be a stub in form 1.
 		if (put === "closed") entry.announcesSpill = false;
-		else this.avoidedUntil.spill = platform.clock() + TAILS.avoid;
+		else this.avoid("spill");
+		// In a failover, only the spill can show that others have taken this server for dead (rule T4.5).
+		if (put === "closed" && this.isFailingOver()) this.context.onClosed();
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 
@@ -469,7 +497,8 @@ export class Tails {
 		} else if (outcome.kind !== "postponed") this.covered = { at: this.round.at };
 		this.changes.tell();
 		const isTooLarge = outcome.kind === "failed" && outcome.cause === "size" && this.failures >= MOST_FAILURES;
-		if (outcome.kind === "stored" || isTooLarge) this.budget.relieve(slots.listed, made.bytes, made.players);
+		if (outcome.kind === "stored" || isTooLarge)
+			this.budget.relieve(slots.listed, made.bytes, made.players, made.place === "spill" && this.isFailingOver());
 	}
 
 	/** A generation or a note may hang, and its failure would then warn too late. Does not yield. */
@@ -495,7 +524,8 @@ export class Tails {
 		if (this.isStopped || this.entry.hasRival) return;
 		if (made.place === "spill") {
 			const hasNewMarks = outcome.kind !== "postponed" && slots.adoptMarks();
-			if (!hasNewMarks && !this.entry.isDue(roomFor(made.players, true))) return;
+			const isUnannounced = this.spilledAt < math.huge && !this.entry.announcesSpill;
+			if (!hasNewMarks && !isUnannounced && !this.entry.isDue(roomFor(made.players, true))) return;
 			// The next round, which would watch this generation's age, waits for the note.
 			if (this.covered.at === this.round.at) this.reportIfLasting();
 			this.writeEntryNote();
@@ -512,11 +542,14 @@ export class Tails {
 
 	/** Writes the entry without a new generation: it keeps the last answered one, if it has that, and gets the marks. */
 	private writeEntryNote(): void {
+		if (!this.context.isBeating()) return;
 		const { slots, confirmed } = this;
 		const repeats = confirmed.place === "entry";
 		const { T, bytes } = slots.note(repeats);
 		const note = { V: SPILL_FORM, G: this.nextNumber(), A: repeats ? confirmed.G : 0, T };
-		if (this.entry.put(note, bytes, false) !== "stored") return;
+		const put = this.entry.put(note, bytes, false);
+		if (put === "failed") this.avoid("entry");
+		if (put !== "stored") return;
 		slots.confirmMarks();
 		this.changes.tell();
 	}

@@ -84,7 +84,7 @@ export const HANDOFF = {
 	/** A release that takes longer gives the lock up through MemoryStore as well (rule T4a.1). */
 	mark: 1,
 	/** Between two looks of a holder for requests in MemoryStore, and how long those last there. */
-	boxPoll: 20,
+	boxPoll: 6,
 	box: 30,
 	/** Between two tries to subscribe. */
 	resubscribe: 10,
@@ -104,7 +104,9 @@ export const TAILS = {
 	avoid: 30,
 	/** Between the writes for a lone player: fewer than 15 a minute. */
 	lone: 4.2,
-	/** Such a save is overdue after this. A data store commonly answers within 0.6 s. */
+	/** Divided by a server's players: the time between its generations while MemoryStore fails. 7 writes a player-minute. */
+	failover: 8.5,
+	/** A lone player's save is overdue after this. A data store commonly answers within 0.6 s. */
 	standIn: 0.75,
 	/** Between two warnings of one cause. */
 	warning: 300,
@@ -115,6 +117,8 @@ export const TAILS = {
 	throttled: 12,
 	/** A tail that this version of the game refuses waits so long for a server that accepts it (rule T4.4). */
 	refused: 600,
+	/** A will that keeps failing gets its last try after this, which lets the player in within ten minutes (rule E18). */
+	failingWill: 540,
 };
 
 /** Clearing crashed servers away (rules T5.10 and T5.13). */

@@ -79,7 +79,7 @@ const obby = workload(
 	],
 );
 
-interface Pet {
+export interface Pet {
 	readonly kind: string;
 	readonly level: number;
 	readonly xp: number;

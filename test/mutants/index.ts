@@ -6,6 +6,7 @@ import { leaving } from "./leaving";
 import { locks } from "./locks";
 import { messages } from "./messages";
 import { Load, RuleMutant } from "./mutant";
+import { outages } from "./outages";
 import { presence } from "./presence";
 import { rejoining } from "./rejoining";
 import { room } from "./room";
@@ -28,6 +29,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...leaving,
 	...tails,
 	...room,
+	...outages,
 	...builds,
 	...messages,
 	...sharing,

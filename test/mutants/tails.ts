@@ -230,6 +230,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "the entry does not announce the spill",
 		rules: ["T5.4"],
+		scriptedOnly: "needs a taker of an earlier release or on another backend",
 		breaks: writesEntries((entry) => ({ ...entry, V: 1 })),
 	},
 	{

@@ -1,10 +1,10 @@
-import { Executor } from "../../src/recovery/executor";
+import { Execution, Executor } from "../../src/recovery/executor";
 import { Backlog } from "../../src/session/backlog";
 import { Commit } from "../../src/session/commit";
+import { CommitSide } from "../../src/session/commitSide";
 import { EarlierChanges } from "../../src/session/earlierChanges";
 import { Ledger } from "../../src/session/ledger";
 import { LiveData } from "../../src/session/liveData";
-import { TailLink } from "../../src/session/tailLink";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace, seesRecord, writesRecord } from "./seam";
 
@@ -15,6 +15,18 @@ const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "
 const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
 const ledgers = (load: Load) => classOf<Ledger>(load, "src/session/ledger", "Ledger");
 const lives = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
+
+/** Takers treat these hindrances of a will as final. */
+const givesUp = (isMeant: (execution: Execution) => boolean) => (load: Load) =>
+	replace(
+		classOf<Executor>(load, "src/recovery/executor", "Executor"),
+		"execute",
+		(execute) =>
+			(executor, ...args) => {
+				const execution = execute(executor, ...args);
+				return isMeant(execution) ? "unfit" : execution;
+			},
+	);
 
 /** Wills, and what else keeps a server's changes in their order. */
 export const wills: ReadonlyArray<RuleMutant> = [
@@ -72,6 +84,13 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		breaks: (load) =>
 			replace(classOf<Executor>(load, "src/recovery/executor", "Executor"), "execute", () => () => "unfit"),
 	},
+	{ name: "a will is given up for a step that fails", rules: ["E18"], breaks: givesUp((why) => why === "failing") },
+	{ name: "a will is given up for a check", rules: ["E18"], breaks: givesUp((why) => typeIs(why, "table")) },
+	{
+		name: "a sweep gives up a will for a missing driver",
+		rules: ["E18"],
+		breaks: givesUp((why) => why === "elsewhere"),
+	},
 	{
 		name: "a will commits although a record is not prepared",
 		rules: ["E18"],
@@ -120,7 +139,14 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		name: "a closing server releases the locks of its will",
 		rules: ["E21"],
 		breaks: (load) =>
-			replace(classOf<TailLink>(load, "src/session/tailLink", "TailLink"), "hasBequeathed", () => () => false),
+			replace(
+				classOf<CommitSide<object>>(load, "src/session/commitSide", "CommitSide"),
+				"cut",
+				(cut) => (side) => {
+					rawset(side.live, "bequeath", () => undefined);
+					cut(side);
+				},
+			),
 	},
 	{
 		name: "the prepare of a will drops a pointer without its journal",

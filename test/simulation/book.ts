@@ -1,3 +1,5 @@
+import { REQUESTS_MAP } from "../../src/handoff/requestBox";
+import { RequestMessage } from "../../src/handoff/wire";
 import { StoredLock } from "../../src/record/types";
 import { MARKER_STORE } from "../../src/recovery/markerStore";
 import { StoredVersion } from "../../kit/cloud/datastore/key-history";
@@ -56,6 +58,8 @@ export class Book {
 	/** How often something rare came about. */
 	public readonly counts = new Map<string, number>();
 	public readonly evidence = new Evidence();
+	/** The tokens of the locks that were requested through MemoryStore. */
+	public readonly boxedTokens = new Set<string>();
 	public readonly givenUp: GivenUp;
 	public readonly tailLog: TailLog;
 	public readonly edits: Judge;
@@ -75,6 +79,8 @@ export class Book {
 		this.givenUp = new GivenUp(world);
 		this.tailLog = new TailLog((what) => this.count(what));
 		world.services.memory.memory.onStored = (map, jobId, text) => {
+			if (map === REQUESTS_MAP)
+				for (const { L } of decodeJson(text) as Array<RequestMessage>) this.boxedTokens.add(L!);
 			if (map !== TAILS) return;
 			if (text.find('"R":', 1, true)[0] !== undefined) this.givenUp.note(jobId, decodeJson(text) as StoredTails);
 			this.tailLog.push(jobId, "entry", headOf(text));

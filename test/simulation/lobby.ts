@@ -441,7 +441,10 @@ export class Lobby {
 			const token = profile && tokenOf(profile);
 			// Rule 4.5.
 			const askers = requestsIn(book.world).filter((each) => each.key === key && each.token === token);
-			if (!askers.some((each) => this.rules.lobbies.some(({ server }) => server.name === each.server)))
+			if (
+				!book.boxedTokens.has(token ?? "") &&
+				!askers.some((each) => this.rules.lobbies.some(({ server }) => server.name === each.server))
+			)
 				this.broken(key, `${player.Name} was handed over, and nobody had asked for that lock`);
 		} else if (!this.closing && this.rules.isCalm && reason !== "lock_lost" && !this.isDry())
 			this.broken(key, `${player.Name} was ended in calm: ${reason}`);

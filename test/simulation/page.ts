@@ -10,6 +10,7 @@ import { droppedAt } from "./judge/drops";
 import { BACKOFF_SECONDS, Incidents, overlaps } from "./judge/incidents";
 import { KEPT } from "./keptLetters";
 import { Fence, refusedPrepares } from "./latePrepares";
+import { TAILS } from "./tailLog";
 
 /** A lock that was on the record. */
 interface SeenLock {
@@ -289,10 +290,15 @@ export class Page {
 			}
 		}
 		if (taken === undefined || !this.book.speaks(writer)) return;
-		// A write that lands late has gone by a proof, and knows of no later mark.
+		// A taker that goes by a proof knows of no mark from after its last read of the entry.
 		const { world, givenUp } = this.book;
 		const sentAt = landingNow(world, this.key, writer)?.at ?? world.now();
-		if (givenUp.isKept(this.key, taken, sentAt)) this.judgeGivenUp(this.locks.get(taken.Token)?.session);
+		const read = world.trace
+			.select({ service: "MemoryStore", store: TAILS, key: taken.JobId, server: writer })
+			.filter(({ answeredAt = math.huge }) => answeredAt <= sentAt)
+			.pop();
+		if (givenUp.isKept(this.key, taken, read?.appliedAt ?? sentAt))
+			this.judgeGivenUp(this.locks.get(taken.Token)?.session);
 	}
 
 	/** A tail's patch gives exactly the data that its server had. */

@@ -10,6 +10,7 @@ import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
 import { Game, Lobby } from "./lobby";
 import { playMixed } from "./mixed/mixedSeed";
+import { playOutageSeed } from "./outage/outageSeed";
 import { playStrained } from "./strained";
 import { failureText } from "./timeline";
 import { drawSwitches, makeWeather, Mood, Weather } from "./weather";
@@ -52,6 +53,7 @@ const SIDE_GAMES = [
 	{ name: "economy", every: 4, play: playEconomy },
 	{ name: "mixed", every: 1, play: playMixed, isSearchOnly: true },
 	{ name: "drill", every: 1, play: playDrill, isSearchOnly: true },
+	{ name: "outage", every: 2, play: playOutageSeed, isSearchOnly: true },
 ];
 
 /** How a seed is to be played. */

@@ -24,7 +24,7 @@ export const SCENARIOS: ReadonlyArray<Scenario> = [
 	},
 	{
 		name: "MemoryStore down",
-		lossSeconds: 75,
+		lossSeconds: 11,
 		joinSeconds: 660,
 		warnSeconds: 10,
 		playSeconds: 150,
@@ -32,7 +32,7 @@ export const SCENARIOS: ReadonlyArray<Scenario> = [
 	},
 	{
 		name: "MemoryStore up to 30 % throttled",
-		lossSeconds: 75,
+		lossSeconds: 11,
 		joinSeconds: 660,
 		draw: (random) => ({ throttledShare: random.between(0.02, 0.3) }),
 	},
@@ -66,6 +66,6 @@ export const SCENARIOS: ReadonlyArray<Scenario> = [
 		name: "MessagingService down",
 		lossSeconds: 4,
 		joinSeconds: 14,
-		draw: () => ({ outage: "Messaging", hop: "leaves" }),
+		draw: () => ({ outage: "Messaging" }),
 	},
 ];

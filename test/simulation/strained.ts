@@ -43,7 +43,7 @@ export interface Strain {
 	/** Whether two of the players keep trading. */
 	readonly trades?: boolean;
 	/** By default one more player changes servers before the crash, and the old server does not see that player leave. */
-	readonly hop?: "leaves" | "none";
+	readonly hop?: "none";
 }
 
 /** What the players of a strained server are promised, in seconds. */
@@ -193,7 +193,6 @@ function playStrain(findings: Findings, strain: Strain, bounds: Bounds, playSeco
 	}
 	world.wait(playSeconds);
 	if (strain.hop !== "none") {
-		if (strain.hop === "leaves") busy.server.leave(busy.server.players().find(({ UserId }) => UserId === hopper)!);
 		join(other, [hopper]);
 		assert(other.arrivals.get(hopper) === played.get(hopper), "a hop has lost progress");
 		assert(!other.told("lock.taken stopped") && !other.told("lock.taken stale"), "a living server has lost a lock");

@@ -15,7 +15,7 @@ export function TailsCard({ tails }: { readonly tails: ReadonlyArray<TailsView> 
 						{unsaved.length === 0
 							? "nothing"
 							: unsaved.map(({ key, text }) => `${key}: ${text}`).join("; ")}
-						{isSpilled && <em> (in the data store: too large for MemoryStore)</em>}
+						{isSpilled && <em> (in the data store: MemoryStore cannot take it)</em>}
 						{closedBy !== undefined && <em> (closed by {closedBy})</em>}
 					</span>
 				</div>

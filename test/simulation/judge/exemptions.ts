@@ -36,7 +36,7 @@ export const EXEMPTIONS = {
 	},
 	failedWill: {
 		name: "will not applied",
-		cause: "The next server's calls for a will fail, one of its locks cannot be taken with the others, or its holder returns.",
+		cause: "Nine minutes after a will was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten, or its holder returns.",
 		permits: "The participants' edits since the commit began are lost.",
 	},
 	savedAhead: {

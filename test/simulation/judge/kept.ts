@@ -65,7 +65,7 @@ export function judgeErased(court: Court, edit: Edit): void {
 	});
 }
 
-/** Whether an entry from before the edit has landed late, in place of the lost one. In form 1 it hides the spill too. */
+/** Whether an entry from before the edit has landed late, in place of the lost one. */
 function isReplaced(court: Court, { server, at: madeAt }: Edit, { at }: Take): boolean {
 	const isEntry = ({ service, store, key, wrote, appliedAt = 0 }: TraceCall): boolean =>
 		service === "MemoryStore" && store === TAILS && key === server.jobId && wrote && appliedAt < at;
@@ -93,7 +93,7 @@ function whyUnread(court: Court, edit: Edit, take: Take): Exemption | undefined 
 	// The taker had read only the will, which the returning holder's writes have ended.
 	if (wasSilent && (edit.unwilledAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXEMPTIONS.failedWill;
 	if (!isSpilled && court.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXEMPTIONS.missing;
-	if (isReplaced(court, edit, take)) return EXEMPTIONS.missing;
+	if (!isSpilled && isReplaced(court, edit, take)) return EXEMPTIONS.missing;
 	return !isSpilled && court.incidentsOf(by).wasCutOff(server, decidedAt) ? EXEMPTIONS.missing : undefined;
 }
 

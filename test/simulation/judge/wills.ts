@@ -6,8 +6,10 @@ import { Exemption, EXEMPTIONS } from "./exemptions";
 import { BACKOFF_SECONDS, hasFailed, overlaps } from "./incidents";
 import { FAILING, hasWarned, warnsOf } from "./warnings";
 
-/** A taker tries a step of a will for 10 s, and its last try may hang as long. */
-const FAILED_SECONDS = 25;
+/** A taker tries a step of a will for 15 s, and its last try may hang. */
+const FAILED_SECONDS = 30;
+/** Rule E18: a will that keeps failing is not given up sooner. */
+const PATIENCE_SECONDS = 540;
 /** Rule T5.8: a log write that takes this long may count as failed. */
 const TIMEOUT_SECONDS = 2;
 
@@ -18,9 +20,7 @@ function hasFailingLog(court: Court, server: Server, from: number, to: number): 
 		.ofLog.filter((span) => overlaps([span], from - BACKOFF_SECONDS, to))
 		.mapFiltered(({ call }) => call)
 		.filter((call) => call.outcome === "cancelled" || hasFailed(call, to, TIMEOUT_SECONDS));
-	// One failure of the spill is enough to leave a will no room. Baton reports that as a slow commit.
-	const lacksSpill = failures.some(({ service }) => service === "DataStore");
-	return !failures.isEmpty() && warnsOf(server, from, lacksSpill ? [...FAILING, "trade"] : FAILING);
+	return !failures.isEmpty() && warnsOf(server, from, FAILING);
 }
 
 /** Whether nothing has kept the commits below an edit from having a will by `at` (rule E15). */
@@ -54,16 +54,10 @@ export function judgeRevoked(court: Court, edit: Edit): void {
 export function whyUnexecuted(court: Court, edit: Edit, take: Take): Exemption | undefined {
 	const { server, heirs, landed } = edit;
 	if (heirs === undefined) return undefined;
-	// Its server has withdrawn some of its flags, so the locks go at different times. The first take ends the will.
-	const isEarly = ({ young }: Take): boolean => heirs.some((key) => young.includes(key));
-	const hasDropIn = court.trail.edits.some((each) => each.server === server && each.terms.isDropIn === true);
 	const isPreempted = heirs.some((key) => {
 		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
 		if (taken === undefined || taken.at < landed!.at) return false;
-		if (isEarly(taken)) return true;
-		if (taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by)) return true;
-		// ProfileStore's API takes an overdue lock, which proves nothing of the others.
-		return hasDropIn && court.incidentsOf(taken.by).wasCutOff(server, taken.decidedAt);
+		return taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by);
 	});
 	const { stoppedAt, ofStores } = court.incidentsOf(server);
 	const isOfWill = (key = "", store = ""): boolean =>
@@ -86,5 +80,8 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Exemption |
 				);
 			}),
 	);
-	return isEarly(take) || isPreempted || isAlive || isFailing ? EXEMPTIONS.failedWill : undefined;
+	// Its server has withdrawn some of its flags, so the locks expire at different times.
+	const isEarly = takes.some(({ young }) => heirs.some((key) => young.includes(key)));
+	const isOutwaited = (isFailing || isEarly) && take.at >= landed!.at + PATIENCE_SECONDS;
+	return isPreempted || isAlive || isOutwaited ? EXEMPTIONS.failedWill : undefined;
 }

@@ -2,7 +2,9 @@ import { DataDriver, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { must, same } from "../assertions";
+import { simulate } from "../../../kit/cloud/simulate";
+import { HINDRANCES, playHinderedWill } from "../../simulation/outage/hinderedWill";
+import { must, near, same } from "../assertions";
 import { STORE } from "../game";
 import { loseTails } from "../handoff/servers";
 import { RECENT_RELEASES, WILL_RELEASES } from "../releases/builds";
@@ -51,6 +53,8 @@ export = () => {
 			shop.server.pause();
 			same(state(other), WHOLE, "the data");
 			world.faults.clear();
+			// Bob's session has to find out first, while it still has the edits.
+			shop.outage({ key: keyOf(ANN), effect: "delay", seconds: 3 });
 			shop.server.resume();
 			world.wait(30);
 			same(told.join(), "unsure", "what became of the changes");
@@ -113,7 +117,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: a will that has no room is left out with a warning, and the tails go on", () => {
+	it("rule T1.5: a will that outgrows the entry stays there as it last fitted", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
@@ -121,13 +125,14 @@ export = () => {
 			shop.pay(CAT);
 			world.wait(4);
 			shop.server.crash();
-			expect(`${state(other)} ${other.of(CAT).data.coins} ${shop.warned("no room")}`).to.equal(`${TORN} 1 1`);
+			expect(`${state(other)} ${other.of(CAT).data.coins}`).to.equal(`${WHOLE} 0`);
 		});
 	});
 
 	it("rule E15: Baton warns if a passed commit loses a participant before any generation had its will", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ service: "MemoryStore" });
+			shop.outage({ store: "CKTails" });
 			// After two failures, no save asks for a generation.
 			for (const user of [ANN, CAT]) shop.pay(user);
 			shop.save(shop.of(CAT)).unwrap();
@@ -282,24 +287,110 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a key that fails keeps its partner out for 10 s more, and the will is given up with a warning", () => {
+	for (const where of [{ key: keyOf(ANN) }, { store: MARKER_STORE }]) {
+		it(`rule E18: if ${where.key ?? where.store} keeps failing, the will is given up within ten minutes, with a warning`, () => {
+			playPets((shop, other, world) => {
+				getStuck(shop, "trade");
+				shop.server.crash();
+				const [outage, since] = [other.outage(where), world.now()];
+				const { cause, seconds } = other.arrive(BOB);
+				must(cause?.type === "unresolved_transaction" && seconds < 35, `the first join takes ${seconds} s`);
+				other.joinUntilIn(BOB, 600);
+				near(world.now() - since, 585, 15, "Bob's wait");
+				outage.remove();
+				expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+			});
+		});
+	}
+
+	for (const hindrance of HINDRANCES) {
+		it(`rule E18: a will outlasts ${hindrance}`, () => {
+			for (const seed of $range(1, 3))
+				simulate({ seed, profile: "near" }, (world) => playHinderedWill(world, hindrance));
+		});
+	}
+
+	it("rule E18: one slow request of a will costs no kick", () => {
+		for (const where of [{ store: MARKER_STORE }, JOURNALS, { key: keyOf(ANN) }]) {
+			playPets((shop, other) => {
+				getStuck(shop, "trade", { ...JOURNALS, nth: 2 });
+				shop.server.crash();
+				const slow = other.outage({ ...where, effect: "delay", seconds: 11, count: 1 });
+				other.join(BOB);
+				expect(`${state(other)} ${slow.hits}`).to.equal(`${WHOLE} 1`);
+			});
+		}
+	});
+
+	it("rule E18: a will that has failed before outlasts a long outage of the whole store", () => {
+		for (const seconds of [700, 705, 710, 715]) {
+			playPets((shop, other, world) => {
+				getStuck(shop, "trade");
+				shop.server.crash();
+				const ends = world.now() + seconds;
+				other.outage({ key: keyOf(ANN), until: ends });
+				other.outage({ from: world.now() + 60, until: ends });
+				other.joinUntilIn(BOB, 800);
+				expect(state(other)).to.equal(WHOLE);
+			});
+		}
+	});
+
+	it("rule E18: a lockless fetch does not abort a will that waits", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
-			const [outage, since] = [other.outage({ key: keyOf(ANN) }), world.now()];
-			other.joinUntilIn(BOB);
-			must(world.now() - since < 16 + 10 + 2, `Bob waits ${world.now() - since} s`);
-			outage.remove();
-			expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+			world.faults.add({ service: "DataStore", key: keyOf(ANN), effect: "failBefore", until: world.now() + 200 });
+			other.arrive(BOB);
+			world.wait(70);
+			const reader = new PetShop(world);
+			reader.run(() => reader.driver.lockless(keyOf(BOB)).unwrap().fetch());
+			expect(state(other)).to.equal(WHOLE);
 		});
 	});
 
-	it("rule E18: a store of markers that fails keeps nobody out", () => {
-		playPets((shop, other) => {
-			getStuck(shop, "trade");
+	it("rule E18: a participant gets into a place that lacks a driver of the will", () => {
+		playPets((shop, lobby, world) => {
+			const bank = shop.another("Banks").attach().profile(shop.of(BOB).player!);
+			shop.outage();
+			shop.start(() => transaction([bank], (ctx) => ctx.edit(bank, (data) => (data.coins += 5))));
+			shop.start(() => bank.increment("coins", 1));
+			getStuck(shop);
+			world.wait(4);
 			shop.server.crash();
-			other.outage({ store: MARKER_STORE });
-			expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+			const { profile, seconds } = lobby.arrive(BOB);
+			must(profile !== undefined && seconds < 15, `the join takes ${seconds} s`);
+			expect(lobby.warned("edits are dropped")).to.equal(1);
+		});
+	});
+
+	it("rule E18: without MemoryStore, a drop-in waits until all locks of a will have expired", () => {
+		playPets((shop, other, world) => {
+			const enter = (host: PetShop) =>
+				host.run(() => {
+					const store = create(host.server.platform).New<Pets>("Old", { coins: 0, pets: [] });
+					return {
+						store,
+						all: ["a", "b", "c"].map((key) => store.StartSessionAsync(key, { Cancel: () => false })),
+					};
+				});
+			const { store, all } = enter(shop);
+			const [a, b, c] = all;
+			a.Data.pets.push("dragon");
+			world.faults.add({ service: "MemoryStore", effect: "failBefore" });
+			world.wait(20);
+			shop.outage({ store: MARKER_STORE });
+			shop.start(() => store.TradeAsync([a, b], () => b.Data.pets.push(a.Data.pets.pop()!)));
+			c.Data.pets.push(b.Data.pets.pop()!);
+			world.wait(14);
+			shop.server.crash();
+			const since = world.now();
+			expect(
+				enter(other)
+					.all.map(({ Data }) => Data.pets.size())
+					.join(""),
+			).to.equal("001");
+			must(world.now() - since < 340, `the loads take ${world.now() - since} s`);
 		});
 	});
 
@@ -316,12 +407,26 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a will that the next server's check refuses is given up whole", () => {
-		playPets((shop, _, world) => {
+	it("rule E18: a will that the next server's check refuses is given up whole after ten minutes", () => {
+		playPets((shop, other, world) => {
+			getStuck(shop, "trade");
+			for (const { server } of [shop, other]) server.crash();
+			const strict = new PetShop(world, { check: (data): data is Pets => (data as Pets).coins === 0 });
+			for (const seconds of [580, 20]) {
+				expect(strict.arrive(ANN).cause?.type).to.equal("outdated");
+				world.wait(seconds);
+			}
+			expect(state(strict)).to.equal(TORN);
+		});
+	});
+
+	it("rule E18: a refused will is stored by the next sweep of a server that accepts it", () => {
+		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
-			const strict = new PetShop(world, { check: (data): data is Pets => (data as Pets).coins === 0 });
-			expect(state(strict)).to.equal(TORN);
+			new PetShop(world, { check: (data): data is Pets => (data as Pets).coins === 0 }).arrive(ANN);
+			world.waitUntil(() => other.lock(keyOf(ANN)) === undefined, 450);
+			expect(state(other)).to.equal(WHOLE);
 		});
 	});
 

@@ -10,7 +10,7 @@ import { AFTER, loaded, play } from "../dropIn/market";
 import { canonical } from "../dropIn/programs";
 import { Arena, SUNDAY } from "../leaderboard/arena";
 import { ANN, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./petShop";
-import { getStuck, state, WHOLE } from "./stuckShop";
+import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
 export = () => {
 	it("rule E18: a check that throws on a server that has just started costs no will", () => {
@@ -66,7 +66,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: a drop-in that takes an overdue lock warns of its will, and takes no other lock for it [long]", () => {
+	it("rule E18: a drop-in with an overdue lock takes no other lock of its will before that has expired [long]", () => {
 		play(({ lobby, world, trade }) => {
 			const fault = { server: lobby.server, effect: "failBefore" } as const;
 			const silence = world.faults.add({ ...fault, service: "MemoryStore" });
@@ -77,27 +77,48 @@ export = () => {
 			world.wait(12);
 			lobby.server.crash();
 			const fresh = new Lobby(world);
+			const since = world.now();
 			fresh.start("a", { Cancel: () => false });
-			same(world.trace.count({ server: fresh.server, key: "b", op: "UpdateAsync" }), 0, "the updates of b");
-			must(hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "no warning");
+			const first = world.trace.select({ server: fresh.server, key: "b" }).find(({ wrote }) => wrote)!;
+			must(first.at - since > 215, `b is written after ${first.at - since} s`);
+			must(!hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "the will is given up");
 		});
 	});
 
-	it("rule E15: a will too large for the entry costs other players no play while the data store hangs", () => {
-		const losses = new Array<number>();
-		for (const seconds of [6, 10, 14, 20, 30, 44]) {
+	it("rule T1.5: a will too large for the entry stops the log for everybody, so no gift is split", () => {
+		for (const effect of ["failBefore", "hang"] as const) {
+			for (const how of ENDS) {
+				playPets((shop, other, world) => {
+					shop.outage({ effect });
+					shop.begin("trade");
+					shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
+					shop.give(BOB, CAT);
+					world.wait(20);
+					finish(shop, how);
+					same(state(other), `${ANN} 0`, `the data after ${effect} and a ${how}`);
+					same(shop.warned("cannot be kept in the data store"), 1, "the warnings");
+				});
+			}
+		}
+	});
+
+	it("rule T4a.6: a closing server hands over no player who is ahead of its log", () => {
+		for (const isAsked of [false, true]) {
 			playPets((shop, other, world) => {
-				getStuck(shop, "trade", { effect: "hang" });
-				shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
-				for (let count = 0; count < seconds; count++) {
-					shop.pay(CAT);
-					world.wait(1);
-				}
-				shop.server.crash();
-				losses.push(seconds - other.joinUntilIn(CAT).profile.data.coins);
+				shop.outage();
+				shop.start(() => shop.of(ANN).edit((data) => (data.plot = "x".rep(20_000))));
+				shop.give(ANN, CAT);
+				world.wait(10);
+				if (isAsked)
+					other.start(() => {
+						other.server.task.wait(3);
+						other.joinUntilIn(CAT);
+					});
+				shop.desert();
+				world.wait(30);
+				expect(other.owners()).to.equal(`${ANN}`);
 			});
 		}
-		must(math.max(...losses) <= 7, `Cat loses ${losses.join()} s`);
 	});
 
 	it("rule E15: a will in the spill is stored", () => {

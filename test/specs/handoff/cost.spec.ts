@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { Game, play } from "../game";
-import { settledPair } from "./servers";
+import { settledPair, withoutRequestBox } from "./servers";
 
 // Seed "Lock handoff", Cost per server.
 export = () => {
@@ -15,8 +15,9 @@ export = () => {
 				expect(world.trace.count({ service: "Messaging" })).to.equal(1);
 				expect(world.trace.count({ service: "Messaging", op: "SubscribeAsync" })).to.equal(1);
 				expect(world.trace.count({ service: "MemoryStore", op: "SetAsync" })).to.equal(22);
+				expect(world.trace.count({ store: "CKRequests" })).to.equal(10);
 				// The entry of tails, once: nobody has changed anything. The first sweep reads the server's own beat twice.
-				expect(world.trace.count({ service: "MemoryStore" })).to.equal(25);
+				expect(world.trace.count({ service: "MemoryStore" })).to.equal(35);
 			});
 		}
 	});
@@ -33,16 +34,16 @@ export = () => {
 			second.join(7);
 			world.wait(65);
 			// Joins of free keys, saves and releases ask nobody. Each server's first sweep reads its own beat twice.
-			expect(world.trace.count({ op: "GetAsync", service: "MemoryStore" })).to.equal(4);
+			expect(world.trace.count({ op: "GetAsync", store: "CKPresence" })).to.equal(4);
 			expect(world.trace.count({ op: "PublishAsync" })).to.equal(0);
 			first.join(7);
 			const ends = world.now();
 			world.wait(1);
 			expect(world.trace.count({ op: "PublishAsync" })).to.equal(2);
-			const reads = world.trace.count({ op: "GetAsync", service: "MemoryStore" }) - 4;
+			const reads = world.trace.count({ op: "GetAsync", store: "CKPresence" }) - 4;
 			expect(reads >= 1 && reads <= 3).to.equal(true);
 			world.wait(60);
-			expect(world.trace.count({ op: "GetAsync", service: "MemoryStore", since: ends })).to.equal(0);
+			expect(world.trace.count({ op: "GetAsync", store: "CKPresence", since: ends })).to.equal(0);
 		});
 	});
 
@@ -52,13 +53,19 @@ export = () => {
 			lobby.join(7);
 			world.wait(20);
 			lobby.server.partition("Messaging");
+			withoutRequestBox(lobby);
 			const since = world.now();
 			expect(other.wait(other.server.join(7)).success).to.equal(false);
 			expect(world.trace.count({ op: "PublishAsync", since })).to.equal(4);
-			const tries = world.trace.count({ op: "UpdateAsync", server: other.server.name, since });
+			const tries = world.trace.count({
+				service: "DataStore",
+				op: "UpdateAsync",
+				server: other.server.name,
+				since,
+			});
 			// Four of them are the quick ones of the first seconds.
 			expect(tries >= 12 && tries <= 16).to.equal(true);
-			expect(world.trace.count({ service: "MemoryStore", op: "GetAsync", since }) <= 12).to.equal(true);
+			expect(world.trace.count({ store: "CKPresence", op: "GetAsync", since }) <= 12).to.equal(true);
 		});
 	});
 

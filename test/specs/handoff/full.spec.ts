@@ -72,6 +72,8 @@ export = () => {
 	it("rule T4.7: the lock of a server that never had room for a heartbeat goes only by its age [long]", () =>
 		playFull((_, world) => {
 			const holder = new Game(world).attach();
+			// A join raises the quota for a moment, which must not let the first heartbeat in.
+			world.wait(1);
 			holder.join(8);
 			holder.server.crash();
 			const since = world.now();
@@ -91,6 +93,7 @@ export = () => {
 				.filter(
 					({ at, service, key }) => at >= since && service === "MemoryStore" && key === holder.server.jobId,
 				)
+				.filter(({ store }) => store !== "CKRequests")
 				.reduce((sum, { op }) => sum + (op === "UpdateAsync" ? 2 : 1), 0);
 			must(units > 25 && units <= 80, `it takes ${units} units`);
 		}));

@@ -35,6 +35,7 @@ function watching(
 			lifeOf,
 			request: () => (holder.requests += 1),
 			requestUnscoped: () => {},
+			requestBox: { leave: () => {} },
 		} as unknown as Handoff;
 		const { clock, task: taskLibrary } = server.platform;
 		const { platform } = server;

@@ -96,6 +96,8 @@ export = () => {
 				world.wait(700);
 				world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
 				holder.server.partition("MemoryStore");
+				// A sweep skips a server that still writes its spill.
+				const noSpill = holder.spillFault({ effect: "failBefore" });
 				world.wait(15);
 				const taker = new Town(world);
 				taker.join(2);
@@ -106,6 +108,7 @@ export = () => {
 				world.waitUntil(() => slow.hits > 0, 2000);
 				if (by === "load") world.wait(2);
 				holder.server.heal("MemoryStore");
+				noSpill.remove();
 				holder.build(9, 0);
 				if (by !== "load" && by !== "sweep") {
 					const when = { from: world.now() + 4, until: world.now() + 6 };

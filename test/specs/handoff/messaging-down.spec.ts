@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { Fault } from "../../../kit/cloud/faults";
 import { Game } from "../game";
-import { settledPair } from "./servers";
+import { settledPair, withoutRequestBox } from "./servers";
 
 const DEAF = "cannot hear requests";
 const MUTE = "cannot ask others for locks";
@@ -90,10 +90,29 @@ export = () => {
 			});
 		}
 
-		it("(failBefore) fails a join closed after its 15 s, and the holder's session goes on", () => {
+		it("hands a whole party over through MemoryStore within 14 s, whenever it asks", () => {
+			const users = [1, 2, 3, 4, 5, 6, 7, 8];
+			for (const effect of ["failBefore", "hang"] as const) {
+				for (const offset of $range(0, 5.5, 0.5)) {
+					simulate({ profile: "near", switches: { memoryUpdateAttempts: 1 } }, (world) => {
+						world.faults.add({ service: "Messaging", effect });
+						const [first, second] = settledPair(world);
+						for (const user of users) first.set(first.join(user).profile, 5);
+						world.wait(offset);
+						for (const coming of users.map((user) => second.coming(user))) {
+							const { profile, seconds } = coming.wait();
+							assert(profile?.data.coins === 5 && seconds <= 14, `a join ends after ${seconds} s`);
+						}
+					});
+				}
+			}
+		});
+
+		it("(failBefore) without requests through MemoryStore, fails a join closed after its 15 s, and the holder's session goes on", () => {
 			simulate({}, (world) => {
 				const [first, second] = settledPair(world);
 				world.faults.add({ service: "Messaging", effect: "failBefore" });
+				withoutRequestBox(first);
 				const { profile } = first.join(7);
 				const since = world.now();
 				expect(second.wait(second.server.join(7)).success).to.equal(false);

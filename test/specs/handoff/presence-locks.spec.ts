@@ -3,7 +3,7 @@ import { Handoff } from "../../../src/handoff/handoff";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Coins, Game, KEY, play, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { coreOf } from "../session/inside";
-import { awaitBeat, loseMap, loseTails, settledPair, withoutTails } from "./servers";
+import { awaitBeat, loseMap, loseTails, settledPair, withoutTails, withoutRequestBox } from "./servers";
 
 /** Stops the beats right after one that was answered; returns when that one was sent. */
 function silence(host: Game): number {
@@ -205,7 +205,7 @@ export = () => {
 					silence(lobby);
 					world.wait(8);
 				}
-				expect(world.trace.durableWrites({ since })).to.equal(0);
+				expect(lobby.writes({ since })).to.equal(0);
 			});
 		});
 
@@ -335,6 +335,7 @@ export = () => {
 						world.wait(SETTLE_SECONDS + offset);
 						first.server.partition("Messaging");
 						first.server.partition("MemoryStore");
+						withoutRequestBox(first);
 						loseMap(world);
 						const player = second.server.join(7);
 						world.wait(20);

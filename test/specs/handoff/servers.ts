@@ -75,11 +75,12 @@ export class Servers {
 		this.end(host, this.settle(host, coins).player, coins);
 	}
 
-	/** Messages to a server are lost, until the returned function is called. */
+	/** Messages to a server are lost, and so are requests through MemoryStore, until the returned function is called. */
 	public deafen(host: Game): () => void {
 		const store = topicOf(host.server.jobId);
 		const fault = this.world.faults.add({ service: "Messaging", op: "Deliver", store, effect: "drop" });
-		return () => fault.remove();
+		const box = withoutRequestBox(host);
+		return () => [fault, box].forEach((each) => each.remove());
 	}
 
 	/** Sends a request as `from` would, naming `token`. */
@@ -157,4 +158,15 @@ export function loseTails({ world, jobId }: Server): void {
 /** Loses the presence of all servers at once. */
 export function loseMap(world: World): void {
 	world.services.memory.memory.flush();
+}
+
+/** From now on a server cannot read the requests that others leave for it in MemoryStore. */
+export function withoutRequestBox({ world, server }: Game): FaultHandle {
+	return world.faults.add({
+		service: "MemoryStore",
+		store: "CKRequests",
+		op: "GetAsync",
+		server,
+		effect: "failBefore",
+	});
 }

@@ -148,6 +148,7 @@ export = () => {
 	it("a loss is told if the mark has never reached MemoryStore", () => {
 		const trouble = (lobby: Game, till: number) => {
 			lobby.fault({ effect: "failBefore", key: KEY, until: till });
+			lobby.fault({ effect: "failBefore", store: "CKTails", until: till });
 			lobby.world.faults.add({ service: "MemoryStore", server: lobby.server, effect: "hang", until: till });
 		};
 		same(warningsAfterHop(0, trouble), 1, "warnings");

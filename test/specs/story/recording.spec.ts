@@ -54,7 +54,7 @@ export = () => {
 	it("a recording has what a server kept for the case that it crashes, up to the server that has closed it", () => {
 		const { tails, servers } = caseOf("crash-play-kept").record("fast", 1, "");
 		const [first, second] = servers;
-		const kept = tails.changes.filter(({ server }) => server === first.jobId);
+		const kept = tails.changes.filter(({ server, isSpill }) => server === first.jobId && !isSpill);
 		expectText(kept[kept.size() - 1].text, `"Player_7"`, `"X":"${second.jobId.sub(1, 18)}"`);
 		expect(kept.filter(({ text }) => text.find(`"X"`)[0] !== undefined).size()).to.equal(1);
 	});

@@ -95,10 +95,11 @@ export = () => {
 
 		it("while the entry has the tails puts no opening in the way of the next spill", () => {
 			withTown(3, (town, world) => {
+				const { O } = town.spill()!;
 				const tool = new Game(world);
 				tool.run(() => tool.driver.erase(3)).unwrap();
 				world.waitUntil(() => !town.profiles[2].active, 10);
-				const { O } = town.spill()!;
+
 				world.wait(0.5);
 				expect(town.spill()!.O).to.equal(O! + 1);
 			});

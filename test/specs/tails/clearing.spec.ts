@@ -40,7 +40,7 @@ export = () => {
 		it("stores the tails of a crashed server whose players never return, and removes it [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();
-				world.wait(15);
+				world.wait(30);
 				const saved = new Array<number>();
 				new Town(world).driver.onSaved.connect((_, data) => saved.push(data!.coins));
 				world.wait(590);
@@ -147,6 +147,7 @@ export = () => {
 				town.beat();
 				const { Token } = town.lock("Player_1")!;
 				town.fault({ effect: "failBefore" });
+				town.spillFault({ effect: "failBefore" });
 				const cut = world.faults.add({ service: "MemoryStore", server: town.server, effect: "failBefore" });
 				const picky = new Town(world, 0, { check: (data) => (data as { coins: number }).coins < 5 });
 				expect(picky.arrive(1).cause?.type).to.equal("outdated");

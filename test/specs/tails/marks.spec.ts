@@ -385,13 +385,14 @@ export = () => {
 		});
 	});
 
-	it("a server that closes gives up every lock, asked or not: nobody has to wait for the proof that it has stopped", () => {
+	it("a server that closes marks no lock unasked, and its players come back as after a crash", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const friend = s1.join(8);
 			s1.set(friend.profile, 6);
 			stall(servers);
 			s1.server.shutdown();
+			expect(isMarked(world, s1)).to.equal(false);
 			world.wait(10);
 			for (const [user, coins] of [
 				[7, 9],
@@ -399,7 +400,7 @@ export = () => {
 			]) {
 				const { profile, seconds } = s2.arrive(user);
 				expect(profile?.data.coins).to.equal(coins);
-				expect(seconds < 0.8).to.equal(true);
+				expect(seconds < 6).to.equal(true);
 			}
 		});
 	});

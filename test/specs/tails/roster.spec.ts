@@ -133,6 +133,7 @@ export = () => {
 	it("rule T4.4: that sweep leaves the lock to a holder that has come back meanwhile [long]", () => {
 		inOldGame((world) => {
 			world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+			world.faults.add({ service: "MemoryStore", store: "CKRequests", effect: "failBefore" });
 			const old = new Game(world, POOR).attach();
 			const holder = withRichPlayer(world);
 			holder.server.pause();

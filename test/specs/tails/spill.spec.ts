@@ -99,12 +99,14 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: small data stay in form 1, and their takers need no spill", () => {
+	it("rule T5.4: small data stay in form 1, and a peek at them reads no spill", () => {
 		withTown(3, (town, world) => {
 			town.build(4, 0);
 			town.beat();
 			expect(town.entry()!.V).to.equal(1);
-			world.faults.add({ service: "DataStore", store: TAILS_NAME, effect: "failBefore" });
+			const reader = new Town(world);
+			expect(reader.run(() => reader.driver.peek(1)).unwrap()?.coins).to.equal(4);
+			expect(world.trace.count({ service: "DataStore", op: "GetAsync", store: TAILS_NAME })).to.equal(0);
 			expect(town.crashed().wealth()).to.equal("4");
 		});
 	});
@@ -315,7 +317,7 @@ export = () => {
 			world.faults.add({ service: "MemoryStore", effect: "failBefore" });
 			const town = new Town(world, 1);
 			world.wait(SETTLE_SECONDS);
-			expect(town.warned("A crash may cost players")).to.equal(1);
+			expect(town.warned("presence cannot be written")).to.equal(1);
 			expect(town.gaps[0]).to.equal("heartbeat");
 		});
 	});

@@ -106,12 +106,14 @@ export = () => {
 				const taker = new Town(world);
 				taker.joinUntilIn(99);
 				slowDown(world, "MemoryStore", 1.96, "arrive");
-				slowDown(world, "DataStore", 3.45, "arrive");
+				taker.fault({ effect: "delay", seconds: 3.45, stage: "arrive" });
 				world.wait(10 + pause / 2);
 				town.server.crash();
 				taker.joinUntilIn(1);
 				const calls = world.trace.calls.filter(({ server }) => server === taker.server.name);
-				const closing = calls.find(({ key, wrote }) => key === town.server.jobId && wrote)!;
+				const closing = calls.find(
+					({ service, key, wrote }) => service === "DataStore" && key === town.server.jobId && wrote,
+				)!;
 				const tries = calls.filter(
 					({ op, key, at }) => op === "UpdateAsync" && key === "Player_1" && at >= closing.answeredAt!,
 				);

@@ -313,6 +313,7 @@ export = () => {
 			first.set(other, 9);
 			world.wait(4);
 			first.server.partition("MemoryStore");
+			first.fault({ store: "CKTails", effect: "failBefore" });
 			first.fault({ keyPrefix: "CKTxn_", effect: "failBefore" });
 			first.start(() => trade(one, other, () => [{ coins: 1 }, { coins: 8 }]));
 			first.earn(one, 1);

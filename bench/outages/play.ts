@@ -1,0 +1,129 @@
+import { Server } from "../../kit/cloud/server";
+import { World } from "../../kit/cloud/world";
+import { TAILS_NAME } from "../../src/tails/generation";
+import { fillMemory } from "../strain";
+import { PetGame } from "./petGame";
+import { OutageCase, OutageEvent, OutageResult, Trouble } from "./plan";
+import { OpenPetStore, PetProfile, PetStore } from "./stores";
+
+const REJOIN_SECONDS = 3;
+const LINGER_SECONDS = 60;
+/** DataStores return this long after the event, since nobody can join without them. */
+const OUTAGE_END_SECONDS = 40;
+/** Players give up after this: a little more than the longest expiry of a lock. */
+const PATIENCE_SECONDS = 660;
+
+/** How a case is played. */
+export interface OutageSetup {
+	/** The library of the server in trouble, and of the one that its players join. */
+	readonly first: OpenPetStore;
+	readonly second: OpenPetStore;
+	readonly pets: number;
+	readonly healthySeconds: number;
+	/** Ends every trouble at the event, so that an outdated entry in MemoryStore is readable again. */
+	readonly healsAtEvent?: boolean;
+}
+
+/** One player's return. */
+interface Return {
+	kicks: number;
+	at?: number;
+	data?: ReturnType<PetProfile["data"]>;
+}
+
+/** Starts the troubles that begin during play. */
+function begin(trouble: Trouble, server: Server): void {
+	const { faults } = server.world;
+	if (trouble === "MemoryStore down") faults.add({ service: "MemoryStore", effect: "failBefore" });
+	else if (trouble === "MemoryStore hangs") faults.add({ service: "MemoryStore", effect: "hang" });
+	else if (trouble === "MemoryStore full later") fillMemory(server.world);
+	else if (trouble === "MemoryStore half throttled")
+		faults.add({ service: "MemoryStore", effect: "throttle", chance: 0.5 });
+	else if (trouble === "DataStores down") faults.add({ service: "DataStore", effect: "failBefore" });
+	else if (trouble === "DataStores down on one server")
+		faults.add({ service: "DataStore", effect: "failBefore", server });
+	else if (trouble === "DataStores down, and log writes land but time out") {
+		faults.add({ service: "DataStore", store: TAILS_NAME, effect: "delay", stage: "respond", seconds: 9 });
+		faults.add({ service: "DataStore", exceptStore: TAILS_NAME, effect: "failBefore" });
+	}
+	// Messages are lost without an error, since ProfileStore cannot load at all if the calls throw.
+	else if (trouble === "MessagingService down") faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+}
+
+function cause(event: OutageEvent, server: Server): void {
+	const { world } = server;
+	if (event === "crash") server.crash();
+	else if (event === "shutdown") coroutine.wrap(() => server.shutdown())();
+	else
+		world.after(event === "hop" ? LINGER_SECONDS : 0, () => server.players().forEach((each) => server.leave(each)));
+}
+
+/** Has a user join after 3 s, and again after every kick. Does not yield. */
+function rejoin(server: Server, store: PetStore, user: number, state: Return = { kicks: 0 }): Return {
+	const { world } = server;
+	world.after(REJOIN_SECONDS, () => {
+		const player = server.join(user);
+		server.spawn(() => {
+			state.data = store.load(player)?.data();
+			if (state.data !== undefined) return void (state.at = world.now());
+			state.kicks += 1;
+			server.leave(player);
+			rejoin(server, store, user, state);
+		});
+	});
+	return state;
+}
+
+/** Compares the data that came back with what was played. */
+function audit(pets: PetGame, returns: ReadonlyArray<Return>): Omit<OutageResult, "waitSeconds" | "writes"> {
+	const loaded = returns.mapFiltered(({ data }) => data);
+	const lockedOut = returns.size() - loaded.size();
+	const coins = loaded.map((data) => data.coins);
+	const copies = pets.lockedPets.map((id) => loaded.filter((data) => data.pets.has(id)).size());
+	const missing = pets.grantedPurchases.filter((id) => !loaded.some(({ purchases }) => purchases.includes(id)));
+	const oldest = math.min(pets.coins, ...coins);
+	return {
+		lostSeconds: pets.coins - oldest,
+		apartSeconds: math.max(oldest, ...coins) - oldest,
+		duplicated: copies.filter((count) => count > 1).size(),
+		// A player who is still locked out may have what seems to be missing.
+		destroyed: lockedOut > 0 ? 0 : copies.filter((count) => count === 0).size(),
+		lostPurchases: lockedOut > 0 ? 0 : missing.size(),
+		kicks: math.max(...returns.map(({ kicks }) => kicks)),
+		lockedOut,
+	};
+}
+
+/** Plays the pet game through a trouble and an event, until its players are on a second server. Yields. */
+export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): OutageResult {
+	const { trouble, event, troubleSeconds, players, pace } = plan;
+	const second = world.startServer();
+	const secondStore = second.run(() => setup.second(second));
+	if (trouble === "MemoryStore full before the server starts") fillMemory(world);
+	const first = world.startServer();
+	for (const user of $range(1, players)) first.join(user);
+	// Each join raises MemoryStore's quota, and a game that fills it must get there before the first heartbeat.
+	world.wait(0.1);
+	const firstStore = first.run(() => setup.first(first));
+	const pets = new PetGame(first, firstStore, setup.pets);
+	pets.start(pace);
+	world.wait(setup.healthySeconds);
+
+	const countWrites = (): number => world.trace.count({ service: "DataStore", op: "UpdateAsync", server: first });
+	const writesBefore = countWrites();
+	begin(trouble, first);
+	world.wait(troubleSeconds);
+	const writes = (countWrites() - writesBefore) / players / (troubleSeconds / 60);
+
+	pets.stop();
+	cause(event, first);
+	if (setup.healsAtEvent === true) world.faults.clear();
+	if (trouble === "MemoryStore down from the crash on") begin("MemoryStore down", first);
+	const isOutage = trouble === "DataStores down" || trouble === "DataStores down, and log writes land but time out";
+	if (isOutage) world.after(OUTAGE_END_SECONDS, () => world.faults.clear());
+	const since = world.now() + (isOutage ? OUTAGE_END_SECONDS : REJOIN_SECONDS);
+	const returns = new Array<number>(players, 0).map((_, index) => rejoin(second, secondStore, index + 1));
+	while (returns.some(({ at }) => at === undefined) && world.now() < since + PATIENCE_SECONDS) world.wait(1);
+	const waitSeconds = math.max(...returns.map(({ at }) => at ?? world.now())) - since;
+	return { ...audit(pets, returns), waitSeconds, writes };
+}

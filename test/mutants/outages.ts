@@ -1,0 +1,62 @@
+import { PeerTails } from "../../src/tails/peerTails";
+import { TailSlots } from "../../src/tails/slots";
+import { RuleMutant } from "./mutant";
+import { classOf, replace } from "./seam";
+
+/** Faults that show only while one service is down. */
+export const outages: ReadonlyArray<RuleMutant> = [
+	{
+		name: "the log stops while MemoryStore fails",
+		rules: ["T5.8"],
+		breaks: (load) =>
+			replace(
+				classOf<{ canFailOver(): boolean }>(load, "src/tails/tails", "Tails"),
+				"canFailOver",
+				() => () => false,
+			),
+	},
+	{
+		name: "a taker skips the spill beside an entry in form 1",
+		rules: ["T5.7"],
+		breaks: (load) => {
+			const { ok } = load("src/result") as typeof import("../../src/result");
+			replace(
+				classOf<PeerTails>(load, "src/tails/peerTails", "PeerTails"),
+				"closeSpill",
+				(close) => (peers, jobId, entry) =>
+					typeIs(entry, "table") && entry.V === 1 ? ok({ entry }) : close(peers, jobId, entry),
+			);
+		},
+	},
+	{
+		name: "a generation that outgrows the entry leaves its will out",
+		rules: ["T1.5"],
+		breaks: (load) =>
+			replace(classOf<TailSlots>(load, "src/tails/slots", "TailSlots"), "generation", (generation) => (slots) => {
+				if (generation(slots).bytes > 1000 * slots.players())
+					for (const slot of slots.listed)
+						if (slot.collected?.tail.N !== undefined)
+							slot.collected = { tail: { ...slot.collected.tail, N: undefined }, bytes: 100 };
+				return generation(slots);
+			}),
+	},
+	{
+		name: "a closing server marks data that its log lacks",
+		rules: ["T4a.6"],
+		breaks: (load) =>
+			replace(
+				classOf<{ mark(): boolean }>(load, "src/session/sessionLock", "SessionLock"),
+				"mark",
+				(mark) => (lock) => {
+					const { context } = (
+						lock as unknown as { readonly host: { readonly context: { isClosing: boolean } } }
+					).host;
+					const { isClosing } = context;
+					context.isClosing = false;
+					const isMarked = mark(lock);
+					context.isClosing = isClosing;
+					return isMarked;
+				},
+			),
+	},
+];

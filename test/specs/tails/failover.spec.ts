@@ -1,0 +1,115 @@
+import { World } from "../../../kit/cloud/world";
+import { simulate } from "../../../kit/cloud/simulate";
+import { BackendFactory } from "../../../src";
+import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { TAILS_NAME } from "../../../src/tails/generation";
+import { must, same } from "../assertions";
+import { SETTLE_SECONDS } from "../game";
+import { Town, withTown } from "./town";
+
+const DOWN = { service: "MemoryStore", effect: "failBefore" } as const;
+
+/** Counts as a backend outside DataStores. A fault on the store of the spills then stands for a DataStore outage. */
+const otherBackend: BackendFactory = (context) =>
+	dataStoreBackend(context, {}, { isShared: true, isDataStore: false, usesHttp: true });
+
+/** Everybody's coins count the seconds. Yields. */
+function playFor(town: Town, seconds: number, bytes = 0): void {
+	for (const second of $range(1, seconds)) {
+		town.build(second, bytes);
+		town.world.wait(1);
+	}
+}
+
+/** The coins with which users 1 to 3 come back. */
+function coinsAfterCrash(town: Town, world: World): Array<number> {
+	town.server.crash();
+	const taker = new Town(world);
+	return [1, 2, 3].map((user) => taker.joinUntilIn(user).profile.data.coins);
+}
+
+export = () => {
+	for (const effect of ["failBefore", "hang", "throttle"] as const) {
+		for (const store of [undefined, TAILS_NAME]) {
+			it(`rules T5.7 and T5.8: after ${effect} of ${store ?? "all maps"}, the spill outranks the outdated entry`, () => {
+				withTown(3, (town, world) => {
+					world.faults.add({ service: "MemoryStore", store, effect });
+					playFor(town, 45);
+					world.faults.clear();
+					same(town.entry()!.V, 1, "the form of the entry");
+					const coins = coinsAfterCrash(town, world);
+					must(coins[0] >= 41 && new Set(coins).size() === 1, `the coins are ${coins.join()}`);
+				});
+			});
+		}
+	}
+
+	it("rule T5.8: generations return to the entry after the outage", () => {
+		withTown(3, (town, world) => {
+			world.faults.add({ ...DOWN, until: world.now() + 20 });
+			playFor(town, 130);
+			const since = world.now();
+			playFor(town, 30);
+			same(world.trace.count({ service: "DataStore", op: "UpdateAsync", since }), 0, "the DataStore writes");
+			expect(`${town.entry()!.V} ${town.spill()!.T.size()}`).to.equal("2 0");
+		});
+	});
+
+	it("rule T5.6: even the first minute of a failover takes at most 12 writes a player", () => {
+		for (const players of [1, 2, 3, 4]) {
+			for (const bytes of [0, 5000]) {
+				withTown(players, (town, world) => {
+					const since = world.now();
+					world.faults.add(DOWN);
+					playFor(town, 60, bytes);
+					const writes = world.trace.count({ service: "DataStore", op: "UpdateAsync", since });
+					must(writes <= 12 * players, `${players} players with ${bytes} bytes take ${writes} writes`);
+				});
+			}
+		}
+	});
+
+	it("rule T3.4: profiles are saved every minute while the spill is not announced", () => {
+		withTown(3, (town, world) => {
+			world.faults.add({ ...DOWN, store: TAILS_NAME });
+			playFor(town, 130);
+			must(town.coins("Player_1")! >= 65, `the record has ${town.coins("Player_1")} coins`);
+		});
+	});
+
+	it("rule T4.5: a server that finds its spill closed in a failover renews its locks", () => {
+		withTown(3, (town, world) => {
+			town.server.partition("MemoryStore");
+			playFor(town, 15);
+			world.store(TAILS_NAME).set(town.server.jobId, { ...town.spill()!, X: "another" });
+			const since = world.now();
+			playFor(town, 6);
+			for (const { key } of town.profiles) must(town.writes({ key, since }) > 0, `${key} is not written`);
+			expect(town.spill()!.X).to.equal(undefined);
+		});
+	});
+
+	it("rule T5.10: a sweep leaves the spill of a server open that has only lost MemoryStore", () => {
+		withTown(3, (town, world) => {
+			town.server.partition("MemoryStore");
+			playFor(town, 15);
+			const { server } = new Town(world);
+			playFor(town, 100);
+			const visits = { service: "DataStore", server, key: town.server.jobId } as const;
+			expect(`${world.trace.count(visits)} ${world.trace.durableWrites(visits)}`).to.equal("1 0");
+		});
+	});
+
+	it("rule T5.4: on another backend, small data never depend on DataStores, even after MemoryStore has failed", () => {
+		simulate({}, (world) => {
+			const town = new Town(world, 3, { backend: otherBackend });
+			world.wait(SETTLE_SECONDS);
+			world.faults.add({ ...DOWN, until: world.now() + 20 });
+			playFor(town, 60);
+			world.faults.add({ service: "DataStore", store: TAILS_NAME, effect: "hang" });
+			town.build(99, 0);
+			town.beat();
+			expect(town.crashed({ backend: otherBackend }).wealth()).to.equal("99");
+		});
+	});
+};

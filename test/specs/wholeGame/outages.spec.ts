@@ -1,0 +1,78 @@
+import { PET_STORES } from "../../../bench/outages";
+import { OutageCase, OutageResult } from "../../../bench/outages/plan";
+import { playOutage } from "../../../bench/outages/play";
+import { onDriver, onProfileStore, OpenPetStore } from "../../../bench/outages/stores";
+import { missesOf, targetsOf } from "../../../bench/outages/targets";
+import { simulate } from "../../../kit/cloud/simulate";
+import type * as DropIn from "../../../src/dropIn/profileStore";
+import { must, same } from "../assertions";
+import { released, releasedModule } from "../releases/builds";
+
+const CASES: ReadonlyArray<Pick<OutageCase, "trouble" | "event">> = [
+	{ trouble: "MemoryStore down", event: "crash" },
+	{ trouble: "MemoryStore hangs", event: "crash" },
+	{ trouble: "MemoryStore full before the server starts", event: "crash" },
+	{ trouble: "MemoryStore half throttled", event: "crash" },
+	{ trouble: "DataStores down", event: "crash" },
+	{ trouble: "DataStores down", event: "shutdown" },
+	{ trouble: "DataStores down on one server", event: "shutdown" },
+	{ trouble: "MessagingService down", event: "hop" },
+];
+
+function playCase(plan: OutageCase, seed: number, first: OpenPetStore, second = first, healsAtEvent = false) {
+	let result!: OutageResult;
+	simulate({ seed, profile: "near" }, (world) => {
+		result = playOutage(world, plan, { first, second, pets: 15, healthySeconds: 60 + seed, healsAtEvent });
+	});
+	return result;
+}
+
+export = () => {
+	for (const library of ["DataDriver", "Drop-in"] as const) {
+		const today = PET_STORES[library];
+		for (const each of CASES) {
+			const plan: OutageCase = { ...each, troubleSeconds: 70, players: 6, pace: "calm" };
+			const title = `${library}, ${plan.trouble}, ${plan.event}`;
+
+			it(`${title}: the targets hold`, () => {
+				same(
+					missesOf(playCase(plan, 1, today), targetsOf(plan, library === "Drop-in")).join(),
+					"",
+					"the misses",
+				);
+			});
+
+			it(`${title}: beside 7bb660d2, no more is lost than that release allows [long]`, () => {
+				const { create } = releasedModule("7bb660d2", "dropIn", "profileStore") as typeof DropIn;
+				const old =
+					library === "DataDriver"
+						? onDriver(released("7bb660d2"))
+						: onProfileStore(({ platform }) => create(platform));
+				const limit = plan.event === "hop" ? 0 : 75;
+				// Long enough that the bound needs saves during a MemoryStore outage.
+				const isMemory = plan.trouble.sub(1, 6) === "Memory";
+				const longer = isMemory ? { ...plan, troubleSeconds: 150 } : plan;
+				for (const [first, second] of [
+					[old, today],
+					[today, old],
+				]) {
+					for (const heals of isMemory ? [false, true] : [false]) {
+						const { lostSeconds, lostPurchases, lockedOut } = playCase(longer, 2, first, second, heals);
+						must(
+							lostSeconds <= limit,
+							`${lostSeconds} s are lost on the ${first === old ? "old" : "new"} server`,
+						);
+						same(lostPurchases + lockedOut, 0, "the lost purchases and locked-out players");
+					}
+				}
+			});
+		}
+	}
+
+	it("the pet game finds the duplicates of 7bb660d2 [long]", () => {
+		const plan: OutageCase = { ...CASES[0], troubleSeconds: 150, players: 12, pace: "calm" };
+		const result = playCase(plan, 1, onDriver(released("7bb660d2")));
+		must(result.duplicated + result.destroyed > 0, "no pet is duplicated or destroyed");
+		must(missesOf(result, targetsOf(plan, false)).size() >= 3, "the targets are met");
+	});
+};
