@@ -19,7 +19,7 @@ export function awaitsWill({ on }: Setup, { will, records, verdicts }: World, pl
 	return on.first && !records[player]!.isFree && will?.tails[player] !== undefined && !verdicts?.[will.id];
 }
 
-/** S passes its backlog, has its last generation answered, and ends. `budget.cut` is a close without that answer. */
+/** S passes its backlog, has its last generation answered, and ends. `budget.cut` is a close without a will. */
 export function closingMoves(setup: Setup, world: Running, move: Move<Running>): void {
 	if (!setup.hasWills || world.server.commits.every((commit) => commit === undefined)) return;
 	move("S closes, and leaves its will", (next) => close(setup, next, false));

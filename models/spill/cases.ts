@@ -14,7 +14,7 @@ function one(name: keyof typeof STORIES, options: Options, notices?: Array<Switc
 	};
 }
 
-const [isTold, isFresh, hasSweeps, hasOldServers] = [true, true, true, true] as const;
+const [isTold, isFresh, hasSweeps, hasOldServers, hasOtherBackend] = [true, true, true, true, true] as const;
 
 export const spill: Suite<Switch> = {
 	name: "spill",
@@ -26,7 +26,7 @@ export const spill: Suite<Switch> = {
 			"finishBoth",
 			"spillLast",
 		]),
-		one("gift", { generations: 3, notes: 1, finer: 1, hasOldServers }, [
+		one("gift", { generations: 3, notes: 1, finer: 1, hasOldServers, hasOtherBackend }, [
 			"all",
 			"tell",
 			"stay",
@@ -38,6 +38,7 @@ export const spill: Suite<Switch> = {
 			"mustRead",
 			"sameMap",
 		]),
+		one("gift", { generations: 2, save: 1, late: 1 }, ["always"]),
 		one("gift", { generations: 2, save: 1, late: 1, isTold }, ["onlyOne", "spillAhead", "spillCompare"]),
 		one("loan", { generations: 1, late: 1, erase: 1, isTold, hasSweeps }, [
 			"noMake",
@@ -56,6 +57,7 @@ export const spill: Suite<Switch> = {
 		one("gift", { generations: 1, notes: 1, release: 1, mark: 1, blind: 1, late: 1, isTold }, ["markFirst"]),
 		one("stay", { generations: 1, release: 2, late: 1, isTold, hasSweeps }, ["released"]),
 		one("loan", { generations: 3, notes: 2, late: 1 }),
+		one("loan", { generations: 3, notes: 2, late: 1, hasOtherBackend }),
 		one("loan", { generations: 2, notes: 1, finer: 1, save: 1, late: 1, hasOldServers, hasSweeps }),
 		one("loan", { generations: 2, doubt: 1, open: 2, late: 2, twice: 1, erase: 1, isTold, hasSweeps }),
 		one("gift", { generations: 2, notes: 1, save: 1, blind: 1, late: 1, loss: 1, hasSweeps }),

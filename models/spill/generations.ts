@@ -41,9 +41,10 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 			next.server.budget.generations -= 1;
 			if (isFiner) next.server.budget.finer -= 1;
 			next.isSpilled = false;
+			if (place === "spill" && !server.isTold && setup.options.hasOldServers) next.hasFailedOver = true;
 			next.server.confirmed = place === "spill" && !on.spillAhead ? server.version : undefined;
 			if (!on.stay && place === "entry") next.server.form = 1;
-			if (isFiner && on.form) next.server.form = 2;
+			if (place === "spill" || (isFiner && on.form)) next.server.form = 2;
 			const tails = each(PLAYERS, (who) => (who === leftOut ? undefined : tailOf(setup, server, who, isFiner)));
 			return putOf(next, place, { rank: server.writes + 1, tails });
 		};
@@ -62,7 +63,8 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 		});
 	};
 	if (server.budget.generations === 0) return;
-	if (place === "entry" || server.isTold || !on.tell) generation("", false);
+	const mustAnnounce = setup.options.hasOtherBackend && on.tell;
+	if (place === "entry" || server.isTold || !mustAnnounce) generation("", false);
 	if (place === "entry" && server.budget.finer > 0) generation(", with a finer patch", true);
 	if (place === "entry" && !on.all) generation(", without A", false, "A");
 }

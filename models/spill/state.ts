@@ -39,6 +39,8 @@ export interface Options extends Partial<ServerBudget & Budget> {
 	readonly isTold?: true;
 	/** Loads may be of a release that knows no spill. */
 	readonly hasOldServers?: true;
+	/** The records are outside DataStores, so a spill is used only once the entry announces it. */
+	readonly hasOtherBackend?: true;
 	readonly hasSweeps?: true;
 }
 
@@ -179,6 +181,8 @@ export interface World extends State {
 	/** Whether a sweep can find the entry. */
 	isListed: boolean;
 	isErased?: true;
+	/** A generation was sent to the spill before the entry announced it. */
+	hasFailedOver?: true;
 }
 
 /** A state in which S runs. */

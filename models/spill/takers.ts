@@ -48,7 +48,8 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 	if (world.server !== undefined) return;
 	move(`${player}: ${entry ? "closes the" : "finds no"} entry`, (next) => {
 		const read = close(setup, next, "entry");
-		next.loads[player] = (entry ? entry.form === 2 : on.noEntry) ? { seq, entry: read } : { seq, tail };
+		const readsSpill = entry ? entry.form === 2 || (on.always && !options.hasOtherBackend) : on.noEntry;
+		next.loads[player] = readsSpill ? { seq, entry: read } : { seq, tail };
 	});
 
 	if (!options.hasOldServers) return;
@@ -57,6 +58,8 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 	} else if (entry.form === 1) {
 		move(`${player}: an old server closes the entry`, (next) => {
 			close(setup, next, "entry");
+			// A known limit: it misses a spill that is not announced, and may get only the last save.
+			next.isExcused ||= world.hasFailedOver === true;
 			// It drops a patch that it cannot apply.
 			next.loads[player] = { seq, tail: tail?.isFiner ? undefined : tail };
 		});
