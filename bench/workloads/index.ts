@@ -1,5 +1,7 @@
 import { decodeJson } from "../../kit/cloud/json";
 import { baton } from "../baton";
+import { measureOutageJob } from "../outages";
+import { OutageJob } from "../outages/plan";
 import { dropIns, peers, profileService } from "../peers";
 import { Boot } from "../peers/openPeer";
 import { measureChurn } from "./churn";
@@ -15,6 +17,7 @@ type Job =
 	| TradePlan
 	| EndPlan
 	| OutagePlan
+	| OutageJob
 	| EconomyPlan
 	| { readonly scanned: string; readonly crashes: number; readonly seed: number }
 	| (Omit<CrashPlan, "sessions"> & { readonly library: string; readonly crashes: number })
@@ -23,6 +26,7 @@ type Job =
 /** Plays a job of `tools/bench`, given as JSON. Returns it with its figures and the goals that it missed. */
 export function playJob(text: string, boot: Boot): object {
 	const job = decodeJson(text) as Job;
+	if ("trouble" in job) return { ...job, ...measureOutageJob(job, boot) };
 	if ("by" in job) {
 		const figures = measureEconomy(job);
 		return { ...job, ...figures, misses: economyMisses(job, figures) };

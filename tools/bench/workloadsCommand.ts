@@ -3,6 +3,7 @@ import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { writeTableTo } from "./document.ts";
 import { benchEconomy } from "./economy.ts";
+import { benchOutages } from "./outages.ts";
 import { benchScans } from "./scans.ts";
 import { churnTable, headlineTable, matrixTable, titleOf } from "./showWorkloads.ts";
 import { benchTrades } from "./trades.ts";
@@ -13,13 +14,16 @@ export const WORKLOADS_USAGE = `npm run bench -- --workloads   crashes servers o
 npm run bench -- --churn 2000  runs so many servers in a row, and fails if what they leave behind grows
 npm run bench -- --trades  plays only the busy servers with trades, and fails if Baton misses a goal; takes --json, --write, --seed, --workers
 npm run bench -- --economy plays only the guild banks and limited drops, by escrow and by transaction; takes the same
-npm run bench -- --scans   crashes large servers on the drop-in, whose scans take time; takes the same, and --crashes`;
+npm run bench -- --scans   crashes large servers on the drop-in, whose scans take time; takes the same, and --crashes
+npm run bench -- --outages plays a pet game while one service is down, beside ProfileStore, and fails if Baton misses a target;
+    takes the same as --scans, with --crashes as the runs of each case (2)`;
 
 export const WORKLOADS_OPTIONS = {
 	workloads: { type: "boolean" },
 	trades: { type: "boolean" },
 	economy: { type: "boolean" },
 	scans: { type: "boolean" },
+	outages: { type: "boolean" },
 	workload: { type: "string" },
 	players: { type: "string" },
 	library: { type: "string" },
@@ -28,7 +32,7 @@ export const WORKLOADS_OPTIONS = {
 	churn: { type: "string" },
 } as const;
 
-type Part = "workloads" | "trades" | "economy" | "scans";
+type Part = "workloads" | "trades" | "economy" | "scans" | "outages";
 
 type Arguments = Partial<
 	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, Part> | "crashes", string> & Record<Part | "json" | "write", boolean>
@@ -48,7 +52,7 @@ function names(flag: string, text: string | undefined, known: ReadonlyArray<stri
 	return text?.split(",");
 }
 
-/** Runs `--workloads`, `--churn`, `--trades`, `--economy` and `--scans`. Returns whether every goal was met. */
+/** Runs `--workloads`, `--churn`, `--trades`, `--economy`, `--scans` and `--outages`. Returns whether every goal was met. */
 export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const seed = whole("seed", given.seed ?? "1");
 	const workers = whole("workers", given.workers ?? String(Math.min(2, availableParallelism())));
@@ -59,6 +63,12 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		crashes: given.crashes === undefined ? undefined : whole("crashes", given.crashes),
 	};
 	const isWhole = Object.values(filter).every((value) => value === undefined);
+	if (given.outages === true) {
+		const { workload, library, players, workloads, trades, churn, economy, scans } = given;
+		if ((workload ?? library ?? players ?? workloads ?? trades ?? churn ?? economy ?? scans) !== undefined)
+			throw new UsageError("--outages takes only --crashes, --json, --write, --seed and --workers");
+		return benchOutages(await makeTestPlace(), { ...given, seed, workers }, filter.crashes ?? 2);
+	}
 	if (given.economy === true) {
 		if (!isWhole || (given.workloads ?? given.trades ?? given.scans ?? given.churn) !== undefined)
 			throw new UsageError("--economy takes only --json, --write, --seed and --workers");
