@@ -1,6 +1,6 @@
 import { Players } from "@rbxts/services";
 import { playerData } from "./data";
-import { PACK_COINS } from "./settings";
+import { PACK_COINS } from "../shared/settings";
 
 /** Roblox hears that the purchase is granted before it is saved: if the server crashes now, the coins are gone. */
 export function processReceipt({ PlayerId }: ReceiptInfo): Enum.ProductPurchaseDecision {

@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { StepFailure } from "../lib/failure.ts";
 import { makeGame, type Packed, runKit } from "../lib/packedGame.ts";
-import { fromRoot } from "../lib/root.ts";
+import { filesBelow, fromRoot } from "../lib/root.ts";
 import { makeModel } from "../release/model.ts";
 import { migrationSamples } from "./migrations.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
@@ -65,12 +65,14 @@ function wholeLuau(code: string, names: ReadonlyArray<string>): string {
 /** The server code of both example games, with their scripts as modules that hand out the driver. */
 function exampleSources(): Record<string, string> {
 	const read = (...path: Array<string>): string => readFileSync(fromRoot("example", ...path), "utf8");
-	const modules = readdirSync(fromRoot("example", "src", "server")).filter((name) => /^\w+\.ts$/.test(name));
+	const modules = filesBelow("example/src", ".ts")
+		.map((path) => path.replace("example/src/", ""))
+		.filter((path) => /^(server|shared)[\w/]+\.ts$/.test(path));
 	// A module has to return, so the script's last loop gets a thread.
 	const code = read("luau", "src", "Main.server.luau").replace(/^while true do.*/ms, "task.spawn(function()\n$&end)");
 	return {
-		...Object.fromEntries(modules.map((name) => [`example/${name}`, read("src", "server", name)])),
-		"example/main.ts": `${read("src", "server", "main.server.ts")}export = () => ({ playerData });\n`,
+		...Object.fromEntries(modules.map((name) => [`example/${name}`, read("src", name)])),
+		"example/server/main.ts": `${read("src", "server", "main.server.ts")}export = () => ({ playerData });\n`,
 		"example/luauMain.luau": luauModule({ code }),
 	};
 }

@@ -1,19 +1,24 @@
 import type { Chaos } from "@rbxts/baton-kit";
-import { guilds, Item, playerData, stalls } from "./data";
-import { COIN_PACK, PACK_COINS } from "./settings";
-
-/** What each player begins with: see `data.ts` and `main.server.ts`. */
-const COINS = 100;
+import { COIN_PACK, GUILD, PACK_COINS, START_COINS } from "../shared/settings";
+import type { Inventory, Item, Offer } from "../shared/types";
+import { guilds, playerData, stalls } from "./data";
 
 /** `npx baton-kit chaos` plays this through crashes and lost messages, and says how a rule can be broken. */
 const chaos: Chaos = {
 	actions: {
-		offer: (player) => player.fire("Command", "offer", player.neighbour(), player.number(0, 60)),
-		accept: (player) => player.fire("Command", "accept"),
-		donate: (player) => player.fire("Command", "donate", "Foxes", player.number(1, 60)),
+		offer: (player) => {
+			const item = player.replica<Inventory>("PlayerData")?.items[0];
+			if (item !== undefined) player.fire("Command", "offer", player.neighbour(), player.number(0, 60), item.id);
+		},
+		respond: (player) => {
+			const offer = player.received("Offer").pop()?.[0] as Offer | undefined;
+			if (offer !== undefined)
+				player.fire("Command", offer.buyerName === player.name ? "accept" : "cancel", offer.id);
+		},
+		donate: (player) => player.fire("Command", "donate", GUILD, player.number(1, 60)),
 		give: (player) => player.fire("Command", "give", player.friend()),
 		sell: (player) => player.fire("Command", "sell", player.number(0, 60)),
-		buy: (player) => player.fire("Command", "buy", player.friend()),
+		buy: (player) => player.fire("Command", "buy", player.friend(), 60),
 	},
 	products: [COIN_PACK],
 	rules: {
@@ -21,7 +26,7 @@ const chaos: Chaos = {
 			let coins = 0;
 			for (const { data } of calm.all(playerData)) coins += data.coins;
 			for (const { data } of calm.all(guilds)) coins += data.bank;
-			return calm.same("coins", coins, COINS * calm.userIds.size() + PACK_COINS * calm.purchases.size());
+			return calm.same("coins", coins, START_COINS * calm.userIds.size() + PACK_COINS * calm.purchases.size());
 		},
 		"each item is in one place": (calm) => {
 			const items = new Array<Item>();

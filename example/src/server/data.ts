@@ -1,31 +1,37 @@
-import { DataDriver, editing, Stored, toStored } from "@rbxts/baton";
-import { platform } from "./faults";
+import { DataDriver, editing, toStored } from "@rbxts/baton";
+import { HttpService } from "@rbxts/services";
+import { START_COINS } from "../shared/settings";
+import type { Inventory, Item } from "../shared/types";
+import { platform, STUDIO_JOB_ID } from "./panel/faults";
 
-/** An item is one thing in the world: its id is in one player's data, and nowhere else. */
-export interface Item {
-	readonly id: string;
-	readonly kind: string;
-	readonly color: Stored<Color3>;
+export const NOT_LOADED = "Your data is not loaded";
+
+/** Creates an item in the color of its first owner. */
+export function newItem(kind: string, owner: Player): Item {
+	return {
+		id: HttpService.GenerateGUID(false),
+		kind,
+		color: toStored(Color3.fromHSV((owner.UserId % 12) / 12, 1, 1)),
+	};
 }
 
-export interface PlayerData {
-	readonly coins: number;
-	readonly items: ReadonlyArray<Item>;
+export interface PlayerData extends Inventory {
 	readonly isNew: boolean;
 	/** Unix seconds. */
 	readonly lastPlayed: number;
 }
 
-/** Under a session lock: each player's data are on one server at a time. */
+/** A session lock keeps each player's data on one server at a time. */
 export const playerData = new DataDriver<PlayerData>({
 	name: "PlayerData",
-	defaults: { coins: 100, items: [], isNew: true, lastPlayed: 0 },
+	defaults: { coins: START_COINS, items: [], isNew: true, lastPlayed: 0 },
 	// The first version's items had no color. Unlike a migration, this lets that version load them again.
 	fill: (data) => {
 		for (const item of data.items) item.color ??= toStored(new Color3(1, 1, 1));
 	},
-	// A game leaves this out. Here it is what lets the panel break things.
+	// Only the test panel needs these two options, to inject faults and to recognize Studio's locks.
 	platform,
+	jobId: STUDIO_JOB_ID,
 });
 
 /** Messages reach any player: on this server, on another one, or offline. */

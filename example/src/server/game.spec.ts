@@ -1,9 +1,8 @@
 import { fromStored } from "@rbxts/baton";
 import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
-import { Item, PlayerData } from "./data";
-import { COIN_PACK, PACK_COINS } from "./settings";
-
-const START = 100;
+import { COIN_PACK, PACK_COINS, START_COINS as START } from "../shared/settings";
+import type { Inventory, Item, Offer } from "../shared/types";
+import type { PlayerData } from "./data";
 
 /** Sends a command as the player's client does, and gives the line that the player sees for it. */
 function send(client: Client, ...command: Array<unknown>): string {
@@ -15,12 +14,8 @@ function expectAnswer(answer: string, part: string): void {
 	if (answer.find(part, 1, true)[0] === undefined) error(`expected an answer with "${part}", got "${answer}"`, 2);
 }
 
-/** What the next line of the developers' panel shows to this player. */
-function panelOf(client: Client): string {
-	const before = client.received("Panel").size();
-	client.server.cloud.waitUntil(() => client.received("Panel").size() > before);
-	return client.received("Panel")[before][0] as string;
-}
+const firstItemId = (client: Client): string => client.replica<Inventory>("PlayerData").items[0].id;
+const offerId = (client: Client): number => (client.received("Offer").pop()![0] as Offer).id;
 
 interface Stored {
 	readonly Data: PlayerData;
@@ -60,17 +55,25 @@ export = () => {
 		expect(fromStored(ann.replica<{ held: Item }>("Held", bob).held.color)).to.equal(new Color3(1, 1, 1));
 	});
 
-	it("trades an item for coins, once, and refuses all that makes no sense", () => {
+	it("trades an item for coins, once, at the price that the buyer saw", () => {
 		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
 		const cid = second.join(3, "Cid");
 		cloud.wait(5);
-		expectAnswer(send(ann, "offer", 2, 10), "Offered your sword to Bob");
-		expectAnswer(send(bob, "accept"), "You bought the sword");
-		expectAnswer(send(bob, "accept"), "Nobody has offered");
-		expectAnswer(send(ann, "offer", 2, 10), "You have no item");
-		expectAnswer(send(bob, "offer", 1, -5), "no price");
-		expectAnswer(send(bob, "offer", cid.userId, 5), "no such player");
-		expectAnswer(send(bob, "offer", "x"), "needs");
+		const sword = firstItemId(ann);
+		send(ann, "offer", 2, 1, sword);
+		const cancelled = offerId(bob);
+		send(ann, "cancel");
+		expectAnswer(bob.receive("Command")[0] as string, "Ann cancelled");
+		expectAnswer(send(ann, "offer", 2, 10, sword), "Offered your sword to Bob");
+		const id = offerId(bob);
+		expectAnswer(send(ann, "offer", 2, 99, sword), "open offer");
+		expectAnswer(send(bob, "accept", cancelled), "closed");
+		expectAnswer(send(ann, "accept", id), "closed");
+		expectAnswer(send(bob, "accept", id), "Bob bought the sword");
+		expectAnswer(ann.receive("Command")[0] as string, "Bob bought the sword");
+		expectAnswer(send(bob, "accept", id), "closed");
+		expectAnswer(send(ann, "offer", 2, 10, sword), "do not have");
+		expectAnswer(send(bob, "offer", cid.userId, 5, sword), "no such player");
 		expect(storedOf(1).coins).to.equal(START + 10);
 		expect(storedOf(1).items.size()).to.equal(0);
 		expect(storedOf(2).coins).to.equal(START - 10);
@@ -85,7 +88,7 @@ export = () => {
 		expectAnswer(ann.receive("Command")[0] as string, "You gave 30");
 		expectAnswer(cid.receive("Command")[0] as string, "You gave 30");
 		expectAnswer(send(cid, "donate", "Foxes", 1000), "You cannot pay");
-		expectAnswer(send(cid, "donate", "Foxes", 0.5), "no amount");
+		expectAnswer(send(cid, "donate", "Foxes", 0.5), "valid amount");
 		expect((cloud.store("Guilds").get("Guild_Foxes") as { Data: { bank: number } }).Data.bank).to.equal(60);
 	});
 
@@ -105,15 +108,16 @@ export = () => {
 		cloud.wait(5);
 		dan.leave();
 		cloud.wait(3);
-		for (const nobody of ["x", 1e300, -1e300, 0 / 0]) expectAnswer(send(bob, "give", nobody), "needs");
+		for (const nobody of ["x", 1e300, -1e300, 0 / 0]) expectAnswer(send(bob, "give", nobody), "valid user ID");
 		expectAnswer(send(bob, "give", 4), "You gave your item away");
-		expectAnswer(send(cid, "sell", -1), "no price");
+		expectAnswer(send(cid, "sell", -1), "valid price");
 		expectAnswer(send(cid, "sell", 10), "for sale");
 		expectAnswer(send(cid, "sell", 10), "no item");
 		cid.leave();
 		cloud.wait(3);
-		expectAnswer(send(bob, "buy", 3), "You bought it");
-		expectAnswer(send(bob, "buy", 3), "it is gone");
+		expectAnswer(send(bob, "buy", 3, 9), "You cannot pay");
+		expectAnswer(send(bob, "buy", 3, 10), "You bought it");
+		expectAnswer(send(bob, "buy", 3, 10), "it is gone");
 		dan.join();
 		cid.join();
 		cloud.wait(5);
@@ -124,60 +128,64 @@ export = () => {
 		expect(storedOf(4).items.size()).to.equal(2);
 	});
 
-	it("keeps a player whose teleport fails, and frees the data of one who travels", () => {
+	it("rejects invalid arguments in every command", () => {
 		const ann = first.join(1, "Ann");
-		cloud.wait(5);
-		cloud.fail("Teleport", 2);
-		expectAnswer(send(ann, "hop"), "You stay");
-		cloud.wait(5);
-		expectAnswer(send(ann, "donate", "Foxes", 1), "You gave 1");
-		expectAnswer(send(ann, "hop"), "On your way");
-		first.trigger("TeleportService", "TeleportInitFailed", ann.player, Enum.TeleportResult.GameFull);
-		cloud.wait(5);
-		expectAnswer(send(ann, "donate", "Foxes", 1), "You gave 1");
-		expectAnswer(send(ann, "hop"), "On your way");
-		cloud.waitUntil(() => ann.server === second);
-		cloud.wait(2);
-		expect(storedOf(1).lastPlayed > 0).to.equal(true);
-		expectAnswer(send(ann, "donate", "Foxes", 1), "You gave 1");
+		first.join(2, "Bob");
+		const sword = firstItemId(ann);
+		const valid: Array<Array<defined>> = [
+			["shop", "shield"],
+			["offer", 2, 10, sword],
+			["accept", 1],
+			["donate", "Foxes", 10],
+			["give", 2],
+			["sell", 10],
+			["buy", 2, 10],
+			["test", "stall"],
+			["pay", 1, 10],
+		];
+		for (const command of valid) {
+			for (let index = 1; index < command.size(); index++) {
+				for (const bad of ["x", {}, true, 0.5, 0 / 0, math.huge, 1e300, -1e300]) {
+					send(ann, ...command.map((value, at) => (at === index ? bad : value)));
+				}
+			}
+		}
+		expectAnswer(send(ann, "offer", 2, -5, sword), "valid price");
+		expect(ann.received("Offer").size()).to.equal(0);
+		first.close();
+		expect(storedOf(1).coins).to.equal(START);
+		expect(storedOf(1).items.size()).to.equal(1);
+		expect(cloud.store("PlayerData").keys().size()).to.equal(2);
 	});
 
-	it("shows developers a panel, and lets them pay and break things", () => {
-		// The owner of the experience is user 1.
-		const [ann, cid, dan] = [second.join(1, "Ann"), second.join(3, "Cid"), second.join(4, "Dan")];
+	it("opens the panel only to the owner and listed testers", () => {
+		// On the emulated cloud, CreatorId is 1.
+		const ofGroup = cloud.startServer({
+			classes: { DataModel: { CreatorType: Enum.CreatorType.Group } },
+			services: { GroupService: { GetGroupInfoAsync: () => ({ Owner: { Id: 5 } }) } },
+		});
+		second.require<{ TESTERS: Array<number> }>("ReplicatedStorage/Shared/settings").TESTERS.push(4);
+		const players = [second.join(3), ofGroup.join(1)];
+		const testers = [second.join(4), ofGroup.join(5)];
 		cloud.wait(5);
-		expectAnswer(send(cid, "press", "drop"), "for developers");
-		expectAnswer(send(cid, "pay", 3, 50), "for developers");
-		expectAnswer(send(ann, "pay", 2, 50), "applied");
-		expectAnswer(panelOf(ann), "Ann: lock HERE");
-		// Saves stall: the server gives the lock up through MemoryStore, and the player goes on elsewhere.
-		expectAnswer(send(ann, "press", "stall"), "stall true");
-		dan.hop(first, 0);
-		cloud.wait(20);
-		expect(dan.isPlaying()).to.equal(true);
-		expectAnswer(send(dan, "donate", "Foxes", 1), "You gave 1");
-		expectAnswer(send(ann, "press", "stall"), "stall false");
-		cloud.wait(35);
-		// No beats: its locks say so, and are kept.
-		expectAnswer(send(ann, "press", "mute"), "mute true");
-		cloud.wait(20);
-		expectAnswer(panelOf(ann), "no beats");
-		expectAnswer(send(ann, "press", "mute"), "mute false");
-		cloud.wait(120);
-		// Dropped: as after a crash, its silence is proved, then the lock is taken.
-		ann.fire("Command", "press", "drop");
-		cloud.wait(1);
-		expect(ann.isPlaying()).to.equal(false);
-		ann.join(first);
-		cloud.waitUntil(() => recordOf(1).Lock?.JobId === first.game.JobId, 20);
+		for (const player of players) {
+			for (const test of ["hop", "stall", "crash", "interruptTrade"])
+				expectAnswer(send(player, "test", test), "for testers");
+			expectAnswer(send(player, "pay", 3, 50), "for testers");
+			expect(player.received("Panel").size()).to.equal(0);
+		}
+		for (const tester of testers) {
+			expectAnswer(send(tester, "pay", 2, 50), "applied");
+			expectAnswer(tester.receive("Panel")[0] as string, "Session lock");
+		}
 	});
 
 	it("loses no coin and no item when a server crashes in the middle of a trade", () => {
 		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
 		cloud.wait(5);
-		send(ann, "offer", 2, 10);
+		send(ann, "offer", 2, 10, firstItemId(ann));
 		first.crashAtWrite(2);
-		bob.fire("Command", "accept");
+		bob.fire("Command", "accept", offerId(bob));
 		cloud.waitUntil(() => !first.isRunning());
 		ann.join(second);
 		bob.join(second);

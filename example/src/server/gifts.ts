@@ -1,13 +1,12 @@
 import { transaction } from "@rbxts/baton";
-import { gift, playerData } from "./data";
+import { isUserId } from "./checks";
+import { gift, NOT_LOADED, playerData } from "./data";
 
 /** Gives the player's first item to a friend, who may be offline. */
 export function give(player: Player, friendId: unknown): string {
-	// A client may send any number, such as 1e300 or NaN.
-	const isUserId = typeIs(friendId, "number") && math.abs(friendId) < 2 ** 53;
-	if (!isUserId || friendId === player.UserId) return "give needs a friend's user id";
+	if (!isUserId(friendId) || friendId === player.UserId) return "Enter a valid user ID";
 	const mine = playerData.profileOf(player);
-	if (mine === undefined) return "Your data are not here";
+	if (mine === undefined) return NOT_LOADED;
 	// The item leaves the player and reaches the friend, or neither happens.
 	const result = transaction([mine], (ctx) => {
 		const data = ctx.get(mine);

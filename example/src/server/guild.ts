@@ -1,5 +1,7 @@
 import { escrow } from "@rbxts/baton";
-import { guilds, playerData } from "./data";
+import { GUILD } from "../shared/settings";
+import { isPrice } from "./checks";
+import { guilds, NOT_LOADED, playerData } from "./data";
 
 // Defined as this module loads, before any player does: one may come with a payment that a crash has left open.
 const donation = escrow(playerData, guilds, "donation", {
@@ -14,10 +16,10 @@ const donation = escrow(playerData, guilds, "donation", {
 
 /** Moves coins from the player to a guild's bank, which players of other servers fill at the same time. */
 export function donate(player: Player, guildName: unknown, coins: unknown): string {
-	if (!typeIs(guildName, "string") || !typeIs(coins, "number")) return "donate needs a guild and coins";
-	if (coins < 1 || coins % 1 !== 0) return "That is no amount";
+	if (guildName !== GUILD) return "There is no such guild";
+	if (!isPrice(coins) || coins === 0) return "Enter a valid amount";
 	const mine = playerData.profileOf(player);
-	if (mine === undefined) return "Your data are not here";
+	if (mine === undefined) return NOT_LOADED;
 	const result = donation.run(mine, `Guild_${guildName}`, coins);
 	// After `undecided`, the bank gets the coins or the player gets them back, without any code here.
 	if (!result.success) return result.error.message;

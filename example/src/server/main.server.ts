@@ -1,49 +1,51 @@
-import { leaderstats, replicate, toStored } from "@rbxts/baton";
-import { HttpService, MarketplaceService, ReplicatedStorage } from "@rbxts/services";
-import { playerData } from "./data";
+import { leaderstats, replicate } from "@rbxts/baton";
+import { MarketplaceService } from "@rbxts/services";
+import { commandRemote } from "../shared/remotes";
+import { newItem, playerData } from "./data";
 import { give } from "./gifts";
 import { donate } from "./guild";
-import { hop } from "./hop";
 import { buy, sell } from "./market";
-import { pay, press, startPanel } from "./panel";
+import { pay, runTest, startPanel } from "./panel";
 import { processReceipt } from "./purchases";
-import { acceptOffer, offerItem } from "./trading";
+import { buyFromShop, earn } from "./shop";
+import { acceptOffer, cancelOffer, offerItem } from "./trading";
 
 // 1. Observe and attach: profiles load as players join, and are saved and released as they leave.
 playerData.observe((player, profile) => {
-	const color = toStored(Color3.fromHSV((player.UserId % 12) / 12, 1, 1));
-	const id = HttpService.GenerateGUID(false);
+	const sword = newItem("sword", player);
 	profile.edit((data) => {
 		// Added to the list: somebody may have sent a gift before the player was ever here.
-		if (data.isNew) data.items.push({ id, kind: "sword", color });
+		if (data.isNew) data.items.push(sword);
 		data.isNew = false;
 	});
 	// The last chance to write, on leave, handoff and shutdown alike.
 	return () => profile.active && profile.set("lastPlayed", os.time());
 });
 leaderstats(playerData, { Coins: (data) => data.coins });
-replicate(playerData, ({ items }) => ({ items }));
+replicate(playerData, ({ coins, items }) => ({ coins, items }));
 replicate(playerData, ({ items }) => ({ held: items[0] }), { name: "Held", to: "everybody" });
-startPanel();
 playerData.attach();
+startPanel();
 
 // 2. Purchases.
 MarketplaceService.ProcessReceipt = processReceipt;
 
-// 3. What players can do. Each answers with a line that the player sees.
-const commands: Record<string, (player: Player, ...args: Array<unknown>) => string> = {
+// 3. Commands. Each validates its own arguments, and returns a message for the player.
+const commands: Record<string, (player: Player, first: unknown, second: unknown, third: unknown) => string> = {
+	earn,
+	shop: buyFromShop,
 	offer: offerItem,
 	accept: acceptOffer,
+	cancel: cancelOffer,
 	donate,
 	give,
 	sell,
 	buy,
-	hop,
-	press,
+	test: runTest,
 	pay,
 };
-const command = ReplicatedStorage.WaitForChild("Command") as RemoteEvent;
-command.OnServerEvent.Connect((player, name, ...args) => {
-	const run = typeIs(name, "string") ? commands[name] : undefined;
-	if (run !== undefined) command.FireClient(player, run(player, ...(args as Array<unknown>)));
+commandRemote.OnServerEvent.Connect((player, name, first, second, third) => {
+	const message = typeIs(name, "string") ? commands[name]?.(player, first, second, third) : undefined;
+	// A command can yield, and the player can leave meanwhile.
+	if (message !== undefined && player.Parent !== undefined) commandRemote.FireClient(player, message);
 });

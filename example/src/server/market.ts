@@ -1,11 +1,12 @@
 import { transaction } from "@rbxts/baton";
-import { payment, playerData, stalls } from "./data";
+import { isPrice, isUserId } from "./checks";
+import { NOT_LOADED, payment, playerData, stalls } from "./data";
 
 /** Puts the player's first item up for sale. It stays there while the player is offline. */
 export function sell(player: Player, price: unknown): string {
-	if (!typeIs(price, "number") || price < 0 || price % 1 !== 0 || price > 1e6) return "That is no price";
+	if (!isPrice(price)) return "Enter a valid price";
 	const [mine, stall] = [playerData.profileOf(player), stalls.lockless(`Stall_${player.UserId}`)];
-	if (mine === undefined || !stall.success) return "Your data are not here";
+	if (mine === undefined || !stall.success) return NOT_LOADED;
 	const result = transaction([mine, stall.value], (ctx) => {
 		const data = ctx.get(mine);
 		if (data.items.isEmpty() || ctx.get(stall.value).item !== undefined) return false;
@@ -17,14 +18,14 @@ export function sell(player: Player, price: unknown): string {
 	return result.value === "committed" ? "Your item is for sale" : "You have no item, or your stall is full";
 }
 
-/** Buys what a player sells. The seller gets the coins, wherever the seller is. */
-export function buy(player: Player, sellerId: unknown): string {
-	if (!typeIs(sellerId, "number")) return "buy needs the seller's user id";
+/** Buys a listed item, unless it costs more than the buyer agreed to. The seller is paid even while offline. */
+export function buy(player: Player, sellerId: unknown, maxPrice: unknown): string {
+	if (!isUserId(sellerId) || !isPrice(maxPrice)) return "Enter a valid user ID and price";
 	const [mine, stall] = [playerData.profileOf(player), stalls.lockless(`Stall_${sellerId}`)];
-	if (mine === undefined || !stall.success) return "Your data are not here";
+	if (mine === undefined || !stall.success) return NOT_LOADED;
 	const result = transaction([mine, stall.value], (ctx) => {
 		const [data, { price, item }] = [ctx.get(mine), ctx.get(stall.value)];
-		if (item === undefined || data.coins < price) return false;
+		if (item === undefined || price > maxPrice || data.coins < price) return false;
 		ctx.edit(mine, (draft) => {
 			draft.coins -= price;
 			draft.items.push(item);

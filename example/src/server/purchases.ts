@@ -1,6 +1,6 @@
 import { editing, receipts } from "@rbxts/baton";
+import { COIN_PACK, PACK_COINS } from "../shared/settings";
 import { playerData } from "./data";
-import { COIN_PACK, PACK_COINS } from "./settings";
 
 /** What a product gives, and the purchase's id, are stored in one write. */
 export const processReceipt = receipts(playerData, {

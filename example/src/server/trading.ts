@@ -1,49 +1,92 @@
-import { editing, trade } from "@rbxts/baton";
+import { editing, Profile, Result, trade, TransactionOutcome } from "@rbxts/baton";
 import { Players } from "@rbxts/services";
-import { Item, playerData } from "./data";
+import { commandRemote, offerRemote } from "../shared/remotes";
+import type { Offer } from "../shared/types";
+import { isPrice, isUserId } from "./checks";
+import { PlayerData, playerData } from "./data";
 
-interface Offer {
+interface OpenOffer extends Offer {
 	readonly seller: Player;
-	readonly item: Item;
-	readonly price: number;
+	readonly buyer: Player;
 }
 
-/** By the user id of the player to whom it is made. */
-const offers = new Map<number, Offer>();
+/** Each open offer, under both its seller and its buyer. A player is in at most one. */
+const offers = new Map<Player, OpenOffer>();
+let lastOfferId = 0;
 
-/** Offers the player's first item to a player of this server. */
-export function offerItem(seller: Player, buyerId: unknown, price: unknown): string {
-	// Everything that a client sends may be anything.
-	if (!typeIs(buyerId, "number") || !typeIs(price, "number")) return "offer needs a user id and a price";
-	if (price < 0 || price % 1 !== 0 || price > 1e6) return "That is no price";
-	const buyer = Players.GetPlayerByUserId(buyerId);
+function closeOffer({ seller, buyer }: OpenOffer): void {
+	for (const player of [seller, buyer]) {
+		offers.delete(player);
+		offerRemote.FireClient(player);
+	}
+}
+
+/** Offers an item to another player on this server. */
+export function offerItem(seller: Player, buyerId: unknown, price: unknown, itemId: unknown): string {
+	if (!isPrice(price)) return "Enter a valid price";
+	const buyer = isUserId(buyerId) ? Players.GetPlayerByUserId(buyerId) : undefined;
 	if (buyer === undefined || buyer === seller) return "There is no such player";
-	const item = playerData.profileOf(seller)?.data.items[0];
-	if (item === undefined) return "You have no item";
-	offers.set(buyerId, { seller, item, price });
+	const item = playerData.profileOf(seller)?.data.items.find(({ id }) => id === itemId);
+	if (item === undefined) return "You do not have that item";
+	if (offers.has(seller) || offers.has(buyer)) return "One of you already has an open offer";
+	const offer: Offer = { id: ++lastOfferId, sellerName: seller.Name, buyerName: buyer.Name, item, price };
+	for (const player of [seller, buyer]) {
+		offers.set(player, { ...offer, seller, buyer });
+		offerRemote.FireClient(player, offer);
+	}
 	return `Offered your ${item.kind} to ${buyer.Name} for ${price} coins`;
 }
 
-/** Buys what was offered last: both records change, or none does, whatever crashes in between. */
-export function acceptOffer(buyer: Player): string {
-	const offer = offers.get(buyer.UserId);
-	if (offer === undefined) return "Nobody has offered you anything";
-	offers.delete(buyer.UserId);
-	const { item, price } = offer;
-	const [selling, buying] = [playerData.profileOf(offer.seller), playerData.profileOf(buyer)];
-	if (selling === undefined || buying === undefined) return "One of you has left";
-	const result = trade(
-		selling,
-		buying,
-		editing((theirs, mine) => {
-			// The offer may be old: only what is in the data now counts.
-			const index = theirs.items.findIndex(({ id }) => id === item.id);
-			if (index < 0 || mine.coins < price) return false;
-			mine.items.push(theirs.items.remove(index)!);
-			mine.coins -= price;
-			theirs.coins += price;
+/** Either player can cancel until the buyer accepts. */
+export function cancelOffer(player: Player): string {
+	const offer = offers.get(player);
+	if (offer === undefined) return "That offer is closed";
+	closeOffer(offer);
+	commandRemote.FireClient(
+		player === offer.seller ? offer.buyer : offer.seller,
+		`${player.Name} cancelled the offer`,
+	);
+	return "You cancelled the offer";
+}
+Players.PlayerRemoving.Connect(cancelOffer);
+
+/** Takes the ID of the offer that the buyer saw, so that a seller cannot replace it while the click is in transit. */
+export function acceptOffer(buyer: Player, offerId: unknown): string {
+	const offer = offers.get(buyer);
+	if (offer === undefined || offer.id !== offerId || offer.buyer !== buyer) return "That offer is closed";
+	// The trade yields, so the offer closes first. A second click then finds nothing to accept.
+	closeOffer(offer);
+	const message = completeOffer(offer);
+	if (offer.seller.Parent !== undefined) commandRemote.FireClient(offer.seller, message);
+	return message;
+}
+
+function completeOffer({ seller, buyer, item, price }: OpenOffer): string {
+	const [from, to] = [playerData.profileOf(seller), playerData.profileOf(buyer)];
+	if (from === undefined || to === undefined) return "No trade: a player's data is not loaded";
+	const result = exchange(from, to, item.id, price);
+	if (!result.success) return result.error.message;
+	if (result.value === "cancelled") return "No trade: the buyer cannot pay, or the item is gone";
+	return `${buyer.Name} bought the ${item.kind} for ${price} coins`;
+}
+
+/** Exchanges an item for coins. Both profiles change or neither does, even if the server crashes. Yields. */
+export function exchange(
+	from: Profile<PlayerData>,
+	to: Profile<PlayerData>,
+	itemId: string,
+	price: number,
+): Result<TransactionOutcome> {
+	return trade(
+		from,
+		to,
+		editing((seller, buyer) => {
+			// The data can have changed since the offer, so the checks belong inside the trade.
+			const index = seller.items.findIndex(({ id }) => id === itemId);
+			if (index < 0 || buyer.coins < price) return false;
+			buyer.items.push(seller.items.remove(index)!);
+			buyer.coins -= price;
+			seller.coins += price;
 		}),
 	);
-	if (!result.success) return `Not traded: ${result.error.message}`;
-	return result.value === "committed" ? `You bought the ${item.kind}` : "You cannot pay, or it is gone";
 }

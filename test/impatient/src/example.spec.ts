@@ -10,12 +10,19 @@ const COMMANDS: Readonly<Record<string, Scene>> = {
 		ann: { coins: 100 },
 		bob: ARMED,
 		click: ({ ann, bob }) => {
-			if (bob.isPlaying()) bob.fire("Command", "offer", ann.userId, 30);
-			ann.fire("Command", "accept");
+			if (bob.isPlaying()) bob.fire("Command", "offer", ann.userId, 30, "only");
+			const offer = ann.received("Offer").pop()?.[0] as { id: number } | undefined;
+			ann.fire("Command", "accept", offer?.id);
 		},
 		mayWait: true,
 		look: belongings,
 		wanted: [70, 1, 30, 0, 0],
+	},
+	shop: {
+		ann: { coins: 70 },
+		click: ({ ann }) => ann.fire("Command", "shop", "bow"),
+		look: belongings,
+		wanted: [20, 1, 0, 0, 0],
 	},
 	give: {
 		ann: ARMED,
@@ -46,7 +53,7 @@ const COMMANDS: Readonly<Record<string, Scene>> = {
 			// Until the stall's record shows the item as its data.
 			server.cloud.wait(40);
 		},
-		click: ({ ann, bob }) => ann.fire("Command", "buy", bob.userId),
+		click: ({ ann, bob }) => ann.fire("Command", "buy", bob.userId, 30),
 		mayWait: true,
 		look: belongings,
 		wanted: [70, 1, 30, 0, -1],
@@ -54,8 +61,8 @@ const COMMANDS: Readonly<Record<string, Scene>> = {
 	pay: {
 		prepare: ({ server, ann }) =>
 			server
-				.require<{ DEVELOPERS: Array<number> }>("ServerScriptService/Game/example/settings")
-				.DEVELOPERS.push(ann.userId),
+				.require<{ TESTERS: Array<number> }>("ServerScriptService/Game/example/shared/settings")
+				.TESTERS.push(ann.userId),
 		click: ({ ann }) => ann.fire("Command", "pay", ann.userId, 10),
 		look: ({ ann, clicks }) => [ann.coins - 10 * clicks],
 		wanted: [0],
@@ -84,7 +91,7 @@ const LUAU_GIFT: Scene = {
 export = () => {
 	for (const [name, scene] of pairs(COMMANDS)) {
 		it(`example/ survives the impatient player: ${name}`, () => {
-			expect(new Stage("ts", "example/main").play(scene).join("\n")).to.equal("");
+			expect(new Stage("ts", "example/server/main").play(scene).join("\n")).to.equal("");
 		});
 	}
 

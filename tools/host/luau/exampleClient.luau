@@ -1,39 +1,218 @@
--- Runs the LocalScript of the example, which is place 2, on a client that has only what Roblox sends to one.
+-- Plays the built example, which is place 2, by clicking in its client's windows. User 1 owns the game.
 
 local encode = import("json")
-local servers = import("servers")
-local startClient = import("replicaClient")
+local newScreen = import("screen")
 
-local world = servers.load(1, print)("kit", "cloud", "world").World.new({ seed = 1 })
-world:run(function()
-	local server = world:startServer({})
-	local model = servers.boot(2, server, print)
-	local ann = server:join(1, "Ann")
-	server:join(2, "Bob")
-	model.create("PlayerGui", nil, ann)
-	world:wait(10)
-	local client = startClient(2, server, model, ann)
-	server:run(client.model.chunk(client.downloaded.find("StarterPlayer", "StarterPlayerScripts", "Game", "main")))
-
-	local function labelOf(text: string): any
-		world:wait(5)
-		server:run(client.deliver)
-		local shown: { string } = {}
-		for _, each in ann.PlayerGui:GetDescendants() do
-			if each:IsA("TextLabel") and each.Text == text then
-				return each
-			elseif each:IsA("TextLabel") then
-				table.insert(shown, each.Text)
-			end
-		end
-		error(`expected "{text}"; the screen shows:\n{table.concat(shown, "\n")}`, 0)
-	end
-	labelOf("Your items: sword")
-	assert(labelOf("Bob holds sword").TextColor3.B == 0, "the color of Bob's sword")
-	server:run(function()
-		model.find("ReplicatedStorage", "Command"):FireServer(ann, "give", 2)
-	end)
-	labelOf("Your items: ")
-	server:shutdown()
+local scheduler = import("scheduler")(function(_, message: string)
+	error(message, 0)
 end)
+local Cloud = import("kitLibrary")(scheduler, 1, 2, print).api().Cloud
+
+local HOP, STALL, CRASH, INTERRUPT = "Hop to", "Stall saves", "Simulate a crash", "Interrupt a trade"
+local scenes: { { title: string, play: () -> () } } = {}
+
+local function scene(title: string, play: () -> ())
+	table.insert(scenes, { title = title, play = play })
+end
+
+local function join(server: any, userId: number, name: string): any
+	local screen = newScreen(server:join(userId, name))
+	screen.expect("Your items: sword")
+	return screen
+end
+
+-- Returns the owner's screen, a server that has run for a while, and its cloud.
+local function begin(seed: number?, options: any?): (any, any, any)
+	local cloud = Cloud.new({ seed = seed })
+	local server = cloud:startServer(options)
+	cloud:wait(10)
+	return join(server, 1, "Ann"), server, cloud
+end
+
+local function expectPlaying(screen: any)
+	local coins = tonumber(screen.expect("Your coins: (%d+)", 30))
+	screen.press("Earn a coin")
+	screen.expect(`Your coins: {coins + 1}\n`)
+end
+
+scene("the shop and the product", function()
+	local prompted: number?
+	local function prompt(_service: any, _player: any, productId: number)
+		prompted = productId
+	end
+	local ann, server = begin(1, { services = { MarketplaceService = { PromptProductPurchase = prompt } } })
+	local workspace = server.game.Workspace
+	assert(workspace.Floor.Anchored and workspace:FindFirstChildOfClass("SpawnLocation").Anchored, "a floor and a spawn")
+	for _ = 1, 3 do
+		ann.press("Earn a coin")
+		ann.press("Buy a bow")
+	end
+	ann.expect("Your coins: 1\nYour items: sword, bow, bow$")
+	ann.press("Buy 100 coins")
+	ann.client:buy(prompted)
+	ann.expect("Your coins: 101")
+	ann.press("Give 10 coins")
+	ann.expect("You gave 10 coins")
+	ann.press("List my first")
+	ann.expect("for sale")
+	local bob = join(server.cloud:startServer(), 2, "Bob")
+	bob.find("^User ID$").Text = "1"
+	bob.press("Buy that user's")
+	bob.expect("You bought it", 30)
+	bob.press("Give that user")
+	ann.expect("Your coins: 101\nYour items: bow, bow, sword$", 30)
+	assert(ann.find("Test panel") and not bob.find("Test panel"), "only the owner has the panel")
+end)
+
+scene("the trade window", function()
+	local ann, server, cloud = begin()
+	local bob = join(server, 2, "Bob")
+	ann.expect("Bob holds sword")
+	assert(ann.find("Bob holds").TextColor3.B == 0, "the color of Bob's sword")
+	ann.press("Buy a shield")
+	ann.expect("sword, shield")
+	ann.press("Item: sword")
+	ann.press("Offer to Bob")
+	ann.expect("Enter a valid price")
+	ann.find("Price in coins").Text = "30"
+	ann.press("Offer to Bob")
+	bob.expect("Ann offers Bob a shield for 30 coins")
+	assert(not ann.find("^Accept"), "the seller cannot accept")
+	bob.press("Cancel")
+	ann.expect("Bob cancelled")
+	ann.press("Offer to Bob")
+	bob.press("Accept")
+	ann.expect("Bob bought the shield")
+	bob.expect("Your coins: 70\nYour items: sword, shield$")
+
+	ann.press("Offer to Bob")
+	bob.client:leave()
+	ann.expect("No other player")
+	bob.client:join()
+	bob.expect("Your coins: 70")
+	ann.press("Offer to Bob")
+	bob.press("Accept")
+	bob.client:hop(cloud:startServer(), 0)
+	bob.expect("Your coins: 40\nYour items: sword, shield, sword$", 20)
+	ann.expect("Your coins: 140\nYour items: none")
+end)
+
+scene("a hop, a stall and a crash", function()
+	local ann, first = begin()
+	ann.expect("Join: loaded in")
+	ann.press(HOP)
+	assert(tonumber(ann.expect("Hop: loaded in (%S+) s\nCoins: 101 before, 101 after", 20)) < 3, "a quick hop")
+	local second = ann.client.server
+	assert(second ~= first, "another server")
+	ann.expect("Session lock: held by this server")
+
+	ann.press(STALL)
+	ann.press("Buy a shield")
+	ann.expect("Stall: saved after 2%d%.%d s\nCoins: 82 in play, 82 stored\nItems: 2 in play, 2 stored", 40)
+
+	local bob = join(second, 2, "Bob")
+	ann.press(CRASH)
+	ann.expect(`Session lock: held by server {string.gsub(string.sub(second.game.JobId, 1, 8), "%p", "%%%0")}`, 20)
+	local seconds, coins = ann.expect("Crash: loaded in (%S+) s\nCoins: 90 before, (%d+) after", 30)
+	assert(tonumber(seconds) > 3 and tonumber(seconds) <= 14 and tonumber(coins) >= 86, `{seconds} s, {coins} coins`)
+	assert(bob.client.server == ann.client.server, "the players stay together")
+	expectPlaying(bob)
+	-- This player joins the crashed server.
+	expectPlaying(newScreen(second:join(3, "Cid")))
+end)
+
+scene("interrupted trades", function()
+	local ann = begin()
+	local coins, outcomes = 100, {}
+	for _ = 1, 8 do
+		ann.press(INTERRUPT)
+		ann.expect("Loading your data", 20)
+		local after, outcome = ann.expect(`Interrupted trade: loaded in .*Coins: {coins} before, (%d+) after.*The trade (.+) for both`, 40)
+		coins -= if outcome == "completed" then 10 else 0
+		assert(tonumber(after) == coins, `{outcome}, with {after} coins`)
+		outcomes[outcome] = true
+	end
+	assert(outcomes.completed and outcomes["was rolled back"], "both outcomes occur")
+end)
+
+scene("failed hops", function()
+	local ann, server, cloud = begin()
+	ann.press(STALL)
+	ann.press(HOP)
+	ann.expect("Hop failed, so you stay: Your data could not be saved", 60)
+	expectPlaying(ann)
+	ann.expect("Coins: 103 in play, 103 stored", 20)
+	cloud:fail("Teleport", 5)
+	ann.press(HOP)
+	ann.expect("Hop failed, so you stay: HTTP 500")
+	expectPlaying(ann)
+	cloud:fail("Teleport", 20)
+	ann.press(CRASH)
+	cloud:wait(15)
+	assert(string.find(ann.client:kickMessage(), "Please rejoin"), "a crashed server keeps no player")
+
+	ann, server, cloud = begin(1, { services = { TeleportService = { TeleportAsync = function() end } } })
+	ann.press(HOP)
+	ann.expect("Session lock: free", 15)
+	server:trigger("TeleportService", "TeleportInitFailed", ann.client.player, server.globals.Enum.TeleportResult.GameFull)
+	ann.expect("you stay: GameFull")
+	expectPlaying(ann)
+	ann.press(HOP)
+	ann.expect("you stay: The teleport timed out", 70)
+	expectPlaying(ann)
+end)
+
+scene("Studio", function()
+	local player = join(Cloud.new():startServer({ isStudio = true }), -1, "Player1")
+	player.expect("Session lock: held by this server")
+	for _, button in { HOP, CRASH, INTERRUPT } do
+		player.press(button)
+		player.expect("Studio cannot teleport")
+		expectPlaying(player)
+	end
+	player.press(STALL)
+	player.expect("Coins: 104 in play, 104 stored", 40)
+
+	local cloud = Cloud.new()
+	cloud:addFault({ service = "DataStore", effect = "failBefore", message = "You must publish this place to the web to access DataStore." })
+	join(cloud:startServer({ isStudio = true }), -1, "Player1").expect("Session lock: in memory")
+end)
+
+local BUTTONS, PAUSES = { HOP, STALL, CRASH, INTERRUPT }, { 0, 2, 7.5, 24 }
+for row, first in BUTTONS do
+	for column, second in BUTTONS do
+		for index, third in BUTTONS do
+			-- Each pair of buttons meets each pause.
+			local pause: number = PAUSES[(row + column + index) % #PAUSES + 1]
+			scene(`{first}, {second} and {third}, {pause} s apart`, function()
+				local ann, _, cloud = begin(index)
+				for _, button in { first, second, third } do
+					ann.press(button)
+					cloud:wait(pause)
+				end
+				cloud:wait(50)
+				assert(not ann.find("NOT ATOMIC"), "the trade is atomic")
+				expectPlaying(ann)
+			end)
+		end
+	end
+end
+
+local failures: { string } = {}
+for _, each in scenes do
+	local isDone = false
+	scheduler.task.spawn(function()
+		local isPassed, cause = pcall(each.play)
+		if not isPassed then
+			table.insert(failures, `{each.title}: {cause}`)
+		end
+		isDone = true
+	end)
+	scheduler.run(function(): boolean
+		return isDone
+	end)
+	assert(isDone, `{each.title} never ends`)
+	assert(scheduler.leaveFollowers() == "", `a script has thrown an error in {each.title}`)
+end
+assert(#failures == 0, table.concat(failures, "\n\n"))
 hostEmit(encode({ type = "end" }))

@@ -43,7 +43,8 @@ return function(place: number, server: any, model: any, player: any, service: st
 	function players.GetPlayers(): { any }
 		return all:GetPlayers()
 	end
-	local client = servers.model(place, server, print, { ReplicatedStorage = storage, Players = players })
+	local marketplace = model.game:GetService("MarketplaceService")
+	local client = servers.model(place, server, print, { ReplicatedStorage = storage, Players = players, MarketplaceService = marketplace })
 	local downloaded = servers.model(place, server, print)
 	local module = server:run(function(): any
 		local copy = service and downloaded.find(service, "Baton").BatonClient:Clone()
@@ -83,7 +84,10 @@ return function(place: number, server: any, model: any, player: any, service: st
 		for _, bridge in bridges do
 			while bridge.delivered < #bridge.remote.Sent do
 				bridge.delivered += 1
-				bridge.handler(table.unpack(bridge.remote.Sent[bridge.delivered]))
+				local event = bridge.remote.Sent[bridge.delivered]
+				if event.player == player then
+					bridge.handler(table.unpack(event))
+				end
 			end
 		end
 	end

@@ -1,0 +1,100 @@
+import { Players } from "@rbxts/services";
+
+const MARGIN = 8;
+const screen = new Instance("ScreenGui");
+screen.ResetOnSpawn = false;
+screen.Parent = Players.LocalPlayer.WaitForChild("PlayerGui");
+
+let lastOrder = 0;
+
+function stackChildren(frame: GuiObject): void {
+	const layout = new Instance("UIListLayout");
+	layout.SortOrder = Enum.SortOrder.LayoutOrder;
+	layout.Padding = new UDim(0, 4);
+	layout.Parent = frame;
+}
+
+function addRow(parent: Instance, row: GuiObject, minHeight: number): void {
+	row.Size = new UDim2(1, 0, 0, minHeight);
+	row.AutomaticSize = Enum.AutomaticSize.Y;
+	row.BorderSizePixel = 0;
+	row.LayoutOrder = ++lastOrder;
+	row.Parent = parent;
+}
+
+function setText(row: TextLabel | TextButton | TextBox, text: string): void {
+	row.Text = text;
+	row.Font = Enum.Font.SourceSans;
+	row.TextSize = 18;
+	row.TextColor3 = new Color3(1, 1, 1);
+	row.TextWrapped = true;
+}
+
+/** Creates a scrolling window at the bottom of the screen. `x` is 0 for the left, 0.5 for the middle and 1 for the right. */
+export function window(title: string, x: number): ScrollingFrame {
+	const frame = new Instance("ScrollingFrame");
+	frame.AnchorPoint = new Vector2(x, 1);
+	frame.Position = UDim2.fromScale(x, 1);
+	frame.Size = UDim2.fromScale(0.32, 0.45);
+	frame.CanvasSize = new UDim2();
+	frame.AutomaticCanvasSize = Enum.AutomaticSize.Y;
+	frame.ScrollBarThickness = MARGIN / 2;
+	frame.BackgroundColor3 = Color3.fromRGB(25, 28, 36);
+	frame.BackgroundTransparency = 0.15;
+	const padding = new Instance("UIPadding");
+	const margin = new UDim(0, MARGIN);
+	padding.PaddingLeft = padding.PaddingRight = padding.PaddingTop = padding.PaddingBottom = margin;
+	padding.Parent = frame;
+	stackChildren(frame);
+	label(frame, title).Font = Enum.Font.SourceSansBold;
+	frame.Parent = screen;
+	return frame;
+}
+
+/** Creates a line of text above the windows. */
+export function banner(): TextLabel {
+	const line = label(screen);
+	line.AnchorPoint = new Vector2(0, 1);
+	line.Position = UDim2.fromScale(0, 0.53);
+	line.TextXAlignment = Enum.TextXAlignment.Center;
+	line.TextSize = 24;
+	line.TextStrokeTransparency = 0;
+	return line;
+}
+
+export function group(parent: Instance): Frame {
+	const frame = new Instance("Frame");
+	frame.BackgroundTransparency = 1;
+	stackChildren(frame);
+	addRow(parent, frame, 0);
+	return frame;
+}
+
+export function label(parent: Instance, text = ""): TextLabel {
+	const row = new Instance("TextLabel");
+	setText(row, text);
+	row.BackgroundTransparency = 1;
+	row.TextXAlignment = Enum.TextXAlignment.Left;
+	addRow(parent, row, 0);
+	return row;
+}
+
+export function button(parent: Instance, text: string, onPress: () => void): TextButton {
+	const row = new Instance("TextButton");
+	setText(row, text);
+	row.BackgroundColor3 = Color3.fromRGB(45, 95, 190);
+	row.Activated.Connect(onPress);
+	addRow(parent, row, 28);
+	return row;
+}
+
+/** Creates a text box, and returns a function that reads it as a number. */
+export function numberBox(parent: Instance, placeholder: string): () => number | undefined {
+	const row = new Instance("TextBox");
+	setText(row, "");
+	row.PlaceholderText = placeholder;
+	row.ClearTextOnFocus = false;
+	row.BackgroundColor3 = Color3.fromRGB(55, 60, 72);
+	addRow(parent, row, 28);
+	return () => tonumber(row.Text);
+}

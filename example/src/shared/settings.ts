@@ -1,0 +1,17 @@
+/** The ID of the developer product that grants {@link PACK_COINS}. Replace it with your own. */
+export const COIN_PACK = 1234567;
+export const PACK_COINS = 100;
+
+/** The user IDs that can use the test panel, in addition to the owner and to every player in Studio. */
+export const TESTERS: ReadonlyArray<number> = [];
+
+export const START_COINS = 100;
+/** A player can earn one coin in this many seconds. */
+export const EARN_SECONDS = 0.2;
+export const SHOP: ReadonlyArray<{ readonly kind: string; readonly price: number }> = [
+	{ kind: "shield", price: 20 },
+	{ kind: "bow", price: 50 },
+];
+/** The most coins that one trade, sale or donation can move. */
+export const MAX_PRICE = 1_000_000;
+export const GUILD = "Foxes";
