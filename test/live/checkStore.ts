@@ -2,6 +2,8 @@ import { DataStoreService } from "@rbxts/services";
 
 /** The one data store that the check writes: whatever is in it is the check's own. */
 export const STORE_NAME = "BatonLiveCheck";
+/** A data store that the check lists but never writes. */
+export const UNWRITTEN_STORE = `${STORE_NAME}Unwritten`;
 /** How often a key that cannot be removed is tried. */
 const TRIES = 3;
 
@@ -39,8 +41,7 @@ export class CheckStore {
 	/** Removes the noted keys that begin with `prefix`, as fast as the budget allows. Yields. */
 	public clean(prefix: string): void {
 		for (const key of [...this.keys]) {
-			if (key.sub(1, prefix.size()) !== prefix) continue;
-			this.keys.delete(key);
+			if (key.sub(1, prefix.size()) !== prefix || !this.keys.delete(key)) continue;
 			if (!this.remove(key)) this.left += 1;
 		}
 	}

@@ -1,7 +1,7 @@
 import { DataStoreService, Players, Workspace } from "@rbxts/services";
 import { Platform } from "../../src/platform/platform";
 import { MARKER_STORE } from "../../src/recovery/markerStore";
-import { STORE_NAME } from "./checkStore";
+import { STORE_NAME, UNWRITTEN_STORE } from "./checkStore";
 
 /** The attribute of Workspace that lets the check run in any experience. */
 const ANYWAY = "RunAnyway";
@@ -13,21 +13,25 @@ function holds(text: string, words: ReadonlyArray<string>): boolean {
 	return words.some((word) => lower.find(word, 1, true)[0] !== undefined);
 }
 
-/** The data stores of this experience that are not the check's; not all, where there are many. Yields, and throws. */
-export function otherStores(): Array<string> {
+/** The drop-in reads a key of the markers' store, to see whether Studio has access. */
+const TOLERATED = [STORE_NAME, UNWRITTEN_STORE, MARKER_STORE];
+
+/** Lists the data stores, up to the first page with one that is not the check's. Yields, and throws. */
+export function listStores(): { readonly others: Array<string>; readonly hasOwn: boolean } {
 	const pages = DataStoreService.ListDataStoresAsync();
+	let hasOwn = false;
 	for (;;) {
 		const names = (pages.GetCurrentPage() as Array<DataStoreInfo>).map((each) => each.DataStoreName);
-		// The drop-in reads a key of the markers' store, to see whether Studio has access.
-		const others = names.filter((name) => name !== STORE_NAME && name !== MARKER_STORE);
-		if (others.size() > 0 || pages.IsFinished) return others;
+		hasOwn ||= names.includes(STORE_NAME);
+		const others = names.filter((name) => !TOLERATED.includes(name));
+		if (others.size() > 0 || pages.IsFinished) return { others, hasOwn };
 		pages.AdvanceToNextPageAsync();
 	}
 }
 
 /** Why the check must not run here, and what to do, for whoever pressed Play; undefined where it may run. Yields. */
 export function reasonNotToRun(): string | undefined {
-	const [fine, found] = pcall(() => otherStores());
+	const [fine, found] = pcall(() => listStores().others);
 	if (!fine) {
 		const text = tostring(found);
 		if (holds(text, ["publish"])) {

@@ -142,6 +142,16 @@ const GOOD = [
 	/\| An update that cancels, soon after another, sees +\| the cached copy +\| the cached copy +\| the same/,
 	/\| A cached copy lasts +\| 4\.\d\d s /,
 	/\| A map's entry takes, beyond its key and value +\| 0 bytes /,
+	/\| An unsaved buffer, .* as promised/,
+	/\| After a crash, a stuck trade and a later edit leave +\| 131, 70 /,
+	/\| MemoryStore returns a buffer +\| unchanged /,
+	/\| MemoryStore returns numbers of 17 digits +\| unchanged /,
+	/\| Writing back the cached copy of a changed key +\| sees 1 then 2, leaves 2 /,
+	/\| Writing back the cached copy of a removed key +\| sees 1 then nil, leaves nil /,
+	/\| In a full MemoryStore, an update of a new key +\| TotalMemoryOverLimit /,
+	/\| In a full MemoryStore, a heartbeat +\| succeeds /,
+	/\| Listing a store that was never written +\| ends at page 1 /,
+	/\| Baton: a join behind a full queue of reads +\| 3\d\.\d\d s /,
 	/ 0 could not be told/,
 ];
 
@@ -165,9 +175,13 @@ async function passesAndCleans({ double, check, prepare, evaluate }: Experience)
 	const written = new Set((await evaluate(WRITTEN)) as Array<string>);
 	assert.ok(written.has("BatonLiveCheck") && written.has("BatonLiveCheck/CKPresence"));
 	for (const name of written) assert.match(name, /^BatonLiveCheck(\/|$)/);
+	// No request is queued before the scene that fills the queue.
 	const queuedCalls = `
 		for _, server in world.servers do
-			for _, warning in server.warnings do if string.find(warning, "added to queue") then return warning end end
+			for _, warning in server.warnings do
+				if string.find(warning, "raw/queued") then break end
+				if string.find(warning, "added to queue") then return warning end
+			end
 		end
 		return "none"`;
 	assert.equal(await evaluate(queuedCalls), "none");
@@ -199,6 +213,40 @@ async function survivesTheLossOfATask({ double, check, prepare, evaluate }: Expe
 	assert.deepEqual(await evaluate(STORED), { stores: ["BatonLiveCheck"], keys: [] });
 }
 
+async function retriesItsFirstCalls({ check, prepare }: Experience): Promise<void> {
+	prepare(`
+		world.faults:add({ service = "MemoryStore", key = "run", count = 1, effect = "failBefore" })
+		world.faults:add({ service = "DataStore", op = "ListDataStoresAsync", count = 1, effect = "failBefore" })`);
+	assertFails(await check(), []);
+}
+
+/** A cloud that throttles a full MemoryStore, and cannot list a missing store. Each is a row, and no scene fails. */
+async function reportsOtherErrors({ check, prepare }: Experience): Promise<void> {
+	prepare(`
+		for _, key in { "filler0", "rest" } do
+			world.faults:add({ service = "MemoryStore", key = key, effect = "failBefore", message = "RequestThrottled" })
+		end
+		for store, seconds in { BatonLiveCheck = ${BOOT_SECONDS}, BatonLiveCheckUnwritten = 300 } do
+			world.faults:add({
+				service = "DataStore", op = "ListKeysAsync", store = store, ["until"] = seconds, effect = "failBefore", message = "404",
+			})
+		end`);
+	assertFails(await check(), [
+		/^In a full MemoryStore, an update of a new key: RequestThrottled \(DIFFERS/,
+		/^Listing a store that was never written: .*404.* \(DIFFERS/,
+	]);
+}
+
+async function reportsOverwrites({ check }: Experience): Promise<void> {
+	const patterns = ["changed", "removed"].map((key) => RegExp(`^Writing back .* ${key} key: sees 1, leaves 1`));
+	assertFails(await check(), patterns, false);
+}
+
+async function finishesInTime({ check, double }: Experience): Promise<void> {
+	assert.doesNotMatch((await check()).text, /NOT RUN|not played|has not ended/);
+	assert.equal(tasksOf(double), 2);
+}
+
 /** Clouds that are not as the emulator assumes, and the failures that tell. */
 const OTHER_CLOUDS: ReadonlyArray<readonly [switches: EmulationOptions["switches"], Array<RegExp>]> = [
 	[
@@ -228,6 +276,10 @@ export async function checkLiveTasks(): Promise<void> {
 		await refuses(experience);
 	});
 	await withExperience(made, {}, survivesTheLossOfATask);
+	await withExperience(made, {}, retriesItsFirstCalls);
+	await withExperience(made, {}, reportsOtherErrors);
+	await withExperience(made, { switches: { updateBase: "unchecked" } }, reportsOverwrites);
+	await withExperience(made, { profile: "live" }, finishesInTime);
 	for (const [switches, patterns] of OTHER_CLOUDS) {
 		await withExperience(made, { switches }, async ({ check }) => assertFails(await check(), patterns));
 	}

@@ -42,6 +42,10 @@ export function buildInput(file: string, model: string): Promise<string> {
 	const live = folderOf({
 		tasks: compiled("test", "live", "tasks"),
 		checkStore: compiled("test", "live", "checkStore.luau"),
+		facts: folderOf({
+			fact: compiled("test", "live", "facts", "fact.luau"),
+			valueFacts: compiled("test", "live", "facts", "valueFacts.luau"),
+		}),
 		guard: compiled("test", "live", "guard.luau"),
 	});
 	return buildTree(

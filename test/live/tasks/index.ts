@@ -2,15 +2,17 @@ import { MemoryStoreService } from "@rbxts/services";
 import { withinSeconds } from "../../../src/util/timeLimit";
 import { TaskLibrary } from "../../../src/platform/platform";
 import { CheckStore, STORE_NAME } from "../checkStore";
-import { otherStores } from "../guard";
+import { listStores } from "../guard";
 import { Finding, Findings } from "./findings";
 import { removeAll } from "./leftOvers";
 import { Link } from "./link";
+import { retried } from "./retried";
 import { noteServer, SCENES } from "./scenes";
 import { Stage } from "./stage";
 
 /** Of a task's 300 s. The rest is for the cleaning. */
-const PLAY_SECONDS = 255;
+const PLAY_SECONDS = 270;
+const CLEAN_SECONDS = 22;
 const SCENE_SECONDS = 50;
 /** How long a task waits for the other one, whose server may still boot, or be in a scene of its own. */
 const MEET_SECONDS = 90;
@@ -44,12 +46,11 @@ function takeSeat(run: string): boolean {
 }
 
 /** Why the check must not run here, and the cure. Writes nothing in an experience that is not the check's. Yields. */
-function refusalOf(run: string): string | undefined {
-	const others = otherStores();
+function refusalOf(run: string, others: ReadonlyArray<string>): string | undefined {
 	if (!others.isEmpty()) {
 		return `This experience has other data stores: ${others.join(", ")}. Make an empty experience for the check, and give the key only that one.`;
 	}
-	return takeSeat(run) ? undefined : "Another run has this experience. Try again in five minutes.";
+	return retried(() => takeSeat(run)) ? undefined : "Another run has this experience. Try again in five minutes.";
 }
 
 /** Yields for `seconds` at most, and throws if `work` does or takes longer. */
@@ -96,14 +97,15 @@ export function runTask(run: string, role: Role): Outcome {
 	};
 	// Before any request.
 	if (role === "a") noteServer(found);
-	outcome.refusal = refusalOf(run);
+	const { others, hasOwn } = retried(listStores);
+	outcome.refusal = refusalOf(run, others);
 	if (outcome.refusal !== undefined) return outcome;
 	const stored = new CheckStore();
 	if (role !== "clean") {
 		const link = new Link(`${run}/${role}`, `${run}/${role === "a" ? "b" : "a"}`);
 		attempt("The start", () => {
 			// `b` stores nothing before it has met `a`.
-			if (role === "a") outcome.leftOvers = removeAll(stored);
+			if (role === "a") outcome.leftOvers = removeAll(stored, hasOwn);
 			link.meet(0, MEET_SECONDS);
 			const stage = new Stage(link, found, stored);
 			playScenes(role, stage, deadline, outcome.problems);
@@ -118,8 +120,9 @@ export function runTask(run: string, role: Role): Outcome {
 		if (role === "b") return outcome;
 	}
 	attempt("The cleaning", () => {
-		outcome.removed = removeAll(stored);
-		MemoryStoreService.GetHashMap(STORE_NAME).RemoveAsync(SEAT.key);
+		// A task that times out returns no findings at all.
+		within(deadline + CLEAN_SECONDS - os.clock(), "it", () => (outcome.removed = removeAll(stored)));
+		retried(() => MemoryStoreService.GetHashMap(STORE_NAME).RemoveAsync(SEAT.key));
 	});
 	return outcome;
 }

@@ -1,12 +1,12 @@
 import { MemoryStoreService } from "@rbxts/services";
 import { STORE_NAME } from "../checkStore";
+import { retried } from "./retried";
 
 /** Both tasks together stay under half of MemoryStore's 1,000 units a minute, since mostly one of them waits. */
 const POLL_SECONDS = 0.2;
 /** A task's longest life. */
 const LIFE_SECONDS = 300;
 const HEAR_SECONDS = 40;
-const TRIES = 3;
 /** The scene of a task that plays no more. */
 const GONE = 1000;
 
@@ -60,11 +60,7 @@ export class Link {
 	}
 
 	private send(): void {
-		for (let left = TRIES - 1; left > 0; left--) {
-			if (pcall(() => this.map.SetAsync(this.ownKey, this.own, LIFE_SECONDS))[0]) return;
-			task.wait(1);
-		}
-		this.map.SetAsync(this.ownKey, this.own, LIFE_SECONDS);
+		retried(() => this.map.SetAsync(this.ownKey, this.own, LIFE_SECONDS));
 	}
 
 	private until(what: string, seconds: number, isDone: (other: Mailbox) => boolean): Mailbox {

@@ -1,3 +1,4 @@
+import { DataStoreService } from "@rbxts/services";
 import {
 	HashMap,
 	KeyInfo,
@@ -30,6 +31,8 @@ function prefixOf(name: string): string {
 export class OwnCloud {
 	/** While true, calls never return, as on a server that has crashed. */
 	public isCut = false;
+	/** Every update of this key fails. */
+	public failingKey?: string;
 	/** Hears of each update that has written. */
 	public onWritten?: () => void;
 	private readonly real: Platform;
@@ -43,14 +46,19 @@ export class OwnCloud {
 		this.real = real;
 		// eslint-disable-next-line @typescript-eslint/no-this-alias -- the objects below have a `this` of their own
 		const cloud = this;
-		platform.dataStores = {
+		const dataStores = {
 			GetDataStore(name: string, scope = "global") {
 				return new OwnStore(cloud, prefixOf(`${name}/${scope}`));
 			},
 			GetOrderedDataStore(name: string) {
 				return cloud.ordered(name);
 			},
+			// Without this method, Baton assumes an unlimited budget.
+			GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType) {
+				return DataStoreService.GetRequestBudgetForRequestType(kind);
+			},
 		};
+		platform.dataStores = dataStores;
 		platform.memoryStores = {
 			GetHashMap(name) {
 				return new OwnMap(cloud, real.memoryStores.GetHashMap(`${STORE_NAME}/${name}`));
@@ -102,6 +110,7 @@ export class OwnStore implements Store {
 		transform: (value: unknown, info: KeyInfo | undefined) => TransformReturn,
 	): ReadAnswer {
 		const { cloud } = this;
+		if (key === cloud.failingKey) cloud.call(() => error("502: the check makes this key fail", 0));
 		let isWritten = false;
 		const [value, info] = this.answerOf(() =>
 			this.real.UpdateAsync(this.prefix + key, (old, oldInfo) => {

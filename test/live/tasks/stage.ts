@@ -8,6 +8,8 @@ import { StandIns } from "./standIns";
 
 export interface Coins {
 	readonly coins: number;
+	/** Values that an encoding could change. */
+	readonly samples?: { readonly bytes: buffer; readonly number: number; readonly position: Baton.Stored<Vector3> };
 }
 
 /** A part of the check. Task `a` notes the findings; `b`, if the scene needs it, is the other server. Both yield. */
@@ -20,7 +22,7 @@ export interface Scene {
 }
 
 /** A module that the task's script has put into ServerStorage. */
-export function library<T>(name: "Baton" | "ProfileStore"): T {
+export function library<T>(name: "Baton" | "BatonCopy" | "ProfileStore"): T {
 	// eslint-disable-next-line @typescript-eslint/no-require-imports -- Roblox's require
 	return require((ServerStorage.FindFirstChild(name) as ModuleScript | undefined) ?? error(`no ${name}`, 0)) as T;
 }
@@ -32,8 +34,8 @@ export function valueOf<T>(result: Baton.Result<T>): T {
 
 /** One server of a small game on `Baton.rbxm`. */
 export class Stage {
-	public readonly baton: typeof Baton = library<typeof Baton>("Baton");
-	public readonly platform: Writable<Baton.Platform> = this.baton.robloxPlatform();
+	public readonly baton: typeof Baton;
+	public readonly platform: Writable<Baton.Platform>;
 	public readonly standIns = new StandIns();
 	public readonly cloud: OwnCloud;
 	/** Keys for calls past Baton. */
@@ -52,7 +54,10 @@ export class Stage {
 		public readonly link: Link,
 		public readonly found: Findings,
 		stored: CheckStore,
+		module: "Baton" | "BatonCopy" = "Baton",
 	) {
+		this.baton = library<typeof Baton>(module);
+		this.platform = this.baton.robloxPlatform();
 		const { baton, platform } = this;
 		const { bindToClose } = platform;
 		this.cloud = new OwnCloud(platform, stored);

@@ -76,6 +76,40 @@ export const cache: Scene = {
 		}),
 };
 
+/** What `b` does to each key while `a` has it cached. */
+const CHANGES = ["changed", "removed"];
+
+/** To get past an outdated cached copy, Baton returns it from the transform unchanged, and relies on a conflict. */
+export const writeBack: Scene = {
+	title: "Writing back a copy",
+	requests: 10,
+	a: (stage) => {
+		const { found, link, raw } = stage;
+		for (const key of CHANGES) {
+			countUp(stage, key);
+			link.tell(key);
+			link.hear(key);
+			const seen = new Array<string>();
+			raw.UpdateAsync(key, (value, info) => {
+				seen.push(tostring(value));
+				if (seen.size() > 1 || value !== 1) return $tuple(undefined);
+				return $tuple(value, info?.GetUserIds(), info?.GetMetadata());
+			});
+			const [stored] = raw.GetAsync(key, stage.platform.uncachedRead);
+			const effect = `sees ${seen.join(" then ")}, leaves ${stored}`;
+			found.fact(`Writing back the cached copy of a ${key} key`, seen[0] === "1" ? effect : undefined);
+		}
+	},
+	b: (stage) => {
+		for (const key of CHANGES) {
+			stage.link.hear(key);
+			if (key === "removed") stage.raw.RemoveAsync(key);
+			else countUp(stage, key);
+			stage.link.tell(key);
+		}
+	},
+};
+
 const LATE_READS = 8;
 const READ_EVERY_SECONDS = 0.04;
 /** Of 8 bytes each. */

@@ -1,19 +1,30 @@
 import { Scene } from "../stage";
-import { cache, lateRead } from "./cache";
+import { cache, lateRead, writeBack } from "./cache";
 import { escrow, trade, transaction } from "./commits";
 import { hops } from "./hops";
 import { latencies } from "./latencies";
+import { listing } from "./listing";
 import { crash, roster, shutdown, start } from "./lives";
-import { memory } from "./memory";
+import { fullMemory, memory, memoryValues } from "./memory";
+import { fullQueue } from "./queue";
 import { race } from "./race";
+import { stuckTrade } from "./stuckTrade";
 
 export { noteServer } from "./lives";
 
-/** In the order of playing. Task `b` ends with `crash`; `memory` fills the quota, so no server may need it any more. */
+/** Both scenes mostly wait, so they run at the same time. */
+const crashes: Scene = {
+	...crash,
+	a: (stage) => stage.together(2, (index) => (index === 1 ? crash : stuckTrade).a(stage)),
+	b: (stage) => stage.together(2, (index) => (index === 1 ? crash : stuckTrade).b!(stage)),
+};
+
+/** In the order of playing. Task `b` ends with `crashes`; the last two fill the quota, so no server may need it any more. */
 export const SCENES: ReadonlyArray<Scene> = [
 	start,
 	latencies,
 	cache,
+	writeBack,
 	lateRead,
 	race,
 	...hops,
@@ -21,7 +32,11 @@ export const SCENES: ReadonlyArray<Scene> = [
 	transaction,
 	escrow,
 	roster,
-	crash,
+	listing,
+	crashes,
+	fullQueue,
 	shutdown,
+	memoryValues,
+	fullMemory,
 	memory,
 ];

@@ -1,5 +1,6 @@
 import { DataStoreService, RunService } from "@rbxts/services";
 import { ROSTER_NAME } from "../../../../src/tails/roster";
+import { show } from "../../facts/fact";
 import { Findings, timed } from "../findings";
 import { Scene, setCoins, Stage, valueOf } from "../stage";
 
@@ -8,6 +9,8 @@ const [FIRST, SECOND, PLAYING, SELLER, BUYER] = [101, 102, 103, 104, 105];
 const KEPT_SECONDS = 5;
 /** Of a trade's six writes. */
 const WRITES_BEFORE_CRASH = 3;
+
+const SAMPLES = { bytes: buffer.fromstring("bytes"), number: 0.1 + 0.2, position: new Vector3(0.1, -2.5, 1e6) };
 
 /** What a task's server is like before it has done anything. */
 export function noteServer(found: Findings): void {
@@ -93,6 +96,10 @@ export const crash: Scene = {
 		found.figure("Baton: three joins after a crash", seconds);
 		const [playing, seller, buyer] = userIds.map((userId) => players.get(userId)!.data.coins);
 		found.promise(`An unsaved edit, ${KEPT_SECONDS} s before the crash`, playing === 7 ? "kept" : "lost", "kept");
+		const { samples } = players.get(PLAYING)!.data;
+		const recovered = show(samples && { ...samples, position: stage.baton.fromStored(samples.position) });
+		const state = recovered === show(SAMPLES) ? "unchanged" : recovered;
+		found.promise("An unsaved buffer, 17-digit number and Vector3 are recovered", state, "unchanged");
 		const isWhole = (seller === 100 && buyer === 100) || (seller === 130 && buyer === 70);
 		const whole = "whole or undone";
 		found.promise("A trade that the crash cuts", isWhole ? whole : `${seller} and ${buyer} coins`, whole);
@@ -101,7 +108,9 @@ export const crash: Scene = {
 	b: (stage) => {
 		const { baton, cloud } = stage;
 		const [playing, seller, buyer] = [PLAYING, SELLER, BUYER].map((userId) => stage.join(userId));
-		setCoins(playing, 7);
+		valueOf(
+			playing.update(() => ({ coins: 7, samples: { ...SAMPLES, position: baton.toStored(SAMPLES.position) } })),
+		);
 		task.wait(KEPT_SECONDS);
 		let writes = 0;
 		cloud.onWritten = () => (cloud.isCut = ++writes >= WRITES_BEFORE_CRASH);
