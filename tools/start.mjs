@@ -12,10 +12,15 @@ const [command, ...rest] = process.argv.slice(2);
 const { npm_lifecycle_event: event, npm_command: npmCommand, npm_package_resolved: packed } = process.env;
 if (event === "prepare" && npmCommand === "ci" && packed === undefined) process.exit(0);
 
-// PowerShell can drop the `--` of `npm run release -- --dry-run`. Then npm takes the flag for its own.
-if (command === "release" && process.env.npm_config_dry_run === "true") {
-	delete process.env.npm_config_dry_run;
-	if (!rest.includes("--dry-run")) rest.push("--dry-run");
+// PowerShell can drop the `--` of `npm run release -- --dry-run`, and npm then turns each flag into a variable. Commands
+// that publish get back whatever resembles --dry-run or --saved, so that they also reject a misspelling.
+if (["release", "publish-place", "test-cloud", "test-live"].includes(command)) {
+	for (const [name, value] of Object.entries(process.env)) {
+		const flag = /^npm_config_(dr\w*|sa[a-z]*)$/i.exec(name)?.[1].toLowerCase().replaceAll("_", "-");
+		if (flag === undefined || value === "" || value === "false") continue;
+		delete process.env[name];
+		if (!rest.includes(`--${flag}`)) rest.push(`--${flag}`);
+	}
 }
 
 function packagesOf(path) {

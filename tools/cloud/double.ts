@@ -5,7 +5,7 @@ import type { KeyInfo } from "./openCloud.ts";
 /** What the double knows of an upload. */
 export interface Upload {
 	readonly versionType: string;
-	readonly body: string;
+	readonly body: Buffer;
 }
 
 /** How a task of the double ends. */
@@ -47,6 +47,9 @@ interface NewTask {
 	readonly timeout?: string;
 	readonly binaryInput?: string;
 }
+
+/** The size limit that Roblox's OpenAPI file declares for a place. */
+const MAX_PLACE_BYTES = 10_485_760;
 
 async function bodyOf(request: IncomingMessage): Promise<Buffer> {
 	const chunks: Array<Buffer> = [];
@@ -114,10 +117,11 @@ export function startDouble(options: DoubleOptions): Promise<Double> {
 			if (pathname !== versions) return refuse(pathname.includes(`/${universe}/`) ? 409 : 404, "no such place");
 			const versionType = searchParams.get("versionType") ?? "";
 			const type = request.headers["content-type"];
+			if (bytes.length > MAX_PLACE_BYTES) return refuse(413, "the place is too large");
 			const isXml = type === "application/xml" && body.startsWith("<roblox");
 			if (!isXml && type !== "application/octet-stream") return refuse(400, "not a place");
 			if (versionType !== "Saved" && versionType !== "Published") return refuse(400, "bad versionType");
-			uploads.push({ versionType, body });
+			uploads.push({ versionType, body: bytes });
 			return { status: 200, body: { versionNumber: uploads.length } };
 		}
 		const created = request.method === "POST" ? newTask.exec(pathname) : null;

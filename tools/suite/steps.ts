@@ -2,6 +2,7 @@ import { checkCostTable } from "../bench/check.ts";
 import { checkCloudRun } from "../cloud/check.ts";
 import { checkDesk } from "../cloud/checkDesk.ts";
 import { checkLiveTasks, checkSlowHop, SLOW_RELEASE } from "../cloud/checkLive.ts";
+import { checkPublishFlags } from "../cloud/checkPublish.ts";
 import { checkScriptTimeout } from "../cloud/checkTimeout.ts";
 import { checkReleasedExample } from "../compat/examples.ts";
 import { checkDocCode } from "../docs/check.ts";
@@ -35,12 +36,13 @@ async function checkPlace(tally: Tally, testPlace: string): Promise<void> {
 	await tally.check("picture of a crash", () => checkPictures(testPlace));
 	await tally.check("cases that npm start tells", async () => checkHighlights(await makeStoryPlace()));
 	await tally.check("Studio script", checkStudioScript);
-	await tally.check("specs by way of Open Cloud's double", () => checkCloudRun(testPlace));
+	await tally.check("specs by way of Open Cloud's double", checkCloudRun);
 	await tally.check("specs within Roblox's script timeout", checkScriptTimeout);
 	await tally.check("the desk, as it is published", checkDesk);
 }
 
 async function checkPackage(tally: Tally, testPlace: string): Promise<void> {
+	await tally.check("flags of the commands that publish", checkPublishFlags);
 	await tally.check("live check", checkLivePlace);
 	await tally.check("test:live by way of Open Cloud's double", checkLiveTasks);
 	const slowHop = `test:live fails on the hop of ${SLOW_RELEASE}`;

@@ -47,7 +47,7 @@ void test("an upload sends the place as it is, and answers its version", () =>
 			double.uploads.map(({ versionType }) => versionType),
 			["Published", "Saved"],
 		);
-		assert.equal(double.uploads[0]?.body, "<roblox version='4'></roblox>");
+		assert.equal(double.uploads[0]?.body.toString(), "<roblox version='4'></roblox>");
 	}));
 
 void test("requests that fail for the moment are made again, others are not", async () => {

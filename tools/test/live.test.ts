@@ -111,7 +111,7 @@ test("the command names a missing or wrong key before it builds anything, and ne
 		}
 	}));
 
-test("no command goes to Roblox for --help, nor test:live for an unknown argument", () =>
+test("no command goes to Roblox for --help or an unknown argument", () =>
 	withDouble({}, async ({ url }) => {
 		const ids = { ROBLOX_UNIVERSE_ID: "", ROBLOX_PLACE_ID: "" };
 		const env = { ...process.env, ...ids, ROBLOX_OPEN_CLOUD_URL: url, ROBLOX_OPEN_CLOUD_API_KEY: "a wrong key" };
@@ -119,7 +119,10 @@ test("no command goes to Roblox for --help, nor test:live for an unknown argumen
 			["test-live", "--help", /^0 npm run test:live/],
 			["test-cloud", "--help", /^0 npm run test:cloud/],
 			["publish-place", "-h", /^0 npm run publish-place/],
-			["test-live", "--dry-run", /^1 test:live takes no arguments/],
+			["test-live", "--dryrun", /^1 Unknown argument "--dryrun"/],
+			["test-cloud", "--dryrun", /^1 Unknown argument "--dryrun"/],
+			["publish-place", "--save", /^1 Unknown argument "--save"/],
+			["publish-place", "saved", /^1 Unknown argument "saved"/],
 		] as const) {
 			const { code, output } = await runNode(
 				["--import", "tsx", fromRoot("tools", "cli", `${command}.ts`), flag],
