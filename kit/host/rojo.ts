@@ -65,7 +65,15 @@ export async function readSourcemap(project: string): Promise<SourceNode> {
 	const first = await run();
 	// Not at once, since older versions lack the flag.
 	const needsAbsolute = first.code !== 0 && CRASH_AT_ABSOLUTE_PATH.test(first.output);
-	const { code, output, stdout } = needsAbsolute ? await run("--absolute") : first;
+	let result = needsAbsolute ? await run("--absolute") : first;
+	// On Windows, Rojo 7.7.0 cannot map a `$path` outside the project's folder.
+	if (result.code !== 0 && rojoBinary(cwd) !== packagedRojo()) {
+		const packaged = await runProgram(packagedRojo(), ["sourcemap", "--absolute", project], { cwd }).catch(
+			() => result,
+		);
+		if (packaged.code === 0) result = packaged;
+	}
+	const { code, output, stdout } = result;
 	if (code !== 0 && needsAbsolute) {
 		const advice = `This Rojo cannot map an absolute "$path" outside the folder of ${project}. Make it relative, or use Rojo 7.6.1 or newer.`;
 		throw new StepFailure(advice, `${advice}\n\n${output}`);

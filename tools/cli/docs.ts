@@ -1,4 +1,5 @@
-import { cpSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { textOf } from "../lib/failure.ts";
 import { print, step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -18,7 +19,7 @@ try {
 	await step("API reference", writeApi);
 	await step("site", buildSite);
 	await buildPage();
-	cpSync(PAGE_FOLDER, `${SITE}/try`, { recursive: true });
+	copyFolder(PAGE_FOLDER, `${SITE}/try`);
 	print("The site is in docs/.vitepress/dist: static files, for any host.");
 	print(values.serve === true ? `Read it at ${await serveSite()}` : "To read it here: npm run docs -- --serve");
 } catch (error) {

@@ -1,5 +1,6 @@
-import { copyFileSync, cpSync, readFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { StepFailure } from "../lib/failure.ts";
 import { writeGame } from "../lib/kitGames.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -74,7 +75,7 @@ const TAKES_PET = "table.remove(from.pets, index)";
 async function followTradeWindow(game: string): Promise<void> {
 	const page = "docs/chaos.md";
 	const script = "src/Window.server.luau";
-	cpSync(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"), { recursive: true });
+	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
 	writeGame(game, { "src/chaos.luau": luauOf(page)[3]! });
 	const search = ["chaos", projectOf(game), "--games", "5"];
 	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Gifts and trades in the data +[1-9]/);

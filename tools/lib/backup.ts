@@ -1,4 +1,5 @@
-import { cpSync, existsSync, renameSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 
 /** Copies a folder, unless it has a backup already. */
 export function backUpOnce(folder: string): void {
@@ -6,7 +7,7 @@ export function backUpOnce(folder: string): void {
 	// The copy is renamed last, so that an interrupted one is never restored.
 	const partial = `${folder}.partial`;
 	rmSync(partial, { recursive: true, force: true });
-	cpSync(folder, partial, { recursive: true });
+	copyFolder(folder, partial);
 	renameSync(partial, `${folder}.backup`);
 }
 

@@ -69,6 +69,8 @@ export async function checkConsumer(
 	const [spec] = blocksOf("docs/testing.md", page);
 	const sources = { "started/step1.ts": started, "server/coins.spec.ts": `${spec!.code}\n` };
 	const { game, place } = await makeGame(packed, ["test", "consumer"], progress, sources);
+	if ("scripts" in JSON.parse(readFileSync(join(game, "node_modules/@rbxts/baton/package.json"), "utf8")))
+		throw new StepFailure("the packed manifest has scripts, which make npm warn");
 	progress("play, check the types");
 	await Promise.all([
 		// One after the other: the kit compiles a game whose sources have changed.

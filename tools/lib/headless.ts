@@ -1,5 +1,5 @@
-import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { StepFailure } from "./failure.ts";
 import { checkEngine, checkFrameworks, checkProjects } from "./kitGames.ts";
 import { runKit } from "./packedGame.ts";
@@ -17,7 +17,7 @@ const EXPECTED = [
 /** Runs the specs of games that have nothing to do with Baton, in folders below one that has the packed kit. */
 export async function checkLuauGame(above: string): Promise<void> {
 	const game = join(above, "headless");
-	cpSync(fromRoot("test", "headless"), game, { recursive: true });
+	copyFolder(fromRoot("test", "headless"), game);
 	const all = await runKit(game, "test");
 	const missing = EXPECTED.filter((text) => !all.output.includes(text));
 	if (all.code !== 1 || missing.length > 0)

@@ -1,5 +1,6 @@
-import { cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildPlace } from "../../kit/host/rojo.js";
 import { StepFailure } from "./failure.ts";
 import { npm } from "./npm.ts";
@@ -102,7 +103,7 @@ export async function checkProjects(above: string): Promise<void> {
 }
 
 function copyGame(name: string, above: string): string {
-	cpSync(fromRoot("test", name), join(above, name), { recursive: true });
+	copyFolder(fromRoot("test", name), join(above, name));
 	return join(above, name);
 }
 

@@ -1,14 +1,16 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { compile } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
 import { packKit } from "../release/kit.ts";
+import { packBaton } from "../release/tarball.ts";
 import { npm } from "./npm.ts";
 import { type Finished, runNode } from "./process.ts";
 import { buildPlace } from "../../kit/host/rojo.js";
-import { fromRoot, root } from "./root.ts";
+import { fromRoot } from "./root.ts";
 
 /** The package as a game installs it, in a folder outside the repository. */
 export interface Packed {
@@ -21,7 +23,7 @@ export interface Packed {
 export async function whilePacked<T>(use: (packed: Packed) => Promise<T>, testPlace?: string): Promise<T> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-games-"));
 	try {
-		await npm(["pack", "--ignore-scripts", "--pack-destination", folder], root);
+		await packBaton(folder);
 		const tarball = readdirSync(folder).find((name) => name.endsWith(".tgz"));
 		if (tarball === undefined) throw new StepFailure("npm pack made no tarball");
 		if (testPlace !== undefined) await packKit(testPlace, folder);
@@ -54,7 +56,7 @@ export async function makeGame(
 	const isOfKit = (from: string) => basename(from) === "chaos.ts" || from.endsWith(".spec.ts");
 	const isSource = (from: string) =>
 		!["node_modules", "out", "include"].includes(basename(from)) && (kit !== undefined || !isOfKit(from));
-	cpSync(source, game, { recursive: true, filter: isSource });
+	copyFolder(source, game, { filter: isSource });
 	for (const [name, text] of Object.entries(sources)) {
 		const file = join(game, "src", name);
 		mkdirSync(dirname(file), { recursive: true });

@@ -1,6 +1,7 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { compile } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
 import { runProgram } from "./process.ts";
@@ -58,14 +59,14 @@ async function compileRelease(release: Release): Promise<void> {
 		await checkOut(release, ["src", "package.json", "tsconfig.json", "default.project.json"], folder);
 		for (const name of ["compiler-types", "types", "services", "t"]) {
 			const path = join("node_modules", "@rbxts", name);
-			cpSync(fromRoot(path), join(folder, path), { recursive: true });
+			copyFolder(fromRoot(path), join(folder, path));
 		}
 		const settings = join(folder, "tsconfig.luau.json");
 		writeFileSync(settings, JSON.stringify(ONLY_LUAU));
 		await compile(`release ${release}`, ["-p", settings, "--type", "package"]);
 		// Renamed last, so that an interrupted copy is not taken for a build.
 		const partial = fromRoot("build", `${release}.partial`);
-		cpSync(join(folder, "out"), partial, { recursive: true });
+		copyFolder(join(folder, "out"), partial);
 		mkdirSync(dirname(releaseBuild(release)), { recursive: true });
 		renameSync(partial, releaseBuild(release));
 	} finally {

@@ -1,6 +1,7 @@
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { growingPrograms, placeOfLine, singleBlocks, textOfProgram } from "../docs/blocks.ts";
 import { checkLuauTutorials } from "../docs/luauTutorials.ts";
 import { runLuauProgram } from "../host/runProgram.ts";
@@ -14,7 +15,7 @@ import { makeModel } from "./model.ts";
 /** The place of a Luau game of the repository, with the built model in it. */
 async function placeOf(game: ReadonlyArray<string>, model: string, folder: string): Promise<string> {
 	const copy = join(folder, game.join("-"));
-	cpSync(fromRoot(...game), copy, { recursive: true });
+	copyFolder(fromRoot(...game), copy);
 	copyFileSync(model, join(copy, "Baton.rbxm"));
 	const place = `${copy}.rbxlx`;
 	await buildPlace(join(copy, "default.project.json"), place);

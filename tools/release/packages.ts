@@ -1,10 +1,11 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { buildPlace } from "../../kit/host/rojo.js";
-import { compile } from "../lib/compile.ts";
+import { compile, compilePackage } from "../lib/compile.ts";
 import { npm } from "../lib/npm.ts";
-import { fromRoot, root } from "../lib/root.ts";
+import { fromRoot } from "../lib/root.ts";
 import { packKit } from "./kit.ts";
 import { makeModel } from "./model.ts";
+import { packBaton } from "./tarball.ts";
 
 const PROJECT = fromRoot("tools", "release", "packages.project.json");
 
@@ -21,12 +22,11 @@ export async function compileKitAndDesk(): Promise<string> {
 export async function buildPackages(folder: string): Promise<void> {
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(folder, { recursive: true });
-	// Their scripts compile: the first what the model is made of, the second what the kit is made of, too.
-	const packed = await Promise.allSettled(
-		[root, fromRoot("server")].map((from) =>
-			npm(["pack", "--ignore-scripts=false", "--pack-destination", folder], from),
-		),
-	);
+	const packed = await Promise.allSettled([
+		compilePackage().then(() => packBaton(folder)),
+		// The server's prepack script also compiles the kit's Luau.
+		npm(["pack", "--ignore-scripts=false", "--pack-destination", folder], fromRoot("server")),
+	]);
 	for (const each of packed) if (each.status === "rejected") throw each.reason;
 	await makeModel(folder);
 	const place = fromRoot("build", "packages.rbxlx");

@@ -1,6 +1,7 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildPlace } from "../../kit/host/rojo.js";
 import { compile } from "../lib/compile.ts";
 import { StepFailure } from "../lib/failure.ts";
@@ -19,7 +20,7 @@ async function build(commit: string, place: string): Promise<void> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-compare-"));
 	try {
 		await checkOut(commit, ["."], folder);
-		cpSync(fromRoot("node_modules", "@rbxts"), join(folder, "node_modules", "@rbxts"), { recursive: true });
+		copyFolder(fromRoot("node_modules", "@rbxts"), join(folder, "node_modules", "@rbxts"));
 		const [settings, project] = [join(folder, "tsconfig.search.json"), join(folder, "test.project.json")];
 		writeFileSync(settings, JSON.stringify(WITHOUT_SPECS));
 		await compile(commit, ["-p", settings, "--type", "game", "--rojo", project, "-i", join(folder, "include")]);

@@ -36,6 +36,14 @@ test("a Rojo that cannot map an absolute path is told in plain words", WITH_SHEL
 	await assert.rejects(readSourcemap(join(process.env.PATH, "any.project.json")), { details: /Make it relative/ });
 });
 
+test("the packaged Rojo maps a project that the developer's cannot", WITH_SHELL, async () => {
+	process.env.PATH = install("faulty", 'echo Rojo 7.7.0; test "$1" = --version');
+	const project = join(process.env.PATH, "game.project.json");
+	writeFileSync(join(home, "shared.luau"), "return 1");
+	writeFileSync(project, JSON.stringify({ name: "game", tree: { $path: "../shared.luau" } }));
+	assert.match((await readSourcemap(project)).filePaths!.join(), /shared\.luau/);
+});
+
 test("a build uses the developer's Rojo", WITH_SHELL, async () => {
 	process.env.PATH = install("own", 'echo Rojo 7.6.1 of my own; test "$1" = --version');
 	await assert.rejects(buildPlace("any.project.json", join(home, "any.rbxlx")), { details: /of my own/ });
