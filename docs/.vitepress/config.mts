@@ -1,5 +1,6 @@
 import { defineConfig } from "vitepress";
 import { writeForwards } from "./forwards.ts";
+import { writeLlmsText } from "./llms.ts";
 import { labelTables } from "./tableLabels.ts";
 
 const MANUAL = [
@@ -38,6 +39,7 @@ const MANUAL = [
 	{
 		text: "Test",
 		items: [
+			{ text: "The test place", link: "/test-place" },
 			{ text: "Testing your game", link: "/testing" },
 			{ text: "Chaos testing", link: "/chaos" },
 		],
@@ -101,14 +103,21 @@ const INTERNALS = [
 	},
 ];
 
+/** Where the site is hosted. GitHub Pages serves a project below `/<repository>/`. */
+const url = (process.env.BATON_SITE_URL ?? "").replace(/\/?$/, "/");
+
 export default defineConfig({
 	title: "Baton",
 	description: "Player data for Roblox servers",
+	base: new URL(url, "http://localhost").pathname,
 	lastUpdated: false,
 	markdown: { config: labelTables },
 	// A signpost for readers of the repository. The site forwards that address.
 	srcExclude: ["live-check.md"],
-	buildEnd: ({ outDir }) => writeForwards(outDir),
+	buildEnd: (site) => {
+		writeForwards(site.outDir);
+		writeLlmsText(site, MANUAL, url);
+	},
 	themeConfig: {
 		search: { provider: "local" },
 		nav: [

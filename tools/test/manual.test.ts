@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
-import { posix } from "node:path";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, posix } from "node:path";
 import { test } from "node:test";
 import ts from "typescript";
+import { writeLlmsText } from "../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../docs/apiIndex.ts";
 import { pages } from "../docs/blocks.ts";
@@ -124,4 +126,32 @@ void test("the layout of Getting started is that of the example", () => {
 	const shown = JSON.parse(/```json([^]*?)```/.exec(read("docs/getting-started.md"))![1]!) as Project;
 	const { globIgnorePaths, tree } = JSON.parse(read("example/default.project.json")) as Project;
 	assert.deepEqual(shown, { globIgnorePaths, tree: { ServerStorage: tree.ServerStorage } });
+});
+
+void test("a command that PowerShell cannot run is followed by a form for it", () => {
+	const missing = pages().flatMap((page) => {
+		const blocks = [...read(page).matchAll(/^```(\w*).*$([^]*?)^```/gm)];
+		const isPosixOnly = (code: string): boolean => /^\w+=\S* \S|^export |\$[A-Z{(]|&&|\\$/m.test(code);
+		return blocks
+			.filter(([, language, code]) => ["sh", ""].includes(language!) && isPosixOnly(code!))
+			.filter((block) => blocks[blocks.indexOf(block) + 1]?.[1] !== "powershell")
+			.map(([block]) => `${page}: ${block}`);
+	});
+	assert.deepEqual(missing, []);
+});
+
+void test("llms.txt links to plain Markdown below the site's URL", (context) => {
+	const outDir = mkdtempSync(join(tmpdir(), "baton-llms-"));
+	context.after(() => rmSync(outDir, { recursive: true }));
+	const site = { title: "Baton", description: "Player data" };
+	const items = [
+		{ text: "Start", link: "/getting-started" },
+		{ text: "Internals", link: "/internals/" },
+	];
+	const files = ["getting-started.md", "internals/index.md"];
+	writeLlmsText({ srcDir: fromRoot("docs"), outDir, pages: files, site }, [{ text: "Guide", items }], "/baton/");
+	const index = readFileSync(join(outDir, "llms.txt"), "utf8");
+	assert.match(index, /^# Baton\n\n> Player data\n\n## Guide\n\n- \[Start\]\S+: 1\. Install; /);
+	assert.deepEqual(index.match(/(?<=\(\/baton\/)[^)]+/g), files);
+	for (const file of files) assert.doesNotMatch(readFileSync(join(outDir, file), "utf8"), /^:::/m);
 });
