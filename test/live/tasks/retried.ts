@@ -4,7 +4,7 @@ const TRIES = 3;
 export function retried<T>(call: () => T): T {
 	for (let left = TRIES - 1; left > 0; left--) {
 		const [isOk, result] = pcall(call);
-		if (isOk) return result as T;
+		if (isOk) return result;
 		task.wait(1);
 	}
 	return call();
