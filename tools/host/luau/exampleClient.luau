@@ -108,7 +108,9 @@ scene("a hop, a stall and a crash", function()
 
 	ann.press(STALL)
 	ann.press("Buy a shield")
+	ann.expect("DataStore: failing, MemoryStore: ok", 24)
 	ann.expect("Stall: saved after 2%d%.%d s\nCoins: 82 in play, 82 stored\nItems: 2 in play, 2 stored", 40)
+	ann.expect("DataStore: ok, MemoryStore: ok, Messaging: ok\nUnprotected changes: 0.0 s", 40)
 
 	local bob = join(second, 2, "Bob")
 	ann.press(CRASH)
@@ -130,6 +132,7 @@ scene("interrupted trades", function()
 		local after, outcome = ann.expect(`Interrupted trade: loaded in .*Coins: {coins} before, (%d+) after.*The trade (.+) for both`, 40)
 		coins -= if outcome == "completed" then 10 else 0
 		assert(tonumber(after) == coins, `{outcome}, with {after} coins`)
+		assert(tonumber(ann.expect("loaded in (%S+) s")) <= 18, "the wait after a crash during a trade")
 		outcomes[outcome] = true
 	end
 	assert(outcomes.completed and outcomes["was rolled back"], "both outcomes occur")
@@ -171,12 +174,30 @@ scene("Studio", function()
 		expectPlaying(player)
 	end
 	player.press(STALL)
+	player.expect("DataStore: failing.*Unprotected changes: [1-9]", 24)
 	player.expect("Coins: 104 in play, 104 stored", 40)
 
 	local cloud = Cloud.new()
 	cloud:addFault({ service = "DataStore", effect = "failBefore", message = "You must publish this place to the web to access DataStore." })
 	join(cloud:startServer({ isStudio = true }), -1, "Player1").expect("Session lock: in memory")
 end)
+
+for button, pause in { [HOP] = 0, [STALL] = 1, [CRASH] = 7.5, [INTERRUPT] = 1 } do
+	scene(`a buyer accepts during {button}`, function()
+		local ann, server, cloud = begin()
+		local bob = join(server, 2, "Bob")
+		ann.find("Price in coins").Text = "30"
+		ann.press("Offer to Bob")
+		ann.press(button)
+		cloud:wait(pause)
+		bob.press("Accept")
+		cloud:wait(60)
+		local isSold: boolean = ann.expect("Your items: (%a+)") ~= "sword"
+		bob.expect(if isSold then "Your coins: 70\nYour items: sword, sword$" else "Your coins: 100\nYour items: sword$")
+		expectPlaying(ann)
+		expectPlaying(bob)
+	end)
+end
 
 local BUTTONS, PAUSES = { HOP, STALL, CRASH, INTERRUPT }, { 0, 2, 7.5, 24 }
 for row, first in BUTTONS do
@@ -191,8 +212,8 @@ for row, first in BUTTONS do
 					cloud:wait(pause)
 				end
 				cloud:wait(50)
-				assert(not ann.find("NOT ATOMIC"), "the trade is atomic")
 				expectPlaying(ann)
+				assert(not ann.find("NOT ATOMIC"), "the trade is atomic")
 			end)
 		end
 	end

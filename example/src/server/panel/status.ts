@@ -1,3 +1,4 @@
+import { health } from "@rbxts/baton";
 import { Players, RunService } from "@rbxts/services";
 import { panelRemote } from "../../shared/remotes";
 import { isTester } from "./access";
@@ -18,9 +19,12 @@ export function showResult(player: Player, text: string): void {
 
 function statusText(player: Player, lock: string): string {
 	const state = faults.isCrashed ? "crashed" : faults.isStalled ? "saves stalled" : "running";
+	const { dataStores, memoryStore, messaging, unprotectedSeconds } = health();
 	return [
 		`Server ${RunService.IsStudio() ? "in Studio" : game.JobId.sub(1, 8)}: ${state}`,
 		`Session lock: ${lock}`,
+		`DataStore: ${dataStores}, MemoryStore: ${memoryStore}, Messaging: ${messaging}`,
+		"Unprotected changes: %.1f s".format(unprotectedSeconds),
 		results.get(player) ?? "Loading your data...",
 	].join("\n");
 }
