@@ -59,6 +59,8 @@ function listed({ cloud, platform }: Stage): string {
 	cloud.stored.waitForBudget(Enum.DataStoreRequestType.OrderedList, 1);
 	const names = new Array<string>();
 	for (const { key, value } of cloud.ordered(ROSTER_NAME).GetSortedAsync(true, 100).GetCurrentPage()) {
+		// The second copy of Baton, in the stuck trade, may be cut off before it has checked in.
+		if (key.sub(-2) === "-2") continue;
 		names.push(`${key === platform.jobId ? "a" : "b"}${value > platform.time() ? "" : " (overdue)"}`);
 	}
 	names.sort();

@@ -1,6 +1,4 @@
-import { DataStoreService, ServerStorage } from "@rbxts/services";
-import { ROSTER_NAME } from "../../../../src/tails/roster";
-import { STORE_NAME } from "../../checkStore";
+import { ServerStorage } from "@rbxts/services";
 import { Scene, setCoins, Stage } from "../stage";
 
 const USERS = [401, 402];
@@ -34,7 +32,5 @@ export const stuckTrade: Scene = {
 			copy.cloud.isCut = true;
 		}
 		link.tell("copy crashed");
-		// The shutdown scene expects one crashed server on the roster.
-		DataStoreService.GetOrderedDataStore(STORE_NAME, ROSTER_NAME).RemoveAsync(copy.platform.jobId);
 	},
 };
