@@ -159,7 +159,8 @@ export class MemoryDriver<T extends defined> {
 		// Baton's own calls act on a lack of room, which a second try's timeout must not hide. A game's try again.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
-		healthMonitorOf(platform).memoryStore.record(answer.success);
+		// Only heartbeats and the log have `patience`. Other reads still succeed in a full MemoryStore, and would hide it.
+		if (patience !== undefined) healthMonitorOf(platform).memoryStore.record(answer.success);
 		return answer;
 	}
 

@@ -43,7 +43,7 @@ export = () => {
 	it("reports both stores and a drop-in's changes during an outage, and clears afterwards", () => {
 		play((lobby, world) => {
 			const store = lobby.run(() => create(lobby.server.platform).New("Pets", { pets: 0 }));
-			const profile = lobby.run(() => store.StartSessionAsync("Player_7")!);
+			const profile = lobby.run(() => store.StartSessionAsync("Player_7"));
 			for (const service of ["DataStore", "MemoryStore"] as const)
 				world.faults.add({ service, effect: "failBefore" });
 			profile.Data.pets += 1;
@@ -66,6 +66,19 @@ export = () => {
 			expect(healthOf(lobby).messaging).to.equal("failing");
 			world.wait(65);
 			expect(healthOf(lobby).messaging).to.equal("ok");
+		});
+	});
+
+	it("reports MemoryStore for as long as heartbeats fail, although reads work", () => {
+		play((lobby, world) => {
+			lobby.join();
+			world.wait(70);
+			world.faults.add({ service: "MemoryStore", op: "SetAsync", effect: "failBefore" });
+			world.wait(10);
+			for (const _ of $range(1, 20)) {
+				expect(healthOf(lobby).memoryStore).to.equal("failing");
+				world.wait(1);
+			}
 		});
 	});
 
