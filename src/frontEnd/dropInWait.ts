@@ -78,7 +78,7 @@ export class DropInWait implements LockWaiter {
 	}
 
 	/** Only reads: the holder may well be alive, and its other players need its entry and its spill. Yields. */
-	private takeoverOf(lock: StoredLock): Takeover {
+	private takeoverOf(lock: StoredLock): Takeover | undefined {
 		const { JobId, Token, Presence } = lock;
 		const proof = { ...proofOf(lock), isOverdue: true };
 		if (Presence === undefined) return { proof, holds: () => true, gap: "it keeps no tails" };
@@ -86,7 +86,8 @@ export class DropInWait implements LockWaiter {
 		this.silence = observer.lifeOf(JobId).watchSilence();
 		const { holds } = this.silence;
 		const found = observer.peers.read(JobId);
-		if (!found.success) return { proof, holds, gap: found.error.message };
+		// Without MemoryStore, the spill is the only copy of the tail (rule T5.7).
+		if (!found.success) return undefined;
 		const { entry, gap } = found.value;
 		return {
 			...leftFor(JobId, found.value, { driver: this.foreign.store.place, key: this.key }, Token),

@@ -173,7 +173,9 @@ export class Clearing<T extends object> {
 		if (!isFinal && !(execution === "elsewhere" && purpose === "load")) {
 			const refusal = typeIs(execution, "table") ? execution.refusal : undefined;
 			const limit = refusal !== undefined ? TAILS.refused : TAILS.failingWill;
-			const left = this.leaveToOthers(will.jobId, proof?.token ?? silentToken!, limit);
+			const noted = this.leaveToOthers(will.jobId, proof?.token ?? silentToken!, limit);
+			// The timer is in a DataStore, whose outage must not keep the players of another backend out.
+			const left = noted.success || store.traits.isDataStore ? noted : ok(0);
 			const putOff = (why: BatonError, isOver = operation !== undefined && operation.left() <= 0) =>
 				isOver ? ok({ failed: why }) : err(why);
 			if (!left.success) return putOff(left.error);

@@ -43,7 +43,7 @@ export interface EntryContext {
 export class OwnEntry {
 	/** Whether the entry existed after the last answered write. */
 	public exists = false;
-	/** Whether readers are known to look at the spill as well. */
+	/** Whether the stored entry is known to be in form 2, so that every reader looks at the spill (rule T5.4). */
 	public announcesSpill = false;
 	/** The error of the last write, if that failed. */
 	public problem?: string;

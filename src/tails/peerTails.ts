@@ -15,9 +15,11 @@ const TRIES = 3;
 export class PeerTails {
 	/**
 	 * Whether a driver of this server keeps its records outside DataStores. Such a game must work during a DataStore outage,
-	 * so it writes and reads a spill only if the entry announces it (rule T5.4).
+	 * so it neither writes nor waits for a spill that the entry does not announce (rule T5.4).
 	 */
 	public hasOtherBackend = false;
+	/** Whether a driver of this server uses DataStores. A place with only such drivers may spill unannounced. */
+	public hasDataStoreBackend = false;
 	/** By JobId: the tails that were applied here, and are yet to be discarded. */
 	private readonly applied = new Map<string, Array<LockedKey>>();
 
@@ -33,15 +35,13 @@ export class PeerTails {
 
 	/**
 	 * A server's newest tails, for a reader. Writes nothing. `isBeating`: its lock claims a heartbeat, so an unannounced
-	 * spill is not worth a request. Errors: `roblox` if the spill cannot be read, unless the entry is in form 1.
+	 * spill is not worth a request. Errors: `roblox` if the spill cannot be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);
 		const plain = inForm1(entry);
-		if (plain !== undefined && (isBeating || this.hasOtherBackend)) return ok({ entry: plain });
-		const spill = readSpill(this.spills, jobId);
-		if (spill.success) return ok(combined(entry, spill.value));
-		return plain !== undefined ? ok({ entry: plain, gap: spill.error.message }) : spill;
+		if (plain !== undefined && isBeating) return ok({ entry: plain });
+		return this.withSpill(entry, () => readSpill(this.spills, jobId));
 	}
 
 	/**
@@ -60,10 +60,10 @@ export class PeerTails {
 
 	/** Closes the spill too, which may be newer than any `entry`. Errors: `roblox`; then no lock may be taken. */
 	public closeSpill(jobId: string, entry: EntryRead): Result<FoundTails> {
-		const plain = inForm1(entry);
-		if (plain !== undefined && this.hasOtherBackend) return ok({ entry: plain });
-		const spill = closeSpill(this.spills, jobId, this.ownJobId);
-		return spill.success ? ok(combined(entry, spill.value?.value)) : spill;
+		return this.withSpill(entry, () => {
+			const spill = closeSpill(this.spills, jobId, this.ownJobId);
+			return spill.success ? ok(spill.value?.value) : spill;
+		});
 	}
 
 	/**
@@ -92,6 +92,14 @@ export class PeerTails {
 	/** Replaces a closed entry by a stub. Returns false if it is no longer `seen`, or the call failed. */
 	public retire(jobId: string, seen: Generation): boolean {
 		return this.change(jobId, seen, (entry) => stubOf(entry, this.ownJobId)) !== undefined;
+	}
+
+	private withSpill(entry: EntryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
+		const fallback = this.hasOtherBackend ? inForm1(entry) : undefined;
+		if (fallback !== undefined && !this.hasDataStoreBackend) return ok({ entry: fallback });
+		const spill = getSpill();
+		if (spill.success) return ok(combined(entry, spill.value));
+		return fallback !== undefined ? ok({ entry: fallback, gap: spill.error.message }) : spill;
 	}
 
 	private change(jobId: string, seen: Generation, change: (entry: Generation) => Generation): Generation | undefined {

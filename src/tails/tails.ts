@@ -530,6 +530,8 @@ export class Tails {
 			if (this.covered.at === this.round.at) this.reportIfLasting();
 			this.writeEntryNote();
 		} else if (this.confirmed.place === "entry" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
+			// While the entry is lost, the spill has the only copy of the earlier changes.
+			if (!this.entry.exists) return;
 			const [G, at] = [this.nextNumber(), platform.clock()];
 			this.spilledAt = at;
 			platform.task.spawn(() => {

@@ -11,6 +11,7 @@ const PAGE = "docs/troubleshooting.md";
 /** A file for each call of `warn` whose text the source does not tell. The page describes these in prose. */
 const PASSED_ON = [
 	"src/dropIn/records.ts",
+	"src/dropIn/records.ts",
 	"src/dropIn/trade.ts",
 	"src/dropIn/trade.ts",
 	"src/escrow/clerk.ts",

@@ -83,5 +83,14 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Exemption |
 	// Its server has withdrawn some of its flags, so the locks expire at different times.
 	const isEarly = takes.some(({ young }) => heirs.some((key) => young.includes(key)));
 	const isOutwaited = (isFailing || isEarly) && take.at >= landed!.at + PATIENCE_SECONDS;
-	return isPreempted || isAlive || isOutwaited ? EXEMPTIONS.failedWill : undefined;
+	// Rule E17: a participant's save after its own commit ends the will, and does not wait for a failing log.
+	const isSavedAhead = court.trail.edits.some(({ server: of, key, saved }) => {
+		if (of !== server || !heirs.includes(key) || saved === undefined) return false;
+		return (
+			saved.at > (edit.carrier?.appliedAt ?? landed!.at) &&
+			saved.at < stoppedAt &&
+			hasFailingLog(court, server, saved.at, stoppedAt)
+		);
+	});
+	return isPreempted || isAlive || isSavedAhead || isOutwaited ? EXEMPTIONS.failedWill : undefined;
 }

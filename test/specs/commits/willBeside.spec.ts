@@ -255,6 +255,24 @@ export = () => {
 		});
 	});
 
+	it("rule E18: over HTTP, a rejected will keeps nobody out for a DataStore outage", () => {
+		const url = "https://data.example.com/v1";
+		simulate({ profile: "live" }, (world) => {
+			world.services.web.serve(url, new RecordServer().handle);
+			const shop = new PetShop(world, { backend: httpBackend({ url }) });
+			for (const user of [ANN, BOB, CAT]) shop.join(user);
+			shop.run(() => shop.of(ANN).edit((data) => data.pets.push("dragon")));
+			getStuck(shop, "trade", { service: "Http" });
+			shop.server.crash();
+			world.faults.add({ service: "DataStore", effect: "failBefore" });
+			const strict = new PetShop(world, {
+				backend: httpBackend({ url }),
+				check: (data): data is Pets => (data as Pets).coins === 0,
+			});
+			expect(strict.arrive(ANN).profile).to.be.ok();
+		});
+	});
+
 	it("rule E18: a will is stored over HTTP", () => {
 		const url = "https://data.example.com/v1";
 		simulate({ profile: "live" }, (world) => {

@@ -2,9 +2,11 @@ import { World } from "../../../kit/cloud/world";
 import { simulate } from "../../../kit/cloud/simulate";
 import { BackendFactory } from "../../../src";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { create } from "../../../src/dropIn/profileStore";
 import { TAILS_NAME } from "../../../src/tails/generation";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
+import { loseTails } from "../handoff/servers";
 import { Town, withTown } from "./town";
 
 const DOWN = { service: "MemoryStore", effect: "failBefore" } as const;
@@ -55,6 +57,24 @@ export = () => {
 		});
 	});
 
+	it("rule T5.5: the spill is not emptied in the round that finds the entry lost", () => {
+		withTown(3, (town, world) => {
+			world.faults.add({ ...DOWN, store: TAILS_NAME, until: world.now() + 4 });
+			playFor(town, 45);
+			// Each write of the entry now finds it gone, and the slow heartbeat delays the one that creates it again.
+			const decides = () => {
+				loseTails(town.server);
+				return false;
+			};
+			world.faults.add({ ...DOWN, store: TAILS_NAME, op: "UpdateAsync", decides });
+			let wasUnlogged = false;
+			world.dataStores.onStored = () => (wasUnlogged ||= town.entry() === undefined && town.spill()!.T.isEmpty());
+			world.faults.add({ service: "MemoryStore", op: "SetAsync", effect: "delay", seconds: 0.3 });
+			playFor(town, 70);
+			expect(`${wasUnlogged} ${town.spill()!.T.size()}`).to.equal("false 0");
+		});
+	});
+
 	it("rule T5.6: even the first minute of a failover takes at most 12 writes a player", () => {
 		for (const players of [1, 2, 3, 4]) {
 			for (const bytes of [0, 5000]) {
@@ -97,6 +117,38 @@ export = () => {
 			playFor(town, 100);
 			const visits = { service: "DataStore", server, key: town.server.jobId } as const;
 			expect(`${world.trace.count(visits)} ${world.trace.durableWrites(visits)}`).to.equal("1 0");
+		});
+	});
+
+	it("rule T5.4: a taker with drivers on both kinds of backend reads an unannounced spill", () => {
+		withTown(3, (town, world) => {
+			world.faults.add({ ...DOWN, store: TAILS_NAME });
+			playFor(town, 10);
+			town.beat();
+			town.server.crash();
+			world.faults.clear();
+			const taker = new Town(world);
+			taker.run(() => taker.newDriver({ name: "Other", backend: otherBackend }));
+			expect([1, 2, 3].map((user) => taker.join(user).profile.data.coins).join()).to.equal("10, 10, 10");
+		});
+	});
+
+	it("rule T5.7: a drop-in takes no overdue lock while the spill cannot be read", () => {
+		simulate({}, (world) => {
+			world.faults.add(DOWN);
+			const enter = (server = world.startServer()) =>
+				server.run(() => create(server.platform).New("Old", { coins: 0 }).StartSessionAsync("a"));
+			const holder = world.startServer();
+			enter(holder).Data.coins = 5;
+			world.wait(12);
+			holder.crash();
+			world.faults.add({
+				service: "DataStore",
+				store: TAILS_NAME,
+				effect: "failBefore",
+				until: world.now() + 55,
+			});
+			expect(enter().Data.coins).to.equal(5);
 		});
 	});
 
