@@ -70,8 +70,8 @@ export class PetGame {
 			const id = this.anyLockedPet(from.data());
 			if (id === undefined) return;
 			const pet = { ...from.data().pets.get(id)! };
-			from.edit((data) => void data.pets.delete(id));
-			to.edit((data) => void data.pets.set(id, pet));
+			from.edit((data) => data.pets.delete(id));
+			to.edit((data) => data.pets.set(id, pet));
 		});
 	}
 

@@ -65,7 +65,10 @@ function rejoin(server: Server, store: PetStore, user: number, state: Return = {
 		const player = server.join(user);
 		server.spawn(() => {
 			state.data = store.load(player)?.data();
-			if (state.data !== undefined) return void (state.at = world.now());
+			if (state.data !== undefined) {
+				state.at = world.now();
+				return;
+			}
 			state.kicks += 1;
 			server.leave(player);
 			rejoin(server, store, user, state);
