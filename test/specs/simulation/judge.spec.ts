@@ -367,16 +367,18 @@ export = () => {
 			});
 		});
 
-		it("a load may lack a will only if its calls for that will have failed", () => {
-			draws(true, false, "was in the entry at", (fails, stage, world) => {
+		it("a load may lack a will only if its calls for that will still fail after nine minutes", () => {
+			const loadWithout = (seconds: number, fails: boolean, stage: Stage, world: World) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
 				stage.generation(A, [1], true);
 				stage.holder.crash();
-				world.wait(300);
+				world.wait(seconds);
 				if (fails) stage.failOnce(stage.other);
 				stage.load(A, []);
-			});
+			};
+			draws(true, false, "was in the entry at", (fails, stage, world) => loadWithout(545, fails, stage, world));
+			draws(545, 535, "was in the entry at", (seconds, stage, world) => loadWithout(seconds, true, stage, world));
 		});
 
 		it("a takeover may miss what a returning holder has logged in the last 4 s", () => {
