@@ -22,7 +22,7 @@ export { Api01, TradeResult, TransactionConfig } from "./compat/types01";
 export { Draft, editing, EditPath } from "./session/editing";
 export { FieldOf, NumberFieldOf } from "./session/fields";
 export { ErasureTemplate } from "./driver/erase";
-export { Health, health, ServiceStatus } from "./driver/health";
+export { Health, health, onMetric, onWarning, ServiceStatus } from "./driver/monitoring";
 export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
 export { ProfileObserver } from "./driver/observers";
 export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./driver/options";
@@ -59,6 +59,7 @@ export { TransactionOptions } from "./transaction/options";
 export { TransactionOutcome } from "./transaction/options";
 export { Transactable, TransactionContext, TransactionProfile } from "./transaction/context";
 export { Signal, SignalConnection, Subscribable } from "./util/signal";
+export { BatonWarning, WarningSeverity } from "./util/warnings";
 export { MetricHandler } from "./util/metrics";
 export { escrow, stock } from "./escrow/escrow";
 export {

@@ -2,6 +2,7 @@ import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { perPlatform } from "../util/perPlatform";
+import { logWarning } from "../util/warnings";
 import { Backend, RecordVersion } from "./backend";
 import { BackendContext } from "./factory";
 import { CLOCK_KEY } from "./limits";
@@ -44,7 +45,7 @@ export function studioFallback(primary: Backend, memory: Backend, { platform }: 
 		if (reached.isThere === undefined) {
 			reached.isThere = false;
 			const what = "Studio cannot reach the data stores, so everything is kept in memory and forgotten on Stop";
-			platform.warn(signed(`${what}: ${problem.message}`));
+			logWarning(platform, "studio_in_memory", signed(`${what}: ${problem.message}`));
 		}
 		return call(memory);
 	}

@@ -3,7 +3,7 @@ import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { draftOf, fold, Sources } from "./fold";
 import { changedPath, warnOfIgnoredData, warnOfSplitChange } from "./slips";
 
@@ -27,9 +27,11 @@ function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 	const place = gameLine(fill);
 	warnOnce(
 		platform,
-		`restless ${place}`,
+		"fill_not_idempotent",
 		`Baton: "fill" at ${place} changes data${again.value} each time it runs, so at every load. Let it write only what ` +
 			`is missing or wrong`,
+		{},
+		`restless ${place}`,
 	);
 }
 

@@ -2,7 +2,7 @@ import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 import { Migration, removedDefaults } from "./migrations";
 
 /** Tells the developer of mistakes that would go unnoticed. Each is told once, but for failed loads. */
@@ -31,9 +31,12 @@ export class Hints {
 			if (!typeIs(field, "string") || field in before || field in defaults || this.tried.has(field)) continue;
 			this.tried.add(field);
 			if (this.isChecked(data, field)) continue;
-			this.platform.warn(
+			logWarning(
+				this.platform,
+				"unknown_field",
 				`Baton: an update in store "${this.options.name}" has added the field "${field}", which neither "defaults" nor ` +
 					`"check" knows. Is it a typing slip? If not, name it in one of the two`,
+				{ store: this.options.name },
 			);
 		}
 	}
@@ -45,9 +48,11 @@ export class Hints {
 		for (const path of paths) {
 			warnOnce(
 				this.platform,
+				"default_erased",
 				`Baton: the change at ${gameLine(by)} in store "${this.options.name}" has erased data${path}, and the next ` +
 					`load fills in its default. New data must keep the other fields. If players get it only once, move it to ` +
 					`the option "starter"`,
+				{ store: this.options.name },
 			);
 		}
 	}
@@ -56,9 +61,11 @@ export class Hints {
 	public migrationErased({ name, migrate }: Migration, path: string): void {
 		warnOnce(
 			this.platform,
+			"default_erased",
 			`Baton: the migration "${name}" at ${gameLine(migrate)} has erased data${path} in store "${this.options.name}", ` +
 				`and its default takes its place. Change the data that a migration gets, and return all of them. To reset a ` +
 				`field, assign its new value`,
+			{ store: this.options.name },
 		);
 	}
 
@@ -67,8 +74,10 @@ export class Hints {
 		for (const [, { Name }] of pairs(requests ?? {})) {
 			warnOnce(
 				this.platform,
+				"escrow_not_migrated",
 				`Baton: a request of "${Name}" in store "${this.options.name}" was open during a migration, so its order and ` +
 					`answer keep their old format. Let "give" and "refund" take both formats, or mend their items with "fill"`,
+				{ store: this.options.name },
 			);
 		}
 	}
@@ -82,9 +91,12 @@ export class Hints {
 		if (!typeIs(field, "string")) return;
 		const ran = noYield(() => check({ ...defaults, fieldOfLaterVersion: value }));
 		if (ran.ok && ran.value) return;
-		this.platform.warn(
+		logWarning(
+			this.platform,
+			"strict_check",
 			`Baton: the "check" of store "${name}" at ${gameLine()} refuses unknown fields. If you add one and revert that ` +
 				`update, everybody who has played it is locked out. Let them pass, as t.interface does`,
+			{ store: name },
 		);
 	}
 
@@ -92,16 +104,21 @@ export class Hints {
 	public importedUnmigrated(): void {
 		warnOnce(
 			this.platform,
+			"import_migrations_unset",
 			`Baton: store "${this.options.name}" imports old data without running its migrations on them. Set the option ` +
 				`"migrateImports" to true if they need them, or to false if importLegacy returns today's format`,
+			{ store: this.options.name },
 		);
 	}
 
 	/** A load has failed. That a player leaves or the server closes meanwhile is no failure. Does not yield. */
 	public loadFailed(key: number | string, cause: BatonError): void {
 		if (cause.type === "player_left" || cause.type === "profile_closed") return;
-		this.platform.warn(
+		logWarning(
+			this.platform,
+			"load_failed",
 			signed(`the load of "${key}" in store "${this.options.name}" failed (${cause.type}): ${cause.message}`),
+			{ store: this.options.name, key: tostring(key) },
 		);
 	}
 

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { logWarning } from "../util/warnings";
 
 /** So many different refusals get a warning of their own in a period, so that a loop cannot fill the output. */
 const MOST_TOLD = 20;
@@ -14,7 +15,7 @@ export class Refusals {
 
 	public constructor(
 		private readonly store: string,
-		private readonly platform: Pick<Platform, "task" | "warn">,
+		private readonly platform: Platform,
 	) {}
 
 	/** Returns `cause`. */
@@ -28,7 +29,12 @@ export class Refusals {
 			untold.set(what, (untold.get(what) ?? 0) + 1);
 		} else {
 			told.add(kind);
-			platform.warn(`Baton: an update was refused, so its change is gone. ${cause.message}`);
+			logWarning(
+				platform,
+				"edit_rejected",
+				`Baton: an update was refused, so its change is gone. ${cause.message}`,
+				cause,
+			);
 		}
 		return cause;
 	}
@@ -38,8 +44,11 @@ export class Refusals {
 		this.told.clear();
 		this.untold.clear();
 		if (counts.isEmpty()) return;
-		this.platform.warn(
+		logWarning(
+			this.platform,
+			"edit_rejected",
 			`Baton: more updates were refused in store "${this.store}" in the last ${PERIOD_SECONDS} s: ${counts.join(", ")}`,
+			{ store: this.store },
 		);
 	}
 }

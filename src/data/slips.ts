@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
 import { sameData } from "../util/sameData";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { stepTo } from "./check/unstorable";
 import { MAX_DEPTH } from "./check/sizeInfo";
 
@@ -15,9 +15,11 @@ export function warnOfIgnoredData(platform: Platform, change: Callback, returned
 	if (!looksLikeNewData(returned, data)) return false;
 	warnOnce(
 		platform,
-		`ignored ${gameLine(change)}`,
+		"return_ignored",
 		`Baton: the function at ${gameLine(change)} returned new data and left its draft alone, so nothing has changed. ` +
 			`Write to the draft; or, to return data, use update or ctx.set, or leave out editing()`,
+		{},
+		`ignored ${gameLine(change)}`,
 	);
 	return true;
 }
@@ -35,9 +37,11 @@ export function warnOfSplitChange(
 	const place = gameLine(change);
 	warnOnce(
 		platform,
-		`split ${place}`,
+		"return_ignored",
 		`Baton: the function at ${place} changed its draft and returned other data, which are ignored: their ` +
 			`data${tostring(changedPath(returned, draft) ?? "")} is lost. Write all changes to the draft`,
+		{},
+		`split ${place}`,
 	);
 }
 
@@ -85,9 +89,11 @@ export function warnOfKeptChange(
 	const place = gameLine(change);
 	warnOnce(
 		platform,
-		`kept ${place}`,
+		"cancel_ignored",
 		`Baton: the function at ${place} returned ${returned}, which cancels nothing here: its change of ` +
 			`data${tostring(path)} is kept. Check before you write, or throw`,
+		{},
+		`kept ${place}`,
 	);
 }
 
@@ -103,10 +109,12 @@ export function warnOfEmptyPurchase(platform: Platform, change: Callback, return
 	if (!seemsToRefuse(change, returned)) return;
 	warnOnce(
 		platform,
-		`unpaid ${gameLine(change)}`,
+		"empty_purchase",
 		`Baton: the product's function at ${gameLine(change)} changed nothing, but the purchase is granted, so the player ` +
 			`has paid for nothing. To refuse a purchase, throw. If this is meant, as for a donation, return true inside ` +
 			`editing: editing(() => true), or in Luau Baton.editing(function() return true end)`,
+		{},
+		`unpaid ${gameLine(change)}`,
 	);
 }
 
@@ -116,9 +124,11 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	if (returned !== false || value === undefined || value === false) return;
 	warnOnce(
 		platform,
-		`used up ${gameLine(change)}`,
+		"cancel_ignored",
 		`Baton: the message's function at ${gameLine(change)} returned false and changed nothing, but the message is used ` +
 			`up. To keep it for the next load, throw. If this is meant, return nothing`,
+		{},
+		`used up ${gameLine(change)}`,
 	);
 }
 
@@ -142,8 +152,10 @@ export function warnOfEarlyReturn(platform: Platform, change: Callback, deed: De
 	const place = gameLine(change);
 	warnOnce(
 		platform,
-		`bare ${place}`,
+		"cancel_ignored",
 		`Baton: the function at ${place} returned ${returned === undefined ? "nothing" : "a text"} after changing ${changed} ` +
 			`of ${listed} profiles, and that commits its trade or transaction. Return false to cancel, or true if this is meant`,
+		{},
+		`bare ${place}`,
 	);
 }

@@ -20,6 +20,7 @@ import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
+import { logWarning } from "../util/warnings";
 import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
 import { DriverSettings } from "./options";
@@ -73,7 +74,10 @@ export class DriverParts<T extends object> {
 	public onRequests: (session: Session<T>) => void = ({ key, live }) => {
 		const { store } = this.context;
 		for (const [, { Name }] of pairs(requestsIn(live.latest) ?? {}))
-			store.platform.warn(undefinedEscrow(store.name, key, Name));
+			logWarning(store.platform, "escrow_undefined", undefinedEscrow(store.name, key, Name), {
+				store: store.name,
+				key,
+			});
 	};
 	private readonly autosave: Autosave;
 	private readonly flushes: Autosave;
@@ -250,7 +254,7 @@ export class DriverParts<T extends object> {
 		const message =
 			`Baton: driver "${name}" closes with ${left.size()} profiles whose last save was not answered: ` +
 			`${left.join(", ")}. Their changes since the last save are lost only if MemoryStore has not taken them either.`;
-		platform.warn(message);
+		logWarning(platform, "shutdown_unsaved", message, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
 	}
 }

@@ -5,6 +5,7 @@ import { erase, EraseContext } from "../repair/erase";
 import { ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
+import { logWarning } from "../util/warnings";
 import { DriverParts } from "./driverParts";
 
 /** What to fill in on the Creator Hub, so that Roblox erases a user's data by itself. */
@@ -49,15 +50,21 @@ export function eraseUser<T extends object>(
 	const erased = inOwnThread(platform, () => erase(erasure, who));
 	if (!erased.success) return erased;
 	for (const key of erased.value.skipped) {
-		platform.warn(
+		logWarning(
+			platform,
+			"erasure_skipped_key",
 			`Baton: "${key}" in store "${name}" was not erased with user ${who}: it is not tagged with that user alone. ` +
 				`If it is a save slot, erase it by its key`,
+			{ store: name, key },
 		);
 	}
 	if (!erased.value.sawAllJournals) {
-		platform.warn(
+		logWarning(
+			platform,
+			"erasure_left_journals",
 			`Baton: ${who} is erased from store "${name}", which has too many past trades to search. If a server crashed ` +
 				`during a trade of that user, a copy may be left: "baton sweep" removes it`,
+			{ store: name },
 		);
 	}
 	return ok(undefined);

@@ -4,7 +4,7 @@ import { Platform } from "../platform/platform";
 import { idOrKey, isUser, UserLike } from "../platform/user";
 import { err, ok, Result } from "../result";
 import { noYield } from "../util/noYield";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 import { DriverOptions } from "./options";
 
 /** A number that no part of a key holds by chance. */
@@ -71,10 +71,10 @@ export class Keys {
 
 	/** The key of a user's record, as the game has set it. It is empty, which no key may be, if the option fails. */
 	public ofUser(userId: number, player?: Player): string {
-		return this.tryUser(userId, player, this.platform.warn);
+		return this.tryUser(userId, player, true);
 	}
 
-	private tryUser(userId: number, player?: Player, report?: (message: string) => void): string {
+	private tryUser(userId: number, player?: Player, warns = false): string {
 		const { platform } = this;
 		const { key: keyOf, name } = this.options;
 		if (keyOf === undefined) return `Player_${userId}`;
@@ -87,18 +87,20 @@ export class Keys {
 		const found = ran.yielded ? undefined : this.fromIdAlone(keyOf, userId);
 		// In a key such as "slot_1", the id of user 1 is there by chance.
 		if (found !== undefined && this.fromIdAlone(keyOf, SOME_USER) !== undefined) {
-			if (report === undefined) return found.key;
+			if (!warns) return found.key;
 			warnOnce(
 				platform,
-				`keys of ${name}`,
+				"key_function_unstable",
 				`Baton: the option "key" of driver "${name}" reads "${found.field}", which user ${userId} does not have here. ` +
 					`It counts as nil, so the key is "${found.key}". Use only UserId, or one user may get two records`,
+				{ store: name, key: found.key },
+				`keys of ${name}`,
 			);
 			return found.key;
 		}
-		report?.(
-			`Baton: the option "key" of driver "${name}" failed for user ${userId}: ${ran.message}\n${ran.traceback}`,
-		);
+		if (!warns) return "";
+		const text = `Baton: the option "key" of driver "${name}" failed for user ${userId}: ${ran.message}\n${ran.traceback}`;
+		logWarning(platform, "key_function_failed", text, { store: name });
 		return "";
 	}
 

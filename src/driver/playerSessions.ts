@@ -7,6 +7,7 @@ import { isStranded } from "../session/adoption";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
 import { Session } from "../session/session";
+import { logWarning } from "../util/warnings";
 import { DriverParts } from "./driverParts";
 import { isHere } from "./isHere";
 import { Kernel } from "./kernel";
@@ -110,8 +111,11 @@ export class PlayerSessions<T extends object> {
 			stay.strandedBy = undefined;
 			const { context, opener } = this.parts;
 			if (!stay.present || context.isClosing || opener.active(stay.key) !== undefined) return;
-			this.platform.warn(
+			logWarning(
+				this.platform,
+				"reacquire_failed",
 				signed(`the session of ${stay.player.Name} ends, since reacquire has failed: ${failure.message}`),
+				{ store: this.store, key: stay.key },
 			);
 			this.finish(stay, "load_failed");
 		});

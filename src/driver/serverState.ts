@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
 import { SHUTDOWN } from "../util/timing";
+import { logWarning } from "../util/warnings";
 import { Kernel, plainKernel } from "./kernel";
 import { awaitLeaving, Playing } from "./lastPlayers";
 
@@ -103,10 +104,16 @@ export class ServerState {
 		const text = tostring(why);
 		if (mentions(text, CLOSING)) {
 			// Nobody would tell when to release what is loaded from now on, so nothing may be loaded.
-			this.platform.warn(`Baton: this server is closing already, so nothing is loaded on it any more. ${why}`);
+			logWarning(
+				this.platform,
+				"created_at_shutdown",
+				`Baton: this server is closing already, so nothing is loaded on it any more. ${why}`,
+			);
 			this.closeAll();
 		} else if (!mentions(text, NO_SERVER)) {
-			this.platform.warn(
+			logWarning(
+				this.platform,
+				"no_shutdown_hook",
 				`Baton: BindToClose has failed, so release all profiles before this server ends. ${why}`,
 			);
 		}

@@ -7,7 +7,7 @@ import { ForeignContext } from "../sharing/foreignWait";
 import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { sharedBackend } from "../sharing/sharedBackend";
 import { Signal } from "../util/signal";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 
 /** Seconds between two looks whether a transaction is decided. */
 const REOPEN_SECONDS = 1;
@@ -99,9 +99,11 @@ export class SharingLink<T extends object> {
 	private warnOfMessages(key: string): void {
 		warnOnce(
 			this.raw.platform,
-			`foreign messages of ${this.raw.place}`,
+			"foreign_messages",
 			`Baton: "${key}" in store "${this.raw.name}" has messages of ${this.parts.library}, which a driver does not read. ` +
 				`They wait for a server with that API. Send with driver.message instead`,
+			{ store: this.raw.name, key },
+			`foreign messages of ${this.raw.place}`,
 		);
 	}
 
@@ -149,7 +151,10 @@ export class SharingLink<T extends object> {
 		});
 		if (!subscribed.success && !this.isDeaf && !this.raw.platform.isStudio) {
 			const what = `servers on ProfileStore cannot ask for "${slot.key}", and may take it without its unsaved changes`;
-			this.raw.platform.warn(signed(`${what}: ${subscribed.error.message}`));
+			logWarning(this.raw.platform, "messaging_failing", signed(`${what}: ${subscribed.error.message}`), {
+				store: this.raw.name,
+				key: slot.key,
+			});
 		}
 		this.isDeaf = !subscribed.success;
 		return subscribed.success ? subscribed.value : undefined;

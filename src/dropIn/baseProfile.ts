@@ -1,4 +1,4 @@
-import { gameDataIn, withTemplate, withWholeLists } from "../frontEnd/entry";
+import { gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd/entry";
 import { copyOf } from "./copy";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
@@ -40,9 +40,15 @@ export function readView(
 	return { ...stored, record, readAt: version === undefined ? driver.library.platform.clock() : undefined };
 }
 
-function isUserId({ context }: ProfileHost, userId: unknown): boolean {
+function isUserId({ context, key }: ProfileHost, userId: unknown): boolean {
 	const isValid = typeIs(userId, "number") && userId % 1 === 0;
-	if (!isValid) context.driver.library.platform.warn(`Baton: ${userId} is not a user id, so it was ignored`);
+	if (!isValid)
+		logWarning(
+			context.driver.library.platform,
+			"invalid_user_id",
+			`Baton: ${userId} is not a user id, so it was ignored`,
+			{ store: context.driver.id.name, key },
+		);
 	return isValid;
 }
 
@@ -90,6 +96,12 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 		const { session, key, context } = this._baton;
 		if (session === undefined) error(`Baton: "${key}" has no session to save; overwrite it instead`, 2);
 		if (session.isActive()) session.save(true);
-		else context.driver.library.platform.warn(`Baton: "${key}" was not saved: its session has ended`);
+		else
+			logWarning(
+				context.driver.library.platform,
+				"save_after_end",
+				`Baton: "${key}" was not saved: its session has ended`,
+				{ store: context.driver.id.name, key },
+			);
 	}
 }

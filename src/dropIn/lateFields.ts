@@ -80,9 +80,11 @@ export class LateFields {
 				continue;
 			}
 			const isNew = library.warnOnce(
+				"late_field",
 				`Baton: Data${tostring(path)} in store "${store}" changes only when a session ends, so a crash keeps the other ` +
 					`fields of that session without it. If they belong together, keep it up to date in Data, or call ` +
-					`${library.name}.SetConstant("SCAN_BETWEEN_SAVES", 0)`,
+					`${library.name}.SetConstant("SCAN_BETWEEN_SAVES", 0). If not, as with play time, ignore this`,
+				{ store },
 			);
 			if (isNew) this.warnings += 1;
 		}

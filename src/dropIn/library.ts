@@ -1,12 +1,15 @@
 import {
 	Changes,
 	CLOCK_KEY,
+	logWarning,
 	MARKER_STORE,
 	onServerClosing,
 	Platform,
 	robloxErrorKind,
 	Signal,
+	Subject,
 	TIMES,
+	WarningCode,
 	warnOnce,
 } from "../frontEnd/entry";
 import { Emitter } from "./emitter";
@@ -119,8 +122,8 @@ export class Library {
 	}
 
 	/** Returns whether it has warned. */
-	public warnOnce(text: string, topic = text): boolean {
-		return warnOnce(this.platform, `${this.name} ${topic}`, text);
+	public warnOnce(code: WarningCode, text: string, subject: Subject, topic = text): boolean {
+		return warnOnce(this.platform, code, text, subject, `${this.name} ${topic}`);
 	}
 
 	/** Warns once of each odd path of a store, since the same mistake hits every player. `OnError` hears of each key. */
@@ -131,7 +134,10 @@ export class Library {
 			const keys = which !== undefined ? ` (${tostring(which)})` : "";
 			const rest = effect !== undefined ? `. ${EFFECTS[effect]}` : keys;
 			const text = `Baton: ${path} of "${key}" in store "${store}" ${problem}${rest}`;
-			if (this.reports < (effect !== undefined ? 2 : 1) * MOST_REPORTS && this.warnOnce(text, topic))
+			if (
+				this.reports < (effect !== undefined ? 2 : 1) * MOST_REPORTS &&
+				this.warnOnce("value_not_storable", text, { store, key }, topic)
+			)
 				this.reports += 1;
 			if (effect === undefined || errors.has(topic) || errors.size() >= MOST_REPORTS) return;
 			errors.add(topic);
@@ -157,7 +163,11 @@ export class Library {
 		if (text.find("ConnectFail", 1, true)[0] !== undefined) this.access = "NoInternet";
 		else this.access = !fine && robloxErrorKind(text, true) === "noAccess" ? "NoAccess" : "Access";
 		if (this.access !== "Access") {
-			this.platform.warn(`Baton: Studio cannot reach the data stores, so profiles are kept in memory: ${text}`);
+			logWarning(
+				this.platform,
+				"studio_in_memory",
+				`Baton: Studio cannot reach the data stores, so profiles are kept in memory: ${text}`,
+			);
 		}
 		this.changed();
 	}

@@ -47,11 +47,18 @@ interface Caller extends LoadRequest {
 	readonly deadline: number;
 	/** Whether the record is large, measured once the time is up. */
 	isLarge?: boolean;
+	/** Why it has no session so far, for the metric. */
+	failure: ErrorType;
 	readonly thread: thread;
 	readonly answer: Waiter<() => SessionHost | undefined>;
 }
 
 const nothing = (): undefined => undefined;
+
+function giveUp(caller: Caller, failure: ErrorType): void {
+	caller.failure = failure;
+	caller.answer.resolve(nothing);
+}
 
 /** Starts the sessions of one store. A key has one load at a time, which serves its newest caller. */
 export class Loads {
@@ -73,14 +80,19 @@ export class Loads {
 			...request,
 			template: storedCopy(request.template, report),
 			deadline: request.cancel !== undefined ? math.huge : platform.clock() + constants.START_SESSION_TIMEOUT,
+			failure: "roblox",
 			thread: coroutine.running(),
 			answer: new Waiter(platform),
 		};
+		const began = platform.clock();
 		const earlier = this.callers.get(key);
 		this.callers.set(key, caller);
-		if (earlier !== undefined) earlier.answer.resolve(nothing);
+		if (earlier !== undefined) giveUp(earlier, "player_left");
 		else platform.task.spawn(() => this.load(key));
-		return caller.answer.wait()!() as P | undefined;
+		const host = caller.answer.wait()!() as P | undefined;
+		const outcome = host !== undefined ? "joined" : caller.failure;
+		this.driver.core.parts.context.metric("join.seconds", platform.clock() - began, { outcome });
+		return host;
 	}
 
 	private load(key: string): void {
@@ -108,9 +120,10 @@ export class Loads {
 		const { library } = this.driver;
 		const caller = this.callers.get(key);
 		if (caller === undefined || caller.answer.resolved) return false;
-		const isOver = library.isClosing || this.isOverdue(key, caller);
 		const isGone = coroutine.status(caller.thread) === "dead";
-		if (isOver || isGone || this.ask(caller, caller.cancel ?? nothing) === true) caller.answer.resolve(nothing);
+		if (library.isClosing) giveUp(caller, "profile_closed");
+		else if (this.isOverdue(key, caller)) caller.answer.resolve(nothing);
+		else if (isGone || this.ask(caller, caller.cancel ?? nothing) === true) giveUp(caller, "player_left");
 		// The answered caller may have called again.
 		return this.callers.get(key)?.answer.resolved === false;
 	}
@@ -136,6 +149,7 @@ export class Loads {
 		const { library, core, watches, id } = this.driver;
 		const { onLocked } = caller;
 		const { LOAD_REPEAT_PERIOD } = library.constants;
+		caller.failure = cause.type;
 		if (cause.type !== "profile_locked") {
 			if (PASSING.has(cause.type) && cause.retryable !== false)
 				return library.pause(math.max(1, LOAD_REPEAT_PERIOD));

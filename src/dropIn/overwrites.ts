@@ -1,7 +1,4 @@
-import { gameLine, sameData, stepTo, warnOnce } from "../frontEnd/entry";
-import { Library } from "./library";
-import { distance, hasOldItems, isNearer, sizeOf, stemsFrom } from "./likeness";
-import { EVIDENCE, evidenceOf, suspicionsOf } from "./suspicions";
+import { gameLine, Platform, sameData, stepTo, Subject, warnOnce } from "../frontEnd/entry";
 
 type Table = ReadonlyMap<defined, unknown>;
 
@@ -27,19 +24,9 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
-	/** On the platform's clock. */
-	readonly at: number;
-	/** The game's tables on the way to it. */
-	readonly tables: ReadonlyArray<object>;
-	/** The value at the last look. */
+	/** Its value after the last such function. */
 	readonly seen: unknown;
-	/** Whether listeners of `OnSave` have left it alone. If they copy it, that copy has the change, and the rest is play. */
-	readonly isSaved?: boolean;
-	/** Whether play has changed it in place, so that a table that play assigns proves nothing. */
-	readonly isPlayed?: boolean;
 }
-
-type Sign = readonly [value: Watched, evidence: number];
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
 
@@ -61,33 +48,16 @@ function differences(before: object, after: object): ReadonlyArray<Difference> {
 	return found;
 }
 
-/** The value at `keys`. `tables` gets each table on the way, and the value if it is one. */
-function valueAt(root: unknown, keys: ReadonlyArray<defined>, tables = new Array<object>()): unknown {
+function valueAt(root: unknown, keys: ReadonlyArray<defined>): unknown {
 	let value = root;
-	for (const key of keys) {
-		if (!typeIs(value, "table")) return undefined;
-		tables.push(value);
-		value = rawget(value, key);
-	}
-	if (typeIs(value, "table")) tables.push(value);
+	for (const key of keys) value = typeIs(value, "table") ? rawget(value, key) : undefined;
 	return value;
 }
 
-function tablesAt(data: unknown, keys: ReadonlyArray<defined>): ReadonlyArray<object> {
-	const tables = new Array<object>();
-	valueAt(data, keys, tables);
-	return tables;
-}
-
-function isReplaced({ keys, tables }: Watched, data: unknown): boolean {
-	const now = tablesAt(data, keys);
-	return tables.some((known, index) => known !== now[index]);
-}
-
 /**
- * Warns if a game whose truth is outside `Data` writes over what a trade or an escrow has changed there. Play may undo a change
- * too, so only a listener, an assigned copy or a change at the session's end is proof, and all else is evidence. It takes
- * snapshots of `Data`, and `data` are the game's tables. Nothing here yields.
+ * Warns if a game that keeps its state outside `Data` overwrites what a trade or an escrow has changed there. Play can undo a
+ * change too, so it warns only if an `OnSave` listener or the code for a leave puts back exactly the old value. It compares
+ * snapshots of `Data`. Nothing here yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
@@ -97,8 +67,8 @@ export class Overwrites {
 	private hasLeft = false;
 
 	public constructor(
-		private readonly library: Library,
-		private readonly key: string,
+		private readonly platform: Platform,
+		private readonly name: Subject,
 	) {}
 
 	public isWatching(): boolean {
@@ -106,19 +76,12 @@ export class Overwrites {
 	}
 
 	/** A function has changed the data. */
-	public note(author: Author, before: object, after: object, data: unknown): void {
+	public note(author: Author, before: object, after: object): void {
 		const kept = this.watched.mapFiltered((each) => {
 			const seen = valueAt(after, each.keys);
-			if (isReplaced(each, data) && sameData(seen, each.seen)) return undefined;
-			return sameData(seen, each.before) ? undefined : { ...each, seen, tables: tablesAt(data, each.keys) };
+			return sameData(seen, each.before) ? undefined : { ...each, seen };
 		});
-		const added = differences(before, after).map((each) => ({
-			...each,
-			author,
-			at: this.library.platform.clock(),
-			seen: each.after,
-			tables: tablesAt(data, each.keys),
-		}));
+		const added = differences(before, after).map((each) => ({ ...each, author, seen: each.after }));
 		this.watched = [...added, ...kept.filter((_, index) => index < MOST_EARLIER)];
 		this.hasLeft = false;
 	}
@@ -135,72 +98,28 @@ export class Overwrites {
 		return () => (this.watched = watched);
 	}
 
-	/** Ends the watch of each value that is back, or was written anew. */
-	public look(snapshot: object, data: unknown): void {
+	/** Stops watching each value that has changed, or that a listener has left alone, since its copy then has the change. */
+	public look(snapshot: object): void {
 		const { isFilled, hasLeft } = this;
-		const { clock } = this.library.platform;
 		this.isFilled = false;
-		if (!this.isWatching()) return;
-		const isKept = ({ keys, seen }: Watched): boolean => sameData(valueAt(snapshot, keys), seen);
-		const isMadeOfData = this.watched.some((each) => isReplaced(each, data) && isKept(each));
-		const signs = new Array<Sign>();
-		this.watched = this.watched.mapFiltered((each) => {
-			const isAssigned = isReplaced(each, data);
-			if (isKept(each)) return isAssigned ? undefined : isFilled ? { ...each, isSaved: true } : each;
-			const { before, after } = each;
+		this.watched = this.watched.filter((each) => {
 			const now = valueAt(snapshot, each.keys);
-			const isBack = sameData(now, before);
-			const isAlmostBack = (): boolean =>
-				isBack || (each.seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after);
-			const suspect = (evidence?: number): void => {
-				if (!each.isPlayed) signs.push([each, evidence ?? evidenceOf(each, now, clock() - each.at)]);
-			};
-			if (isFilled) {
-				if (!each.isSaved && isAlmostBack()) this.report(each);
-			} else if (hasLeft) {
-				// A copy that has had the change may have moved anywhere in a whole visit, but hardly gets an item back.
-				if (isBack || (sizeOf(after) < sizeOf(before) && hasOldItems(now, before, after))) this.report(each);
-				// What changes only now is a copy's, and has to show the change.
-				else suspect(stemsFrom(now, each.seen, before) ? EVIDENCE.holds : EVIDENCE.strong);
-			} else if (isAssigned && !isMadeOfData && !each.isPlayed && isAlmostBack()) this.report(each);
-			else {
-				suspect();
-				if (!isAssigned && !isBack) return { ...each, seen: now, isPlayed: true };
-			}
+			if (sameData(now, each.seen)) return !isFilled;
+			if ((isFilled || hasLeft) && sameData(now, each.before)) this.report(each);
+			return false;
 		});
-		this.weigh(signs);
-	}
-
-	/** The strongest sign stands for its function and field: a copy is as before the first of several calls. */
-	private weigh(signs: Array<Sign>): void {
-		const { platform } = this.library;
-		const weighed = new Set<string>();
-		for (const [undone, evidence] of signs.sort(([, a], [, b]) => a > b)) {
-			const { what, by, cure } = undone.author;
-			const place = gameLine(by);
-			// Income hides the overwrite of a low price, which must not speak for a high one.
-			const digits = math.floor(math.log10(distance(undone.after, undone.before)));
-			const subject = `${place} ${undone.keys[0]} ${digits}`;
-			if (weighed.has(subject)) continue;
-			weighed.add(subject);
-			if (!suspicionsOf(platform).add(subject, evidence)) continue;
-			warnOnce(
-				platform,
-				`suspected ${place}`,
-				`Baton: ${what} at ${place} changed ${this.pathOf(undone)}, and its next change looks like an overwrite. If that ` +
-					`came from a copy outside Data, a payment or goods can be lost. ${cure}`,
-			);
-		}
 	}
 
 	private report(undone: Watched): void {
 		const { what, by, cure } = undone.author;
 		const [place, path] = [gameLine(by), this.pathOf(undone)];
 		warnOnce(
-			this.library.platform,
-			`overwritten ${place}`,
+			this.platform,
+			"commit_overwritten",
 			`Baton: ${what} at ${place} changed ${path}, but an OnSave listener or the game's own copy of Data has undone ` +
 				`that, so a payment or goods are lost. ${cure}`,
+			this.name,
+			`overwritten ${place}`,
 		);
 	}
 
@@ -210,14 +129,16 @@ export class Overwrites {
 		if (first === undefined) return;
 		const place = gameLine(by);
 		warnOnce(
-			this.library.platform,
-			`late ${place}`,
+			this.platform,
+			"change_after_trade",
 			`Baton: ${what} at ${place} changed nothing, and ${this.pathOf(first)} has changed right after it. That is no part ` +
 				`of the trade, so a crash can undo it. Change Data in the function itself`,
+			this.name,
+			`late ${place}`,
 		);
 	}
 
 	private pathOf({ keys }: Difference): string {
-		return `Data${keys.map((key) => stepTo(key)).join("")} of "${this.key}"`;
+		return `Data${keys.map((key) => stepTo(key)).join("")} of "${this.name.key}"`;
 	}
 }

@@ -9,6 +9,7 @@ import {
 	hasCommit,
 	inOwnThread,
 	isClosed,
+	logWarning,
 	ok,
 	POST_ID_LENGTH,
 	RawRecord,
@@ -145,7 +146,7 @@ export class Records {
 			if (answer.value.after !== undefined) return this.tellHolder(key, answer.value.before);
 			const why = needsLoad(answer.value.before) ? "a trade is not finished" : "a session has begun since";
 			const message = `Baton: "${key}" in store "${id.name}" was not overwritten: ${why}. Read it again, and repeat the edit`;
-			platform.warn(message);
+			logWarning(platform, "overwrite_rejected", message, { store: id.name, key });
 			library.onError.fire(message, id.name, key);
 		});
 	}
@@ -160,7 +161,7 @@ export class Records {
 			// The log goes first, because only the record's lock names the server that has the tail (rule T5.11).
 			const erased = core.eraseTail(key, record);
 			if (!erased.success) {
-				library.platform.warn(signed(erased.error.message));
+				logWarning(library.platform, "removal_failed", signed(erased.error.message), erased.error);
 				return false;
 			}
 			raw.remove(key);
@@ -175,7 +176,12 @@ export class Records {
 		if (live === undefined) return undefined;
 		const [fine, value, info] = pcall(() => live.GetVersionAsync(key, version));
 		if (fine) return info !== undefined ? { record: recordOf(value), info } : undefined;
-		this.driver.library.platform.warn(`Baton: version "${version}" of "${key}" could not be read: ${value}`);
+		logWarning(
+			this.driver.library.platform,
+			"request_failed",
+			`Baton: version "${version}" of "${key}" could not be read: ${value}`,
+			{ store: this.driver.id.name, key },
+		);
 		return undefined;
 	}
 
@@ -185,9 +191,12 @@ export class Records {
 		if (record.Lock?.Presence === undefined && !hasCommit(record)) return stored;
 		const { library, core, id } = this.driver;
 		if (library.platform.isStudio && record.Lock?.Presence !== undefined) {
-			library.platform.warn(
+			logWarning(
+				library.platform,
+				"studio_live_profile",
 				`Baton: "${key}" in store "${id.name}" is open on a live server, whose unsaved play Studio cannot read. ` +
 					`Overwriting it now would drop that, and could double a gift; edit it from a live server`,
+				{ store: id.name, key },
 			);
 		}
 		const viewed = core.view(key);
@@ -203,7 +212,8 @@ export class Records {
 	): Result<Rewritten> {
 		const { library, core } = this.driver;
 		const answer = library.track(() => core.rewrite(key, change, waiting));
-		if (!answer.success && answer.error.retryable === false) library.platform.warn(signed(answer.error.message));
+		if (!answer.success && answer.error.retryable === false)
+			logWarning(library.platform, "request_failed", signed(answer.error.message), answer.error);
 		return answer;
 	}
 

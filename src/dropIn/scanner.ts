@@ -1,4 +1,13 @@
-import { Changes, collectsOf, HEARTBEAT, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd/entry";
+import {
+	Changes,
+	collectsOf,
+	HEARTBEAT,
+	logWarning,
+	perPlatform,
+	Platform,
+	useScanner,
+	warnOnce,
+} from "../frontEnd/entry";
 
 /** The share of the server's time that passes may take. Tails get more, so that a save's pass costs no heartbeat its own. */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
@@ -184,7 +193,12 @@ export class Scanner {
 			const at = clock();
 			if (pass.done > first && at - frameAt + (costs.get(session) ?? 0) > seconds) break;
 			const [fine, problem] = pcall(() => session.scan(this.started));
-			if (!fine) this.platform.warn(`Baton: a scan threw, so one profile keeps its last data: ${problem}`);
+			if (!fine)
+				logWarning(
+					this.platform,
+					"background_error",
+					`Baton: a scan threw, so one profile keeps its last data: ${problem}`,
+				);
 			costs.set(session, clock() - at);
 			pass.done += 1;
 		}
@@ -203,9 +217,11 @@ export class Scanner {
 		if (frames > 1) {
 			warnOnce(
 				this.platform,
-				"slow scan",
+				"slow_scan",
 				`Baton: scanning ${sessions.size()} profiles took ${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can ` +
 					`tear a gift that is made during such a scan. SetConstant("SCAN_FRAME_SECONDS", …) allows longer frames`,
+				{},
+				"slow scan",
 			);
 		}
 		this.changes.tell();

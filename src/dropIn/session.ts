@@ -110,7 +110,7 @@ export class Session implements Scanned {
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
 		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
-		this.overwrites = new Overwrites(library, core.profile.key);
+		this.overwrites = new Overwrites(platform, { store, key: core.profile.key });
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
 			tell: (connectedBy) => this.host.afterSave(connectedBy),
@@ -257,7 +257,7 @@ export class Session implements Scanned {
 		if (pass > this.savePass) {
 			if (this.phase === "releasing" || library.constants.SCAN_BETWEEN_SAVES === 0) return;
 			if (this.isScannedAtSaves()) {
-				library.warnOnce(ON_SAVE_WARNING);
+				library.warnOnce("on_save_unprotected", ON_SAVE_WARNING, { store: this.context.store });
 				return;
 			}
 			if (this.phase === "active" && !host.isFilling()) this.fill();
@@ -293,7 +293,7 @@ export class Session implements Scanned {
 	public scanOutcome(author: Author, before: object): boolean {
 		const { host, snapshots } = this;
 		snapshots.take(host);
-		this.overwrites.note(author, before, snapshots.data, host.data());
+		this.overwrites.note(author, before, snapshots.data);
 		if (host.listens("before")) {
 			// The trade may have changed what the listener copies. One that yields is too late for it.
 			this.save(true);
@@ -371,7 +371,8 @@ export class Session implements Scanned {
 		const { host, snapshots } = this;
 		const { library, onEscrow } = this.context;
 		const { platform } = library;
-		if (host.listens("before") && onEscrow.GetListenerCount() === 0) library.warnOnce(ESCROW_WARNING);
+		if (host.listens("before") && onEscrow.GetListenerCount() === 0)
+			library.warnOnce("escrow_on_save", ESCROW_WARNING, { store: this.context.store });
 		const data = host.data();
 		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
 		const before = snapshots.peek(host);
@@ -381,7 +382,7 @@ export class Session implements Scanned {
 		const ran = decide(platform, decision, () => change(data));
 		if (ran.ok && ran.value !== undefined) {
 			snapshots.setRequests(ran.value);
-			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host), data);
+			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host));
 			return onEscrow.fire(host.profile);
 		}
 		decision.isUndone = true;
@@ -404,7 +405,7 @@ export class Session implements Scanned {
 
 	private lookForOverwrites(snapshot: object): void {
 		// The last save does not wait for a slow listener.
-		if (!this.host.isFilling() || !this.isActive()) this.overwrites.look(snapshot, this.host.data());
+		if (!this.host.isFilling() || !this.isActive()) this.overwrites.look(snapshot);
 	}
 
 	private isScannedAtSaves(): boolean {

@@ -1,6 +1,7 @@
 import {
 	Extras,
 	followOutside,
+	logWarning,
 	NESTED_CURE,
 	Post,
 	signed,
@@ -120,7 +121,20 @@ class Trade implements TableChange {
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
 	followOutside(library.platform, "TradeAsync", NESTED_CURE);
-	if (!hosts.every((host) => host.isActive())) return $tuple(false, "ended");
+	const began = library.platform.clock();
+	const problem = runTrade(library, hosts, change);
+	const { metric } = hosts[0].context.driver.core.parts.context;
+	metric("trade.seconds", library.platform.clock() - began, { outcome: problem ?? "committed" });
+	return problem === undefined ? $tuple(true) : $tuple(false, problem);
+}
+
+/** Yields. Returns why the trade is not stored, or undefined if it is. */
+function runTrade(
+	library: Library,
+	hosts: ReadonlyArray<ProfileHost>,
+	change: () => unknown,
+): TradeProblem | undefined {
+	if (!hosts.every((host) => host.isActive())) return "ended";
 	for (const { session } of hosts) session!.completeData();
 	const mail = new Mail(library.platform);
 	const tables = new Trade(library, hosts, change, mail);
@@ -128,12 +142,12 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
 		const extras = new Extras(library.platform, undefined);
-		if (!tables.run(extras)) return $tuple(false, tables.problem);
+		if (!tables.run(extras)) return tables.problem;
 		for (const { session } of hosts) session!.commit();
 		extras.hand();
 		extras.end(true);
 		mail.sendRest();
-		return $tuple(true);
+		return undefined;
 	}
 	const result = tradeTables(
 		durable.map(({ session }) => session!.core),
@@ -141,15 +155,15 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 	);
 	if (!result.success) {
 		const { type: kind, message } = result.error;
-		if (kind !== "invalid_data" && kind !== "inbox_full") return $tuple(false, kind === "busy" ? "busy" : "ended");
-		library.platform.warn(signed(message));
-		return $tuple(false, "too_large");
+		if (kind !== "invalid_data" && kind !== "inbox_full") return kind === "busy" ? "busy" : "ended";
+		logWarning(library.platform, "trade_too_large", signed(message), result.error);
+		return "too_large";
 	}
 	if (result.value.kind === "committed") {
 		mail.sendRest();
-		return $tuple(true);
+		return undefined;
 	}
-	if (result.value.kind !== "unfinished") return $tuple(false, tables.problem);
-	library.platform.warn(signed(result.value.cause.message));
-	return $tuple(false, "unfinished");
+	if (result.value.kind !== "unfinished") return tables.problem;
+	logWarning(library.platform, "trade_unfinished", signed(result.value.cause.message), result.value.cause);
+	return "unfinished";
 }

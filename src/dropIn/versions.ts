@@ -1,4 +1,4 @@
-import { Changes, inOwnThread, VersionInfo, VersionPages } from "../frontEnd/entry";
+import { Changes, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd/entry";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -54,7 +54,13 @@ export class Versions<P> {
 			this.pages ??= this.list();
 			this.unread = table.clone(this.pages?.GetCurrentPage() ?? []);
 		});
-		if (!fine) platform.warn(`Baton: the versions of "${this.key}" could not be listed: ${problem}`);
+		if (!fine)
+			logWarning(
+				platform,
+				"request_failed",
+				`Baton: the versions of "${this.key}" could not be listed: ${problem}`,
+				{ store: this.driver.id.name, key: this.key },
+			);
 		this.state = fine && this.pages?.IsFinished === false ? "idle" : "finished";
 		// The caller who has turned the page takes the first version.
 		platform.task.defer(() => this.changes.tell());

@@ -1,4 +1,4 @@
-import { BoundPost, isForeign, RawRecord, recordOf, UpdateAnswer } from "../frontEnd/entry";
+import { BoundPost, isForeign, logWarning, RawRecord, recordOf, UpdateAnswer } from "../frontEnd/entry";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
 
@@ -43,8 +43,11 @@ export class Watches {
 			for (const post of watch.stored.record.CKBound ?? []) this.onBound?.(key, post);
 		}
 		if ((written?.value as RawRecord | undefined)?.Overwritten === undefined || !isForeign(found.value)) return;
-		library.platform.warn(
+		logWarning(
+			library.platform,
+			"key_held_no_profile",
 			`Baton: "${key}" in store "${store}" held no profile. Its value is now in the record's field Overwritten`,
+			{ store, key },
 		);
 		library.onOverwrite.fire(store, key);
 	}

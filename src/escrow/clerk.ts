@@ -7,6 +7,7 @@ import { OTHER_FORMAT } from "../session/ledger";
 import { Session } from "../session/session";
 import { followOutside } from "../util/deciding";
 import { Waiter } from "../util/waiter";
+import { logWarning } from "../util/warnings";
 import {
 	abortedRequest,
 	tooManyRequests,
@@ -151,11 +152,17 @@ export class Clerk {
 			const kind = this.kinds.get(request.Name);
 			if (only !== undefined && kind !== only) continue;
 			if (kind === undefined || !kind.fits(request)) {
-				store.platform.warn(undefinedEscrow(store.name, session.key, request.Name));
+				logWarning(
+					store.platform,
+					"escrow_undefined",
+					undefinedEscrow(store.name, session.key, request.Name),
+					this.whereOf(payer),
+				);
 				continue;
 			}
 			const open: Open = { kind, payer, id, request };
-			if (kind.obstacle !== undefined) store.platform.warn(kind.obstacle.message);
+			if (kind.obstacle !== undefined)
+				logWarning(store.platform, "escrow_mixed_stores", kind.obstacle.message, this.whereOf(payer));
 			else this.serve(open, () => this.resolve(open));
 		}
 	}
@@ -168,7 +175,12 @@ export class Clerk {
 		const onSetback = (cause: BatonError): void => {
 			if (platform.clock() < warnAt) return;
 			warnAt = math.huge;
-			platform.warn(unresolved(this.whereOf(payer), kind.name, cause));
+			logWarning(
+				platform,
+				"escrow_unsettled",
+				unresolved(this.whereOf(payer), kind.name, cause),
+				this.whereOf(payer),
+			);
 		};
 		const verdict = kind.resolve(request, { id, onSetback, isWanted: () => !payer.session.hasEnded() });
 		if (verdict !== undefined && this.settle(open, verdict)) this.saveSettlement(open);
@@ -196,8 +208,11 @@ export class Clerk {
 			),
 		);
 		if (fine && problem === undefined) return true;
-		this.payers.parts.context.store.platform.warn(
+		logWarning(
+			this.payers.parts.context.store.platform,
+			"escrow_step_failed",
 			unsettled(this.whereOf(payer), kind.name, step, tostring(problem)),
+			this.whereOf(payer),
 		);
 		return false;
 	}

@@ -6,6 +6,7 @@ import { err, ok, Result } from "../result";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
+import { logWarning } from "../util/warnings";
 import { Clerk } from "./clerk";
 import { otherRealm, Realm } from "./escrowErrors";
 import { guardedSteps } from "./guardedSteps";
@@ -146,7 +147,9 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
 	const clerk = define(payers, kind);
 	if (steps.give === undefined && steps.refund === undefined) {
-		parts.context.store.platform.warn(
+		logWarning(
+			parts.context.store.platform,
+			"escrow_without_give",
 			`Baton: the escrow "${name}" at ${gameLine()} has neither "give" nor "refund", so what "decide" hands out reaches ` +
 				`nobody. Add "give", or an empty one if players get nothing`,
 		);
@@ -173,7 +176,9 @@ export function stock<T extends object, Input, Order>(
 	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
 	const clerk = define(payers, kind);
 	if (steps.give === undefined) {
-		payers.parts.context.store.platform.warn(
+		logWarning(
+			payers.parts.context.store.platform,
+			"escrow_without_give",
 			`Baton: the stock "${name}" at ${gameLine()} has no "give", so a buyer pays and uses up a serial, but gets ` +
 				`nothing. Add "give"`,
 		);

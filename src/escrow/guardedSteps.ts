@@ -2,7 +2,7 @@ import { looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slip
 import { Platform } from "../platform/platform";
 import { Checkpoint } from "../util/checkpoint";
 import { gameLine, standingFor } from "../util/gameLine";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { ignoredResult, missingRefund } from "./escrowErrors";
 import { Steps } from "./kind";
 
@@ -22,9 +22,11 @@ function settling<Args extends Array<unknown>>(
 		const place = gameLine(step);
 		warnOnce(
 			platform,
-			`idle ${place}`,
+			"escrow_step_return",
 			`Baton: "${what}" of "${name}" at ${place} changed nothing, but it cannot refuse: the request is settled, and ` +
 				`the player gets nothing. Check in "take", or throw to keep the request open. If this is meant, return true`,
+			{},
+			`idle ${place}`,
 		);
 	});
 }
@@ -34,9 +36,11 @@ export function warnOfBareDecline(platform: Platform, name: string, what: "take"
 	const place = gameLine(step);
 	warnOnce(
 		platform,
-		`declines ${place}`,
+		"escrow_step_return",
 		`Baton: "${what}" of "${name}" at ${place} changed its data and returned nothing, which declines the request and ` +
 			`undoes that change. Return the order or the answer, or false to decline`,
+		{},
+		`declines ${place}`,
 	);
 }
 

@@ -7,6 +7,7 @@ import { err, ok, Result } from "../result";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
 import { SharedCall } from "../util/sharedCall";
+import { logWarning } from "../util/warnings";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
 
@@ -185,7 +186,7 @@ export class Shards {
 		if (stored === this.size.shards) this.isChecked = true;
 		else if (stored !== undefined && this.mismatch === undefined) {
 			this.mismatch = otherShards({ store: store.name, key }, this.name, stored, this.size.shards);
-			store.platform.warn(this.mismatch.message);
+			logWarning(store.platform, "stock_shards_changed", this.mismatch.message, this.mismatch);
 		}
 		return ok(undefined);
 	}

@@ -4,6 +4,7 @@ import { DataGate } from "../record/dataGate";
 import { MessageRules } from "../record/inbox/messageRules";
 import { ClearingContext } from "../recovery/context";
 import { Changes } from "../util/changes";
+import { logWarning } from "../util/warnings";
 import { Archive, ARCHIVE_STORE } from "./archive";
 import { overloaded } from "./escrowErrors";
 import { KeyQueue } from "./keyQueue";
@@ -69,7 +70,10 @@ export class SharedKeys {
 		metric("escrow.overloaded", seconds);
 		if (shards < 2 * this.advised) return;
 		this.advised = shards;
-		store.platform.warn(overloaded({ store: store.name, key }, seconds, shards));
+		logWarning(store.platform, "escrow_overloaded", overloaded({ store: store.name, key }, seconds, shards), {
+			store: store.name,
+			key,
+		});
 	}
 }
 

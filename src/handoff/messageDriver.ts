@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
 import { inOwnThread } from "../util/ownThread";
+import { logWarning } from "../util/warnings";
 import { awaitPublishTurn } from "./publishPace";
 import { callService, RetryOptions } from "./serviceCall";
 
@@ -127,7 +128,8 @@ export class MessageDriver {
 
 	private deliver(topic: string, callback: (data: unknown, sent: number) => void, message: ReceivedMessage): void {
 		const [success, problem] = pcall(callback, message.Data, message.Sent);
-		if (!success) this.platform.warn(`Baton: the callback of topic "${topic}" threw: ${problem}`);
+		if (!success)
+			logWarning(this.platform, "background_error", `Baton: the callback of topic "${topic}" threw: ${problem}`);
 	}
 }
 

@@ -1,4 +1,5 @@
 import { isMemoryFull } from "../backend/robloxErrors";
+import { logWarning } from "../util/warnings";
 import { MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
@@ -122,7 +123,6 @@ export class Presence {
 	}
 
 	private answered(sent: number, answer: Result<MemorySet>): void {
-		const { warn } = this.platform;
 		this.isRefused = !answer.success && isMemoryFull(answer.error.message);
 		if (!answer.success) {
 			this.markBad();
@@ -130,7 +130,7 @@ export class Presence {
 				const what =
 					"this server's presence cannot be written to MemoryStore, so other servers cannot see that this one runs. " +
 					"After a crash, its players may have to wait for their session locks to expire. If the data store fails, too, other servers may take the records of players who join them";
-				warn(signed(`${what}: ${answer.error.message}`));
+				logWarning(this.platform, "heartbeat_failing", signed(`${what}: ${answer.error.message}`));
 			}
 			this.isFailing = true;
 			// The next regular beat is answered a moment after the flag has lapsed, and that would cost a write of every lock.

@@ -2,7 +2,7 @@ import { signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { HANDOFF } from "../util/timing";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 import { Drivers } from "./drivers";
 import { HintSender } from "./hintSender";
 import { MessageDriver, Subscription } from "./messageDriver";
@@ -95,7 +95,7 @@ export class Requests {
 		healthMonitorOf(this.platform).messaging.record(sent.success);
 		if (!sent.success && !this.isUnheard) {
 			const what = "this server cannot ask others for locks or answer them, so changing servers takes longer";
-			this.platform.warn(signed(`${what}: ${sent.error.message}`));
+			logWarning(this.platform, "messaging_failing", signed(`${what}: ${sent.error.message}`));
 		}
 		this.isUnheard = !sent.success;
 	}
@@ -113,7 +113,13 @@ export class Requests {
 			const what =
 				"this server cannot hear requests for its locks, so players who leave it for another server may have to " +
 				"rejoin there; Baton keeps trying";
-			warnOnce(this.platform, `no subscription of ${this.jobId}`, signed(`${what}: ${subscribed.error.message}`));
+			warnOnce(
+				this.platform,
+				"messaging_failing",
+				signed(`${what}: ${subscribed.error.message}`),
+				{},
+				`no subscription of ${this.jobId}`,
+			);
 			this.platform.task.wait(HANDOFF.resubscribe);
 		}
 	}

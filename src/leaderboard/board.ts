@@ -2,7 +2,7 @@ import { robloxErrorKind } from "../backend/robloxErrors";
 import { Platform } from "../platform/platform";
 import { noYield } from "../util/noYield";
 import { withinSeconds } from "../util/timeLimit";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 import { BoardEntry, BoardStore, CALL_SECONDS, Score } from "./boardStore";
 
 /** The writing side of one leaderboard: the game's function and the store, with a warning when either fails. */
@@ -48,15 +48,22 @@ export class Board {
 		const why = answer ?? `It was not answered within ${CALL_SECONDS} s.`;
 		const isRetryable = robloxErrorKind(why, platform.isStudio) === "retryable";
 		const outlook = isRetryable ? "Baton keeps trying" : "it misses scores until each player's next visit";
-		if (!wasFailing) platform.warn(`Baton: the leaderboard "${store.name}" cannot be written; ${outlook}. ${why}`);
+		if (!wasFailing)
+			logWarning(
+				platform,
+				"leaderboard_unavailable",
+				`Baton: the leaderboard "${store.name}" cannot be written; ${outlook}. ${why}`,
+			);
 		return !isRetryable;
 	}
 
 	private warnOfScore(what: string): void {
 		warnOnce(
 			this.platform,
-			`scores of ${this.store.name}`,
+			"score_invalid",
 			`Baton: the function of the leaderboard "${this.store.name}" ${what}`,
+			{},
+			`scores of ${this.store.name}`,
 		);
 	}
 }

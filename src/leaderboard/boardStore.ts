@@ -1,6 +1,6 @@
 import { Store } from "../backend/store";
 import { OrderedStore } from "../platform/platform";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { orderedStoreBeside } from "./orderedStores";
 import { decodeScore, encodeScore, Scale, ScoreCodec } from "./scoreCodec";
 
@@ -109,9 +109,11 @@ export class BoardStore {
 	private warnOfForeign(key: string): void {
 		warnOnce(
 			this.records.platform,
-			`foreign keys of ${this.name}`,
+			"leaderboard_name_taken",
 			`Baton: the ordered data store of the leaderboard "${this.name}" has keys that are not Baton's, such as ` +
 				`"${key}". They push players off the list. Give the leaderboard another name.`,
+			{},
+			`foreign keys of ${this.name}`,
 		);
 	}
 

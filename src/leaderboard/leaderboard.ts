@@ -4,6 +4,7 @@ import { ErasureTemplate } from "../driver/erase";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ok, Result } from "../result";
 import { isA, optionProblems } from "../util/options";
+import { logWarning } from "../util/warnings";
 import { Board } from "./board";
 import { BoardStore, MOST_PLACES, RankedUser } from "./boardStore";
 import { Publisher } from "./publisher";
@@ -61,7 +62,7 @@ export function leaderboard<T extends object>(
 	// No error: games that pass such options have run so far, and would stop before `attach`.
 	const rules = { weekly: isA("boolean"), ascending: isA("boolean") };
 	for (const problem of optionProblems(`the leaderboard "${name}"`, options, rules))
-		platform.warn(`${problem}. It is ignored`);
+		logWarning(platform, "unknown_option", `${problem}. It is ignored`);
 	const parts = partsOf(driver);
 	const store = new BoardStore(parts.context.store, name, isWeekly, options.ascending === true);
 	const publisher = parts.follower instanceof Publisher ? parts.follower : new Publisher(parts);

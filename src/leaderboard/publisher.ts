@@ -4,6 +4,7 @@ import { Platform } from "../platform/platform";
 import { sentAt } from "../record/inbox/messageIds";
 import { StoredRecord } from "../record/types";
 import { Changes } from "../util/changes";
+import { logWarning } from "../util/warnings";
 import { Board } from "./board";
 import { UserEntries } from "./userEntries";
 import { UserSync } from "./userSync";
@@ -55,9 +56,12 @@ export class Publisher<T extends object> implements RecordFollower {
 	public waitUntilDone(deadline: number): void {
 		const busy = (): Array<number> => [...this.users].mapFiltered(([id, sync]) => (sync.isIdle() ? undefined : id));
 		if (this.idle.until(() => busy().isEmpty(), deadline)) return;
-		this.platform.warn(
+		logWarning(
+			this.platform,
+			"scores_unsaved",
 			`Baton: driver "${this.parts.context.store.name}" closes before its leaderboards have the scores of users ` +
 				`${busy().join(", ")}. Their next visit corrects that.`,
+			{ store: this.parts.context.store.name },
 		);
 	}
 

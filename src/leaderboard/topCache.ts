@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { withinSeconds } from "../util/timeLimit";
 import { Waiter } from "../util/waiter";
+import { logWarning } from "../util/warnings";
 import { BoardStore, CALL_SECONDS, RankedUser } from "./boardStore";
 
 /** Seconds from one read of a list to the next, whether it worked or not. */
@@ -54,7 +55,8 @@ export class TopCache {
 		const message = `Baton: the leaderboard "${store.name}" cannot be read: ${why}`;
 		const older = this.lists.get(week);
 		if (older === undefined) return err(new BatonError("roblox", message, { store: store.name, retryable: true }));
-		if (!this.isStale) platform.warn(`${message}; top gives an older list until a read works`);
+		if (!this.isStale)
+			logWarning(platform, "leaderboard_unavailable", `${message}; top gives an older list until a read works`);
 		this.isStale = true;
 		return ok(older);
 	}

@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber } from "../util/options";
+import { logWarning } from "../util/warnings";
 import { checkedIds } from "./importLegacy";
 
 /** Options of `fromProfileStore`, `fromLapis` and `fromDataStore2`. */
@@ -58,11 +59,13 @@ export function noteUnknownOptions<F extends object>(
 }
 
 /** Warns of those, if a recipe has made this value of the option `importLegacy`. Does not yield. */
-export function warnOfUnknownOptions(platform: Pick<Platform, "warn">, importLegacy: unknown): void {
+export function warnOfUnknownOptions(platform: Platform, importLegacy: unknown): void {
 	const noted = typeIs(importLegacy, "table") ? unknownOptions.get(importLegacy) : undefined;
 	if (noted === undefined) return;
 	for (const name of noted.names) {
-		platform.warn(
+		logWarning(
+			platform,
+			"unknown_option",
 			`Baton: ${noted.recipe} at ${noted.place} has no option "${name}", and ignores it. Check its spelling: it has ` +
 				noted.known.join(", "),
 		);

@@ -28,9 +28,9 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		public readonly shared: OpenLockless<T>,
 		userIds = shared.userIds,
 	) {
-		const { platform } = shared.context.store;
+		const { platform, name } = shared.context.store;
 		this.key = shared.key;
-		this.shown = dataFieldOf(this, shared.data, platform);
+		this.shown = dataFieldOf(this, { store: name, key: shared.key }, shared.data, platform);
 		const pin = (): void => shared.handles.pin(this);
 		this.onChanged = new PinningSignal(platform.task, pin);
 		this.onSaved = new PinningSignal(platform.task, pin);

@@ -3,6 +3,7 @@ import { ClearingContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Autosave } from "../session/autosave";
+import { logWarning } from "../util/warnings";
 import { LocklessHandle } from "./locklessHandle";
 import { OpenLockless } from "./openLockless";
 
@@ -82,7 +83,7 @@ export class LocklessProfiles<T extends object> {
 		const message =
 			`Baton: driver "${name}" closes with ${left.size()} lockless profiles whose queued updates are not known to be ` +
 			`stored: ${counts.join(", ")}. They are lost if the server ends now.`;
-		platform.warn(message);
+		logWarning(platform, "shutdown_unflushed", message, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
 	}
 

@@ -17,6 +17,8 @@ import { Operation, retried } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { COMMIT } from "../util/timing";
+import { unprotectedReminderOf } from "../util/unprotected";
+import { logWarning } from "../util/warnings";
 import { FlushAnswer, Flusher, FlushOrder, POLLS } from "./flusher";
 import { answerFor, isDefinite, LockOptions } from "./lockOptions";
 import { closedProfile, keptBusy, undecidedOutcome, unflushed } from "./locklessErrors";
@@ -332,9 +334,13 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	public onFailed(kind: WriteKind, cause: BatonError, isLasting: boolean): void {
 		const { store, metric } = this.context;
 		metric("save.failed", 1, { kind: "flush", type: cause.type });
+		unprotectedReminderOf(store.platform).noteFailure();
 		if (kind === "release" && cause.kind === "rejected") this.refusals += 1;
 		if (!isLasting) return;
-		store.platform.warn(unflushed(store.name, this.key, this.countQueued(), cause));
+		logWarning(store.platform, "flush_failing", unflushed(store.name, this.key, this.countQueued(), cause), {
+			store: store.name,
+			key: this.key,
+		});
 		metric("save.failing", 1, { kind: "flush" });
 	}
 

@@ -9,7 +9,8 @@ import { Changes } from "../util/changes";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
-import { warnOnce } from "../util/warnOnce";
+import { WarningCode } from "../util/warningCodes";
+import { logWarning, warnOnce } from "../util/warnings";
 import { HandleSet } from "./handleSet";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
@@ -181,7 +182,7 @@ export class SharedData<T extends object> implements CommitView {
 		for (const { update, problem } of this.updates.seen(record.Meta)) {
 			const cause = droppedUpdate(name, this.key, problem);
 			update.failed = cause;
-			platform.warn(cause.message);
+			logWarning(platform, "update_dropped", cause.message, cause);
 		}
 	}
 
@@ -189,7 +190,7 @@ export class SharedData<T extends object> implements CommitView {
 	protected giveUp(): void {
 		const { name } = this.context.store;
 		const left = this.updates.list();
-		if (!left.isEmpty()) this.drop(left, refusedUpdates(name, this.key, left.size()));
+		if (!left.isEmpty()) this.drop(left, "store_rejected_data", refusedUpdates(name, this.key, left.size()));
 	}
 
 	/** Updates that were sent an hour ago, without an answer, are not sent again: whether they are stored is not known. */
@@ -197,7 +198,7 @@ export class SharedData<T extends object> implements CommitView {
 		const { name, platform } = this.context.store;
 		const over = this.updates.expire(platform.clock() - FLUSH.unanswered);
 		if (over.isEmpty()) return;
-		this.drop(over, unansweredFlush(name, this.key, over.size()));
+		this.drop(over, "flush_unknown", unansweredFlush(name, this.key, over.size()));
 		this.replay();
 		this.announce();
 	}
@@ -208,12 +209,18 @@ export class SharedData<T extends object> implements CommitView {
 		let writers = 0;
 		for (const [, stamp] of pairs(stamps)) if (stamp >= since) writers += 1;
 		if (writers < MANY_WRITERS) return;
-		warnOnce(platform, `writers of ${place} ${this.key}`, crowdedKey(name, this.key, writers));
+		warnOnce(
+			platform,
+			"key_crowded",
+			crowdedKey(name, this.key, writers),
+			{ store: name, key: this.key },
+			`writers of ${place} ${this.key}`,
+		);
 	}
 
-	private drop(updates: ReadonlyArray<Queued<T>>, why: BatonError): void {
+	private drop(updates: ReadonlyArray<Queued<T>>, code: WarningCode, why: BatonError): void {
 		for (const update of updates) update.failed = why;
-		this.context.store.platform.warn(why.message);
+		logWarning(this.context.store.platform, code, why.message, why);
 	}
 
 	private setData(current: DeepReadonly<T>): void {

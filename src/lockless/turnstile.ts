@@ -1,7 +1,7 @@
 import { callService, RetryOptions } from "../handoff/serviceCall";
 import { HashMap, Platform } from "../platform/platform";
 import { Sighting } from "../util/sighting";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { crowdedKey, MANY_WRITERS } from "./locklessErrors";
 
 /** The hash map of MemoryStore that has, for each contended key, the tickets of the servers that wait. */
@@ -89,7 +89,13 @@ export class Turnstile {
 		let line = this.update(join);
 		// Transactions leave no writer's entry in the record, so they are counted here, with the lock's holder.
 		if (line.size() + 1 >= MANY_WRITERS)
-			warnOnce(this.platform, `line of ${this.name}`, crowdedKey(this.place, this.key, line.size() + 1));
+			warnOnce(
+				this.platform,
+				"key_crowded",
+				crowdedKey(this.place, this.key, line.size() + 1),
+				{ store: this.place, key: this.key },
+				`line of ${this.name}`,
+			);
 		for (let ahead = line.indexOf(ticket); ahead > 0; ahead = line.indexOf(ticket)) {
 			if (!pause(math.min(ahead * LOOK_SECONDS, LONGEST_LOOK_SECONDS))) return false;
 			line = this.read();

@@ -14,6 +14,7 @@ import { Changes } from "../util/changes";
 import { Operation, retried } from "../util/operation";
 import { MESSAGES } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { logWarning } from "../util/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
@@ -95,9 +96,12 @@ export class Outbox<T extends object> {
 		this.sent.until(() => this.held === 0 && this.lines.isEmpty() && this.inLine === 0, deadline);
 		if (this.inLine === 0) return;
 		const { platform, name } = this.context.store;
-		platform.warn(
+		logWarning(
+			platform,
+			"messages_unsent",
 			`Baton: store "${name}" closes while ${this.inLine} writes of messages wait for the server's request budget. ` +
 				`They are lost if the server ends now: send fewer at once.`,
+			{ store: name },
 		);
 	}
 

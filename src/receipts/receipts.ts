@@ -1,4 +1,4 @@
-import { DataDriver } from "../driver/dataDriver";
+import { DataDriver, partsOf } from "../driver/dataDriver";
 import { forOne } from "../session/editing";
 import { extrasOf } from "../session/extras";
 import { OpenProfile } from "../session/openProfile";
@@ -10,6 +10,7 @@ import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
 import { standingFor } from "../util/gameLine";
 import { inOwnThread } from "../util/ownThread";
+import { logWarning } from "../util/warnings";
 import { grant } from "./grant";
 
 /**
@@ -69,13 +70,21 @@ function isGranted<T extends object>(
 	handler: ReceiptHandler<T> | undefined,
 	receipt: ReceiptInfo,
 ): boolean {
+	const began = driver.platform.clock();
 	const [fine, result] = pcall(() => inOwnThread(driver.platform, () => process(driver, handler, receipt)));
+	const outcome = !fine ? "threw" : result.success ? "granted" : result.error.type;
+	partsOf(driver).context.metric("purchase.seconds", driver.platform.clock() - began, { outcome });
 	if (fine && result.success) return true;
 	const why = fine && !result.success ? result.error : result;
 	// That players leave is nothing that anybody has to look into.
 	if (!(why instanceof BatonError) || why.type !== "player_left") {
 		const what = `purchase ${receipt.PurchaseId} of ${productOf(receipt)} by user ${receipt.PlayerId}`;
-		driver.platform.warn(signed(`${what} is not granted yet, Roblox will ask again: ${why}`));
+		logWarning(
+			driver.platform,
+			"purchase_deferred",
+			signed(`${what} is not granted yet, Roblox will ask again: ${why}`),
+			{ store: driver.name },
+		);
 	}
 	return false;
 }

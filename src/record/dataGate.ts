@@ -25,7 +25,7 @@ import {
 	runMigrations,
 } from "../data/migrations";
 import { Admission } from "../data/check/storable";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 import { Attachments, Codec } from "./payload";
 import { Payloads } from "./payloads";
 import { StoredRecord } from "./types";
@@ -263,7 +263,7 @@ export class DataGate<T extends object> {
 				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
 				`From now on ${notes.join(", ")}. ` +
 				`All other data stay as they are.`;
-			warnOnce(this.platform, warning);
+			warnOnce(this.platform, "numbers_replaced", warning, { store, key });
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
 		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);

@@ -24,6 +24,7 @@ import { Operation, retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
 import { Sighting } from "../util/sighting";
 import { COMMIT, PROOF, TAILS } from "../util/timing";
+import { logWarning, Subject } from "../util/warnings";
 import { claimOf, ClearingContext } from "./context";
 import { Decisions } from "./decisions";
 import { findElsewhere } from "./elsewhere";
@@ -234,9 +235,12 @@ export class Clearing<T extends object> {
 		const { store, gate, metric } = this.context;
 		const { library } = formatOf(gate.rules.importLegacy)!;
 		metric("lock.taken", 1, { verdict: "stale" });
-		store.platform.warn(
+		logWarning(
+			store.platform,
+			"old_library_crashed",
 			`Baton: moved "${this.request.key}" in store "${store.name}" over from ${library}, whose session ${tookLegacy} has ` +
 				`not written it for too long; what that session had not saved is lost`,
+			this.subject(),
 		);
 	}
 
@@ -251,9 +255,12 @@ export class Clearing<T extends object> {
 			this.context.recovered?.(request.key, recovered, tail.W, request.userIds);
 		if (refusal !== undefined) {
 			metric("tails.uncovered", 1, { cause: "refused" });
-			store.platform.warn(
+			logWarning(
+				store.platform,
+				"recovery_rejected",
 				`Baton: "${this.request.key}" in store "${store.name}" is back without what server ${lock.JobId} had not saved, ` +
 					`because no load would work with that: ${refusal}`,
+				this.subject(),
 			);
 		}
 		// A record may carry a will whose tails are gone.
@@ -262,7 +269,12 @@ export class Clearing<T extends object> {
 			(will !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
 		if (hadWill && decided.every(({ outcome }) => outcome !== "committed")) {
 			metric("edits.dropped", 1);
-			store.platform.warn(droppedWill(store.name, request.key, lock.JobId));
+			logWarning(
+				store.platform,
+				"edits_dropped",
+				droppedWill(store.name, request.key, lock.JobId),
+				this.subject(),
+			);
 		}
 		// Nobody has lost anything by these: an own lock, one that was given up, and an expired one of a transaction.
 		if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
@@ -274,8 +286,11 @@ export class Clearing<T extends object> {
 		const loss = gap !== undefined ? `. What it had not saved may be lost: ${gap}` : "";
 		if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
 		if (lock.Presence !== undefined) observer?.sweep.plan(lock.JobId);
-		store.platform.warn(
+		logWarning(
+			store.platform,
+			gap === undefined ? "lock_taken" : "log_missing",
 			`Baton: took the lock of "${this.request.key}" in store "${store.name}" from server ${lock.JobId}, ${why}${loss}`,
+			this.subject(),
 		);
 	}
 
@@ -495,11 +510,18 @@ export class Clearing<T extends object> {
 		return { again: unresolved, atOnce: true };
 	}
 
+	private subject(): Subject {
+		return { store: this.context.store.name, key: this.request.key };
+	}
+
 	private warnAbandoned(what: string, cause: BatonError): void {
 		const { store } = this.context;
-		store.platform.warn(
+		logWarning(
+			store.platform,
+			"commit_abandoned",
 			`Baton: the unfinished ${what} of "${this.request.key}" in store "${store.name}" is given up, as the load was told ` +
 				`to: its data stay as they are. ${cause.message}`,
+			this.subject(),
 		);
 	}
 }

@@ -10,6 +10,7 @@ import { perPlatform } from "../util/perPlatform";
 import { quickFor } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { logWarning } from "../util/warnings";
 import { claimOf, ClearingContext } from "./context";
 import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
@@ -56,7 +57,8 @@ export class Executor {
 			this.platform.task.spawn(() => {
 				const [fine, execution] = pcall(() => this.decide(found, markers));
 				this.running.delete(id);
-				if (!fine) this.platform.warn(`Baton: storing the will ${id} threw: ${execution}`);
+				if (!fine)
+					logWarning(this.platform, "background_error", `Baton: storing the will ${id} threw: ${execution}`);
 				shared.resolve(fine ? execution : "failing");
 			});
 		}

@@ -9,6 +9,7 @@ import { tailFor } from "../tails/generation";
 import { invariant } from "../util/invariant";
 import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
+import { logWarning } from "../util/warnings";
 import { withCommittedMessages } from "./boundMessages";
 import { Clearing, KeyMemory } from "./clearing";
 import { ClearingContext } from "./context";
@@ -102,8 +103,11 @@ function withHolderTail<T extends object>(
 	const tails = observer.peers.read(lock.JobId, lock.Presence);
 	const gap = tails.success ? tails.value.gap : tails.error.message;
 	if (gap !== undefined) {
-		store.platform.warn(
+		logWarning(
+			store.platform,
+			"peek_incomplete",
 			`Baton: the peek of "${key}" in store "${store.name}" may lack what server ${lock.JobId} has not saved: ${gap}`,
+			{ store: store.name, key },
 		);
 	}
 	if (!tails.success) return entered;

@@ -1,9 +1,10 @@
 import { DataDriver } from "../driver/dataDriver";
 import { isHere } from "../driver/isHere";
-import { Platform } from "../platform/platform";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { checkOptions, Rules } from "../util/options";
+import { WarningCode } from "../util/warningCodes";
+import { logWarning } from "../util/warnings";
 
 /** A mistake in a game's function repeats for every player and change. */
 const MOST_WARNINGS = 10;
@@ -56,16 +57,24 @@ export function checkCall<O extends object>(what: string, driver: unknown, optio
 }
 
 /** Returns a function that warns of each problem once, with the first key that has it. */
-export function warningOnce(platform: Pick<Platform, "warn">, textOf: (key: string) => string): Complain {
+export function warningOnce<T extends object>(
+	driver: DataDriver<T>,
+	code: WarningCode,
+	textOf: (key: string) => string,
+): Complain {
 	const told = new Set<string>();
 	return (key, problem) => {
 		if (told.has(problem) || told.size() >= MOST_WARNINGS) return;
 		told.add(problem);
-		platform.warn(`Baton: ${textOf(key)}: ${problem}`);
+		logWarning(driver.platform, code, `Baton: ${textOf(key)}: ${problem}`, { store: driver.name, key });
 	};
 }
 
 /** The same for problems that keep `what` from showing anything new. */
-export function warningOfFailures(platform: Pick<Platform, "warn">, what: string): Complain {
-	return warningOnce(platform, (key) => `${what} cannot show the data of "${key}", so the player sees no change`);
+export function warningOfFailures<T extends object>(driver: DataDriver<T>, what: string): Complain {
+	return warningOnce(
+		driver,
+		"display_failed",
+		(key) => `${what} cannot show the data of "${key}", so the player sees no change`,
+	);
 }

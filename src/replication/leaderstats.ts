@@ -25,8 +25,12 @@ export function leaderstats<T extends object>(
 	checkCall("leaderstats", driver, options, { order: mustBe("a list of names", (value) => typeIs(value, "table")) });
 	const names = namesInOrder(stats, options.order ?? []);
 	const { platform } = driver;
-	const complain = warningOfFailures(platform, "leaderstats");
-	const tellReplaced = warningOnce(platform, (key) => `leaderstats has replaced an instance of yours for "${key}"`);
+	const complain = warningOfFailures(driver, "leaderstats");
+	const tellReplaced = warningOnce(
+		driver,
+		"leaderstat_replaced",
+		(key) => `leaderstats has replaced an instance of yours for "${key}"`,
+	);
 	followProfiles(driver, complain, (player, profile) => {
 		const own = new Map<string, ShownStat>();
 		// They run at every change, so they are made once, and return nothing that would need a table.

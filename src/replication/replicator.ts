@@ -57,8 +57,12 @@ export class Replicator<T extends object> {
 	) {
 		this.listeners = new Listeners(driver.platform, remote);
 		this.admission = new Admission(DATA_BYTES, (view) => storedSize(driver.platform.http, view));
-		this.complain = warningOfFailures(driver.platform, "replicate");
-		this.tellLeftOut = warningOnce(driver.platform, (key) => `replicate leaves out a value of "${key}"`);
+		this.complain = warningOfFailures(driver, "replicate");
+		this.tellLeftOut = warningOnce(
+			driver,
+			"value_not_replicated",
+			(key) => `replicate leaves out a value of "${key}"`,
+		);
 	}
 
 	public start(): void {

@@ -1,6 +1,6 @@
 import { storedSize } from "../backend/throughput";
 import { Platform } from "../platform/platform";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
 
 const WINDOW_SECONDS = 10;
 /** With 50 such players, each client would get 50 KB or 500 events a second. */
@@ -28,9 +28,11 @@ export class ViewTraffic {
 		if (this.bytes <= MOST_BYTES && this.patches <= MOST_PATCHES) return;
 		warnOnce(
 			platform,
-			`traffic ${name}`,
+			"replication_traffic",
 			`Baton: "${name}" has sent ${this.bytes} bytes of one player in ${this.patches} events within ${WINDOW_SECONDS} s, and ` +
 				`each client gets that of every player. Pick less for everybody, and nothing that changes often`,
+			{},
+			`traffic ${name}`,
 		);
 	}
 }

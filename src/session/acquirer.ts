@@ -10,6 +10,7 @@ import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Operation } from "../util/operation";
 import { BackOff } from "../util/retry";
+import { logWarning } from "../util/warnings";
 import { HeldLock } from "./ledger";
 import { LockContext, LockRequest, LockWait } from "./lockWait";
 
@@ -188,9 +189,12 @@ export class Acquirer<T extends object> {
 				if (kind === "noAccess" || kind === "closing") break;
 				if (backOff.failed(retryable !== false) && !isReported) {
 					isReported = true;
-					store.platform.warn(
+					logWarning(
+						store.platform,
+						"unlock_failing",
 						`Baton: the lock of "${key}" in store "${store.name}", taken for a load that failed, cannot be given ` +
 							`back yet; Baton keeps trying. ${message}`,
+						{ store: store.name, key },
 					);
 				}
 				this.hurried.wait(backOff.seconds());

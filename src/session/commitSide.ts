@@ -8,6 +8,8 @@ import { Changes } from "../util/changes";
 import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
 import { Signal } from "../util/signal";
+import { unprotectedReminderOf } from "../util/unprotected";
+import { logWarning } from "../util/warnings";
 import { Commit } from "./commit";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
@@ -252,7 +254,8 @@ export class CommitSide<T extends object> {
 		this.session.writes.queue.overtake();
 		// Then only its partner's record is left to the next load, and its own edits can be stored.
 		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
-		if (isWrittenByTrade(session.state)) context.store.platform.warn(cutShort(session.name));
+		if (isWrittenByTrade(session.state))
+			logWarning(context.store.platform, "commit_left_over", cutShort(session.name), session.name);
 		session.dispatch({ kind: "cut", why: unresolvedTransaction(context.store.name, this.key) });
 	}
 
@@ -262,8 +265,9 @@ export class CommitSide<T extends object> {
 		const { queue, ledger, unsaved } = this.session.writes;
 		const { platform } = context.store;
 		const stuck = stuckCommit(session.name, cause);
-		if (!this.hasWarned) platform.warn(stuck.message);
+		if (!this.hasWarned) logWarning(platform, "commit_stuck", stuck.message, session.name);
 		this.hasWarned = true;
+		unprotectedReminderOf(platform).noteFailure();
 		const isAged = platform.clock() - ledger.lastWritten > context.ttlSeconds / 3;
 		// A step of its own that is being retried renews the lock as well.
 		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking())
@@ -276,7 +280,7 @@ export class CommitSide<T extends object> {
 	private leaveToWill(willed: object): void {
 		const { session, live, context } = this;
 		const { queue, tail, unsaved } = session.writes;
-		context.store.platform.warn(leftToWill(session.name));
+		logWarning(context.store.platform, "commit_left_over", leftToWill(session.name), session.name);
 		// A step that is being retried has those data already.
 		if (queue.isWorking()) return;
 		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(willed) : undefined;

@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
-import { warnOnce } from "../util/warnOnce";
+import { warnOnce } from "../util/warnings";
+import { ProfileName } from "./profileErrors";
 
 /** Where Baton writes what the game reads as `profile.data`. */
 export interface DataField<D> {
@@ -12,7 +13,7 @@ export interface DataField<D> {
  * that a table lacks. Such a write warns, and so does the first read of ProfileStore's `Data`. That stays nil, since
  * `profile.Data or profile.data` is how a program serves both libraries.
  */
-export function dataFieldOf<D>(profile: { readonly key: string }, data: D, platform: Platform): DataField<D> {
+export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, platform: Platform): DataField<D> {
 	const ownClass = getmetatable(profile) as Record<string, unknown>;
 	const behind = table.clone(ownClass) as Record<string, unknown> & DataField<D>;
 	behind.data = data;
@@ -20,9 +21,11 @@ export function dataFieldOf<D>(profile: { readonly key: string }, data: D, platf
 		if (name !== "Data") return;
 		warnOnce(
 			platform,
-			"profile.Data",
-			`Baton: profile.Data of "${profile.key}" is nil. Read profile.data, and write with ` +
+			"data_misspelled",
+			`Baton: profile.Data of "${subject.key}" is nil. Read profile.data, and write with ` +
 				`profile:edit(function(data) data.coins += 1 end)\n${debug.traceback(undefined, 2)}`,
+			subject,
+			"profile.Data",
 		);
 	};
 	const assign = (_: object, name: defined, value: unknown): void => {
@@ -30,9 +33,11 @@ export function dataFieldOf<D>(profile: { readonly key: string }, data: D, platf
 		if (name !== "data" && name !== "Data") return;
 		warnOnce(
 			platform,
-			`assigned ${gameLine()}`,
+			"data_assigned",
 			`Baton: what ${gameLine()} assigns to profile.${name} is not saved. Write with profile:edit, or return the new ` +
 				`data from the function of profile:update`,
+			subject,
+			`assigned ${gameLine()}`,
 		);
 	};
 	setmetatable(behind, { __index: missing });

@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
-import { warnOnce } from "../util/warnOnce";
+import { logWarning, warnOnce } from "../util/warnings";
 
 /** In Studio, one edit without a path that takes more seconds than this gets a hint. */
 const SLOW_SECONDS = 0.001;
@@ -30,8 +30,10 @@ export class EditTime {
 		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
 			warnOnce(
 				platform,
-				"slow edit",
+				"slow_edit",
 				`Baton: the edit at ${line} took ${"%.1f".format(seconds * 1000)} ms. ${CURE}`,
+				{},
+				"slow edit",
 			);
 		}
 		if (began - this.since > WINDOW_SECONDS) {
@@ -44,7 +46,11 @@ export class EditTime {
 		if (this.hasWarned || this.total <= MOST_SHARE * WINDOW_SECONDS) return;
 		this.hasWarned = true;
 		const [worst] = [...byLine].reduce((most, each) => (each[1] > most[1] ? each : most));
-		platform.warn(`Baton: edits take over 2 % of this server's time, most of all the one at ${worst}. ${CURE}`);
+		logWarning(
+			platform,
+			"slow_edit",
+			`Baton: edits take over 2 % of this server's time, most of all the one at ${worst}. ${CURE}`,
+		);
 	}
 }
 

@@ -4,6 +4,7 @@ import { DataGate } from "../record/dataGate";
 import { COUNTED_BYTES, roomFor, secondsUntilFree, Writes, writesOf } from "../record/traffic";
 import { StoredMeta, StoredRecord } from "../record/types";
 import { WINDOW_SECONDS } from "../util/timing";
+import { logWarning } from "../util/warnings";
 
 /** What a write is taken to cost beside the game's data, in bytes. */
 const OVERHEAD_BYTES = 2048;
@@ -98,9 +99,12 @@ export class KeyTraffic {
 		const bytes = storedBytes(this.sizing, data, 0);
 		this.measuresFrom = bytes < LARGE_BYTES ? bound + LARGE_BYTES - bytes : math.huge;
 		if (bytes < LARGE_BYTES) return;
-		store.platform.warn(
+		logWarning(
+			store.platform,
+			"large_profile",
 			`Baton: the data of "${this.key}" in store "${store.name}" take ${bytes} bytes. A data store key takes 4 MB of ` +
 				`writes a minute, so its saves, loads and trades may have to wait. Store less, or spread the data over several keys.`,
+			{ store: store.name, key: this.key },
 		);
 	}
 

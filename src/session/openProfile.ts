@@ -6,6 +6,7 @@ import { decidingOf, Decision, stayOutside } from "../util/deciding";
 import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
+import { logWarning } from "../util/warnings";
 import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
 import { DataField, dataFieldOf } from "./dataField";
@@ -99,7 +100,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const { gate, store } = session.context;
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
-		this.shown = dataFieldOf(this, gate.forGame(session.live.latest), store.platform);
+		this.shown = dataFieldOf(this, session.name, gate.forGame(session.live.latest), store.platform);
 		this.told = this.data;
 		this.deciding = decidingOf(store.platform);
 		this.onChanged = new Signal(taskLibrary);
@@ -295,7 +296,12 @@ export class OpenProfile<T extends object> implements Profile<T> {
 			const ran = noYield(() => handler(this), platform.task.cancel);
 			if (ran.ok) continue;
 			const what = ran.yielded ? "yielded, which it may not, and was ended there" : `threw: ${ran.message}`;
-			platform.warn(badHandler(this.session.name, `${what}\n${ran.traceback}`));
+			logWarning(
+				platform,
+				"callback_failed",
+				badHandler(this.session.name, `${what}\n${ran.traceback}`),
+				this.session.name,
+			);
 		}
 	}
 }

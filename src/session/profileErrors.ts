@@ -1,5 +1,6 @@
 import { BatonError, LockHolder, LostChanges, signed } from "../errors";
 import { LostReason } from "../record/write";
+import { WarningCode } from "../util/warningCodes";
 import { SessionState, WriteKind } from "./state";
 
 /** Names a profile in what is said of it. */
@@ -110,10 +111,13 @@ function releasedUndecided(name: ProfileName): string {
 }
 
 /** What is warned where a release has left changes behind; undefined where the session has told of them before. */
-export function releasedWithout(name: ProfileName, state: SessionState): string | undefined {
+export function releasedWithout(
+	name: ProfileName,
+	state: SessionState,
+): { readonly code: WarningCode; readonly text: string } | undefined {
 	if (state.kind !== "leaving") return undefined;
-	if (state.refusals > 0) return refusedData(name);
-	return state.why?.type === "undecided" ? releasedUndecided(name) : undefined;
+	if (state.refusals > 0) return { code: "store_rejected_data", text: refusedData(name) };
+	return state.why?.type === "undecided" ? { code: "released_undecided", text: releasedUndecided(name) } : undefined;
 }
 
 /**

@@ -5,6 +5,7 @@ import { err, ok, Result } from "../result";
 import { roomFor } from "../tails/budget";
 import { Changes } from "../util/changes";
 import { inOwnThread } from "../util/ownThread";
+import { logWarning } from "../util/warnings";
 import { Adoption, AdoptionHost } from "./adoption";
 import { backlogOf } from "./backlog";
 import { CommitHost, CommitSide } from "./commitSide";
@@ -218,7 +219,8 @@ export class SessionCore<T extends object>
 	/** The player is back, and the record could not be written yet: a session that was not marked goes on. */
 	public goOnUnsaved(): void {
 		this.dispatch({ kind: "failed" });
-		if (this.state.kind === "open") this.context.store.platform.warn(goesOnUnsaved(this.name));
+		if (this.state.kind === "open")
+			logWarning(this.context.store.platform, "rejoined_unsaved", goesOnUnsaved(this.name), this.name);
 	}
 
 	/** Applies `event` to the state, then wakes the write queue and all waiters. */
@@ -256,7 +258,7 @@ export class SessionCore<T extends object>
 		// The player may be gone, and the last warning may have said that nothing is lost.
 		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
-		if (loss !== undefined) this.context.store.platform.warn(loss);
+		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
 		this.writes.tail.leave(event.kind === "lost" && event.reason === "gone");
 		this.writes.unsaved.supersede();
 		const tell = this.writes.queue.dismiss("all");
@@ -284,7 +286,7 @@ export class SessionCore<T extends object>
 	/** The game has acted on edits that are gone, so the player must not play on. */
 	private onDropped(): void {
 		this.dropped = droppedEdits(this.name);
-		this.context.store.platform.warn(this.dropped.message);
+		logWarning(this.context.store.platform, "edits_dropped", this.dropped.message, this.name);
 		this.context.metric("edits.dropped", 1);
 		if (this.profile.active && this.state.kind !== "parting") this.owner.onBarred();
 	}

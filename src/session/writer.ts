@@ -7,6 +7,8 @@ import { Changes } from "../util/changes";
 import { invariant } from "../util/invariant";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
+import { unprotectedReminderOf } from "../util/unprotected";
+import { logWarning } from "../util/warnings";
 import { Autosaved } from "./autosave";
 import { backlogOf } from "./backlog";
 import { ChangeTimes } from "./changeTimes";
@@ -272,7 +274,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			return { kind: "written" };
 		}
 		const lost = this.hasUnsaved() ? releasedWithout(this.host.name, this.host.state) : undefined;
-		if (lost !== undefined) context.store.platform.warn(lost);
+		if (lost !== undefined) logWarning(context.store.platform, lost.code, lost.text, this.host.name);
 		this.host.end({ kind: "landed" });
 		return { kind: "over" };
 	}
@@ -280,11 +282,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public onFailed(kind: WriteKind, cause: BatonError, isLasting: boolean): void {
 		const { metric, store } = this.host.context;
 		metric("save.failed", 1, { kind, type: cause.type });
+		unprotectedReminderOf(store.platform).noteFailure();
 		const isRefused = kind === "release" && cause.kind === "rejected" && this.host.state.kind === "leaving";
 		if (isRefused) this.host.dispatch({ kind: "refused", why: cause });
 		if (this.host.state.kind === "returning" && this.host.state.by === "rejoin") this.host.goOnUnsaved();
 		if (!isLasting) return;
-		store.platform.warn(failingWrite(this.host.name, kind, cause));
+		logWarning(store.platform, "save_failing", failingWrite(this.host.name, kind, cause), this.host.name);
 		metric("save.failing", 1, { kind });
 	}
 

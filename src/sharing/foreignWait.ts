@@ -1,6 +1,7 @@
 import { Store } from "../backend/store";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
+import { logWarning } from "../util/warnings";
 import { SessionTag, SharedRecord, SharingTimes, timesOf } from "./format";
 
 /** Seconds between two requests or two late looks. */
@@ -46,9 +47,12 @@ export class ForeignWait {
 		const { Token, JobId } = found.Lock;
 		return this.ask(found, undefined, (seconds) => {
 			if (!this.change(Token, (now) => (this.isAsking(now) ? { ...now, Lock: undefined } : undefined))) return;
-			store.platform.warn(
+			logWarning(
+				store.platform,
+				"old_library_crashed",
 				`Baton: took "${this.key}" in store "${store.name}" from server ${JobId}, which is not on Baton and has ` +
 					`not answered for ${seconds} s; what it had not saved is lost`,
+				{ store: store.name, key: this.key },
 			);
 		});
 	}

@@ -5,6 +5,7 @@ import { shortToken } from "../record/tail";
 import { Err, ok, Result } from "../result";
 import { TAILS } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { logWarning } from "../util/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
 /** Calls that hang share Roblox's request queue with the saves. */
@@ -161,9 +162,12 @@ export function closeSpill(
 	if (!answer.success) return missingWithoutAccess(store, answer);
 	const { report } = answer.value;
 	if (report !== "foreign") return ok(report);
-	store.platform.warn(
+	logWarning(
+		store.platform,
+		"log_store_polluted",
 		`Baton: "${jobId}" in store "${store.name}" holds no tails that this version can read, and is ignored. ` +
 			`Keep other data out of that store.`,
+		{ store: store.name, key: jobId },
 	);
 	return ok(undefined);
 }

@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
 import { SWEEP } from "../util/timing";
+import { logWarning } from "../util/warnings";
 import { FoundTails, profilesIn, TailKey, TAILS_NAME } from "./generation";
 import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
@@ -99,7 +100,12 @@ export class Sweep {
 				!needsClaim || this.roster.claim(jobId) ? this.visit(jobId) : undefined,
 			);
 			this.planned.delete(jobId);
-			if (!fine) platform.warn(`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`);
+			if (!fine)
+				logWarning(
+					platform,
+					"background_error",
+					`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`,
+				);
 			// All servers that took in its players come back, and the first one does the work.
 			else if (again !== undefined) this.plan(jobId, again + 1 + SWEEP.first * platform.random());
 			platform.task.wait(1 + this.proofSeconds * REST_FACTOR);
@@ -191,14 +197,20 @@ export class Sweep {
 		}
 		if (tails.entry !== undefined && !peers.retire(jobId, tails.entry)) return undefined;
 		if (!left.isEmpty()) {
-			this.platform.warn(
+			logWarning(
+				this.platform,
+				"recovery_expired",
 				`Baton: what crashed server ${jobId} had not saved of ${left.join(", ")} is given up: ` +
 					`for 30 days no server could load these records`,
 			);
 		}
 		// Once the spill is gone, whoever takes one of its locks cannot tell that anything is missing.
 		if (tails.gap !== undefined)
-			this.platform.warn(`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`);
+			logWarning(
+				this.platform,
+				"log_missing",
+				`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`,
+			);
 		// One try: a retry in the background could hit a spill that its living holder has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));
 		if (removed.success) roster.remove(jobId);

@@ -7,6 +7,7 @@ import { StoredMessage } from "../record/types";
 import { err, ok } from "../result";
 import { Commit } from "../session/commit";
 import { runAll } from "../util/parallel";
+import { logWarning } from "../util/warnings";
 import { Cleanup } from "./cleanup";
 import { StagedSend } from "./context";
 import { Participant } from "./participant";
@@ -114,8 +115,11 @@ export class BoundMessages implements TwoPhaseParticipant {
 		const { key, message, keeper } = stored;
 		if (keeper !== undefined && isCommitted) {
 			const what = `the message "${send.envelope.name}" to "${send.envelope.key}" waits with its sender "${key}"`;
-			platform.warn(
+			logWarning(
+				platform,
+				"message_held",
 				signed(`${what}, and Baton sends it on as soon as it can: ${this.refused.get(send)!.message}`),
+				{ key: send.envelope.key },
 			);
 			keeper.meet(key, message);
 		}

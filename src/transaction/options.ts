@@ -1,4 +1,5 @@
 import { ID_BYTES } from "../record/transactionIds";
+import { Result } from "../result";
 import { Retry } from "../util/retry";
 import { checkOptions, isA, positiveInteger, Rules, seconds, textUpTo } from "../util/options";
 import { Tx } from "./participant";
@@ -62,4 +63,9 @@ export function readOptions(options: TransactionOptions, retry: Retry): Transact
 	const { ttlSeconds = options.txTtl, lockTtlSeconds = options.lockTtl } = options;
 	const { id: once, rerun = false, retryAttempts = retry.attempts, retryBase = retry.base } = options;
 	return { once, rerun, timing: { ttlSeconds, lockTtlSeconds, retry: { attempts: retryAttempts, base: retryBase } } };
+}
+
+/** The tag `outcome` of a trade's or transaction's metric. Pure. */
+export function outcomeTag(result: Result<TransactionOutcome>): string {
+	return result.success ? result.value : result.error.type;
 }

@@ -26,7 +26,10 @@ export interface Tx {
  */
 export interface Participant extends Reservable {
 	readonly key: string;
-	readonly context: Pick<SessionContext<object>, "store" | "markers" | "gate" | "jobId" | "retry" | "tails">;
+	readonly context: Pick<
+		SessionContext<object>,
+		"store" | "markers" | "gate" | "jobId" | "retry" | "tails" | "metric"
+	>;
 	/** The open profile: one for each record. */
 	readonly profile: object;
 	/** What the game has of it, by which the callback names it. */

@@ -23,7 +23,7 @@ import { Recovery } from "../recovery/recovery";
 import { Extras } from "../session/extras";
 import { followOutside } from "../util/deciding";
 import { tradeDecision, Trading } from "./tradeDecision";
-import { TransactionOutcome } from "./options";
+import { outcomeTag, TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitRoom } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
@@ -78,9 +78,12 @@ export function trade<T extends object>(
 	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB))
 		followOutside(platform, "trade", NESTED_CURE);
 	const extras = new Extras(platform, a.context.markers);
-	return whileReserved(platform, [a, b], busy, () =>
+	const began = platform.clock();
+	const result = whileReserved(platform, [a, b], busy, () =>
 		withExtras(extras, () => tradeReserved(a, b, forPair(mutate, platform), id, extras)),
 	);
+	a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
+	return result;
 }
 
 function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {

@@ -5,7 +5,7 @@ import { followOutside } from "../util/deciding";
 import { firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";
 import { LocklessParticipant } from "./locklessParticipant";
-import { readOptions, TransactionOptions, TransactionOutcome } from "./options";
+import { outcomeTag, readOptions, TransactionOptions, TransactionOutcome } from "./options";
 import { Participant } from "./participant";
 import { TxRequest } from "./request";
 import { SessionParticipant } from "./sessionParticipant";
@@ -54,10 +54,12 @@ export function transaction(
 	);
 	if (!isTaken) followOutside(platform, "transaction", NESTED_CURE);
 	const request = new TxRequest(platform, () => participantsOf(given), process, settings);
+	const began = platform.clock();
 	const problem = firstClosed(participants) ?? request.reserve();
-	if (problem !== undefined) return err(problem);
-	txQueue(platform).add(request);
-	return request.reply.wait()!();
+	if (problem === undefined) txQueue(platform).add(request);
+	const result = problem === undefined ? request.reply.wait()!() : err(problem);
+	participants[0].context.metric("transaction.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
+	return result;
 }
 
 function participantsOf(profiles: unknown): ReadonlyArray<Participant> {

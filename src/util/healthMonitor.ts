@@ -1,3 +1,4 @@
+import { Platform } from "../platform/platform";
 import { perPlatform } from "./perPlatform";
 
 /** One failed request is common on a healthy service. */
@@ -36,3 +37,10 @@ export const healthMonitorOf = perPlatform(({ clock }) => ({
 	messaging: new ServiceMonitor(clock),
 	drivers: new Set<MonitoredDriver>(),
 }));
+
+/** The age of a server's oldest change that is neither saved nor logged, in seconds; 0 if there is none. Does not yield. */
+export function unprotectedSeconds(platform: Platform): number {
+	let since = math.huge;
+	for (const driver of healthMonitorOf(platform).drivers) since = math.min(since, driver.unprotectedSince());
+	return math.max(0, platform.clock() - since);
+}

@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { warnOnce } from "./warnOnce";
+import { warnOnce } from "./warnings";
 
 /** Errors quote keys and stores, which players may name. This is longer than such a name can be. */
 const BROKEN = "an invariant is broken, which neither a game nor its data can cause";
@@ -18,7 +18,9 @@ export function isBroken(problem: unknown): boolean {
 export function reportBug(platform: Platform, problem: unknown): void {
 	warnOnce(
 		platform,
-		BROKEN,
+		"internal_error",
 		`Baton: this is a bug of Baton, please report it. Nothing doubtful was written: ${problem}`,
+		{},
+		BROKEN,
 	);
 }

@@ -1,25 +1,35 @@
 import { Platform } from "../platform/platform";
 import { noYield } from "./noYield";
-import { warnOnce } from "./warnOnce";
+import { perPlatform } from "./perPlatform";
+import { Signal } from "./signal";
+import { warnOnce } from "./warnings";
 
 /**
- * Gets what a driver measures. The page "Reference" lists the names. Must not yield. If it throws, a warning says so.
+ * Gets what a driver measures. The page "Monitoring" lists the names. Must not yield. If it throws, a warning says so.
  */
 export type MetricHandler = (name: string, value: number, tags: Readonly<Record<string, string>>) => void;
 
 /** Reports one figure. Does not yield. */
 export type Metric = (name: string, value: number, tags?: Readonly<Record<string, string>>) => void;
 
+/** Fires for each metric of a server. */
+export const metricSignalOf = perPlatform(({ task }) => new Signal<Parameters<MetricHandler>>(task));
+
 /** Hands what a driver measures to the game, which cannot break it; the store is added to the tags. */
 export function metricOf(platform: Platform, store: string, handler: MetricHandler | undefined): Metric {
+	const signal = metricSignalOf(platform);
 	return (name, value, tags = {}) => {
+		// Deferred, because a listener may call Baton, which can be in the middle of a state change.
+		if (signal.isHeard()) platform.task.defer(() => signal.fire(name, value, table.freeze({ store, ...tags })));
 		if (handler === undefined) return;
 		const ran = noYield(() => handler(name, value, { store, ...tags }), platform.task.cancel);
 		if (ran.ok) return;
 		warnOnce(
 			platform,
-			`onMetric of ${store}`,
+			"callback_failed",
 			`Baton: onMetric of store "${store}" failed. This warning comes only once. ${ran.message}\n${ran.traceback}`,
+			{ store },
+			`onMetric of ${store}`,
 		);
 	};
 }

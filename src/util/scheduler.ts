@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { logWarning } from "./warnings";
 
 /**
  * Which job runs first if several are due. If the jobs of a frame take longer than
@@ -162,7 +163,9 @@ export class Scheduler implements SchedulerLike {
 	private runJob(job: PlannedJob, now: number): void {
 		job.planAfter(now);
 		if (job.running) {
-			this.platform.warn(
+			logWarning(
+				this.platform,
+				"job_late",
 				`Baton: job "${job.name}" takes longer than its ${job.periodSeconds} s; a run was left out.`,
 			);
 			return;
@@ -171,7 +174,7 @@ export class Scheduler implements SchedulerLike {
 		this.platform.task.spawn(() => {
 			const [success, problem] = pcall(job.body);
 			job.running = false;
-			if (!success) this.platform.warn(`Baton: job "${job.name}" threw: ${problem}`);
+			if (!success) logWarning(this.platform, "background_error", `Baton: job "${job.name}" threw: ${problem}`);
 		});
 	}
 }

@@ -8,7 +8,7 @@ import { DeepReadonly } from "../../data/deepReadonly";
 import { Admission } from "../../data/check/storable";
 import { Delivered, isKept } from "./inbox";
 import { detached, writableCopy } from "../../data/copies";
-import { warnOnce } from "../../util/warnOnce";
+import { warnOnce } from "../../util/warnings";
 import { StoredMessage, StoredRecord } from "../types";
 
 /** Largest message, in bytes of its JSON text. */
@@ -160,8 +160,10 @@ export class MessageRules<T extends object> {
 		const what = `the message "${name}" to "${key}"`;
 		warnOnce(
 			this.platform,
-			`${what} in ${this.gate.options.name}`,
+			"message_failed",
 			`Baton: ${what} cannot be applied. It waits for a version of the game that can do it: ${why}`,
+			{ store: this.gate.options.name, key },
+			`${what} in ${this.gate.options.name}`,
 		);
 	}
 }

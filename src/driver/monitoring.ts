@@ -1,0 +1,83 @@
+import { Platform } from "../platform/platform";
+import { robloxPlatform } from "../platform/roblox";
+import { healthMonitorOf, unprotectedSeconds } from "../util/healthMonitor";
+import { metricSignalOf } from "../util/metrics";
+import { Signal, SignalConnection, Subscribable } from "../util/signal";
+import { BatonWarning, warningSignalOf } from "../util/warnings";
+
+/** `"failing"` if Baton's last two requests to the service failed or timed out, the second within the last minute. */
+export type ServiceStatus = "ok" | "failing";
+
+/** The state of this server's storage, over all drivers and drop-in stores. */
+export interface Health {
+	readonly dataStores: ServiceStatus;
+	readonly memoryStore: ServiceStatus;
+	readonly messaging: ServiceStatus;
+	/** How much progress a crash would lose now: the age of the oldest change that is neither saved nor logged, or 0. */
+	readonly unprotectedSeconds: number;
+}
+
+/** Returns the state of this server's storage. Makes no request, and does not yield. `platform` is for tests. */
+export function health(platform?: Platform): Health {
+	if (platform !== undefined && !(typeIs(platform, "table") && typeIs(platform.shared, "table")))
+		error("Baton: health needs no argument. In Luau, call it with a dot: Baton.health()", 2);
+	const server = platform ?? robloxPlatform();
+	const { dataStores, memoryStore, messaging } = healthMonitorOf(server);
+	return {
+		dataStores: dataStores.status(),
+		memoryStore: memoryStore.status(),
+		messaging: messaging.status(),
+		unprotectedSeconds: unprotectedSeconds(server),
+	};
+}
+
+/** A signal of the running server. It is looked up at first use, so that requiring Baton has no side effects. */
+class ServerSignal<T extends Array<unknown>> implements Subscribable<T> {
+	public constructor(private readonly signalOf: (platform: Platform) => Signal<T>) {}
+
+	public connect(callback: (...args: T) => void): SignalConnection {
+		checkHandler(callback);
+		return this.signalOf(robloxPlatform()).connect(callback);
+	}
+
+	public once(callback: (...args: T) => void): SignalConnection {
+		checkHandler(callback);
+		return this.signalOf(robloxPlatform()).once(callback);
+	}
+
+	public Connect(callback: (...args: T) => void): SignalConnection {
+		checkHandler(callback);
+		return this.connect(callback);
+	}
+
+	public Once(callback: (...args: T) => void): SignalConnection {
+		checkHandler(callback);
+		return this.once(callback);
+	}
+
+	public Wait(): LuaTuple<T> {
+		return this.signalOf(robloxPlatform()).Wait();
+	}
+}
+
+/** Throws at the caller of the signal's method. */
+function checkHandler(handler: unknown): void {
+	if (!typeIs(handler, "function"))
+		error(
+			"Baton: onWarning and onMetric need a function. In Luau, use a colon: Baton.onWarning:Connect(handler)",
+			3,
+		);
+}
+
+/**
+ * Fires for each warning of all drivers and drop-in stores, later in the same frame. Each handler runs in its own thread,
+ * and may yield.
+ */
+export const onWarning: Subscribable<[warning: BatonWarning]> = new ServerSignal(warningSignalOf);
+
+/**
+ * Fires for each metric of all drivers and drop-in stores, later in the same frame. The page "Monitoring" of the manual
+ * lists the names. Each handler runs in its own thread, and may yield.
+ */
+export const onMetric: Subscribable<[name: string, value: number, tags: Readonly<Record<string, string>>]> =
+	new ServerSignal(metricSignalOf);

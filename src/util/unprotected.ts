@@ -1,0 +1,49 @@
+import { Platform } from "../platform/platform";
+import { unprotectedSeconds } from "./healthMonitor";
+import { perPlatform } from "./perPlatform";
+import { MOMENT_SECONDS } from "./timing";
+import { logWarning } from "./warnings";
+
+/** The age of the first reminder, and the longest pause between two. */
+const FIRST_SECONDS = 30;
+const MAX_PAUSE_SECONDS = 300;
+
+/** The sentences that end a warning about unprotected changes. Does not yield. */
+export function describeUnprotected(platform: Platform): string {
+	const age = math.round(unprotectedSeconds(platform));
+	return `The oldest unprotected change is ${age} s old. Do not restart servers during an outage`;
+}
+
+/**
+ * Warns again and again while changes that a failure has left unprotected get older. It runs only after a failure, because
+ * without a log, as for lockless profiles, changes normally wait for the next save. Nothing here yields.
+ */
+class UnprotectedReminder {
+	private failedAt = -math.huge;
+	private isRunning = false;
+
+	public constructor(private readonly platform: Platform) {}
+
+	/** A save, flush, commit or write of the log is failing. */
+	public noteFailure(): void {
+		this.failedAt = this.platform.clock();
+		if (this.isRunning) return;
+		this.isRunning = true;
+		this.remindAt(math.max(FIRST_SECONDS, unprotectedSeconds(this.platform)));
+	}
+
+	private remindAt(dueAge: number): void {
+		const { platform } = this;
+		platform.task.delay(dueAge - unprotectedSeconds(platform) + MOMENT_SECONDS, () => {
+			const age = unprotectedSeconds(platform);
+			this.isRunning = age > 0 && platform.clock() - age <= this.failedAt;
+			if (!this.isRunning) return;
+			if (age < dueAge) return this.remindAt(dueAge);
+			const text = `Baton: a crash of this server would lose progress. ${describeUnprotected(platform)}`;
+			logWarning(platform, "changes_unprotected", text);
+			this.remindAt(age + math.min(age, MAX_PAUSE_SECONDS));
+		});
+	}
+}
+
+export const unprotectedReminderOf = perPlatform((platform) => new UnprotectedReminder(platform));
