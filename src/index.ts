@@ -44,7 +44,7 @@ export { Message, SendOptions } from "./message/message";
 export { Platform } from "./platform/platform";
 export { robloxPlatform } from "./platform/roblox";
 export { UserLike } from "./platform/user";
-export { boundReceipts, ReceiptHandler, ReceiptHandlers, receipts } from "./receipts/receipts";
+export { boundReceipts, ReceiptHandler, ReceiptHandlers, ReceiptOptions, receipts } from "./receipts/receipts";
 export { DeepReadonly } from "./data/deepReadonly";
 export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./legacy/importLegacy";
 export { Migration } from "./data/migrations";

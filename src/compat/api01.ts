@@ -127,7 +127,8 @@ export function trade01<T extends object>(
 	let hasRun = false;
 	const watched: typeof mutate = (dataA, dataB) => {
 		hasRun = true;
-		return forPair(mutate, first.context.store.platform)(dataA, dataB);
+		const owners = [a, b].map((profile) => OpenProfile.ownerOf(profile));
+		return forPair(mutate, owners, first.context.store.platform)(dataA, dataB);
 	};
 	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? standingFor(mutate, watched) : mutate, named);
 	if (!result.success) return tradeError01(result.error, first, hasRun);

@@ -111,6 +111,15 @@ export class Hints {
 		);
 	}
 
+	/** The driver shares its records with `library`, and the game has not said which migrations those need. Does not yield. */
+	public sharedMigrations(library: string): void {
+		const { name: store } = this.options;
+		const text =
+			`Baton: store "${store}" runs all its migrations on records that ${library} has written, also those that your old ` +
+			`code has applied already. Set the option "migrateShared" to the name of the first one that they need, or to true or false`;
+		logWarning(this.platform, "shared_migrations_unset", text, { store });
+	}
+
 	/** A load has failed. That a player leaves or the server closes meanwhile is no failure. Does not yield. */
 	public loadFailed(key: number | string, cause: BatonError): void {
 		if (cause.type === "player_left" || cause.type === "profile_closed") return;

@@ -1,12 +1,12 @@
 // Clients load this module, too. Its texts are a stored format.
 
-/** The values that {@link toStored} takes. */
+/** The values that {@link toStored} takes, beside `UDim` and `UDim2`. */
 export type RobloxValue = Vector2 | Vector3 | CFrame | Color3 | BrickColor | DateTime | EnumItem;
 
 /** A text that {@link toStored} has made of a `T`. */
 export type Stored<T> = string & { readonly _nominal_stored: T };
 
-const KINDS = "a Vector2, Vector3, CFrame, Color3, BrickColor, DateTime or enum item";
+const KINDS = "a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item";
 const NO_ROTATION = " 1 0 0 0 1 0 0 0 1";
 /** Every decimal of so many digits survives 32 bits, and `%g` drops its zeros. */
 const FEWEST_DIGITS = 6;
@@ -34,6 +34,10 @@ function withNumbers(kind: string, ...numbers: Array<number>): string {
 function textOf(value: unknown): string {
 	if (typeIs(value, "Vector3")) return withNumbers("Vector3", value.X, value.Y, value.Z);
 	if (typeIs(value, "Vector2")) return withNumbers("Vector2", value.X, value.Y);
+	// Offsets are 32-bit integers, which a 32-bit float cannot always hold, so they follow the scales.
+	if (typeIs(value, "UDim")) return `${withNumbers("UDim", value.Scale)} ${value.Offset}`;
+	if (typeIs(value, "UDim2"))
+		return `${withNumbers("UDim2", value.X.Scale, value.Y.Scale)} ${value.X.Offset} ${value.Y.Offset}`;
 	if (typeIs(value, "BrickColor")) return `BrickColor ${value.Number}`;
 	if (typeIs(value, "DateTime")) return "DateTime %d".format(value.UnixTimestampMillis);
 	if (typeIs(value, "EnumItem")) return tostring(value);
@@ -50,15 +54,15 @@ function textOf(value: unknown): string {
 }
 
 /**
- * A text that can be stored in place of a Vector2, Vector3, CFrame, Color3, BrickColor, DateTime or enum item, and of which
+ * A text that can be stored in place of a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item, and of which
  * {@link fromStored} makes an equal value. Does not yield. Throws for any other value, and for NaN or infinity in it.
  */
-export function toStored<T extends RobloxValue>(value: T): Stored<T> {
+export function toStored<T extends RobloxValue | UDim | UDim2>(value: T): Stored<T> {
 	return textOf(value) as Stored<T>;
 }
 
 /** Undefined if `text` is none of `toStored`. Roblox throws for an enum item or a date that it does not have. */
-function valueOf(text: string): RobloxValue | undefined {
+function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
 	const [group, item] = text.match("^Enum%.([%w_]+)%.([%w_]+)$");
 	if (group !== undefined && item !== undefined) {
 		const found = (Enum as unknown as Record<string, Record<string, unknown>>)[group][item];
@@ -70,7 +74,7 @@ function valueOf(text: string): RobloxValue | undefined {
 	const kind = words.shift();
 	const numbers = words.mapFiltered((word) => tonumber(word));
 	if (numbers.size() !== words.size() || numbers.some((each) => each - each !== 0)) return undefined;
-	const [a, b, c] = numbers;
+	const [a, b, c, d] = numbers;
 	switch (`${kind} ${numbers.size()}`) {
 		case "Vector2 2":
 			return new Vector2(a, b);
@@ -78,6 +82,10 @@ function valueOf(text: string): RobloxValue | undefined {
 			return new Vector3(a, b, c);
 		case "Color3 3":
 			return new Color3(a, b, c);
+		case "UDim 2":
+			return new UDim(a, b);
+		case "UDim2 4":
+			return new UDim2(a, c, b, d);
 		case "CFrame 3":
 		case "CFrame 12":
 			return new CFrame(...(numbers as [number, number, number]));
@@ -93,7 +101,7 @@ function valueOf(text: string): RobloxValue | undefined {
  * The value of which {@link toStored} has made this text. Does not yield. Throws for any other text, and for an enum item that
  * Roblox no longer has.
  */
-export function fromStored<T extends RobloxValue>(stored: Stored<T>): T {
+export function fromStored<T extends RobloxValue | UDim | UDim2>(stored: Stored<T>): T {
 	if (!typeIs(stored, "string")) error(`Baton: fromStored takes what toStored has made, not ${typeOf(stored)}`, 2);
 	const [fine, value] = pcall(valueOf, stored);
 	if (fine && value !== undefined) return value as T;

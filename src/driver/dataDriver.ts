@@ -12,7 +12,9 @@ import { idOrKey, UserLike } from "../platform/user";
 import { listVersions } from "../repair/history";
 import { err, ok, Result } from "../result";
 import { forOne } from "../session/editing";
+import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
+import { isInUse } from "../session/session";
 import { Session } from "../session/session";
 import { Transactable } from "../transaction/context";
 import { TransactionOptions, TransactionOutcome } from "../transaction/options";
@@ -220,10 +222,11 @@ export class DataDriver<T extends object> {
 	/** The open profile of `key`, a user id or a record's key. Undefined if this server has none. Does not yield. */
 	public get(key: number | string | UserLike): Profile<T> | undefined {
 		const named = this.parts.keys.of(key);
-		return named.success ? this.parts.opener.active(named.value)?.profile : undefined;
+		const session = named.success ? this.parts.slots.get(named.value)?.session : undefined;
+		return session !== undefined && isInUse(session) ? session.profile : undefined;
 	}
 
-	/** The player's profile. Undefined while it is not loaded yet, or released. Does not yield. Throws before `attach`. */
+	/** The player's profile. Undefined until it is loaded, and once it accepts no more edits. Does not yield. Throws before `attach`. */
 	public profileOf(player: Player): Profile<T> | undefined {
 		return this.attached("profileOf").profileOf(player);
 	}
@@ -260,7 +263,8 @@ export class DataDriver<T extends object> {
 	 */
 	public releaseForTeleport(player: Player): Result<undefined> {
 		const profile = this.attached("releaseForTeleport").profileOf(player);
-		if (profile !== undefined) return profile.release();
+		// Inside a handler of the release, nothing is stored yet.
+		if (profile?.active === true && OpenProfile.hostOf(profile)!.state.kind !== "parting") return profile.release();
 		const message =
 			`Baton: player ${player.Name} has no open profile in store "${this.name}"; ` +
 			`do not teleport this player now`;

@@ -72,6 +72,12 @@ export interface DriverOptions<T extends object> {
 	 * option once it is published: a driver without it answers `outdated` for these records.
 	 */
 	readonly shareWith?: "ProfileStore" | "ProfileService";
+	/**
+	 * With `shareWith`: which `migrations` a record still needs that has had none, as when the other library wrote it. All
+	 * (`true`), none (`false`), or the one of this name and those after it. If you add a migration later, replace `false` by
+	 * its name. Default: all, with a warning at start-up if there are migrations.
+	 */
+	readonly migrateShared?: boolean | string;
 	/** Where records are kept. Default: `"DataStore"`. */
 	readonly backend?: "DataStore" | "Memory" | BackendFactory;
 	/** Which data a play test in Studio uses. Default: `"separate"`, in the scope `Studio` of the same store. */
@@ -99,7 +105,7 @@ export interface DriverOptions<T extends object> {
 	 * archive of escrows are kept there too, so it must not change later. Default: the driver's own `backend`.
 	 */
 	readonly markers?: "DataStore" | "Memory" | BackendFactory;
-	/** How many seconds a player who joins waits for another server before the player is kicked. Default: 15. */
+	/** How many seconds a join waits for another server, or for a failing store, before the player is kicked. Default: 15. */
 	readonly lockWaitSeconds?: number;
 	/**
 	 * How many seconds a load waits while this server still loads or releases the same key. Default: `lockWaitSeconds` for
@@ -177,6 +183,11 @@ const migrationList: Rule = (value) => {
 	return undefined;
 };
 
+const firstMigration = mustBe(
+	"a boolean or the name of a migration",
+	(value) => typeIs(value, "boolean") || typeIs(value, "string"),
+);
+
 const backendRule: Rule = (value) =>
 	typeIs(value, "function") || value === "DataStore" || value === "Memory"
 		? undefined
@@ -205,10 +216,8 @@ const RULES: Rules<DriverOptions<object>> = {
 	migrations: migrationList,
 	fill: isA("function"),
 	importLegacy: legacyRule,
-	migrateImports: (value) =>
-		typeIs(value, "boolean") || typeIs(value, "string")
-			? undefined
-			: "must be a boolean or the name of a migration",
+	migrateImports: firstMigration,
+	migrateShared: firstMigration,
 	shareWith: oneOf("ProfileStore", "ProfileService"),
 	backend: backendRule,
 	markers: backendRule,
@@ -319,6 +328,11 @@ export function readOptions<T extends object>(options: DriverOptions<T>): Driver
 			4,
 		);
 	}
+	if (options.migrateShared !== undefined && options.shareWith === undefined)
+		error(
+			'Baton: DataDriver: option "migrateShared" needs "shareWith". For "importLegacy", set "migrateImports"',
+			4,
+		);
 	const lockTtlSeconds = options.lockTtlSeconds ?? DEFAULTS.lockTtl;
 	const lockSkewSeconds = options.lockSkewSeconds ?? DEFAULTS.lockSkew;
 	return {

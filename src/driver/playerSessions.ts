@@ -6,7 +6,7 @@ import { Waiter } from "../util/waiter";
 import { isStranded } from "../session/adoption";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
-import { Session } from "../session/session";
+import { isInUse, Session } from "../session/session";
 import { logWarning } from "../util/warnings";
 import { DriverParts } from "./driverParts";
 import { isHere } from "./isHere";
@@ -65,14 +65,21 @@ export class PlayerSessions<T extends object> {
 		for (const player of players.GetPlayers()) taskLibrary.spawn(() => this.announce(player));
 	}
 
-	/** The player's profile, once it is loaded and while it is active. */
+	/** The player's profile, from its load for as long as it accepts edits. */
 	public profileOf(player: Player): Profile<T> | undefined {
-		const profile = this.stays.get(player)?.session?.profile;
-		return profile !== undefined && profile.active && profile.player === player ? profile : undefined;
+		// The stay of a player who has left is forgotten before the handlers of the release run.
+		const session = this.departed.has(player)
+			? this.parts.slots.sessions().find(({ profile }) => profile.player === player)
+			: this.stays.get(player)?.session;
+		return session !== undefined && session.profile.player === player && isInUse(session)
+			? session.profile
+			: undefined;
 	}
 
 	/** Yields until the player's profile is loaded, the load has failed or the player has left. */
 	public waitFor(player: Player): Result<Profile<T>> {
+		const open = this.profileOf(player);
+		if (open !== undefined) return ok(open);
 		const stay = this.stays.get(player) ?? this.begin(player);
 		if (stay === undefined) {
 			const { isClosing } = this.parts.context;

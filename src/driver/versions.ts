@@ -34,7 +34,7 @@ function loaded<T extends object>(
 	const { Migrations } = record.Meta;
 	const format = compareMigrations(Migrations, gate.migrationNames);
 	if (format === "outdated" || format === "mismatch") {
-		return err(foreignFormat(store.name, key, format, Migrations, gate.migrationNames));
+		return err(foreignFormat(store.name, key, format, Migrations, gate));
 	}
 	const delivered = messages.dataOf(key, record);
 	if (!delivered.success) return delivered;

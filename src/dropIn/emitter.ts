@@ -22,6 +22,11 @@ class Listener<T extends Array<unknown>> implements RBXScriptConnection {
 		if (this.Connected) this.all.remove(this.all.indexOf(this));
 		this.Connected = false;
 	}
+
+	/** For maids and janitors. */
+	public Destroy(): void {
+		this.Disconnect();
+	}
 }
 
 const isAlive = (thread: thread): boolean => coroutine.status(thread) !== "dead";

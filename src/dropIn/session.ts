@@ -18,6 +18,7 @@ import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
 import { Author, Overwrites } from "./overwrites";
 import { Stored } from "./rawStore";
+import { RemovedFields } from "./removedFields";
 import { Saves } from "./saves";
 import { Scanned, Scanner, scannerOf } from "./scanner";
 import { Snapshots, Tables } from "./snapshots";
@@ -26,7 +27,8 @@ import { Watch } from "./watches";
 
 const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash loses its play since the last " +
-	'save. If the listener may run every 3 s, call ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1)';
+	'save. If the listener may run every 3 s, call ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). ' +
+	"Do not if OnAfterSave undoes what it does: that fires only after real saves";
 
 const ESCROW_WARNING =
 	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +
@@ -90,6 +92,7 @@ export class Session implements Scanned {
 	private readonly snapshots: Snapshots;
 	private readonly changes: SessionChanges;
 	private readonly overwrites: Overwrites;
+	private readonly removedFields: RemovedFields;
 	private readonly saves: Saves;
 	private readonly late: LateChanges;
 	private readonly closed: Waiter<true>;
@@ -111,9 +114,13 @@ export class Session implements Scanned {
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
 		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
 		this.overwrites = new Overwrites(platform, { store, key: core.profile.key });
+		this.removedFields = new RemovedFields(library, { store, key: core.profile.key });
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
-			tell: (connectedBy) => this.host.afterSave(connectedBy),
+			tell: (connectedBy) => {
+				this.removedFields.forget();
+				this.host.afterSave(connectedBy);
+			},
 			isActive: () => this.isActive(),
 		});
 		this.late = {
@@ -392,8 +399,13 @@ export class Session implements Scanned {
 
 	/** Fires the listeners that complete `Data`. */
 	private fill(): void {
-		if (this.host.listens("before")) this.expectWriter("save");
-		this.host.beforeSave();
+		const { host } = this;
+		if (host.listens("before")) this.expectWriter("save");
+		if (this.phase !== "active" || !host.listens("before") || !host.listens("after")) return host.beforeSave();
+		this.removedFields.watch(
+			() => host.data(),
+			() => host.beforeSave(),
+		);
 	}
 
 	/** What has changed until now is not of that writer. */

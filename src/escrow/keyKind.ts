@@ -23,7 +23,7 @@ export function keyKind(
 		let returned: unknown;
 		const change = (draft: object): unknown => (returned = decide(draft, writableCopy(order)));
 		const shown = gate.forGame(before);
-		const ran = noYield(() => edited({ change }, shown, undefined), platform.task.cancel, true);
+		const ran = noYield(() => edited({ change }, shown, {}), platform.task.cancel, true);
 		if (!ran.ok) return err(failedDecide(at, name, ran.message));
 		if (ran.value === shown) warnOfIgnoredData(platform, decide, returned, shown);
 		else if (returned === undefined) warnOfBareDecline(platform, name, "decide", decide);

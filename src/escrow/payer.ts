@@ -47,7 +47,8 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 				session.profile,
 				what,
 				(data) => {
-					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, undefined);
+					const owner = OpenProfile.ownerOf(session.profile) || undefined;
+					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, { owner });
 					if (CKEscrow === undefined) return data;
 					// An older version of the game may have made the order or the answer.
 					const filled = gate.filled(after);

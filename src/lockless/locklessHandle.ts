@@ -46,7 +46,9 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {
-		const update = updateFor(readEdit("profile.edit", change, path), this.shared.context.store.platform);
+		const update = updateFor(readEdit("profile.edit", change, path), {
+			platform: this.shared.context.store.platform,
+		});
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.shared.context.gate.refusals.report(closed))

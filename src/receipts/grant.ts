@@ -8,7 +8,12 @@ import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
 import { whileDeciding, whileReserved, withExtras } from "../transaction/whileReserved";
+import { gameLine } from "../util/gameLine";
 import { POLL_SECONDS } from "../util/timing";
+import { warnOnce } from "../util/warnings";
+
+/** A purchase that edits more other profiles than this gets a warning. */
+const MAX_QUIET_GUESTS = 3;
 
 /** Yields until the purchase is worth another try. */
 type Wait = () => void;
@@ -18,7 +23,8 @@ type Wait = () => void;
  * transaction that changes this profile alone, unless `change` edits others. Ok where that write was answered as landed, now or earlier. Yields.
  *
  * `change` runs only where the id is not known, and again where an earlier write of it is known not to have landed; it
- * must not yield, and what it throws is thrown on with nothing written. `what` names it in errors.
+ * must not yield, and what it throws is thrown on with nothing written. `what` names it in errors. `onStored` is called
+ * when a change of this call is known to be stored, which after `undecided` is later.
  *
  * Errors: `busy`, `invalid_data`, `aborted`, `undecided` (a retry in the background finds out), why the profile is
  * closed.
@@ -28,6 +34,7 @@ export function grant<T extends object>(
 	id: string,
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
+	onStored: () => void,
 ): Result<true> {
 	const { store, markers } = profile.context;
 	const { platform } = store;
@@ -37,8 +44,12 @@ export function grant<T extends object>(
 		const granted = whileReserved(platform, [profile], busy, () =>
 			withExtras(extras, () => grantReserved(profile, id, what, change, extras)),
 		);
-		if (!granted.success) return granted;
-		if (granted.value === true) return ok(true);
+		if (!granted.success) {
+			if (granted.error.type === "undecided") platform.task.spawn(() => profile.awaitStored(id) && onStored());
+			return granted;
+		}
+		if (granted.value === "stored") onStored();
+		if (!typeIs(granted.value, "function")) return ok(true);
 		// Roblox would ask again only at the next join.
 		platform.task.wait(POLL_SECONDS);
 		granted.value();
@@ -51,12 +62,12 @@ function grantReserved<T extends object>(
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
 	extras: Extras,
-): Result<true | Wait> {
+): Result<"stored" | "known" | Wait> {
 	const { store, gate, retry } = profile.context;
 	const { platform } = store;
 	const participant = new SessionParticipant(profile, profile);
 	// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
-	if (participant.ids().includes(id)) return ok(true);
+	if (participant.ids().includes(id)) return ok("known");
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
 	const after = whileDeciding(extras, [participant], { what, by: change }, () =>
@@ -66,6 +77,12 @@ function grantReserved<T extends object>(
 	if (!admitted.success) return admitted;
 	const refused = extras.collect();
 	if (refused !== undefined) return err(refused);
+	if (extras.guests.size() > MAX_QUIET_GUESTS) {
+		const text =
+			`Baton: ${what} at ${gameLine(change)} edits ${extras.guests.size()} other profiles. They all join its purchase, so ` +
+			`one failing record holds up all of them. Give server-wide bonuses in the option onGranted`;
+		warnOnce(platform, "wide_purchase", text, { store: store.name, key: profile.key }, `wide ${what}`);
+	}
 	const taken = extras.join();
 	const { blocker } = extras;
 	if (blocker !== undefined) return ok(() => blocker.awaitFree());
@@ -89,5 +106,5 @@ function grantReserved<T extends object>(
 		});
 	}
 	const ran = coordinator.run();
-	return ran.success ? ok(true) : ran;
+	return ran.success ? ok("stored") : ran;
 }

@@ -1,5 +1,5 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
-import { forOne } from "../session/editing";
+import { forOne, isEditing } from "../session/editing";
 import { extrasOf } from "../session/extras";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
@@ -9,6 +9,7 @@ import { isRefusal, warnOfEmptyPurchase } from "../data/slips";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
 import { standingFor } from "../util/gameLine";
+import { checkOptions, isA } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { grant } from "./grant";
@@ -27,6 +28,19 @@ export type ReceiptHandler<T extends object> = (
 /** A function for each product, by the id of the product. */
 export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptHandler<T>>>;
 
+/** What {@link receipts} and {@link boundReceipts} take beside the products. */
+export interface ReceiptOptions {
+	/**
+	 * Runs at most once for each purchase, in its own thread, when the purchase is known to be stored. May yield. Use it for
+	 * announcements and server-wide bonuses. A crash can skip it, so give the buyer's own goods in the product's function.
+	 * The buyer may have left by then.
+	 */
+	readonly onGranted?: (player: Player, receipt: ReceiptInfo) => void;
+}
+
+/** Called whenever a purchase that this server has applied is found to be stored. Does not yield. */
+type OnStored = (player: Player, receipt: ReceiptInfo) => void;
+
 /**
  * Makes the function for `MarketplaceService.ProcessReceipt`. Each purchase is granted exactly once, even if a server
  * crashes. The new data and the id of the purchase are stored in one write. Roblox hears `PurchaseGranted` when they are
@@ -35,15 +49,19 @@ export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptH
  * Set `ProcessReceipt` on every server when it starts, after `driver.attach`. A game can have only one such function, so
  * `handlers` must have all products.
  *
- * `receipts` itself does not yield. It throws if `handlers` is not a table with a function for each product id.
+ * `receipts` itself does not yield. It throws if `handlers` is not a table with a function for each product id, or
+ * if an option is wrong.
  */
 export function receipts<T extends object>(
 	driver: DataDriver<T>,
 	handlers: ReceiptHandlers<T>,
+	options: ReceiptOptions = {},
 ): (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision {
 	checkHandlers(handlers);
+	const onStored = announcer("receipts", driver, options);
 	const { PurchaseGranted, NotProcessedYet } = Enum.ProductPurchaseDecision;
-	return (receipt) => (isGranted(driver, handlers[receipt.ProductId], receipt) ? PurchaseGranted : NotProcessedYet);
+	return (receipt) =>
+		isGranted(driver, handlers[receipt.ProductId], receipt, onStored) ? PurchaseGranted : NotProcessedYet;
 }
 
 /**
@@ -54,13 +72,33 @@ export function receipts<T extends object>(
 export function boundReceipts<T extends object>(
 	driver: DataDriver<T>,
 	handlers: ReceiptHandlers<T> | ReceiptHandler<T>,
+	options: ReceiptOptions = {},
 ): (receipt: ReceiptInfo) => Enum.ReceiptDecision {
 	if (!typeIs(handlers, "function")) checkHandlers(handlers);
+	const onStored = announcer("boundReceipts", driver, options);
 	return (receipt) => {
 		const handler = typeIs(handlers, "function") ? handlers : handlers[receipt.ProductId];
-		return isGranted(driver, handler, receipt)
+		return isGranted(driver, handler, receipt, onStored)
 			? Enum.ReceiptDecision.Processed
 			: Enum.ReceiptDecision.NotProcessedYet;
+	};
+}
+
+/** Calls `onGranted` once for each purchase. Throws at the caller of `what` if an option is wrong. */
+function announcer<T extends object>(what: string, driver: DataDriver<T>, options: ReceiptOptions): OnStored {
+	checkOptions(what, options, { onGranted: isA("function") }, 3);
+	const { onGranted } = options;
+	// Two tries of one purchase can both see it stored, if the outcome of the first was unknown.
+	const announced = new Set<string>();
+	return (player, receipt) => {
+		if (onGranted === undefined || announced.has(receipt.PurchaseId)) return;
+		announced.add(receipt.PurchaseId);
+		driver.platform.task.spawn(() => {
+			const [fine, problem] = pcall(onGranted, player, receipt);
+			if (fine) return;
+			const text = `Baton: onGranted threw for purchase ${receipt.PurchaseId}, which is granted all the same: ${problem}`;
+			logWarning(driver.platform, "callback_failed", text, { store: driver.name });
+		});
 	};
 }
 
@@ -69,9 +107,10 @@ function isGranted<T extends object>(
 	driver: DataDriver<T>,
 	handler: ReceiptHandler<T> | undefined,
 	receipt: ReceiptInfo,
+	onStored: OnStored,
 ): boolean {
 	const began = driver.platform.clock();
-	const [fine, result] = pcall(() => inOwnThread(driver.platform, () => process(driver, handler, receipt)));
+	const [fine, result] = pcall(() => inOwnThread(driver.platform, () => process(driver, handler, receipt, onStored)));
 	const outcome = !fine ? "threw" : result.success ? "granted" : result.error.type;
 	partsOf(driver).context.metric("purchase.seconds", driver.platform.clock() - began, { outcome });
 	if (fine && result.success) return true;
@@ -108,6 +147,7 @@ function process<T extends object>(
 	driver: DataDriver<T>,
 	handler: ReceiptHandler<T> | undefined,
 	receipt: ReceiptInfo,
+	onStored: OnStored,
 ): Result<true> {
 	const id = receiptId(receipt.PurchaseId);
 	if (!typeIs(receipt.PurchaseId, "string") || receipt.PurchaseId === "" || id.size() > ID_BYTES) {
@@ -116,6 +156,7 @@ function process<T extends object>(
 	// No time limit: Roblox waits for the answer, and asks again only at the next join or purchase.
 	const loaded = profileOf(driver, receipt.PlayerId);
 	if (!loaded.success) return loaded;
+	const buyer = loaded.value.player!;
 	const profile = OpenProfile.commitsOf<T>(loaded.value)!;
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
@@ -130,12 +171,12 @@ function process<T extends object>(
 			if (isRefusal(returned)) warnOfEmptyPurchase(platform, idle, returned);
 			else warnUnlessForOthers(idle, returned);
 		});
-		const after = run(data, receipt);
+		const after = run(data, receipt, OpenProfile.ownerOf(loaded.value) || undefined) as T;
 		// That is how the function of `update` refuses.
-		if (run === given && after === data) warnUnlessForOthers(given, false);
+		if (!isEditing(given) && after === (data as object)) warnUnlessForOthers(given, false);
 		return after;
 	};
-	return grant(profile, id, `the function of ${product}`, standingFor(given, change));
+	return grant(profile, id, `the function of ${product}`, standingFor(given, change), () => onStored(buyer, receipt));
 }
 
 /** The profile of the user's newest Player instance. Yields until it is loaded. */

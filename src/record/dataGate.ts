@@ -21,8 +21,10 @@ import {
 	compareMigrations,
 	Migration,
 	MigrationWatch,
+	ownMigrations,
 	reconcile,
 	runMigrations,
+	SHARED,
 } from "../data/migrations";
 import { Admission } from "../data/check/storable";
 import { warnOnce } from "../util/warnings";
@@ -40,6 +42,10 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	/** In bytes of JSON. Default: what leaves room for ids and waiting messages. */
 	readonly maxDataBytes?: number;
 	readonly migrateImports?: boolean | string;
+	readonly shareWith?: string;
+	readonly migrateShared?: boolean | string;
+	/** Whether the game uses a drop-in, which has no migrations. */
+	readonly hasForeignApi?: boolean;
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
@@ -101,10 +107,13 @@ export class DataGate<T extends object> {
 		const initial = options.starter !== undefined ? reconcile(options.starter, this.defaults) : undefined;
 		const unfit = initial !== undefined ? this.problemWith(initial, "starter") : undefined;
 		if (unfit !== undefined) error(`Baton: DataDriver option "starter": ${unfit.text}`, 7);
-		const { migrateImports } = options;
-		if (typeIs(migrateImports, "string") && !this.migrationNames.includes(migrateImports)) {
-			error(`Baton: DataDriver option "migrateImports": no migration is named "${migrateImports}"`, 7);
+		for (const option of ["migrateImports", "migrateShared"] as const) {
+			const name = options[option];
+			if (typeIs(name, "string") && !this.migrationNames.includes(name))
+				error(`Baton: DataDriver option "${option}": no migration is named "${name}"`, 7);
 		}
+		if (options.shareWith !== undefined && options.migrateShared === undefined && !this.migrationNames.isEmpty())
+			this.hints.sharedMigrations(options.shareWith);
 		warnOfUnknownOptions(platform, options.importLegacy);
 		this.hints.probeCheck();
 		const fresh = initial !== undefined ? (this.admission.copy(initial) as object) : this.defaults;
@@ -144,6 +153,16 @@ export class DataGate<T extends object> {
 		// Where buffers were copied, the data are new tables, even if nothing has changed.
 		const isSame = own.value !== data && sameData(own.value, was);
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
+	}
+
+	/**
+	 * Deep-freezes a draft's data so far, for `profile.data`. `check` does not see them, since they are not final. `before` is
+	 * what the game's draft was made of. Errors: `invalid_data`. Does not yield.
+	 */
+	public preview(key: string, data: object, before: object): Result<object> {
+		const admitted = this.admission.admit(data, "data", before);
+		if (admitted.ok) return ok(this.admission.copy(data));
+		return this.refusal(key, { text: `${admitted.path} ${admitted.reason}`, path: admitted.path });
 	}
 
 	/** As `Admission.withSum`, for a payload that is the game's data and has no check to pass. Does not yield. */
@@ -302,18 +321,28 @@ export class DataGate<T extends object> {
 		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "behind") return ok(found);
 		const copy = writableCopy(found);
 		if (found !== Data && this.options.codec !== undefined) this.admission.allowGaps(copy);
-		return runMigrations(copy, Meta.Migrations, this.options.migrations, this.watch);
+		const { migrations, migrateShared = true } = this.options;
+		// Only here does an old record count as having had some: its stored list stays empty until the migrated data is saved.
+		const isOld =
+			(Meta as { readonly KeepsOut?: string }).KeepsOut === SHARED && ownMigrations(Meta.Migrations).isEmpty();
+		return isOld
+			? runMigrations(copy, [], this.migrationsFrom(migrateShared), this.watch)
+			: runMigrations(copy, Meta.Migrations, migrations, this.watch);
+	}
+
+	/** The migrations that the value of `migrateImports` or `migrateShared` selects. */
+	private migrationsFrom(first: boolean | string): ReadonlyArray<Migration> {
+		const { migrations } = this.options;
+		if (typeIs(first, "boolean")) return first ? migrations : [];
+		return migrations.filter((_, index) => index >= this.migrationNames.indexOf(first));
 	}
 
 	/** Imported data after the migrations that they still need. `fresh` fills those of a new user. Throws if one fails. */
 	private upgraded(data: defined, fresh: object | undefined): defined {
-		const { migrations, migrateImports } = this.options;
-		const { migrationNames: names } = this;
+		const { migrateImports } = this.options;
 		if (fresh !== undefined && sameData(data, {})) return fresh;
-		if (migrateImports === undefined && !names.isEmpty()) this.hints.importedUnmigrated();
-		let first = migrateImports === true ? 0 : names.size();
-		if (typeIs(migrateImports, "string")) first = names.indexOf(migrateImports);
-		const needed = migrations.filter((_, index) => index >= first);
+		if (migrateImports === undefined && !this.migrationNames.isEmpty()) this.hints.importedUnmigrated();
+		const needed = this.migrationsFrom(migrateImports ?? false);
 		// A migration may change its data in place.
 		const migrated = runMigrations(needed.isEmpty() ? data : deepClone(data), [], needed, this.watch);
 		if (!migrated.success) error(migrated.error.message, 0);

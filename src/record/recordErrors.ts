@@ -1,6 +1,7 @@
 import { SHARED } from "../data/migrations";
 import { BatonError, ErrorType } from "../errors";
 import { formatOf, LegacyRules } from "../legacy/importLegacy";
+import { DataGate } from "./dataGate";
 import { StoredLock } from "./types";
 import { holderOf } from "./write";
 
@@ -64,18 +65,17 @@ export function foreignFormat(
 	key: string,
 	state: "outdated" | "mismatch",
 	stored: ReadonlyArray<string>,
-	known: ReadonlyArray<string>,
+	{ migrationNames: known, options }: Pick<DataGate<object>, "migrationNames" | "options">,
 ): BatonError {
 	if (state === "outdated" && stored.includes(SHARED))
 		return untouched(state, store, key, "is shared with ProfileStore or ProfileService; set the option shareWith");
 	const names = `its migrations: [${stored.join(", ")}]; those of this server: [${known.join(", ")}]`;
+	const cure =
+		options.hasForeignApi === true
+			? `this API cannot run migrations. Go back to the DataDriver that has them, or to the original library, which ignores them`
+			: `this server needs that version, too. To take it back, see "Revert an update" in the manual`;
 	return state === "outdated"
-		? untouched(
-				"outdated",
-				store,
-				key,
-				`was written by a newer version of the game (${names}); this server needs that version, too. To take it back, see "Revert an update" in the manual`,
-			)
+		? untouched("outdated", store, key, `was written by a newer version of the game (${names}); ${cure}`)
 		: untouched(
 				"migration_mismatch",
 				store,

@@ -353,7 +353,7 @@ export class Clearing<T extends object> {
 			case "mismatch":
 				this.orphan = obstacle.orphan?.Token ?? this.orphan;
 				return {
-					failed: foreignFormat(name, key, obstacle.keep, obstacle.stored, this.context.gate.migrationNames),
+					failed: foreignFormat(name, key, obstacle.keep, obstacle.stored, this.context.gate),
 				};
 			case "invalid":
 				return { failed: invalidRecord(name, key, obstacle.reason) };

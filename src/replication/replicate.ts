@@ -2,7 +2,7 @@ import { checkName } from "../backend/limits";
 import { DataDriver } from "../driver/dataDriver";
 import { createRemote, shareClientModule } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
-import { oneOf } from "../util/options";
+import { isA, oneOf } from "../util/options";
 import { checkCall } from "./follow";
 import { Replicator } from "./replicator";
 
@@ -15,6 +15,8 @@ export interface ReplicateOptions {
 	 * can read all of it. Default: `"owner"`.
 	 */
 	readonly to?: "owner" | "everybody";
+	/** Whether `pick` also gets the player who owns the data. It still runs only when the data changes. Default: false. */
+	readonly withPlayer?: boolean;
 }
 
 /**
@@ -28,11 +30,23 @@ export interface ReplicateOptions {
 export function replicate<T extends object>(
 	driver: DataDriver<T>,
 	pick: (data: DeepReadonly<T>) => object,
+	options?: ReplicateOptions,
+): void;
+/** The same with `withPlayer`, so that `pick` also gets the player who owns the data. */
+export function replicate<T extends object>(
+	driver: DataDriver<T>,
+	pick: (data: DeepReadonly<T>, player: Player) => object,
+	options: ReplicateOptions & { readonly withPlayer: true },
+): void;
+export function replicate<T extends object>(
+	driver: DataDriver<T>,
+	pick: (data: DeepReadonly<T>, player: Player) => object,
 	options: ReplicateOptions = {},
 ): void {
 	checkCall("replicate", driver, options, {
 		name: (value) => checkName("the name", value),
 		to: oneOf("owner", "everybody"),
+		withPlayer: isA("boolean"),
 	});
 	if (!typeIs(pick, "function")) error("Baton: replicate needs a function that returns what the client may see", 2);
 	const { name = driver.name, to = "owner" } = options;
@@ -42,8 +56,10 @@ export function replicate<T extends object>(
 	const remote = createRemote(name, to === "everybody");
 	if (remote === undefined) error(`Baton: "${name}" is replicated already; give this call another "name"`, 2);
 	shareClientModule();
+	// A released game's function may have an optional second parameter of its own.
+	const view: typeof pick = options.withPlayer === true ? pick : (data) => (pick as Callback)(data);
 	// Connections end with the script whose thread has made them.
 	driver.platform.task.spawn(() =>
-		new Replicator(driver, pick, remote, to === "everybody" ? name : undefined).start(),
+		new Replicator(driver, view, remote, to === "everybody" ? name : undefined).start(),
 	);
 }

@@ -51,7 +51,7 @@ export class Replicator<T extends object> {
 	/** `publicName`: the name of a view for everybody. */
 	public constructor(
 		private readonly driver: DataDriver<T>,
-		private readonly pick: (data: DeepReadonly<T>) => object,
+		private readonly pick: (data: DeepReadonly<T>, player: Player) => object,
 		private readonly remote: RemoteEvent,
 		private readonly publicName?: string,
 	) {
@@ -130,7 +130,7 @@ export class Replicator<T extends object> {
 		if (profile.player !== player || !isHere(player)) return;
 		const { key, data } = profile;
 		this.isPicking = true;
-		const picked: unknown = this.pick(data);
+		const picked: unknown = this.pick(data, player);
 		this.isPicking = false;
 		if (!typeIs(picked, "table")) return this.complain(key, `pick must return a table, not ${typeOf(picked)}`);
 		const numbers = sent !== undefined && patchOfNumbers(picked, sent);

@@ -76,6 +76,13 @@ export class CommitSide<T extends object> {
 		session.changes.until(() => !isHeld(session.state));
 	}
 
+	/** Yields until an undecided commit with this id is decided, or the session ends. Returns whether the record has the id. */
+	public awaitStored(id: string): boolean {
+		const { session } = this;
+		session.changes.until(() => this.ids.includes(id) || session.state.kind === "open" || this.hasEnded());
+		return this.ids.includes(id);
+	}
+
 	/** Why the commit no longer has it; undefined while it does. */
 	public leftError(): BatonError | undefined {
 		return isHeld(this.session.state) ? undefined : this.session.closedError();

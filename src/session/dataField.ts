@@ -46,3 +46,13 @@ export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, p
 	setmetatable(profile, setmetatable(own, ownClass as never) as never);
 	return behind;
 }
+
+/**
+ * Returns a switch. While it is on, reads of `profile.data` call `read`. While it is off, they cost nothing extra. `field` is
+ * the result of {@link dataFieldOf}.
+ */
+export function dataRedirectOf<D>(profile: object, field: DataField<D>, read: () => unknown): (isOn: boolean) => void {
+	const own = getmetatable(profile) as { __index: unknown };
+	const redirect = (_: object, name: string): unknown => (name === "data" ? read() : field[name as "data"]);
+	return (isOn) => (own.__index = isOn ? redirect : field);
+}

@@ -4,6 +4,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { isRefusal, warnOfEarlyReturn, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
 import { Platform } from "../platform/platform";
 import { standingFor } from "../util/gameLine";
+import { closeOpened, opened } from "../util/noYield";
 import { editTimeOf } from "./editTime";
 import { extrasOf } from "./extras";
 
@@ -28,6 +29,12 @@ export type EditPath = ReadonlyArray<string | number>;
 export interface Edit {
 	readonly change: (draft: object, second?: unknown) => unknown;
 	readonly keys?: ReadonlyArray<defined>;
+}
+
+/** A locked profile, whose `edit`, `increment` and `set` join a draft of its data. */
+export interface DraftOwner {
+	/** Adds the draft to `opened`. Does not yield. */
+	openDraft(draft: object, base: object, sources: Sources): void;
 }
 
 /** Hears of a function that has changed nothing: what it has returned, and its second argument. */
@@ -58,36 +65,61 @@ function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 	return keys === undefined ? draftOf(data, sources) : draftAlong(data, keys, sources);
 }
 
-/** The data after an edit. What its function returns is ignored; `platform` warns if that is a slip. Throws what it throws. */
-export function edited<D>(edit: Edit, data: D, platform: Platform | undefined, second?: unknown, onIdle?: OnIdle): D {
+/** The context of an edit. `platform` gets the warnings, and `second` is the function's second argument. */
+interface EditCall {
+	readonly platform?: Platform;
+	readonly owner?: DraftOwner;
+	readonly second?: unknown;
+	readonly onIdle?: OnIdle;
+}
+
+/** The data after an edit. What its function returns is ignored. Throws what it throws. With an owner, call it in `noYield`. */
+export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle }: EditCall): D {
 	const sources: Sources = new Map();
 	const draft = draftFor(edit, data as object, sources);
+	const openBefore = opened.size();
+	owner?.openDraft(draft, data as object, sources);
 	const returned = edit.change(draft, second);
-	const changed = fold(draft, data as object, sources) as D;
-	if (platform === undefined) return changed;
-	if (changed !== data) {
-		if (isRefusal(returned)) warnOfKeptChange(platform, edit.change, returned, changed as object, data as object);
-		else if (typeIs(returned, "table")) warnOfSplitChange(platform, edit.change, returned, draft, data as object);
-	} else if (!warnOfIgnoredData(platform, edit.change, returned, data as object)) {
+	closeOpened(openBefore);
+	const changed = fold(draft, data as object, sources);
+	if (platform !== undefined && warnOfResult(platform, edit.change, returned, draft, data as object, changed))
 		onIdle?.(platform, edit.change, returned, second);
-	}
-	return changed;
+	return changed as D;
+}
+
+/** Warns if what an edit's function has returned looks like a mistake. Returns whether it did nothing, and got no warning. */
+export function warnOfResult(
+	platform: Platform,
+	change: Callback,
+	returned: unknown,
+	draft: object,
+	before: object,
+	after: object,
+): boolean {
+	if (after === before) return !warnOfIgnoredData(platform, change, returned, before);
+	if (isRefusal(returned)) warnOfKeptChange(platform, change, returned, after, before);
+	else if (typeIs(returned, "table")) warnOfSplitChange(platform, change, returned, draft, before);
+	return false;
 }
 
 /**
- * Several data after one edit, which `call` runs on their drafts; false if it returns false. `fewest` is given for the
- * whole function of a commit: see {@link warnOfEarlyReturn}.
+ * Several data after one edit, which `call` runs on their drafts; false if it returns false. `owners` has false for a lockless
+ * profile. `fewest` is given for the whole function of a commit: see {@link warnOfEarlyReturn}. Call it in `noYield`.
  */
 export function editedTogether(
 	edit: Edit,
 	all: ReadonlyArray<object>,
+	owners: ReadonlyArray<DraftOwner | false>,
 	call: (drafts: Array<object>) => unknown,
 	platform: Platform,
 	fewest?: number,
 ): Array<object> | false {
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
+	const openBefore = opened.size();
+	owners.forEach((owner, index) => owner && owner.openDraft(drafts[index], all[index], sources));
 	const returned = call(drafts);
+	closeOpened(openBefore);
 	if (returned === false) return false;
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
 	const count = changed.filter((data, index) => data !== all[index]).size();
@@ -122,44 +154,66 @@ export function editing<D, M = defined | void, R = D>(
 ): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
 	// The call that takes the result decides `R`. Only that of a trade or transaction can be false.
 	const edit = readEdit("editing", change, path);
-	const update = (data: unknown, second: unknown): R => edited(edit, data, undefined, second) as R;
+	const update = (data: unknown, second: unknown): R => edited(edit, data, { second }) as R;
 	wrapped.set(update, edit);
 	return standingFor(change, update);
 }
 
-/** The function for a message or a receipt: one of {@link editing} warns on `platform`, any other is returned as it is. */
-export function forOne<F extends Callback>(change: F, platform: Platform, onIdle: OnIdle): F {
+/**
+ * The function for a message or a receipt, which also takes the recipient's profile if that is open. One of {@link editing} gets a
+ * draft, and warns on `platform`.
+ */
+export function forOne<D, M>(
+	change: (data: D, second: M) => object,
+	platform: Platform,
+	onIdle: OnIdle,
+): (data: D, second: M, owner?: DraftOwner) => object {
 	const edit = wrapped.get(change);
-	if (edit === undefined) return change;
-	return standingFor(change, (data: object, second: unknown) => edited(edit, data, platform, second, onIdle)) as F;
+	return standingFor(change, (data: D, second: M, owner?: DraftOwner) =>
+		edit === undefined ? change(data, second) : (edited(edit, data, { platform, owner, second, onIdle }) as object),
+	);
+}
+
+/** Whether {@link editing} has made this function. */
+export function isEditing(change: Callback): boolean {
+	return wrapped.has(change);
 }
 
 /** The function for a trade: one of {@link editing} gets two drafts, any other is returned as it is. */
-export function forPair<F extends Callback>(change: F, platform: Platform): F {
+export function forPair<F extends Callback>(
+	change: F,
+	owners: ReadonlyArray<DraftOwner | false>,
+	platform: Platform,
+): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
 	return standingFor(change, (a: object, b: object) =>
-		editedTogether(edit, [a, b], (drafts) => edit.change(drafts[0], drafts[1]), platform, 2),
+		editedTogether(edit, [a, b], owners, (drafts) => edit.change(drafts[0], drafts[1]), platform, 2),
 	) as F;
 }
 
 /** The same for `driver.transaction`, whose function gets a list of drafts. */
-export function forList<F extends Callback>(change: F, platform: Platform): F {
+export function forList<F extends Callback>(
+	change: F,
+	owners: ReadonlyArray<DraftOwner | false>,
+	platform: Platform,
+): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
-	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, edit.change, platform, 1)) as F;
+	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, owners, edit.change, platform, 1)) as F;
 }
 
 /** The function for `update` that makes a profile's edit, and counts its time. Call it right in the public method. */
-export function updateFor(edit: Edit, platform: Platform): <D>(data: D) => D {
+export function updateFor(edit: Edit, call: EditCall & { readonly platform: Platform }): <D>(data: D) => D {
+	const { platform } = call;
 	const time = editTimeOf(platform);
-	if (time.hasWarned) return (data) => edited(edit, data, platform);
+	if (time.hasWarned) return (data) => edited(edit, data, call);
 	let [source, line] = debug.info(3, "sl");
 	// The caller may be `pcall`, or none at all.
 	if (line === undefined || line < 0) [source, line] = debug.info(edit.change, "sl");
 	return (data) => {
 		const began = platform.clock();
-		const changed = edited(edit, data, platform);
+		const changed = edited(edit, data, call);
 		time.note(`${source}:${line}`, edit.keys !== undefined, began, platform.clock());
 		return changed;
 	};

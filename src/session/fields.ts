@@ -1,4 +1,5 @@
 import { stepTo, unstorable } from "../data/check/unstorable";
+import { writableCopy } from "../data/copies";
 import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
 import { Err, err } from "../result";
@@ -35,7 +36,11 @@ export class FieldChange {
 	}
 
 	/** The reported error, if it does not fit the game's `data`. */
-	public refusal<T extends object>(gate: DataGate<T>, key: string, data: object): Err | undefined {
+	public refusal(
+		gate: Pick<DataGate<object>, "defaults" | "refusal" | "refusals">,
+		key: string,
+		data: object,
+	): Err | undefined {
 		const problem = this.problemWith(data as Fields, gate.defaults as Fields);
 		if (problem === undefined) return undefined;
 		const path = `data${stepTo(this.field)}`;
@@ -53,6 +58,17 @@ export class FieldChange {
 		} else if (typeIs(value, "table") && typeIs(old, "table")) made = fold(value, old, new Map());
 		if (made === old) return data;
 		return table.clone(data as Fields).set(field, made) as D;
+	}
+
+	/** Makes the change in a draft, once {@link refusal} has accepted it. Returns a function that undoes it. */
+	public writeTo(draft: object): () => void {
+		const { field, value } = this;
+		const fields = draft as Fields;
+		const old = fields.get(field);
+		if (this.what === "profile.increment")
+			fields.set(field, ((old as number | undefined) ?? 0) + (value as number));
+		else fields.set(field, writableCopy(value));
+		return () => fields.set(field, old);
 	}
 
 	private problemWith(data: Fields, defaults: Fields): string | undefined {

@@ -40,12 +40,12 @@ export class Mailbox<T extends object> {
 	}
 
 	/** `current` with the effect of the messages that wait, to become `version`; undefined if none was applied. */
-	public deliver(current: DeepReadonly<T>, version = 0): DeepReadonly<T> | undefined {
+	public deliver(current: DeepReadonly<T>, version = 0, recipient?: object): DeepReadonly<T> | undefined {
 		if (this.waiting.isEmpty()) return undefined;
 		const fresh = this.waiting.filter(({ Id }) => !this.done.has(Id));
 		this.waiting = [];
 		if (fresh.isEmpty()) return undefined;
-		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh);
+		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh, recipient);
 		for (const { Id } of [...taken, ...refused]) this.done.add(Id);
 		for (const { Id } of refused) this.refused.add(Id);
 		for (const { Id } of taken) this.versions.set(Id, version);

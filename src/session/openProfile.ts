@@ -1,19 +1,21 @@
 import { DeepReadonly } from "../data/deepReadonly";
+import { Sources } from "../data/fold";
 import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { decidingOf, Decision, stayOutside } from "../util/deciding";
-import { noYield, valueOf } from "../util/noYield";
+import { noYield, opened, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { logWarning } from "../util/warnings";
 import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
-import { DataField, dataFieldOf } from "./dataField";
-import { Draft, EditPath, readEdit, updateFor } from "./editing";
+import { DataField, dataFieldOf, dataRedirectOf } from "./dataField";
+import { Draft, DraftOwner, EditPath, readEdit, updateFor } from "./editing";
 import { extrasOf } from "./extras";
 import { FieldChange } from "./fields";
 import { LiveData } from "./liveData";
+import { DraftHost, OpenDraft } from "./openDraft";
 import { Profile } from "./profile";
 import { badHandler, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
@@ -33,7 +35,7 @@ export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" |
 }
 
 /** The object that the game holds of a session. It checks the game's calls, and runs the game's functions. */
-export class OpenProfile<T extends object> implements Profile<T> {
+export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public readonly key: string;
 	// Fields, since the game reads them. The session keeps them current.
 	public readonly data!: DeepReadonly<T>;
@@ -48,6 +50,9 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	public readonly onReleaseRequested: Signal<[requester: string]>;
 	/** While the function given to `update` runs. */
 	public isUpdating = false;
+	/** The draft that a running function has of its data. Never undefined, which would be slow to read. */
+	private draft: OpenDraft | false = false;
+	private readonly drafting: DraftHost & { readonly owner: DraftOwner };
 	/** The data that `onChanged` has told last. */
 	private told: DeepReadonly<T>;
 	private readonly deciding: { readonly now?: Decision };
@@ -62,6 +67,11 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	/** The session behind a profile, as commits may use it; undefined for any other value. Does not yield. */
 	public static commitsOf<D extends object>(value: unknown): CommitSide<D> | undefined {
 		return value instanceof OpenProfile ? (value as OpenProfile<D>).session.commits : undefined;
+	}
+
+	/** A locked profile as the owner of drafts; false for any other value. Does not yield. */
+	public static ownerOf(value: unknown): DraftOwner | false {
+		return value instanceof OpenProfile && (value as OpenProfile<object>);
 	}
 
 	/** Whether a value is a profile that a running function decides about, so that no commit can have it. Does not yield. */
@@ -101,6 +111,17 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
 		this.shown = dataFieldOf(this, session.name, gate.forGame(session.live.latest), store.platform);
+		const redirect = dataRedirectOf(this, this.shown, () => (this.draft as OpenDraft).read(this.shown.data));
+		this.drafting = {
+			name: session.name,
+			gate,
+			platform: store.platform,
+			owner: this,
+			setDraft: (draft) => {
+				this.draft = draft;
+				redirect(draft !== false);
+			},
+		};
 		this.told = this.data;
 		this.deciding = decidingOf(store.platform);
 		this.onChanged = new Signal(taskLibrary);
@@ -111,18 +132,16 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
-		return this.apply(
-			"profile.edit",
-			updateFor(readEdit("profile.edit", change, path), this.session.context.store.platform),
-			change,
-		);
+		const edit = readEdit("profile.edit", change, path);
+		if (this.draft !== false) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
+		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
 		// Games call it many times a second for each player, so the usual case takes a short way.
 		const isUsual =
 			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
-		const isFree = isUsual && this.deciding.now === undefined && this.session.state.kind === "open";
+		const isFree = isUsual && !this.draft && this.deciding.now === undefined && this.session.state.kind === "open";
 		if (isFree && this.session.editError() === undefined) {
 			const { live, context } = this.session;
 			const made = context.gate.withSum(live.latest, field, amount);
@@ -153,9 +172,8 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	public release(): Result<undefined> {
-		// The release would carry the data as of now, without what the handlers still to come write.
-		if (this.session.state.kind === "parting")
-			error("Baton: profile.release was called inside an onReleasing handler", 2);
+		// A handler of the release calls it. Waiting would keep the rest of that handler out of the last save.
+		if (this.session.state.kind === "parting") return ok(undefined);
 		if (!this.session.commits.hasEnded()) stayOutside(this.session.context.store.platform, "profile.release");
 		return this.session.release();
 	}
@@ -191,6 +209,7 @@ export class OpenProfile<T extends object> implements Profile<T> {
 	}
 
 	private applyToField(change: FieldChange): Result<DeepReadonly<T>> {
+		if (this.draft !== false) return this.draft.changeField(change) as Result<DeepReadonly<T>>;
 		const { gate } = this.session.context;
 		const refusal = this.refusal(change.what) ?? change.refusal(gate, this.key, this.data);
 		if (refusal !== undefined) return refusal;
@@ -278,11 +297,18 @@ export class OpenProfile<T extends object> implements Profile<T> {
 		error(`Baton: ${what} was called inside the function of a trade or transaction. ${PARTICIPANT_CURE}`, level);
 	}
 
-	// What the session has it do. Neither yields.
+	// What the session has it do. None of these yields.
+
+	public openDraft(tables: object, base: object, sources: Sources): void {
+		const draft = new OpenDraft(this.drafting, this.draft, tables, base, sources);
+		this.drafting.setDraft(draft);
+		opened.push(draft);
+	}
 
 	/** Fires `onChanged` if the data have changed since it last fired. */
 	public announce(): void {
-		const { data, told } = this;
+		// Not `this.data`, which shows an open draft.
+		const [{ data }, { told }] = [this.shown, this];
 		this.told = data;
 		if (data === told) return;
 		// The game's handlers may read the leaderstats.

@@ -51,6 +51,9 @@ export interface Profile<T extends object> {
 	 * Changes the data in place. `change` gets a draft, a writable copy; what it returns is ignored. Afterwards, writing to
 	 * the draft or to a table that was put into it changes nothing. With large data, give a `path`: then only the top table
 	 * and the tables along it are copied and writable. Does not yield. Throws and fails as {@link update} does.
+	 *
+	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile, `edit`, `increment` and `set` change that draft. They
+	 * are stored or undone with it, and `data` shows the draft as of the last such call.
 	 */
 	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>>;
 
@@ -80,7 +83,7 @@ export interface Profile<T extends object> {
 	/**
 	 * Saves the data for the last time, and lets other servers have the record. First it waits for a trade or transaction
 	 * of the profile, and runs the `onReleasing` handlers. Yields until the data are stored. Does nothing if the profile
-	 * is released already.
+	 * is released already, or inside an `onReleasing` handler or a cleanup of `observe`, where it does not wait either.
 	 *
 	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying until the server ends.
 	 * `lock_lost`. `unknown_outcome` if the data store did not answer, and another server has had the record since: the last

@@ -68,3 +68,8 @@ export interface Loaded<T extends object> extends GatedData<T> {
 	/** Waiting messages whose effect the data have already. */
 	readonly taken?: ReadonlyArray<StoredMessage>;
 }
+
+/** Whether the driver's lookups return its profile. One that waits to be released may accept edits although it is not active. */
+export function isInUse<T extends object>(session: Session<T>): boolean {
+	return session.profile.active || session.editError() === undefined;
+}

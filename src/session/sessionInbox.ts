@@ -83,7 +83,7 @@ export class SessionInbox<T extends object> {
 		// An undo would wipe them too.
 		const isCommitting = live.commit !== undefined || (state.kind === "reserved" && state.phase !== "shared");
 		if (isCommitting || closedBy(state) !== undefined) return;
-		const data = mailbox.deliver(live.latest, live.version + 1);
+		const data = mailbox.deliver(live.latest, live.version + 1, host.profile);
 		if (data === undefined) return;
 		if (mailbox.needsSave()) host.saveFrom ??= live.version + 1;
 		live.change(data);

@@ -6,10 +6,12 @@ import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
 import { Post } from "../message/carrier";
 import { OpenMessage } from "../message/openMessage";
+import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
+import { closeOpened, opened } from "../util/noYield";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
 
@@ -93,7 +95,13 @@ export class Staging implements TransactionContext {
 			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
 			return returned;
 		};
-		const changed = editedTogether(edit, [this.get(profile)], call, context.store.platform);
+		const openBefore = opened.size();
+		const [fine, changed] = pcall(() =>
+			editedTogether(edit, [this.get(profile)], [OpenProfile.ownerOf(profile)], call, context.store.platform),
+		);
+		// The game may catch the error, and later calls must not join the discarded draft.
+		closeOpened(openBefore);
+		if (!fine) error(changed, 0);
 		if (this.staged.get(handle) !== staged)
 			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		if (changed === false) this.isCancelled = true;

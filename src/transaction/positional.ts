@@ -30,7 +30,8 @@ export function positional<T extends object>(
 	return transaction(
 		profiles,
 		standingFor(change, (ctx: TransactionContext) => {
-			const nexts = forList(change, store.platform)(profiles.map((profile) => ctx.get(profile)));
+			const owners = profiles.map((profile) => OpenProfile.ownerOf(profile));
+			const nexts = forList(change, owners, store.platform)(profiles.map((profile) => ctx.get(profile)));
 			if (nexts === false) return false;
 			if (!typeIs(nexts, "table") || nexts.size() !== profiles.size()) {
 				error(`Baton: the function of driver.transaction returns ${profiles.size()} data, or false`, 0);

@@ -78,9 +78,10 @@ export function trade<T extends object>(
 	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB))
 		followOutside(platform, "trade", NESTED_CURE);
 	const extras = new Extras(platform, a.context.markers);
+	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));
 	const began = platform.clock();
 	const result = whileReserved(platform, [a, b], busy, () =>
-		withExtras(extras, () => tradeReserved(a, b, forPair(mutate, platform), id, extras)),
+		withExtras(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
 	);
 	a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
 	return result;

@@ -37,7 +37,7 @@ export type TwoPhaseEnding =
  * moment leaves records that name the decision, and everyone who meets one asks it. Yields.
  */
 export function runTwoPhase(
-	platform: Pick<Platform, "task" | "warn">,
+	platform: Platform,
 	commit: Pick<Commit, "undo">,
 	decision: DecisionRecord,
 	participants: ReadonlyArray<TwoPhaseParticipant>,
@@ -65,7 +65,7 @@ export function runTwoPhase(
 
 /** Runs all at once; the first problem undoes the commit, and is returned. One that throws has a problem, too. Yields. */
 export function firstProblem(
-	platform: Pick<Platform, "task" | "warn">,
+	platform: Platform,
 	commit: Pick<Commit, "undo">,
 	steps: ReadonlyArray<() => BatonError | undefined>,
 ): BatonError | undefined {

@@ -19,11 +19,11 @@ export class Checkpoint {
 	private readonly tables = new Map<Table, Table>();
 	private readonly buffers = new Map<buffer, string>();
 
-	/** Notes all tables and buffers that can be reached from `roots`. */
-	public constructor(roots: ReadonlyArray<object>) {
+	/** Notes all tables and buffers that can be reached from `roots`. With `skipsFrozen`, it enters no frozen table. */
+	public constructor(roots: ReadonlyArray<object>, skipsFrozen = false) {
 		const open = [...roots] as Array<Table>;
 		for (let source = open.pop(); source !== undefined; source = open.pop()) {
-			if (this.tables.has(source)) continue;
+			if (this.tables.has(source) || (skipsFrozen && isFrozen(source))) continue;
 			const copy: Table = new Map();
 			this.tables.set(source, copy);
 			for (const [key, child] of pairs(source)) {
@@ -32,6 +32,11 @@ export class Checkpoint {
 				else if (typeIs(child, "buffer")) this.buffers.set(child, buffer.tostring(child));
 			}
 		}
+	}
+
+	/** Whether it has noted this table or buffer. */
+	public has(value: unknown): boolean {
+		return this.tables.has(value as Table) || this.buffers.has(value as buffer);
 	}
 
 	public isUnchanged(): boolean {

@@ -37,6 +37,19 @@ export function isUndoable(): boolean {
 	return undoable !== undefined && undoable === coroutine.running();
 }
 
+/** Something that a callback opens for as long as it runs. */
+export interface Closable {
+	close(): void;
+}
+
+/** What the running callbacks have open, the innermost last. */
+export const opened: Array<Closable> = [];
+
+/** Closes all of {@link opened} but the first `count`. {@link noYield} does so for a callback that throws or yields. */
+export function closeOpened(count: number): void {
+	while (opened.size() > count) opened.pop()!.close();
+}
+
 function runEach(): void {
 	// No variable here: while the thread waits, it would keep the last callback's data in memory.
 	for (;;) coroutine.yield(DONE, takeWanted()());
@@ -62,6 +75,7 @@ export function noYield<T>(
 ): Returned<T> | NotReturned {
 	let thread = idle.pop() ?? coroutine.create(runEach);
 	const outer = undoable;
+	const openBefore = opened.size();
 	wanted = callback;
 	undoable = canUndo ? thread : undefined;
 	let [fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
@@ -72,6 +86,7 @@ export function noYield<T>(
 		[fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
 	undoable = outer;
+	if (sign !== DONE) closeOpened(openBefore);
 	if (!fine) {
 		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
 		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };

@@ -11,6 +11,8 @@ export interface SignalConnection {
 	readonly Connected: boolean;
 	/** As `disconnect`. */
 	Disconnect(): void;
+	/** As `disconnect`, for maids and janitors. Every connection of Baton has it. */
+	Destroy?(): void;
 }
 
 /** The side of a {@link Signal} that listens. */
@@ -97,6 +99,7 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 			Connected: true,
 			disconnect,
 			Disconnect: disconnect,
+			Destroy: disconnect,
 		};
 		this.listeners = [...this.listeners, listener];
 		return listener;
@@ -116,4 +119,5 @@ interface Listener<T extends Array<unknown>> {
 	Connected: boolean;
 	readonly disconnect: () => void;
 	readonly Disconnect: () => void;
+	readonly Destroy: () => void;
 }

@@ -538,11 +538,11 @@ const DROP_IN = {
 	 */
 	on_save_unprotected: "warning",
 	/**
-	 * An `OnSave` listener removed a field from `Data` when no save followed, as before a scan or a trade.
-	 * `OnAfterSave` fires only after a real save, so it does not put the field back.
+	 * An `OnSave` listener removed a field from `Data`, and `OnSave` fired again before `OnAfterSave`, as it does before
+	 * scans and trades. A game that puts the field back in `OnAfterSave` can lose it.
 	 * @fix Keep temporary state outside `Data`.
 	 */
-	on_save_unpaired: "error",
+	on_save_unpaired: "warning",
 	/**
 	 * A field of `Data` changes only when a session ends, so a crash recovers the other fields without it.
 	 * @fix Keep it up to date in `Data`, or turn [scans](moving-over.md#check-before-you-switch) off. Ignore this if

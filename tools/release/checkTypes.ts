@@ -27,7 +27,7 @@ const USES = {
 const ROBLOX =
 	"type Player = { UserId: number, Name: string, Kick: any }\ntype DataStoreService = any\n" +
 	"type DataStoreKeyInfo = any\ntype DateTime = { UnixTimestampMillis: number }\ntype RBXScriptConnection = any\n" +
-	["Vector2", "Vector3", "CFrame", "Color3", "BrickColor", "EnumItem"]
+	["Vector2", "Vector3", "CFrame", "Color3", "BrickColor", "EnumItem", "UDim", "UDim2"]
 		.map((name) => `type ${name} = { is${name}: true }\n`)
 		.join("");
 

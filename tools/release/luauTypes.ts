@@ -96,7 +96,8 @@ export const BEHIND_OVERLOADS: Readonly<Record<string, string>> = {
 /** Functions whose TypeScript types Luau cannot express. */
 const SIGNATURES: Readonly<Record<string, string>> = {
 	editing: "<T, A...>(change: (T, A...) -> ...any, ...EditPath) -> (T, A...) -> any",
-	toStored: "(value: RobloxValue) -> string",
+	toStored: "(value: RobloxValue | UDim | UDim2) -> string",
+	replicate: "<T>(driver: DataDriver<T>, pick: (data: T, player: any) -> any, options: ReplicateOptions?) -> ()",
 	fromStored: "(stored: string) -> any",
 	// Their definitions tell Luau no input and no answer. A game may name both in the type of its variable.
 	escrow: "<T, Shared>(players: EscrowPlayers<T>, shared: DataDriver<Shared>, name: string, definition: EscrowDefinition<T, Shared, any, any, any>) -> Escrow<T, any, any>",

@@ -19,7 +19,8 @@ const FRAME_BYTES = 200;
 /** A message with any other field is for a newer version of Baton. */
 const FIELDS = new Set(["Id", "Name", "Value", "Tx"]);
 
-type Apply = (data: object, message: unknown) => object;
+/** `recipient` is the open profile whose data these are, if there is one. */
+type Apply = (data: object, message: unknown, recipient?: object) => object;
 
 /** What messages make of a driver's data. */
 export interface Delivery<T extends object> extends Delivered {
@@ -48,7 +49,7 @@ export class MessageRules<T extends object> {
 	}
 
 	/** Adds a kind of messages; false if there is one of this name. Does not yield. */
-	public define(name: string, apply: (data: never, message: never) => object): boolean {
+	public define(name: string, apply: (data: never, message: never, recipient: never) => object): boolean {
 		if (this.kinds.has(name)) return false;
 		this.kinds.set(name, apply as Apply);
 		return true;
@@ -75,7 +76,12 @@ export class MessageRules<T extends object> {
 	 * whose function fails and those of a transaction that is not known to be committed. Later ones go past them. Pure, but
 	 * that the first failure of each is warned about. Does not yield.
 	 */
-	public deliver(key: string, data: DeepReadonly<T>, waiting: ReadonlyArray<StoredMessage>): Delivery<T> {
+	public deliver(
+		key: string,
+		data: DeepReadonly<T>,
+		waiting: ReadonlyArray<StoredMessage>,
+		recipient?: object,
+	): Delivery<T> {
 		let current = data;
 		const taken = new Array<StoredMessage>();
 		const refused = new Array<StoredMessage>();
@@ -88,7 +94,7 @@ export class MessageRules<T extends object> {
 				this.onKept(key, message);
 				continue;
 			}
-			const applied = this.apply(key, current, message);
+			const applied = this.apply(key, current, message, recipient);
 			if (applied === undefined) {
 				refused.push(message);
 			} else {
@@ -134,9 +140,13 @@ export class MessageRules<T extends object> {
 		return gated.success ? ok({ ...gated.value, taken }) : gated;
 	}
 
-	private run(kind: Apply, data: object, value: unknown) {
+	private run(kind: Apply, data: object, value: unknown, recipient?: object) {
 		// The function may put the message into its draft and change it there, and may run again.
-		return noYield(() => kind(this.gate.forGame(data), writableCopy(value)), this.platform.task.cancel, true);
+		return noYield(
+			() => kind(this.gate.forGame(data), writableCopy(value), recipient),
+			this.platform.task.cancel,
+			true,
+		);
 	}
 
 	private kindOf(message: StoredMessage): Apply | undefined {
@@ -145,11 +155,16 @@ export class MessageRules<T extends object> {
 		return this.kinds.get(message.Name);
 	}
 
-	private apply(key: string, data: DeepReadonly<T>, message: StoredMessage): DeepReadonly<T> | undefined {
+	private apply(
+		key: string,
+		data: DeepReadonly<T>,
+		message: StoredMessage,
+		recipient?: object,
+	): DeepReadonly<T> | undefined {
 		const { Name, Value } = message;
 		const kind = this.kindOf(message);
 		if (kind === undefined) return undefined;
-		const ran = this.run(kind, data, Value);
+		const ran = this.run(kind, data, Value, recipient);
 		if (!ran.ok) return this.refuse(key, Name, `its function ${ran.yielded ? "yielded" : `threw: ${ran.message}`}`);
 		const filled = this.gate.filled(ran.value);
 		const admitted = filled.success ? this.gate.admit(key, filled.value, data, undefined, kind) : filled;

@@ -1,0 +1,42 @@
+import { stepTo, Subject } from "../frontEnd/entry";
+import { Library } from "./library";
+
+type Fields = ReadonlyMap<defined, unknown>;
+
+/**
+ * Warns if a game takes a top-level field out of `Data` in `OnSave`, and `OnSave` fires again before `OnAfterSave` could put it
+ * back. That happens before scans and trades. Firing `OnAfterSave` without a save is no fix, since receipts rely on it.
+ * Nothing here yields.
+ */
+export class RemovedFields {
+	/** What listeners have removed since `OnAfterSave` last fired. */
+	private removed: ReadonlyArray<defined> = [];
+
+	public constructor(
+		private readonly library: Library,
+		private readonly name: Subject,
+	) {}
+
+	/** Calls `fire`, which fires `OnSave`. `data` returns the game's `Data`. */
+	public watch(data: () => unknown, fire: () => void): void {
+		const fields = (): Fields => (typeIs(data(), "table") ? (data() as Fields) : new Map());
+		const before = [...fields()].map(([field]) => field);
+		for (const field of this.removed) if (!fields().has(field)) this.report(field);
+		fire();
+		this.removed = before.filter((field) => !fields().has(field));
+	}
+
+	/** `OnAfterSave` fires. */
+	public forget(): void {
+		this.removed = [];
+	}
+
+	private report(field: defined): void {
+		const { store } = this.name;
+		const text =
+			`Baton: an OnSave listener has removed Data${stepTo(field)} in store "${store}", and OnSave fires again before ` +
+			`OnAfterSave, as it does for scans and trades. If OnAfterSave is meant to put that field back, it can be lost. ` +
+			`Keep it outside Data`;
+		this.library.warnOnce("on_save_unpaired", text, this.name);
+	}
+}
