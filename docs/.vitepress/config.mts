@@ -55,6 +55,7 @@ const MANUAL = [
 	{
 		text: "Operate",
 		items: [
+			{ text: "Monitoring", link: "/monitoring" },
 			{ text: "Support and erasure", link: "/support" },
 			{ text: "The desk", link: "/outside" },
 			{ text: "After an exploit", link: "/incidents" },
@@ -68,7 +69,8 @@ const MANUAL = [
 			{ text: "Reference", link: "/reference" },
 			{ text: "API", link: "/api/" },
 			{ text: "Limits", link: "/guarantees" },
-			{ text: "Errors and warnings", link: "/troubleshooting" },
+			{ text: "Errors and kicks", link: "/troubleshooting" },
+			{ text: "Warnings", link: "/warnings" },
 			{ text: "Benchmarks", link: "/cost" },
 			{ text: "Glossary", link: "/glossary" },
 			{ text: "Upgrading", link: "/upgrading" },

@@ -52,6 +52,8 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"moving-over#rules-for-all": "importing#rules-for-all-conversions",
 	"moving-over#rules-for-all-conversions": "importing#rules-for-all-conversions",
 	"receipts#bindreceipthandler": "recipes#bindreceipthandler",
+	"recipes#monitoring-with-alerts": "monitoring#pause-trading-and-send-an-alert",
+	"reference#metrics": "monitoring#metrics",
 	"sessions#the-lock": "internals/protocol#writes-of-one-session",
 	"support#take-back-a-version-with-a-migration": "data#revert-an-update",
 	"trades#blocked-profiles": "during-commits#blocked-profiles",

@@ -228,10 +228,12 @@ export class Cloud {
 	}
 
 	/**
-	 * A server will warn, or wait for a child, with this text: the kit does not report it, and `--strict` passes.
+	 * A server will warn, or wait for a child, with this text: the kit does not report it, and `--strict` passes. For a
+	 * warning of Baton, the text can be its code.
 	 *
 	 * ```ts
 	 * cloud.expectWarning("could not save");
+	 * cloud.expectWarning("lock_taken");
 	 * ```
 	 */
 	public expectWarning(text: string): void {

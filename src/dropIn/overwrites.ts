@@ -1,4 +1,5 @@
 import { gameLine, Platform, sameData, stepTo, Subject, warnOnce } from "../frontEnd/entry";
+import { hasOldItems, isNearer } from "./likeness";
 
 type Table = ReadonlyMap<defined, unknown>;
 
@@ -24,8 +25,10 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
-	/** Its value after the last such function. */
+	/** The value at the last look. */
 	readonly seen: unknown;
+	/** Whether listeners of `OnSave` have left it alone. If they copy it, that copy has the change, and the rest is play. */
+	readonly isSaved?: boolean;
 }
 
 const hasFields = (value: unknown): value is Table => typeIs(value, "table") && !typeIs(next(value)[0], "number");
@@ -56,8 +59,8 @@ function valueAt(root: unknown, keys: ReadonlyArray<defined>): unknown {
 
 /**
  * Warns if a game that keeps its state outside `Data` overwrites what a trade or an escrow has changed there. Play can undo a
- * change too, so it warns only if an `OnSave` listener or the code for a leave puts back exactly the old value. It compares
- * snapshots of `Data`. Nothing here yields.
+ * change too, so it warns only if the next `OnSave` undoes it, or if the code for a leave puts back exactly the old value.
+ * It compares snapshots of `Data`. Nothing here yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
@@ -98,15 +101,22 @@ export class Overwrites {
 		return () => (this.watched = watched);
 	}
 
-	/** Stops watching each value that has changed, or that a listener has left alone, since its copy then has the change. */
+	/** Stops watching each value that is back, or that a listener or the code for a leave has written. */
 	public look(snapshot: object): void {
 		const { isFilled, hasLeft } = this;
 		this.isFilled = false;
-		this.watched = this.watched.filter((each) => {
+		this.watched = this.watched.mapFiltered((each) => {
+			const { before, after, seen } = each;
 			const now = valueAt(snapshot, each.keys);
-			if (sameData(now, each.seen)) return !isFilled;
-			if ((isFilled || hasLeft) && sameData(now, each.before)) this.report(each);
-			return false;
+			if (sameData(now, seen)) return isFilled ? { ...each, isSaved: true } : each;
+			const isBack = sameData(now, before);
+			if (!isFilled && !hasLeft) return isBack ? undefined : { ...each, seen: now };
+			// A save follows each commit at once, so play has had no time to move the listener's copy far.
+			const isUndone = isFilled
+				? !each.isSaved &&
+					(isBack || (seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after))
+				: isBack;
+			if (isUndone) this.report(each);
 		});
 	}
 

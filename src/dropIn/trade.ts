@@ -125,7 +125,8 @@ export function trade(library: Library, profiles: unknown, change: () => unknown
 	const problem = runTrade(library, hosts, change);
 	const { metric } = hosts[0].context.driver.core.parts.context;
 	metric("trade.seconds", library.platform.clock() - began, { outcome: problem ?? "committed" });
-	return problem === undefined ? $tuple(true) : $tuple(false, problem);
+	if (problem !== undefined) return $tuple(false, problem);
+	return $tuple(true);
 }
 
 /** Yields. Returns why the trade is not stored, or undefined if it is. */

@@ -105,7 +105,7 @@ export class Page {
 			lock !== undefined &&
 			lock.turn === this.record?.Meta.Turn &&
 			// A will's prepare takes the lock without changing its turn, and its old holder may write a message afterwards.
-			this.record.Lock?.Seq !== FENCED_SEQ &&
+			this.record?.Lock?.Seq !== FENCED_SEQ &&
 			this.book.serverOf(lock.jobId)?.name === (this.restampers.get(token) ?? this.writer)
 		);
 	}

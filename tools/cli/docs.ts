@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { textOf } from "../lib/failure.ts";
 import { print, step } from "../lib/report.ts";
@@ -6,13 +6,23 @@ import { fromRoot } from "../lib/root.ts";
 import { readArguments } from "../lib/usage.ts";
 import { buildPage, PAGE_FOLDER } from "../page/build.ts";
 import { buildSite, serveSite, writeApi } from "../docs/site.ts";
+import { generateWarningsPage, WARNINGS_PAGE } from "../docs/warnings.ts";
 
 const SITE = fromRoot("docs", ".vitepress", "dist");
 
 const USAGE = `npm run docs              builds the manual as a site, with the API's reference and the page of npm run try
-npm run docs -- --serve   also serves it on this computer, until Ctrl+C`;
+npm run docs -- --serve   also serves it on this computer, until Ctrl+C
+npm run docs -- --write   only generates docs/warnings.md from the source`;
 
-const { values } = readArguments(USAGE, process.argv.slice(2), { serve: { type: "boolean" } });
+const { values } = readArguments(USAGE, process.argv.slice(2), {
+	serve: { type: "boolean" },
+	write: { type: "boolean" },
+});
+
+if (values.write === true) {
+	writeFileSync(WARNINGS_PAGE, generateWarningsPage());
+	process.exit(0);
+}
 
 try {
 	rmSync(fromRoot("docs", "api"), { recursive: true, force: true });

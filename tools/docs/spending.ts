@@ -71,7 +71,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
 	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
 	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
-	receipts: { page: "docs/receipts.md", has: /ProcessReceipt/ },
+	receipts: { page: "docs/receipts.md", has: /^(?![^]*onGranted)[^]*ProcessReceipt/ },
 	boundReceipts: { page: RECIPES, has: /boundReceipts/ },
 	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
 	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
@@ -81,6 +81,9 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "openSlot", "slots"],
 		hasNoScene: true,
 	},
+	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
+	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
+	onGranted: { page: "docs/receipts.md", has: /onGranted/, exports: ["playerData"], hasNoScene: true },
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
@@ -99,7 +102,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 ];
 
 const CHANGES_DATA =
-	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock)\(|account.set\(|\.Data\.\w+ [-+]?= /;
+	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
 
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;

@@ -29,7 +29,6 @@ export const LONG_FILES = [
 	"operations",
 	"scripts",
 	"types",
-	"warnings",
 ];
 
 /** Runs the tests of the tools themselves (`tools/test/*.test.ts`) with Node's test runner, and counts them. */

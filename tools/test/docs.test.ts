@@ -117,7 +117,7 @@ void test("the docs say how many games the specs play", () => {
 });
 
 void test("the recipes of the docs are those that the specs play", () => {
-	for (const name of ["ownDataClient", "flamework", "features", "alerts", "bindings", "preview"]) {
+	for (const name of ["ownDataClient", "flamework", "features", "bindings", "preview"]) {
 		const lines = read(`test/specs/recipes/${name}.ts`).split("\n");
 		const code = lines.filter((line) => !line.startsWith("import ")).join("\n");
 		assert.ok(read("docs/recipes.md").includes(code.trim()), `docs/recipes.md shows another ${name}.ts`);

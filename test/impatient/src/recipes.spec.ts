@@ -54,6 +54,27 @@ export = () => {
 			expect([...outcomes].sort().join()).to.equal("0 100, 1 0");
 		});
 
+		it(`a product's helper and onGranted each pay once (${language})`, () => {
+			for (const [name, coins] of [
+				["helpers", 500],
+				["onGranted", 105],
+			] as const) {
+				const { cloud, ann, dataOf } = start(name);
+				for (const _ of $range(1, 2)) expect(ann.buy(1234567, "P1")).to.equal("PurchaseGranted");
+				cloud.wait(1);
+				expect(dataOf(ann).coins).to.equal(coins);
+			}
+		});
+
+		it(`a player whose save slot cannot be loaded is kicked (${language})`, () => {
+			const { cloud, first } = start("saveSlots");
+			cloud.expectWarning("load_failed");
+			cloud.store("PlayerData").set("Player_2_slot1", "no record");
+			const bob = first.join(2);
+			cloud.wait(10);
+			expect(bob.kickMessage()).to.equal("Your save slot could not be loaded. Please rejoin.");
+		});
+
 		it(`offline earnings pay for the time away, and not for a visit that ended in a crash (${language})`, () => {
 			const { cloud, first, second, ann, dataOf } = start("offlineEarnings");
 			cloud.wait(15);

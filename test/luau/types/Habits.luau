@@ -55,6 +55,29 @@ local function pick(data: Data)
 end
 Baton.replicate(playerData, pick, { name = "Pets", to = "everybody" })
 Baton.replicate(playerData, pick, { name = "Pets", to = "friends" }) -- refused
+Baton.replicate(playerData, function(data: Data, owner)
+	return { coins = data.coins, name = owner.Name }
+end, { withPlayer = true })
+Baton.replicate(playerData, pick, { withPlayer = "yes" }) -- refused
+
+Baton.receipts(playerData, {}, {
+	onGranted = function(buyer, receipt)
+		print(buyer.Name, receipt.PurchaseId)
+	end,
+})
+Baton.receipts(playerData, {}, { onGranted = 5 }) -- refused
+Baton.DataDriver.new({ name = "Old", defaults = defaults, shareWith = "ProfileStore", migrateShared = false })
+
+Baton.onWarning:Connect(function(warning)
+	print(warning.code:upper(), warning.severity == "error", warning.key)
+	print(warning.text) -- refused
+end)
+Baton.onMetric:Connect(function(name, value, tags)
+	print(name:upper(), value + 1, tags.store)
+end)
+Baton.onMetric:Connect(5) -- refused
+print(Baton.health().unprotectedSeconds + 1)
+print(Baton.health().http) -- refused
 
 local all: BatonClient.Replicas<Data> = BatonClient.replicas("Pets")
 all:of(player):observe(function(data)

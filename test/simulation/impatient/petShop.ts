@@ -65,7 +65,7 @@ export class PetShop {
 		this.processReceipt = receipts<Purse>(this.driver, {
 			[PRODUCT]: editing((data, { PurchaseId }) => {
 				const act = ledger.acts[tonumber(PurchaseId)! - 1];
-				apply(data, act.moves[0]);
+				this.applyTo(this.driver.get(act.moves[0].key)!, data, act.moves[0]);
 				this.shown(act);
 			}),
 		});
@@ -148,7 +148,7 @@ export class PetShop {
 				if (!hasGift(from)) return false;
 				const [taken, added] = this.handOver(act, from, giver.key, getter.key);
 				apply(from, taken);
-				apply(to, added);
+				this.applyTo(getter, to, added);
 				this.shown(act);
 			}),
 		);
@@ -175,7 +175,7 @@ export class PetShop {
 					giver.key,
 					typeIs(getter, "number") ? keyOf(getter) : getter.key,
 				);
-				ctx.edit(giver, (draft) => apply(draft, taken));
+				ctx.edit(giver, (draft) => this.applyTo(giver, draft, taken));
 				if (typeIs(getter, "number")) ctx.send(this.parcel, getter, added);
 				else ctx.edit(getter, (draft) => apply(draft, added));
 				this.shown(act, typeIs(getter, "number") ? [giver.key] : undefined);
@@ -226,13 +226,25 @@ export class PetShop {
 	private edit(profile: Profile<Purse> | LocklessProfile<Purse>, move: Move): void {
 		this.ledger.edits.made(this.server, profile.key, move.act, profile === this.guild ? LOCKLESS : undefined);
 		this.expectAtOnce(profile.key, () => {
-			const answer = profile.edit((data) => apply(data, move));
+			const answer = profile.edit((data) => this.applyTo(profile, data, move));
 			const { data, key } = profile;
 			if (!answer.success || data === undefined) return answer;
 			if (!data.acts.includes(move.act)) this.ledger.breaks(`an edit of ${key} is not shown`);
 			if (data.coins < 0) this.ledger.breaks(`${key} spends coins that it does not have`);
 			return answer;
 		});
+	}
+
+	/** Every other act changes its draft through helpers that know only the profile. */
+	private applyTo(profile: Transactable<Purse>, draft: Purse, move: Move): void {
+		if (profile === this.guild || move.act % 2 === 0) return apply(draft, move);
+		const { acts } = draft;
+		const own = profile as Profile<Purse>;
+		const coins = draft.coins + move.coins;
+		own.increment("coins", move.coins);
+		own.edit((data) => apply({ ...data, acts: [] }, move), ["pets"]);
+		if (own.data.coins !== coins) this.ledger.breaks(`a nested edit of ${own.key} is not shown`);
+		acts.push(move.act);
 	}
 
 	private expectAtOnce(key: string, edit: () => Result<unknown>): void {

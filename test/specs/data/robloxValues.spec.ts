@@ -8,7 +8,7 @@ const dateOf = (millis: number): DateTime => DateTime.fromUnixTimestampMillis(mi
 
 export = () => {
 	it("each kind has its stored form, and comes back equal", () => {
-		const forms: Array<[RobloxValue, string]> = [
+		const forms: Array<[RobloxValue | UDim | UDim2, string]> = [
 			[new Vector2(0.1, -2), "Vector2 0.1 -2"],
 			[new Vector3(1, 2.5, 1e20), "Vector3 1 2.5 1e+20"],
 			[new CFrame(1, 2, 3), "CFrame 1 2 3"],
@@ -17,6 +17,8 @@ export = () => {
 			[new Color3(0.5, 2, 0), "Color3 0.5 2 0"],
 			[new BrickColor("Bright red"), "BrickColor 21"],
 			[dateOf(1767225600123), "DateTime 1767225600123"],
+			[new UDim(0.1, 2 ** 24 + 1), "UDim 0.1 16777217"],
+			[new UDim2(1, -90, 0.5, 12), "UDim2 1 0.5 -90 12"],
 			[dateOf(-5), "DateTime -5"],
 			[Enum.Material.Wood, "Enum.Material.Wood"],
 		];
@@ -42,7 +44,7 @@ export = () => {
 	});
 
 	it("anything else is refused", () => {
-		for (const value of [5, "Vector3 1 2 3", {}, new UDim(1, 2)])
+		for (const value of [5, "Vector3 1 2 3", {}, new NumberRange(1, 2)])
 			thrownBy(() => toStored(value as never), "toStored takes a Vector2");
 		thrownBy(() => toStored(undefined as never), "not nil");
 		for (const value of [new Vector3(0 / 0, 0, 0), new CFrame(math.huge, 0, 0), new Color3(0 / 0, 0, 0)])

@@ -49,22 +49,6 @@ const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
 			bob.Data.coins = 100;
 		});
 	},
-	"after a cancelled trade": (market, bob) => {
-		const own = copyOf(bob.Data);
-		sale(market);
-		sale(market);
-		bob.Data = own;
-	},
-	"after two gifts": (market, bob) => {
-		gift(market, 1);
-		gift(market, 2);
-		bob.Data.pets = [];
-	},
-	"after an OnSave that writes other fields": (market, bob) => {
-		bob.OnSave.Connect(() => {});
-		gift(market, 1);
-		bob.Data.pets = [];
-	},
 	"after play in Data": (market, bob) => {
 		sale(market);
 		bob.Data.coins += 5;
@@ -86,15 +70,9 @@ const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
 			}),
 		);
 	},
-	"by an assigned list that has grown meanwhile": (market, bob) => {
-		gift(market, 1);
-		bob.Data.pets = [{ level: 2 }];
-	},
-	"by a list that has grown until the end, and still has what was given away": ({ lobby, world, trade }, bob) => {
-		bob.Data.pets.push({ level: 1 });
-		lobby.server.run(() => trade(() => bob.Data.pets.pop()));
-		world.wait(60);
-		bob.OnLastSave.Connect(() => (bob.Data.pets = [{ level: 1 }, { level: 2 }]));
+	"by a copy that has earned much since the last save": ({ lobby, trade }, bob) => {
+		bob.OnSave.Connect(() => (bob.Data.coins = 5100));
+		lobby.server.run(() => trade(() => (bob.Data.coins += 100)));
 	},
 	"of one among many fields": ({ lobby, trade, sell }, bob) => {
 		bob.OnSave.Connect(() => (bob.Data.coins = 100));
@@ -168,33 +146,29 @@ function payThen({ lobby, world, bob, trade }: Market, byTrade: number, later: n
 	world.wait(5);
 }
 
-const SUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
-	"a Changed handler writes the coins in place": (market) => payThen(market, -100, 101),
-	"a loop writes them in place": (market) => payThen(market, -100, 100),
-	"a handler writes them after two payments": (market, bob) => {
-		payThen(market, -30, 0);
-		payThen(market, -30, 0);
-		bob.Data.coins = 101;
-	},
-	"a handler writes them after an escrow": ({ lobby }, bob) => {
-		const crowns = crownsOf(lobby);
-		lobby.server.run(() => crowns.run(bob, undefined));
-		bob.Data.coins = 101;
-	},
-	"a handler drops three gains in a row": (market) => [1, 2, 3].forEach(() => payThen(market, 100, -99)),
-	"a list is filled anew in place": (market) => [sale(market), market.ann.Data.pets.push({ level: 7 }, { level: 8 })],
-	"an assigned copy has the pet, and its old coins": (market, bob) => {
-		sale(market);
-		bob.Data = { ...copyOf(bob.Data), coins: 100 };
-	},
-	"a copy that has moved far is written at the end": (market, bob) => {
-		sale(market);
-		bob.OnLastSave.Connect(() => (bob.Data.coins = 9000));
-	},
-	"a list without the gift is written at the end": PLAY["a list that is written at the end has used up a gift"],
-};
-
 const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
+	"the buyer sells all fish a minute later": (market, bob) => {
+		sale(market);
+		market.world.wait(60);
+		bob.Data.pets = [];
+		market.world.wait(5);
+	},
+	"play earns a little more than the price": (market) => payThen(market, -100, 120),
+	"play earns exactly the price": (market) => payThen(market, -100, 100),
+	"the function changes both places, and the copy is written at the end": ({ lobby, world, trade }, bob) => {
+		let coins = 100;
+		bob.OnLastSave.Connect(() => (bob.Data.coins = coins));
+		lobby.server.run(() => trade(() => (bob.Data.coins = coins -= 100)));
+		world.wait(20);
+		coins += 1;
+	},
+	"a player gives away the last of a stack, and finds another": ({ lobby, world, trade }, bob) => {
+		bob.Data.pets.push({ level: 1 });
+		lobby.server.run(() => trade(() => bob.Data.pets.pop()));
+		world.wait(120);
+		bob.Data.pets.push({ level: 1 });
+		world.wait(5);
+	},
 	"play earns a little": (market) => payThen(market, -100, 5),
 	"play earns much more than the price": (market) => payThen(market, -100, 1000),
 	"play earns the price now and then": (market) => [5, 100, 5, 100].forEach((coins) => payThen(market, -100, coins)),
@@ -215,8 +189,7 @@ export = () => {
 	describe("rule S32: what the game overwrites", () => {
 		for (const [cases, title, words, count] of [
 			[OVERWRITES, "is named", "has undone", 1],
-			[PLAY, "is not proven if", "has undone", 0],
-			[SUSPECTED, "is suspected if", "changed Data%..* looks like an overwrite", 1],
+			[PLAY, "is not proven if", "Baton", 0],
 			[UNSUSPECTED, "is nothing if", "Baton", 0],
 		] as const) {
 			for (const [name, act] of pairs(cases)) {
@@ -295,24 +268,6 @@ export = () => {
 				same(warned(lobby).size(), 1, "warnings");
 				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "a"', "Change Data in the function");
 			}));
-
-		for (const call of ["TradeAsync", "Crown"]) {
-			it(`is named if the game's own copy replaces Data a minute after ${call}`, () =>
-				play(({ lobby, world, bob, trade, sell }) => {
-					const [crowns, own] = [crownsOf(lobby), copyOf(bob.Data)];
-					lobby.server.run(() => (call === "Crown" ? crowns.run(bob, undefined) : trade(() => sell())));
-					world.wait(60);
-					own.coins += 1;
-					bob.Data = copyOf(own);
-					world.wait(4);
-					expectText(
-						warned(lobby).join(),
-						call,
-						'Data.coins of "b"',
-						call === "Crown" ? "OnEscrow" : "own copy",
-					);
-				}));
-		}
 
 		it("is named if a listener undoes an escrow's payment", () =>
 			play(({ lobby, bob }) => {

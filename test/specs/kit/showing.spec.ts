@@ -17,6 +17,17 @@ function start() {
 
 export = () => {
 	describe("a player's replica", () => {
+		it("has a view of the owner only with the option withPlayer", () => {
+			const { server, baton, driver } = start();
+			server.run(() => {
+				baton.replicate(driver, (_, player) => ({ user: player.UserId }), { withPlayer: true });
+				baton.replicate(driver, (_, user = 0) => ({ user }), { name: "Without" });
+			});
+			const ann = server.join(4);
+			expect(ann.replica("PlayerData").user).to.equal(4);
+			expect(ann.replica("Without").user).to.equal(0);
+		});
+
 		it("has what replicate sends, follows it, and starts anew with each join", () => {
 			const { cloud, server, baton, driver, earn } = start();
 			server.run(() => baton.replicate(driver, ({ coins, deaths }) => ({ coins, ratio: 0 / deaths })));

@@ -3,7 +3,6 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { same } from "../assertions";
 import { Coins, Game, playWith, SETTLE_SECONDS } from "../game";
 import { Network } from "../replication/network";
-import { alerts } from "./alerts";
 import { bind, sourceOf, useReplica } from "./bindings";
 import { Features, SHARES } from "./features";
 import { StartingCoins, options, PlayerData } from "./flamework";
@@ -114,85 +113,6 @@ export = () => {
 				same(there.all.isOn("newShop", 210), false, "for another one");
 				same(there.all.isOn("trading", 99), true, "what was not set");
 			});
-		});
-	});
-
-	describe("recipe: monitoring with alerts", () => {
-		it("tells once in five minutes when something happens too often", () => {
-			let now = 0;
-			const heard = new Array<string>();
-			const hear = alerts(
-				(text) => heard.push(text),
-				() => now,
-			);
-			const lose = (times: number): void => {
-				for (let count = 0; count < times; count++) hear("lock.lost", 1, { store: "PlayerData" });
-			};
-			lose(2);
-			now = 301;
-			lose(2);
-			same(heard.size(), 0, "with two at a time");
-			lose(5);
-			same(heard.join("|"), "lock.lost in store PlayerData: 3 times within five minutes", "with more");
-			now = 700;
-			lose(3);
-			hear("save.seconds", 1, { store: "PlayerData" });
-			same(heard.size(), 2, "five minutes later");
-		});
-
-		/** The alerts of a server on which `body` runs. */
-		const alertsOf = (body: (lobby: Game) => void): string => {
-			const heard = new Array<string>();
-			const onMetric = alerts(
-				(text) => heard.push(text.split(" ")[0]),
-				() => 0,
-			);
-			playWith({ driver: { onMetric } }, body);
-			return heard.join(", ");
-		};
-		const USERS = [1, 2, 3, 4, 5, 6];
-
-		it("alerts during a MemoryStore outage", () => {
-			const heard = alertsOf((lobby) => {
-				const { profile } = lobby.join();
-				lobby.world.faults.add({ service: "MemoryStore", effect: "failBefore" });
-				lobby.earn(profile, 1).unwrap();
-				lobby.world.wait(30);
-			});
-			same(heard, "tails.uncovered", "the alerts");
-		});
-
-		it("alerts when joins fail", () => {
-			const heard = alertsOf((lobby) => {
-				lobby.fault({ effect: "failBefore" });
-				for (const user of USERS) lobby.arrive(user);
-			});
-			same(heard, "join.failed", "the alerts");
-		});
-
-		it("stays silent when players recover from a crash, or leave while they wait", () => {
-			const heard = alertsOf((lobby) => {
-				const crashed = new Game(lobby.world).attach();
-				for (const user of USERS) crashed.earn(crashed.join(user).profile, 1).unwrap();
-				lobby.world.wait(SETTLE_SECONDS);
-				crashed.server.crash();
-				const impatient = USERS.map((user) => lobby.coming(user).player);
-				lobby.world.wait(1);
-				for (const player of impatient) lobby.server.leave(player);
-				for (const join of USERS.map((user) => lobby.coming(user)))
-					same(join.wait().profile?.data.coins, 1, "the recovered coins");
-			});
-			same(heard, "", "the alerts");
-		});
-
-		it("a server whose saves fail is told of", () => {
-			const heard = alertsOf((lobby) => {
-				const profile = lobby.run(() => lobby.driver.load("k")).unwrap();
-				lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
-				lobby.run(() => profile.update(() => ({ coins: 1 }))).unwrap();
-				lobby.run(() => profile.save());
-			});
-			same(heard, "save.failing", "the alerts");
 		});
 	});
 };

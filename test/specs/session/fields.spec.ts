@@ -94,14 +94,15 @@ export = () => {
 		});
 	});
 
-	it("a wrong argument throws at the caller, as does a call inside an edit", () => {
+	it("a wrong argument throws at the caller, as does a call inside an update", () => {
 		withBoth((profile) => {
 			thrownBy(() => profile.increment("coins", "5"), "fields.spec", "needs a number");
 			thrownBy(() => profile.increment("coins"), "fields.spec", "needs a number");
 			thrownBy(() => profile.set(1, 1), "fields.spec", "needs the name of a top-level field");
 			const { set } = profile as unknown as { set: (field: string, value: string) => void };
 			thrownBy(() => set("title", "King"), "fields.spec", "with a colon");
-			const nested = () => (profile as unknown as Profile<Data>).edit(() => profile.set("title", "King"));
+			const nested = () =>
+				(profile as unknown as Profile<Data>).update(() => profile.set("title", "King") as never);
 			thrownBy(nested, "fields.spec", "profile.set was called inside");
 		});
 	});

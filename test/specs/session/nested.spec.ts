@@ -1,0 +1,208 @@
+import { Draft, editing, Profile, receipts, trade, transaction } from "../../../src";
+import { simulate } from "../../../kit/cloud/simulate";
+import { expectText, failureOf, holds, same, thrownBy } from "../assertions";
+import { Game, playWith } from "../game";
+import { PRODUCT, receiptOf } from "../receipts/shop";
+
+interface Data {
+	readonly coins: number;
+	readonly pets: ReadonlyArray<{ readonly level: number }>;
+	readonly quests: { readonly done: number };
+}
+
+const defaults: Data = { coins: 100, pets: [], quests: { done: 0 } };
+const check = (data: unknown): boolean => (data as Data).coins >= 0;
+
+const textOf = ({ coins, pets, quests }: Data): string =>
+	`${coins} [${pets.map(({ level }) => level).join()}] ${quests.done}`;
+
+/** A helper of the game, which knows only the profile. */
+function award(profile: Profile<Data>, coins: number): void {
+	profile.increment("coins", coins).unwrap();
+	profile.edit((data) => (data.quests.done += 1), ["quests"]).unwrap();
+}
+
+function withPlayers(body: (ann: Profile<Data>, bob: Profile<Data>, lobby: Game<Data>) => void): void {
+	playWith<Data>({ driver: { defaults, check } }, (lobby) => {
+		const [ann, bob] = [lobby.join(7).profile, lobby.join(8).profile];
+		lobby.run(() => body(ann, bob, lobby));
+	});
+}
+
+const staleReads = ({ server }: Game<Data>) => server.warnings.filter((text) => holds(text, "[stale_read]"));
+
+type Change = (data: Draft<Data>) => void;
+
+/** Each way to run a function on a draft of Ann's data. */
+const OUTER: Record<string, (change: Change, ann: Profile<Data>, bob: Profile<Data>, lobby: Game<Data>) => unknown> = {
+	edit: (change, ann) => ann.edit(change),
+	trade: (change, ann, bob) =>
+		trade(
+			bob,
+			ann,
+			editing((_, data) => {
+				change(data);
+				return true;
+			}),
+		),
+	"ctx.edit": (change, ann) => transaction([ann], (ctx) => ctx.edit(ann, change)),
+	"driver.transaction": (change, ann, bob, { driver }) =>
+		driver.transaction(
+			[bob, ann],
+			editing(([, data]) => change(data)),
+		),
+	product: (change, _ann, _bob, { driver }) => receipts(driver, { [PRODUCT]: editing(change) })(receiptOf()),
+};
+
+export = () => {
+	for (const [name, outer] of pairs(OUTER)) {
+		it(`helpers join the draft of ${name}, and are stored with it`, () => {
+			withPlayers((ann, bob, lobby) => {
+				const seen = new Array<string>();
+				ann.onChanged.connect((data) => seen.push(textOf(data)));
+				const change: Change = (data) => {
+					const { pets, quests } = data;
+					pets.push({ level: 1 });
+					award(ann, 500);
+					same(textOf(ann.data), "600 [1] 1", "profile.data");
+					same(textOf(data), "600 [1] 1", "the draft");
+					pets[0].level = 2;
+					quests.done += 10;
+					ann.set("coins", data.coins - 1).unwrap();
+					same(seen.size(), 0, "changes before the end");
+				};
+				outer(change, ann, bob, lobby);
+				same(seen.join(), "599 [2] 11", "the changes");
+				same(textOf(bob.data), "100 [] 0", "Bob's data");
+				ann.save().unwrap();
+				same(textOf(lobby.record()!.Data as Data), "599 [2] 11", "the record");
+				same(staleReads(lobby).size(), 0, "warnings");
+			});
+		});
+
+		it(`helpers are undone if the function of ${name} throws or yields`, () => {
+			withPlayers((ann, bob, lobby) => {
+				const before = ann.data;
+				for (const fail of [() => error("no luck"), () => lobby.server.task.wait(1)]) {
+					pcall(() => outer(() => [award(ann, 500), fail()], ann, bob, lobby));
+					same(ann.data, before, "the data");
+				}
+				award(ann, 1);
+				same(textOf(ann.data), "101 [] 1", "the data after a later edit");
+			});
+		});
+	}
+
+	it("helpers join the draft of a message to an open profile", () => {
+		simulate({}, (world) => {
+			const lobby = new Game<Data>(world, { driver: { defaults } });
+			const prize = lobby.driver.message<number>(
+				"prize",
+				editing((data, coins) => [data.pets.push({ level: 1 }), award(lobby.driver.get(7)!, coins)]),
+			);
+			const { profile } = lobby.attach().join();
+			lobby.run(() => prize.send(7, 5).unwrap());
+			world.wait(5);
+			same(textOf(profile.data), "105 [1] 1", "the data");
+		});
+	});
+
+	it("a cancelled trade, and a ctx.edit whose error is caught, discard their helpers' changes", () => {
+		withPlayers((ann, bob) => {
+			const cancel = editing<Data, Data, false>(() => {
+				award(ann, 5);
+				return false;
+			});
+			same(trade(ann, bob, cancel).unwrap(), "cancelled", "the outcome");
+			transaction([ann], (ctx) => {
+				thrownBy(() => ctx.edit(ann, () => [award(ann, 5), error("no luck")]), "no luck");
+				thrownBy(() => award(ann, 5), "was called inside");
+				return true;
+			}).unwrap();
+			same(textOf(ann.data), "100 [] 0", "the data");
+		});
+	});
+
+	it("a nested call may write outside the outer path, which leaves other tables shared", () => {
+		withPlayers((ann) => {
+			const { pets } = ann.data;
+			ann.edit(() => award(ann, 1), []).unwrap();
+			same(ann.data.pets, pets, "the pets");
+			ann.edit(() => ann.edit((data) => data.pets.push({ level: 3 })).unwrap(), ["quests"]).unwrap();
+			same(textOf(ann.data), "101 [3] 1", "the data");
+		});
+	});
+
+	it("a nested call that fails changes nothing, and the outer one goes on", () => {
+		withPlayers((ann, _, { server }) => {
+			ann.edit((data) => {
+				award(ann, 1);
+				const attempt = (last: Change) =>
+					ann.edit((own) => [award(ann, 50), own.pets.push({ level: 1 }), last(own)]);
+				thrownBy(() => attempt(() => error("no luck")), "no luck");
+				thrownBy(() => attempt(() => server.task.wait(1)), "nested.spec", "profile.edit yielded");
+				same(failureOf(attempt((own) => (own.pets[0].level = 0 / 0))).path, "data.pets[0].level", "the path");
+				same(failureOf(ann.set("pets", [{ level: math.huge }])).type, "invalid_data", "the error");
+				same(failureOf(ann.increment("gems" as "coins", 1)).type, "invalid_data", "the error");
+				same(textOf(data), "101 [] 1", "the draft");
+				same(textOf(ann.data), "101 [] 1", "profile.data");
+			}).unwrap();
+			same(textOf(ann.data), "101 [] 1", "the data");
+		});
+	});
+
+	it("check sees only the final result", () => {
+		withPlayers((ann) => {
+			ann.edit(() => [award(ann, -500), award(ann, 450)]).unwrap();
+			same(failureOf(ann.edit(() => award(ann, -500))).type, "invalid_data", "the error");
+			same(textOf(ann.data), "50 [] 2", "the data");
+		});
+	});
+
+	it("a table that a nested call inserts is copied", () => {
+		withPlayers((ann) => {
+			const template = { level: 1 };
+			ann.edit((data) => {
+				for (const _ of $range(1, 2)) ann.edit((own) => own.pets.push(template));
+				data.pets[0].level = 2;
+				ann.edit(() => {});
+				ann.set("pets", [...ann.data.pets, template]);
+				data.pets[1].level = 3;
+				data.pets[2].level = 4;
+			}).unwrap();
+			same(textOf(ann.data), "100 [2, 3, 4] 0", "the data");
+			same(template.level, 1, "the template");
+		});
+	});
+
+	it("update, a function without a draft, and a lockless profile still throw", () => {
+		withPlayers((ann, bob, { driver }) => {
+			const guild = driver.lockless("Guild").unwrap();
+			thrownBy(() => ann.edit(() => ann.update((data) => data)), "profile.update was called inside");
+			const awarding = <R>(result: R): R => {
+				award(ann, 1);
+				return result;
+			};
+			thrownBy(() => ann.update(awarding), "profile.increment was called inside");
+			thrownBy(() => trade(ann, bob, (a, b) => awarding([a, b] as const)), "profile.increment was called inside");
+			guild.fetch().unwrap();
+			thrownBy(() => guild.edit(() => guild.increment("coins", 1)), "profile.increment was called inside");
+		});
+	});
+
+	it("a read after a direct write shows the old data, and warns once with its line", () => {
+		withPlayers((ann, _, lobby) => {
+			const canAfford = (price: number): boolean => ann.data.coins >= price;
+			ann.edit(() => {
+				while (canAfford(60)) award(ann, -60);
+			}).unwrap();
+			same(staleReads(lobby).size(), 0, "warnings with helpers only");
+			ann.edit((data) => {
+				for (const _ of $range(1, 3)) if (canAfford(40)) data.pets.push({ level: 1 });
+			}).unwrap();
+			same(textOf(ann.data), "40 [1, 1, 1] 1", "the data");
+			same(staleReads(lobby).size(), 1, "warnings");
+			expectText(staleReads(lobby)[0], "profile.data at ", "nested.spec:", '"Player_7"');
+		});
+	});
+};
