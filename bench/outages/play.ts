@@ -112,7 +112,12 @@ export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): 
 	pets.start(pace);
 	world.wait(setup.healthySeconds);
 
-	const countWrites = (): number => world.trace.count({ service: "DataStore", op: "UpdateAsync", server: first });
+	// A cached call never leaves the server.
+	const countWrites = (): number =>
+		world.trace
+			.select({ service: "DataStore", op: "UpdateAsync", server: first })
+			.filter(({ outcome }) => outcome !== "cached")
+			.size();
 	const writesBefore = countWrites();
 	begin(trouble, first);
 	world.wait(troubleSeconds);
