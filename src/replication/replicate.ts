@@ -20,6 +20,15 @@ export interface ReplicateOptions {
 }
 
 /**
+ * Sends each player's client what `pick` returns of that player's data. With the option `withPlayer`, `pick` also gets that
+ * player. It must not yield. Does not yield. Throws if an argument is wrong, or the name is in use.
+ */
+export function replicate<T extends object>(
+	driver: DataDriver<T>,
+	pick: (data: DeepReadonly<T>, player: Player) => object,
+	options: ReplicateOptions & { readonly withPlayer: true },
+): void;
+/**
  * Sends each player's client what `pick` returns of that player's data, and nothing else: one snapshot, then at most one
  * patch a frame. The client reads it with `replica`. `pick` returns a table of values that could be stored, and must not
  * yield. If it fails, a warning says so and the client keeps what it has. NaN and infinity are sent too; any other value
@@ -31,12 +40,6 @@ export function replicate<T extends object>(
 	driver: DataDriver<T>,
 	pick: (data: DeepReadonly<T>) => object,
 	options?: ReplicateOptions,
-): void;
-/** The same with `withPlayer`, so that `pick` also gets the player who owns the data. */
-export function replicate<T extends object>(
-	driver: DataDriver<T>,
-	pick: (data: DeepReadonly<T>, player: Player) => object,
-	options: ReplicateOptions & { readonly withPlayer: true },
 ): void;
 export function replicate<T extends object>(
 	driver: DataDriver<T>,
