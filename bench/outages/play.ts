@@ -22,6 +22,8 @@ export interface OutageSetup {
 	readonly healthySeconds: number;
 	/** Ends every trouble at the event, so that an outdated entry in MemoryStore is readable again. */
 	readonly healsAtEvent?: boolean;
+	/** From the event to the end of a DataStore outage. Default: after a closing server is gone. */
+	readonly outageEndSeconds?: number;
 }
 
 /** One player's return. */
@@ -128,8 +130,9 @@ export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): 
 	if (setup.healsAtEvent === true) world.faults.clear();
 	if (trouble === "MemoryStore down from the crash on") begin("MemoryStore down", first);
 	const isOutage = trouble === "DataStores down" || trouble === "DataStores down, and log writes land but time out";
-	if (isOutage) world.after(OUTAGE_END_SECONDS, () => world.faults.clear());
-	const since = world.now() + (isOutage ? OUTAGE_END_SECONDS : REJOIN_SECONDS);
+	const { outageEndSeconds = OUTAGE_END_SECONDS } = setup;
+	if (isOutage) world.after(outageEndSeconds, () => world.faults.clear());
+	const since = world.now() + (isOutage ? outageEndSeconds : REJOIN_SECONDS);
 	const returns = new Array<number>(players, 0).map((_, index) => rejoin(second, secondStore, index + 1));
 	while (returns.some(({ at }) => at === undefined) && world.now() < since + PATIENCE_SECONDS) world.wait(1);
 	const waitSeconds = math.max(...returns.map(({ at }) => at ?? world.now())) - since;

@@ -45,7 +45,9 @@ export class HandoffLink<T extends object> {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
-		context.observer!.peers[context.store.traits.isDataStore ? "hasDataStoreBackend" : "hasOtherBackend"] = true;
+		const { peers } = context.observer!;
+		if (context.store.traits.isDataStore) peers.hasDataStoreBackend = true;
+		else peers.otherBackends.add(context.store.place);
 		executorOf(context.store.platform).drivers.set(context.store.place, context);
 		context.observer!.sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}

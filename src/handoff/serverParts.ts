@@ -81,7 +81,7 @@ export class ServerParts {
 			lag: () => pace.lag(),
 			isBeating: () => !presence.isFailing,
 			isWithdrawing: () => presence.isWithdrawing(),
-			hasOtherBackend: () => this.peers.hasOtherBackend,
+			hasOtherBackend: () => !this.peers.otherBackends.isEmpty(),
 			metric: (name, value, tags) => {
 				for (const driver of drivers.all) driver.metric?.(name, value, tags);
 			},

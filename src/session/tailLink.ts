@@ -56,6 +56,11 @@ export class TailLink {
 		if (this.joined?.slot.isAhead() === true) this.joined.tails.catchUp();
 	}
 
+	/** As `Tails.retryAfterOutage`. */
+	public retryAfterOutage(): void {
+		this.joined?.tails.retryAfterOutage();
+	}
+
 	/** As {@link writeAhead} for a trade, also if no other profile has changed: its write may be aborted unstored. */
 	public writeAheadOfTrade(): void {
 		const { joined } = this;

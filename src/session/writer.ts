@@ -82,6 +82,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	/** Data that the next holder is known to get: by a mark, or because its record has shown them. */
 	public handedOn?: object;
 	private isUrged = false;
+	/** Whether the last try has failed. */
+	private hasFailed = false;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
@@ -259,6 +261,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			"nobody",
 		);
 		if (hasEnded(this.host.state)) return { kind: "over" };
+		if (answer.success && this.hasFailed) this.tail.retryAfterOutage();
+		this.hasFailed = !answer.success;
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
 		// The store answers again, so the data of now can follow.

@@ -79,6 +79,11 @@ export class WriteBudget {
 		this.recent().push({ at: now });
 	}
 
+	/** Lets the spill take so many bytes at once, with room to grow, because the writes that used up its budget have failed. */
+	public refund(bytes: number): void {
+		this.emptyAt = math.min(this.emptyAt, this.clock() - 2 * (bytes / SPILL_BYTES_A_SECOND));
+	}
+
 	/** Starts a save of the profile, if one can start and its record has bytes left. Returns whether it did. */
 	public save(slot: TailSlot): boolean {
 		const maySave = slot.source.canSave() && this.hasBytesFor(slot, false);

@@ -14,10 +14,10 @@ const TRIES = 3;
 /** Reads, closes and clears the tails of other servers. Every method yields, unless it says otherwise. */
 export class PeerTails {
 	/**
-	 * Whether a driver of this server keeps its records outside DataStores. Such a game must work during a DataStore outage,
-	 * so it neither writes nor waits for a spill that the entry does not announce (rule T5.4).
+	 * This server's drivers that keep their records outside DataStores. Such a game must work during a DataStore outage, so
+	 * it neither writes nor waits for a spill that the entry does not announce (rule T5.4).
 	 */
-	public hasOtherBackend = false;
+	public readonly otherBackends = new Set<string>();
 	/** Whether a driver of this server uses DataStores. A place with only such drivers may spill unannounced. */
 	public hasDataStoreBackend = false;
 	/** By JobId: the tails that were applied here, and are yet to be discarded. */
@@ -95,8 +95,11 @@ export class PeerTails {
 	}
 
 	private withSpill(entry: EntryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
-		const fallback = this.hasOtherBackend ? inForm1(entry) : undefined;
-		if (fallback !== undefined && !this.hasDataStoreBackend) return ok({ entry: fallback });
+		const others = [...this.otherBackends];
+		const fallback = others.isEmpty() ? undefined : inForm1(entry);
+		// A holder with a tail of such a driver has written no unannounced spill.
+		if (fallback !== undefined && (!this.hasDataStoreBackend || others.some((driver) => fallback.T.has(driver))))
+			return ok({ entry: fallback });
 		const spill = getSpill();
 		if (spill.success) return ok(combined(entry, spill.value));
 		return fallback !== undefined ? ok({ entry: fallback, gap: spill.error.message }) : spill;

@@ -160,16 +160,18 @@ export class Sweep {
 		// A server that has only lost MemoryStore keeps its log in the spill, and each closing would cost it a generation.
 		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
-		const tails = context.prove(jobId);
+		const proved = context.prove(jobId);
 		this.proofSeconds = math.max(1, this.platform.clock() - began);
-		if (tails === undefined) return undefined;
-		const closed = closeSpill(peers.spills, jobId, context.jobId, !profilesIn(tails).isEmpty());
+		if (proved === undefined) return undefined;
+		const closed = closeSpill(peers.spills, jobId, context.jobId, !profilesIn(proved).isEmpty());
 		if (!closed.success) return undefined;
 		if (closed.value === undefined) {
 			roster.remove(jobId);
 			return undefined;
 		}
 		const { age, value: spill } = closed.value;
+		// The proof of a server on another backend leaves an unannounced spill out, and this sweep would then delete it.
+		const tails: FoundTails = { ...proved, spill };
 		/** Returns the names of those that are left; undefined if the server is back. */
 		const finishAll = (profiles: ReadonlyArray<TailKey>, isWanted: boolean): Array<string> | undefined => {
 			const left = new Array<string>();

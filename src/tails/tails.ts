@@ -50,7 +50,7 @@ export interface TailsContext extends EntryContext {
 	readonly isBeating: () => boolean;
 	/** As `Presence.isWithdrawing`. */
 	readonly isWithdrawing: () => boolean;
-	/** As `PeerTails.hasOtherBackend`. */
+	/** Whether `PeerTails.otherBackends` has any. */
 	readonly hasOtherBackend: () => boolean;
 	/** The tails are about to be collected. Does not yield. */
 	readonly onCollect: () => void;
@@ -241,6 +241,17 @@ export class Tails {
 	/** Changes that a commit has held back are stable now, and must not wait for the next heartbeat. Does not yield. */
 	public catchUp(): void {
 		if (this.context.isBeating() || this.canFailOver()) this.request();
+	}
+
+	/**
+	 * A record accepts writes again, so an outage has ended. That record may now be ahead of the others, so a failing log is
+	 * retried at once. Does not yield.
+	 */
+	public retryAfterOutage(): void {
+		if (this.failures < MOST_FAILURES) return;
+		this.budget.refund(this.made.bytes);
+		this.next.isAwaited = true;
+		this.schedule(0);
 	}
 
 	/** Generations go on without the changes that wait for a slow commit. `detail` names a participant. Does not yield. */

@@ -118,7 +118,7 @@ export const TAILS = {
 	/** A tail that this version of the game refuses waits so long for a server that accepts it (rule T4.4). */
 	refused: 600,
 	/** A will that keeps failing gets its last try after this, which lets the player in within ten minutes (rule E18). */
-	failingWill: 540,
+	failingWill: 500,
 };
 
 /** Clearing crashed servers away (rules T5.10 and T5.13). */

@@ -36,7 +36,7 @@ export const EXEMPTIONS = {
 	},
 	failedWill: {
 		name: "will not applied",
-		cause: "Nine minutes after a will was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten; or its holder returns, or saves a participant while the log fails.",
+		cause: "500 s after a will was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten; or its holder returns, or saves a participant while the log fails.",
 		permits: "The participants' edits since the commit began are lost.",
 	},
 	savedAhead: {

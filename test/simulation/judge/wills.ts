@@ -9,7 +9,7 @@ import { FAILING, hasWarned, warnsOf } from "./warnings";
 /** A taker tries a step of a will for 15 s, and its last try may hang. */
 const FAILED_SECONDS = 30;
 /** Rule E18: a will that keeps failing is not given up sooner. */
-const PATIENCE_SECONDS = 540;
+const PATIENCE_SECONDS = 500;
 /** Rule T5.8: a log write that takes this long may count as failed. */
 const TIMEOUT_SECONDS = 2;
 
@@ -57,7 +57,9 @@ export function whyUnexecuted(court: Court, edit: Edit, take: Take): Exemption |
 	const isPreempted = heirs.some((key) => {
 		const taken = court.trail.takeOf(server, key, take.at + FAILED_SECONDS);
 		if (taken === undefined || taken.at < landed!.at) return false;
-		return taken.isRelease || taken.isOverwrite || taken.by === undefined || court.blind.has(taken.by);
+		// The desk, which cannot read the log, may also remove a lock that a taker has only fenced.
+		const isBlind = [taken, taken.removal ?? taken].some(({ by }) => by === undefined || court.blind.has(by));
+		return taken.isRelease || taken.isOverwrite || isBlind;
 	});
 	const { stoppedAt, ofStores } = court.incidentsOf(server);
 	const isOfWill = (key = "", store = ""): boolean =>

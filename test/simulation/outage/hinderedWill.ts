@@ -92,7 +92,7 @@ export function playHinderedWill(world: World, hindrance: Hindrance): void {
 	} else {
 		const where = random.chance(0.5) ? { store: MARKER_STORE } : { key: `Player_${BOB}` };
 		const effect = random.chance(0.5) ? "failBefore" : "loseAnswer";
-		faults.add({ service: "DataStore", ...where, effect, until: world.now() + random.between(30, 480) });
+		faults.add({ service: "DataStore", ...where, effect, until: world.now() + random.between(30, 440) });
 	}
 	const place = new Place(world);
 	const [[ann], [bob, bank], [cat]] = [ANN, BOB, CAT].map(

@@ -48,7 +48,10 @@ export function playOutageSeed(seed: number): SideReport {
 	const library = pick(["DataDriver", "Drop-in"] as const);
 	const open = PET_STORES[library];
 	const healsAtEvent = trouble === "MemoryStore down" && random.chance(0.5);
-	const setup = { first: open, second: open, pets: 20, healthySeconds: random.between(15, 90), healsAtEvent };
+	const healthySeconds = random.between(15, 90);
+	// An outage may also end while the server still closes. Its last second is an exception.
+	const outageEndSeconds = plan.event === "shutdown" && random.chance(0.5) ? random.between(20, 26.5) : undefined;
+	const setup = { first: open, second: open, pets: 20, healthySeconds, healsAtEvent, outageEndSeconds };
 	findings.count(`outage: ${trouble}`);
 	return findings.play(
 		`seed ${seed}, outage: ${trouble}, ${plan.event} (${library}, ${plan.players} ${plan.pace})`,

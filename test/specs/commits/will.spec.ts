@@ -288,6 +288,17 @@ export = () => {
 	});
 
 	for (const where of [{ key: keyOf(ANN) }, { store: MARKER_STORE }]) {
+		it(`rule E18: if ${where.key ?? where.store} hangs, the others are in within ten minutes too`, () => {
+			playPets((shop, other, world) => {
+				getStuck(shop, "trade");
+				shop.server.crash();
+				const since = world.now();
+				other.outage({ ...where, effect: "hang" });
+				other.joinUntilIn(BOB, 600);
+				must(world.now() - since <= 600, `Bob waits ${world.now() - since} s`);
+			});
+		});
+
 		it(`rule E18: if ${where.key ?? where.store} keeps failing, the will is given up within ten minutes, with a warning`, () => {
 			playPets((shop, other, world) => {
 				getStuck(shop, "trade");
@@ -296,7 +307,7 @@ export = () => {
 				const { cause, seconds } = other.arrive(BOB);
 				must(cause?.type === "unresolved_transaction" && seconds < 35, `the first join takes ${seconds} s`);
 				other.joinUntilIn(BOB, 600);
-				near(world.now() - since, 585, 15, "Bob's wait");
+				near(world.now() - since, 545, 15, "Bob's wait");
 				outage.remove();
 				expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
 			});

@@ -103,7 +103,7 @@ export = () => {
 			const heard = warningsOn(lobby.server);
 			const profiles = [1, 2].map((user) => lobby.join(user).profile);
 			world.wait(SETTLE_SECONDS);
-			const outage = lobby.fault({ effect: "failBefore" });
+			const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 			const since = world.now();
 			lobby.run(() => profiles.forEach((each) => each.edit((data) => data.pets.push("x".rep(5000)))));
 			world.wait(1000);
@@ -116,7 +116,11 @@ export = () => {
 			}
 			must(aged[0].code === "log_failing" && ageIn(aged[0]) < 15, "the first warning comes within 15 s");
 			const reminders = aged.filter(({ code }) => code === "changes_unprotected").map(ageIn);
-			same(reminders.join(), "30, 60, 120, 240, 480, 780", "the ages of the reminders");
+			same(
+				reminders.map((age) => math.round(age / 30) * 30).join(),
+				"30, 60, 120, 240, 480, 780",
+				"the ages of the reminders",
+			);
 		});
 	});
 

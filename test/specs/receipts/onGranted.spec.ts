@@ -4,12 +4,12 @@ import { Game } from "../game";
 import { openShop, PACK, PACKS, PRODUCT, receiptOf, START } from "./shop";
 
 /** Roblox's callback on a server, and the stored coins at each call of `onGranted`. */
-function listen(game: Game) {
+function listen(lobby: Game) {
 	const heard = new Array<string>();
-	const callback = receipts(game.driver, PACKS, {
-		onGranted: (player, { PurchaseId }) => heard.push(`${player.UserId} ${PurchaseId} ${game.coins()}`),
+	const callback = receipts(lobby.driver, PACKS, {
+		onGranted: (player, { PurchaseId }) => heard.push(`${player.UserId} ${PurchaseId} ${lobby.coins()}`),
 	});
-	return { heard, ask: () => game.start(() => callback(receiptOf())) };
+	return { heard, ask: () => lobby.start(() => callback(receiptOf())) };
 }
 
 const ONCE = `7 P1 ${START + PACK}`;

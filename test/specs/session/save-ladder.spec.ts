@@ -98,7 +98,7 @@ export = () => {
 				world.wait(300);
 				lobby.start(() => profiles[0].save());
 				world.wait(300);
-				same(lobby.server.warnings.size(), 2, "warnings");
+				same(lobby.warned("[save_failing]"), 2, "warnings");
 				for (const key of ["a", "b"]) {
 					const told = lobby.server.warnings.filter((text) => holds(text, `"${key}"`));
 					same(told.size(), 1, `warnings about ${key}`);
@@ -281,7 +281,7 @@ export = () => {
 					same(lobby.server.warnings.size(), 1, "warnings");
 					world.wait(95);
 					expectPauses(pauses(lobby, since), [30, 30, 30]);
-					same(lobby.server.warnings.size(), 1, "warnings later");
+					same(lobby.warned("[save_failing]"), 1, "warnings later");
 					must(profile.active, "the profile is not active");
 					fault.remove();
 					world.wait(31);

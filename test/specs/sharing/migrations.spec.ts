@@ -46,15 +46,15 @@ export = () => {
 			for (const { option, steps } of cases) {
 				simulate({}, (world) => {
 					write(world);
-					const game = startDriver(world, option);
+					const lobby = startDriver(world, option);
 					same(
-						holds(game.server.warnings.join(), "[shared_migrations_unset]"),
+						holds(lobby.server.warnings.join(), "[shared_migrations_unset]"),
 						option === undefined,
 						"the warning",
 					);
-					const profile = game.load();
+					const profile = lobby.load();
 					same(profile.data.steps, steps, "the data");
-					game.run(() => profile.release()).unwrap();
+					lobby.run(() => profile.release()).unwrap();
 					same(startDriver(world, true).load().data.steps, steps, "the data at the next load");
 				});
 			}
@@ -71,9 +71,9 @@ export = () => {
 	it("the drop-in rejects a migrated record, and names what can open it", () => {
 		simulate({}, (world) => {
 			visitDropIn(world);
-			const game = startDriver(world, true);
-			const profile = game.load();
-			game.run(() => profile.release()).unwrap();
+			const lobby = startDriver(world, true);
+			const profile = lobby.load();
+			lobby.run(() => profile.release()).unwrap();
 			const back = visitDropIn(world);
 			same(back.profile, undefined, "the profile");
 			expectText(back.warnings.join(), "Go back to the DataDriver that has them, or to the original library");

@@ -367,7 +367,7 @@ export = () => {
 			});
 		});
 
-		it("a load may lack a will only if its calls for that will still fail after nine minutes", () => {
+		it("a load may lack a will only if its calls for that will still fail after 500 s", () => {
 			const loadWithout = (seconds: number, fails: boolean, stage: Stage, world: World) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
@@ -377,8 +377,8 @@ export = () => {
 				if (fails) stage.failOnce(stage.other);
 				stage.load(A, []);
 			};
-			draws(true, false, "was in the entry at", (fails, stage, world) => loadWithout(545, fails, stage, world));
-			draws(545, 535, "was in the entry at", (seconds, stage, world) => loadWithout(seconds, true, stage, world));
+			draws(true, false, "was in the entry at", (fails, stage, world) => loadWithout(505, fails, stage, world));
+			draws(505, 495, "was in the entry at", (seconds, stage, world) => loadWithout(seconds, true, stage, world));
 		});
 
 		it("a takeover may miss what a returning holder has logged in the last 4 s", () => {

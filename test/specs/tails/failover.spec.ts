@@ -133,6 +133,43 @@ export = () => {
 		});
 	});
 
+	it("rule T5.4: such a taker does not wait for the spill of a server that has the other backend too", () => {
+		simulate({}, (world) => {
+			const town = new Town(world, 3, { backend: otherBackend });
+			const taker = new Town(world, 0, { backend: otherBackend });
+			for (const each of [town, taker]) each.run(() => each.newDriver({ name: "Other" }));
+			playFor(town, SETTLE_SECONDS);
+			town.beat();
+			world.faults.add({ service: "DataStore", store: TAILS_NAME, effect: "hang" });
+			town.server.crash();
+			const { profile, seconds } = taker.arrive(1);
+			same(profile?.data.coins, SETTLE_SECONDS, "the coins");
+			must(seconds < 14, `the join takes ${seconds} s`);
+			same(taker.warned("may be lost"), 0, "the warnings of a loss");
+		});
+	});
+
+	it("rule T5.10: a sweep from a place on another backend keeps an unannounced spill [long]", () => {
+		withTown(
+			3,
+			(town, world) => {
+				world.faults.add(DOWN);
+				world.wait(15);
+				playFor(town, 40);
+				world.wait(4);
+				town.server.crash();
+				world.faults.clear();
+				new Town(world, 0, { name: "Lobby", backend: otherBackend });
+				world.wait(1800);
+				const taker = new Town(world);
+				expect([1, 2, 3].map((user) => taker.joinUntilIn(user).profile.data.coins).join()).to.equal(
+					"40, 40, 40",
+				);
+			},
+			{ maxSeconds: 8000 },
+		);
+	});
+
 	it("rule T5.7: a drop-in takes no overdue lock while the spill cannot be read", () => {
 		simulate({}, (world) => {
 			world.faults.add(DOWN);

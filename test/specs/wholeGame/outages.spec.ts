@@ -42,16 +42,17 @@ export = () => {
 				);
 			});
 
-			it(`${title}: beside 7bb660d2, no more is lost than that release allows [long]`, () => {
+			it(`${title}: beside 7bb660d2, no more is lost than between two servers of that release [long]`, () => {
 				const { create } = releasedModule("7bb660d2", "dropIn", "profileStore") as typeof DropIn;
 				const old =
 					library === "DataDriver"
 						? onDriver(released("7bb660d2"))
 						: onProfileStore(({ platform }) => create(platform));
-				const limit = plan.event === "hop" ? 0 : 75;
 				// Long enough that the bound needs saves during a MemoryStore outage.
 				const isMemory = plan.trouble.sub(1, 6) === "Memory";
 				const longer = isMemory ? { ...plan, troubleSeconds: 150 } : plan;
+				// That release saves every minute while MemoryStore fails, so its loss depends on the moment of the crash.
+				const limit = isMemory ? 65 : playCase(longer, 2, old).lostSeconds + 3;
 				for (const [first, second] of [
 					[old, today],
 					[today, old],
@@ -67,6 +68,32 @@ export = () => {
 				}
 			});
 		}
+	}
+
+	for (const library of ["DataDriver", "Drop-in"] as const) {
+		it(`${library}: an outage that ends late in a shutdown brings all players back to one moment [long]`, () => {
+			const plan: OutageCase = { ...CASES[5], troubleSeconds: 60, players: 12, pace: "busy" };
+			const open = PET_STORES[library];
+			for (const outageEndSeconds of [25, 26, 27]) {
+				for (const seed of $range(1, 3)) {
+					simulate({ seed, profile: "near" }, (world) => {
+						const setup = {
+							first: open,
+							second: open,
+							pets: 15,
+							healthySeconds: 30 + seed,
+							outageEndSeconds,
+						};
+						const { apartSeconds, duplicated, destroyed } = playOutage(world, plan, setup);
+						same(
+							apartSeconds + duplicated + destroyed,
+							0,
+							`the damage at ${outageEndSeconds} s, seed ${seed}`,
+						);
+					});
+				}
+			}
+		});
 	}
 
 	it("the pet game finds the duplicates of 7bb660d2 [long]", () => {
