@@ -41,8 +41,11 @@ export function runTest(player: Player, name: unknown): string {
 	const isExclusive = test !== hop;
 	if (isExclusive && isBusy) return "Another test is running";
 	if (isExclusive) isBusy = true;
-	showResult(player, test(player, profile));
-	if (isExclusive) isBusy = false;
+	try {
+		showResult(player, test(player, profile));
+	} finally {
+		if (isExclusive) isBusy = false;
+	}
 	return "";
 }
 
