@@ -111,7 +111,7 @@ export class Store {
 			return answer;
 		};
 		const heard = answerWithin(platform, seconds, call, ended, () => checkSeconds);
-		this.monitor(heard);
+		this.monitor(heard, true);
 		if (heard !== undefined) return heard;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);
@@ -181,7 +181,7 @@ export class Store {
 	public within<R>(what: string, key: string, waiting: Waiting, call: () => Result<R>): Result<R> {
 		const began = this.platform.clock();
 		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
-		this.monitor(answer);
+		this.monitor(answer, false);
 		return answer ?? this.unanswered(what, key, began);
 	}
 
@@ -225,9 +225,9 @@ export class Store {
 	}
 
 	/** Reports a request to `health`. `answer` is undefined after a timeout. A rejected value is not the service's fault. */
-	private monitor(answer: Result<unknown> | undefined): void {
+	private monitor(answer: Result<unknown> | undefined, isWrite: boolean): void {
 		const isSuccess = answer !== undefined && (answer.success || answer.error.kind === "rejected");
-		if (this.traits.isDataStore) healthMonitorOf(this.platform).dataStores.record(isSuccess);
+		if (this.traits.isDataStore) healthMonitorOf(this.platform).dataStores.record(isSuccess, isWrite);
 	}
 
 	/** Makes a call of the backend. A game's own may throw, although it must not. */

@@ -132,6 +132,14 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	);
 }
 
+/** The function of a message has changed the recipient's profile by a nested call. */
+export function warnOfMessageHelper(platform: Platform, change: Callback): void {
+	const text =
+		`Baton: the message's function at ${gameLine(change)} calls edit, increment or set on the recipient's profile. A player ` +
+		`who gets the message at a load has no profile yet, and would miss that change. Write to the draft instead`;
+	warnOnce(platform, "helper_in_message", text);
+}
+
 /** What the function of a trade or transaction has done. */
 export interface Deed {
 	readonly returned: unknown;

@@ -7,11 +7,10 @@ import { LocklessProfile } from "../lockless/locklessProfile";
 import { Platform } from "../platform/platform";
 import { robloxPlatform } from "../platform/roblox";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfEmptyMessage } from "../data/slips";
 import { idOrKey, UserLike } from "../platform/user";
 import { listVersions } from "../repair/history";
 import { err, ok, Result } from "../result";
-import { forOne } from "../session/editing";
+import { forMessage } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { isInUse } from "../session/session";
@@ -214,7 +213,7 @@ export class DataDriver<T extends object> {
 			);
 		if (this.sessions !== undefined) error(`Baton: define the message "${name}" before driver.attach`, 2);
 		const { context, messages } = this.parts;
-		if (!context.messages.define(name, forOne(apply, this.platform, warnOfEmptyMessage)))
+		if (!context.messages.define(name, forMessage(apply, this.platform)))
 			error(`Baton: "${name}" is defined already`, 2);
 		return new OpenMessage<M>(name, messages.messenger);
 	}

@@ -20,6 +20,7 @@ import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
 import { Signal } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
+import { describeUnprotected } from "../util/unprotected";
 import { logWarning } from "../util/warnings";
 import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
@@ -254,7 +255,7 @@ export class DriverParts<T extends object> {
 		const message =
 			`Baton: driver "${name}" closes with ${left.size()} profiles whose last save was not answered: ` +
 			`${left.join(", ")}. Their changes since the last save are lost only if MemoryStore has not taken them either.`;
-		logWarning(platform, "shutdown_unsaved", message, { store: name });
+		logWarning(platform, "shutdown_unsaved", `${message} ${describeUnprotected(platform)}`, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
 	}
 }

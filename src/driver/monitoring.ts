@@ -5,7 +5,7 @@ import { metricSignalOf } from "../util/metrics";
 import { Signal, SignalConnection, Subscribable } from "../util/signal";
 import { BatonWarning, warningSignalOf } from "../util/warnings";
 
-/** `"failing"` if Baton's last two requests to the service failed or timed out, the second within the last minute. */
+/** `"failing"` if Baton's last two requests or last two writes to the service failed or timed out, the second within the last minute. */
 export type ServiceStatus = "ok" | "failing";
 
 /** The state of this server's storage, over all drivers and drop-in stores. */

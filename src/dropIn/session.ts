@@ -28,7 +28,7 @@ import { Watch } from "./watches";
 const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash loses its play since the last " +
 	'save. If the listener may run every 3 s, call ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). ' +
-	"Do not if OnAfterSave undoes what it does: that fires only after real saves";
+	"Do not set it if OnAfterSave undoes the listener's change, since that fires only after real saves";
 
 const ESCROW_WARNING =
 	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +

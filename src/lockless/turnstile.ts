@@ -93,7 +93,7 @@ export class Turnstile {
 				this.platform,
 				"key_crowded",
 				crowdedKey(this.place, this.key, line.size() + 1),
-				{ store: this.place, key: this.key },
+				{ key: this.key },
 				`line of ${this.name}`,
 			);
 		for (let ahead = line.indexOf(ticket); ahead > 0; ahead = line.indexOf(ticket)) {

@@ -1,7 +1,15 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
-import { isRefusal, warnOfEarlyReturn, warnOfIgnoredData, warnOfKeptChange, warnOfSplitChange } from "../data/slips";
+import {
+	isRefusal,
+	warnOfEarlyReturn,
+	warnOfEmptyMessage,
+	warnOfIgnoredData,
+	warnOfKeptChange,
+	warnOfMessageHelper,
+	warnOfSplitChange,
+} from "../data/slips";
 import { Platform } from "../platform/platform";
 import { standingFor } from "../util/gameLine";
 import { closeOpened, opened } from "../util/noYield";
@@ -31,10 +39,16 @@ export interface Edit {
 	readonly keys?: ReadonlyArray<defined>;
 }
 
+/** See `OpenDraft`. */
+export interface JoinedDraft {
+	onJoin?: () => void;
+	linger(): void;
+}
+
 /** A locked profile, whose `edit`, `increment` and `set` join a draft of its data. */
 export interface DraftOwner {
 	/** Adds the draft to `opened`. Does not yield. */
-	openDraft(draft: object, base: object, sources: Sources): void;
+	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
 }
 
 /** Hears of a function that has changed nothing: what it has returned, and its second argument. */
@@ -171,6 +185,29 @@ export function forOne<D, M>(
 	const edit = wrapped.get(change);
 	return standingFor(change, (data: D, second: M, owner?: DraftOwner) =>
 		edit === undefined ? change(data, second) : (edited(edit, data, { platform, owner, second, onIdle }) as object),
+	);
+}
+
+/** `owner`, but `onOpen` gets each draft that it opens. */
+export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) => void): DraftOwner {
+	return {
+		openDraft(tables: object, base: object, sources: Sources): JoinedDraft {
+			const draft = owner.openDraft(tables, base, sources);
+			onOpen(draft);
+			return draft;
+		},
+	};
+}
+
+/** As {@link forOne}, for a message. It warns of nested calls, which work only while the recipient's profile is open. */
+export function forMessage<D, M>(
+	change: (data: D, message: M) => object,
+	platform: Platform,
+): ReturnType<typeof forOne<D, M>> {
+	const run = forOne(change, platform, warnOfEmptyMessage);
+	const warnOfJoin = (draft: JoinedDraft): unknown => (draft.onJoin = () => warnOfMessageHelper(platform, change));
+	return standingFor(change, (data: D, message: M, owner?: DraftOwner) =>
+		run(data, message, owner && watchingDrafts(owner, warnOfJoin)),
 	);
 }
 

@@ -1,5 +1,4 @@
 import { stepTo, unstorable } from "../data/check/unstorable";
-import { writableCopy } from "../data/copies";
 import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
 import { Err, err } from "../result";
@@ -22,7 +21,7 @@ export class FieldChange {
 	public constructor(
 		receiver: unknown,
 		public readonly what: "profile.increment" | "profile.set",
-		private readonly field: string,
+		public readonly field: string,
 		private readonly value: unknown,
 	) {
 		if (!typeIs(receiver, "table")) error(`Baton: call it with a colon, as in ${what.gsub("%.", ":")[0]}(...)`, 4);
@@ -60,15 +59,11 @@ export class FieldChange {
 		return table.clone(data as Fields).set(field, made) as D;
 	}
 
-	/** Makes the change in a draft, once {@link refusal} has accepted it. Returns a function that undoes it. */
-	public writeTo(draft: object): () => void {
-		const { field, value } = this;
-		const fields = draft as Fields;
-		const old = fields.get(field);
-		if (this.what === "profile.increment")
-			fields.set(field, ((old as number | undefined) ?? 0) + (value as number));
-		else fields.set(field, writableCopy(value));
-		return () => fields.set(field, old);
+	/** The field's new value in a draft, once {@link refusal} has accepted the change. Pure. */
+	public valueAfter(old: unknown): unknown {
+		return this.what === "profile.increment"
+			? ((old as number | undefined) ?? 0) + (this.value as number)
+			: this.value;
 	}
 
 	private problemWith(data: Fields, defaults: Fields): string | undefined {

@@ -1,10 +1,11 @@
+import { writableCopy } from "../data/copies";
 import { draftOf, Sources, tryFold } from "../data/fold";
 import { Platform } from "../platform/platform";
 import { DataGate } from "../record/dataGate";
-import { err, Result } from "../result";
+import { err, ok, Result } from "../result";
 import { Checkpoint } from "../util/checkpoint";
 import { gameLine } from "../util/gameLine";
-import { Closable, noYield, valueOf } from "../util/noYield";
+import { Closable, noYield, opened, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { warnOnce } from "../util/warnings";
 import { Edit, warnOfResult } from "./editing";
@@ -13,8 +14,11 @@ import { ProfileName } from "./profileErrors";
 
 type Table = Map<defined, unknown>;
 
-/** Each check of a read compares the whole draft. After this many reads, only the 32nd, the 64th and so on are checked. */
-const CHECKED_READS = 16;
+/**
+ * Each check of a read compares the whole draft. Once checks have compared this many tables, only the reads whose number is a
+ * power of two are checked.
+ */
+const MAX_COMPARED_TABLES = 50000;
 
 /** What an {@link OpenDraft} needs of its profile. */
 export interface DraftHost {
@@ -31,9 +35,14 @@ export interface DraftHost {
  * call that fails leaves the tables as they were. Nothing here yields.
  */
 export class OpenDraft implements Closable {
+	/** False once its function has returned, and only reads still go to it. */
+	public takesCalls = true;
+	/** Called for each nested call that has changed it. */
+	public onJoin?: () => void;
 	/** The draft as of the last nested call. */
-	private snapshot: object | false = false;
+	private snapshot: object | false;
 	private reads = 0;
+	private checkedReads = 0;
 
 	/** `tables` is a draft of `base`. `outer` is the draft of the same profile that was open before. */
 	public constructor(
@@ -42,7 +51,19 @@ export class OpenDraft implements Closable {
 		private readonly tables: object,
 		private readonly base: object,
 		private readonly sources: Sources,
-	) {}
+	) {
+		this.snapshot = outer !== false && outer.snapshot;
+	}
+
+	/**
+	 * Keeps serving reads after {@link close}, until the surrounding function returns. A transaction's function reads
+	 * `profile.data` between its calls of `ctx.edit`.
+	 */
+	public linger(): void {
+		this.takesCalls = false;
+		this.host.setDraft(this);
+		opened.push(this);
+	}
 
 	public close(): void {
 		this.host.setDraft(this.outer);
@@ -51,8 +72,8 @@ export class OpenDraft implements Closable {
 	/** Returns what `profile.data` shows, which is `stored` before the first nested call. Warns if the draft is newer. */
 	public read(stored: object): object {
 		const shown = this.snapshot || stored;
-		this.reads += 1;
-		const isChecked = this.reads <= CHECKED_READS || (this.reads & (this.reads - 1)) === 0;
+		if (++this.reads === 1) this.checkedReads = MAX_COMPARED_TABLES / this.sources.size();
+		const isChecked = this.reads <= this.checkedReads || (this.reads & (this.reads - 1)) === 0;
 		if (isChecked && !sameData(shown, this.tables)) {
 			const { platform, name } = this.host;
 			const text =
@@ -67,17 +88,31 @@ export class OpenDraft implements Closable {
 	public changeField(change: FieldChange): Result<object> {
 		const refusal = change.refusal(this.host.gate, this.host.name.key, this.tables);
 		if (refusal !== undefined) return refusal;
-		const undo = change.writeTo(this.tables);
-		return this.keepOr(undo);
+		const old = (this.tables as Table).get(change.field);
+		const write = (value: unknown): unknown => (this.tables as Table).set(change.field, value);
+		const value = change.valueAfter(old);
+		write(value);
+		const isStorableBefore = (): boolean => {
+			write(old);
+			const isStorable = this.preview(this.folded()).success;
+			write(value);
+			return isStorable;
+		};
+		// The outer function may write to the new table, which can hold frozen ones.
+		return this.keep(
+			isStorableBefore,
+			() => write(old),
+			() => write(writableCopy(value)),
+		);
 	}
 
 	/** A nested `edit`. Errors: `invalid_data`. Throws, at the caller of `profile.edit`, if its function throws or yields. */
 	public edit(edit: Edit): Result<object> {
-		const { tables, base, sources, snapshot } = this;
+		const { tables, sources, snapshot } = this;
 		const { platform } = this.host;
 		if (edit.keys === undefined) thawAll(tables as Table, sources, new Set());
 		else thawAlong(tables as Table, edit.keys, sources);
-		const [before] = tryFold(tables, base, sources);
+		const before = this.folded();
 		const checkpoint = new Checkpoint([tables], true);
 		const undo = (): void => {
 			checkpoint.restore();
@@ -86,24 +121,40 @@ export class OpenDraft implements Closable {
 		const ran = noYield(() => edit.change(tables), platform.task.cancel, true);
 		if (!ran.ok) undo();
 		const returned = valueOf(ran, "the function given to profile.edit", 4);
-		const kept = this.keepOr(undo);
-		if (!kept.success) return kept;
 		const changed = checkpoint.changed();
-		for (const each of changed) if (typeIs(each, "table")) copyInserted(each as Table, checkpoint);
-		warnOfResult(platform, edit.change, returned, tables, before, changed.isEmpty() ? before : kept.value);
+		const copyAllInserted = (): void => {
+			const isOwn = (value: unknown): boolean => checkpoint.has(value) || sources.has(value as object);
+			for (const each of changed) if (typeIs(each, "table")) copyInserted(each as Table, isOwn);
+		};
+		const kept = this.keep(() => this.preview(before).success, undo, copyAllInserted);
+		if (kept.success)
+			warnOfResult(platform, edit.change, returned, tables, before, changed.isEmpty() ? before : kept.value);
 		return kept;
 	}
 
-	/** Shows the draft in `profile.data` from now on. If it cannot be stored, calls `undo` instead. */
-	private keepOr(undo: () => void): Result<object> {
-		const { gate, name } = this.host;
-		const previewed = gate.preview(name.key, tryFold(this.tables, this.base, this.sources)[0], this.base);
-		if (previewed.success) {
-			this.snapshot = previewed.value;
-			return previewed;
+	/**
+	 * Ends a nested call. If it has made the draft unstorable, calls `undo`. A draft that the outer function has left unstorable
+	 * for now, such as a list that it is still filling, keeps the change, and is checked at the end.
+	 */
+	private keep(isStorableBefore: () => boolean, undo: () => void, onStorable: () => void): Result<object> {
+		const data = this.folded();
+		const previewed = this.preview(data);
+		if (previewed.success) onStorable();
+		else if (isStorableBefore()) {
+			undo();
+			return err(this.host.gate.refusals.report(previewed.error));
 		}
-		undo();
-		return err(gate.refusals.report(previewed.error));
+		this.snapshot = previewed.success ? previewed.value : data;
+		this.onJoin?.();
+		return ok(this.snapshot);
+	}
+
+	private folded(): object {
+		return tryFold(this.tables, this.base, this.sources)[0];
+	}
+
+	private preview(data: object): Result<object> {
+		return this.host.gate.preview(this.host.name.key, data, this.base);
 	}
 }
 
@@ -134,15 +185,15 @@ function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sources): 
 }
 
 /**
- * Replaces what a nested function has inserted by copies, as an edit of its own would. Otherwise a helper that inserts the same
+ * Replaces the game's own tables that a nested function has inserted by copies, as an edit of its own would. Otherwise a helper that inserts the same
  * template twice would make two items of one table.
  */
-function copyInserted(parent: Table, known: Checkpoint): Table {
+function copyInserted(parent: Table, isOwn: (value: unknown) => boolean): Table {
 	for (const [key, child] of parent) {
-		if (known.has(child)) continue;
+		if (isOwn(child)) continue;
 		if (typeIs(child, "buffer")) parent.set(key, buffer.fromstring(buffer.tostring(child)));
 		else if (typeIs(child, "table") && !isFrozen(child))
-			parent.set(key, copyInserted(table.clone(child as Table), known));
+			parent.set(key, copyInserted(table.clone(child as Table), isOwn));
 	}
 	return parent;
 }

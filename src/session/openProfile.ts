@@ -133,7 +133,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
 		const edit = readEdit("profile.edit", change, path);
-		if (this.draft !== false) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
+		if (this.draft !== false && this.draft.takesCalls) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
 		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
 
@@ -204,12 +204,15 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
 		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
+		// The result of the message's function would overwrite the change.
+		if (this.draft !== false) error(`Baton: ${what} was called inside the function of a message`, 4);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
 
 	private applyToField(change: FieldChange): Result<DeepReadonly<T>> {
-		if (this.draft !== false) return this.draft.changeField(change) as Result<DeepReadonly<T>>;
+		if (this.draft !== false && this.draft.takesCalls)
+			return this.draft.changeField(change) as Result<DeepReadonly<T>>;
 		const { gate } = this.session.context;
 		const refusal = this.refusal(change.what) ?? change.refusal(gate, this.key, this.data);
 		if (refusal !== undefined) return refusal;
@@ -299,10 +302,11 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 
 	// What the session has it do. None of these yields.
 
-	public openDraft(tables: object, base: object, sources: Sources): void {
+	public openDraft(tables: object, base: object, sources: Sources): OpenDraft {
 		const draft = new OpenDraft(this.drafting, this.draft, tables, base, sources);
 		this.drafting.setDraft(draft);
 		opened.push(draft);
+		return draft;
 	}
 
 	/** Fires `onChanged` if the data have changed since it last fired. */

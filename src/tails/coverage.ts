@@ -12,7 +12,7 @@ const WARNINGS = {
 	spill: ["log_failing", `${UNKEPT} in the data store, ${LOSS} progress. Check the experience's data store budget`],
 	copy: [
 		"outdated_copy",
-		`two copies of Baton run on this server, and one is too old to share it. In this copy's stores ${UNKEPT}, ${LOSS} progress. Update both, or use one`,
+		`two copies of Baton run on this server, and one is too old to share it. In this copy's stores ${UNKEPT}, ${LOSS} up to a minute of play. Update both, or use one`,
 	],
 	error: ["background_error", `${UNKEPT}, ${LOSS} progress. Please report this`],
 	size: [
@@ -66,10 +66,9 @@ export class Coverage {
 		const now = platform.clock();
 		this.metric("tails.uncovered", 1, { cause });
 		if (cause === "heartbeat") return;
-		// The other causes are over when they are reported.
-		const isLasting = cause !== "save" && cause !== "slow";
-		// Beside an outdated copy, changes wait for the next save as a matter of course.
-		if (isLasting && cause !== "copy") unprotectedReminderOf(platform).noteFailure();
+		// The first two are over when they are reported, and beside an outdated copy changes always wait for the next save.
+		const isLasting = cause !== "save" && cause !== "slow" && cause !== "copy";
+		if (isLasting) unprotectedReminderOf(platform).noteFailure();
 		if (now - (this.warnedAt.get(cause) ?? -math.huge) < TAILS.warning) return;
 		this.warnedAt.set(cause, now);
 		const [code, text] = WARNINGS[cause];

@@ -119,7 +119,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 				platform,
 				"message_held",
 				signed(`${what}, and Baton sends it on as soon as it can: ${this.refused.get(send)!.message}`),
-				{ key: send.envelope.key },
+				{ store: this.refused.get(send)!.store, key: send.envelope.key },
 			);
 			keeper.meet(key, message);
 		}

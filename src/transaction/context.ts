@@ -1,4 +1,4 @@
-import { Draft, editedTogether, EditPath, readEdit } from "../session/editing";
+import { Draft, editedTogether, EditPath, JoinedDraft, readEdit, watchingDrafts } from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
 import { warnOfEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
@@ -96,14 +96,18 @@ export class Staging implements TransactionContext {
 			return returned;
 		};
 		const openBefore = opened.size();
+		const owner = OpenProfile.ownerOf(profile);
+		let joined: JoinedDraft | undefined;
+		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
 		const [fine, changed] = pcall(() =>
-			editedTogether(edit, [this.get(profile)], [OpenProfile.ownerOf(profile)], call, context.store.platform),
+			editedTogether(edit, [this.get(profile)], owners, call, context.store.platform),
 		);
 		// The game may catch the error, and later calls must not join the discarded draft.
 		closeOpened(openBefore);
 		if (!fine) error(changed, 0);
 		if (this.staged.get(handle) !== staged)
 			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
+		joined?.linger();
 		if (changed === false) this.isCancelled = true;
 		else this.set(profile, changed[0] as T);
 	}

@@ -9,18 +9,22 @@ const EXPIRY_SECONDS = 60;
 /** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
 export class ServiceMonitor {
 	private failures = 0;
+	/** Counted apart, because reads can keep succeeding while every write fails. */
+	private failedWrites = 0;
 	private failedAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
 	/** A request has ended. A timeout counts as a failure. */
-	public record(isSuccess: boolean): void {
+	public record(isSuccess: boolean, isWrite = false): void {
+		if (isWrite) this.failedWrites = isSuccess ? 0 : this.failedWrites + 1;
 		this.failures = isSuccess ? 0 : this.failures + 1;
 		if (!isSuccess) this.failedAt = this.clock();
 	}
 
 	public status(): "ok" | "failing" {
-		return this.failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < EXPIRY_SECONDS ? "failing" : "ok";
+		const failures = math.max(this.failures, this.failedWrites);
+		return failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < EXPIRY_SECONDS ? "failing" : "ok";
 	}
 }
 

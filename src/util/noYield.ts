@@ -45,7 +45,7 @@ export interface Closable {
 /** What the running callbacks have open, the innermost last. */
 export const opened: Array<Closable> = [];
 
-/** Closes all of {@link opened} but the first `count`. {@link noYield} does so for a callback that throws or yields. */
+/** Closes all of {@link opened} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
 export function closeOpened(count: number): void {
 	while (opened.size() > count) opened.pop()!.close();
 }
@@ -86,7 +86,7 @@ export function noYield<T>(
 		[fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
 	undoable = outer;
-	if (sign !== DONE) closeOpened(openBefore);
+	if (opened.size() > openBefore) closeOpened(openBefore);
 	if (!fine) {
 		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
 		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };

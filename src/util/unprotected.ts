@@ -7,6 +7,8 @@ import { logWarning } from "./warnings";
 /** The age of the first reminder, and the longest pause between two. */
 const FIRST_SECONDS = 30;
 const MAX_PAUSE_SECONDS = 300;
+/** The longest time between two checks, so that the reminders of a later outage start anew. */
+const CHECK_SECONDS = 10;
 
 /** The sentences that end a warning about unprotected changes. Does not yield. */
 export function describeUnprotected(platform: Platform): string {
@@ -34,11 +36,12 @@ class UnprotectedReminder {
 
 	private remindAt(dueAge: number): void {
 		const { platform } = this;
-		platform.task.delay(dueAge - unprotectedSeconds(platform) + MOMENT_SECONDS, () => {
+		const seconds = math.min(CHECK_SECONDS, dueAge - unprotectedSeconds(platform) + MOMENT_SECONDS);
+		platform.task.delay(seconds, () => {
 			const age = unprotectedSeconds(platform);
 			this.isRunning = age > 0 && platform.clock() - age <= this.failedAt;
 			if (!this.isRunning) return;
-			if (age < dueAge) return this.remindAt(dueAge);
+			if (age < dueAge) return this.remindAt(age < FIRST_SECONDS ? FIRST_SECONDS : dueAge);
 			const text = `Baton: a crash of this server would lose progress. ${describeUnprotected(platform)}`;
 			logWarning(platform, "changes_unprotected", text);
 			this.remindAt(age + math.min(age, MAX_PAUSE_SECONDS));

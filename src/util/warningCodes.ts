@@ -135,7 +135,7 @@ const GAME_CODE = {
 	/**
 	 * An `onReleasing` handler or the option `onMetric` threw or yielded, or `onGranted` threw. Baton continued without
 	 * the rest of it.
-	 * @fix Fix the function in the traceback.
+	 * @fix Fix the function that the message names.
 	 */
 	callback_failed: "warning",
 } as const;
@@ -353,6 +353,12 @@ const MESSAGES = {
 	 * @fix Fix the function, and publish.
 	 */
 	message_failed: "warning",
+	/**
+	 * A message's function changed the recipient through their profile. That works only while the profile is open. A player
+	 * who was offline gets the message during the load, and misses that change.
+	 * @fix Write to the draft that the function gets.
+	 */
+	helper_in_message: "warning",
 	/**
 	 * The recipient's inbox is full, or their record cannot take the message. It [waits with its
 	 * sender](reach.md#refused-messages), and is forwarded automatically.

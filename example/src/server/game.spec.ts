@@ -32,6 +32,8 @@ export = () => {
 
 	beforeEach(() => {
 		cloud = new Cloud();
+		// Several specs crash a server.
+		cloud.expectWarning("lock_taken");
 		first = cloud.startServer();
 		second = cloud.startServer();
 		cloud.wait(10);

@@ -2,7 +2,17 @@ import { FIRST_INDEX } from "../firstIndex";
 import { isUtf8 } from "../../util/utf8";
 import { MAX_DEPTH } from "./sizeInfo";
 
-const CONVERTIBLE = new Set<string>(["Vector2", "Vector3", "CFrame", "Color3", "BrickColor", "DateTime", "EnumItem"]);
+const CONVERTIBLE = new Set<string>([
+	"Vector2",
+	"Vector3",
+	"CFrame",
+	"Color3",
+	"BrickColor",
+	"UDim",
+	"UDim2",
+	"DateTime",
+	"EnumItem",
+]);
 
 /** What is wrong with a value that is no table and no storable leaf. */
 export function unstorable(value: unknown): string {

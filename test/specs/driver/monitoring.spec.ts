@@ -1,4 +1,4 @@
-import { BatonWarning, receipts, trade, transaction } from "../../../src";
+import { BatonWarning, health, receipts, trade, transaction } from "../../../src";
 import { metricSignalOf } from "../../../src/util/metrics";
 import { warningSignalOf } from "../../../src/util/warnings";
 import { Server } from "../../../kit/cloud/server";
@@ -121,6 +121,35 @@ export = () => {
 				"30, 60, 120, 240, 480, 780",
 				"the ages of the reminders",
 			);
+		});
+	});
+
+	it("a second outage gets its own reminders", () => {
+		playWith({ driver: { tails: false } }, (lobby: Game, world) => {
+			const { profile } = lobby.join();
+			for (const seconds of [260, 100]) {
+				const [heard, outage] = [warningsOn(lobby.server), lobby.fault({ effect: "failBefore" })];
+				lobby.earn(profile, 1);
+				lobby.start(() => profile.save());
+				world.wait(seconds);
+				outage.remove();
+				near(ageIn(heard.find(({ code }) => code === "changes_unprotected")!), 30, 1, "the first reminder");
+				world.wait(60);
+			}
+		});
+	});
+
+	it("DataStores count as failing while only reads succeed", () => {
+		play((lobby, world) => {
+			const { profile } = lobby.join();
+			lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
+			lobby.earn(profile, 1);
+			lobby.save(profile);
+			lobby.run(() => lobby.driver.peek(8)).unwrap();
+			same(health(lobby.server.platform).dataStores, "failing", "the status");
+			world.faults.clear();
+			lobby.save(profile).unwrap();
+			same(health(lobby.server.platform).dataStores, "ok", "the status");
 		});
 	});
 

@@ -80,7 +80,7 @@ export = () => {
 	for (const others of [3, 4]) {
 		it(`a product that edits ${others} other profiles is atomic, and ${others > 3 ? "warns" : "is silent"}`, () => {
 			openShop((shop) => {
-				const profiles = new Array(others, 0).map((_, index) => shop.join(100 + index).profile);
+				const profiles = new Array<number>(others, 0).map((_, index) => shop.join(100 + index).profile);
 				const bonus = editing<{ coins: number }, ReceiptInfo>(() =>
 					profiles.forEach((each) => each.increment("coins", 1)),
 				);

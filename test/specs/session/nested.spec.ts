@@ -104,6 +104,7 @@ export = () => {
 			lobby.run(() => prize.send(7, 5).unwrap());
 			world.wait(5);
 			same(textOf(profile.data), "105 [1] 1", "the data");
+			expectText(lobby.server.warnings.join(), "nested.spec", "[helper_in_message]");
 		});
 	});
 
@@ -143,11 +144,54 @@ export = () => {
 				thrownBy(() => attempt(() => server.task.wait(1)), "nested.spec", "profile.edit yielded");
 				same(failureOf(attempt((own) => (own.pets[0].level = 0 / 0))).path, "data.pets[0].level", "the path");
 				same(failureOf(ann.set("pets", [{ level: math.huge }])).type, "invalid_data", "the error");
+				const cycle = new Array<object>();
+				cycle.push(cycle);
+				same(failureOf(ann.set("pets", cycle as never)).type, "invalid_data", "the error");
 				same(failureOf(ann.increment("gems" as "coins", 1)).type, "invalid_data", "the error");
 				same(textOf(data), "101 [] 1", "the draft");
 				same(textOf(ann.data), "101 [] 1", "profile.data");
 			}).unwrap();
 			same(textOf(ann.data), "101 [] 1", "the data");
+		});
+	});
+
+	it("between the calls of ctx.edit, profile.data shows the last nested call, and warns of direct writes", () => {
+		withPlayers((ann, _, lobby) => {
+			const buyThree = (pay: Change) =>
+				transaction([ann], (ctx) => {
+					for (const _ of $range(1, 3)) if (ann.data.coins >= 60) ctx.edit(ann, pay);
+					thrownBy(() => award(ann, 1), "was called inside");
+					return true;
+				});
+			buyThree(() => award(ann, -60)).unwrap();
+			same(`${textOf(ann.data)}, ${staleReads(lobby).size()}`, "40 [] 1, 0", "the data and the warnings");
+			award(ann, 60);
+			buyThree((data) => (data.coins -= 10)).unwrap();
+			same(`${textOf(ann.data)}, ${staleReads(lobby).size()}`, "70 [] 2, 1", "the data and the warnings");
+		});
+	});
+
+	it("a table that a helper moves to the partner stays part of the draft", () => {
+		withPlayers((ann, bob) => {
+			ann.set("pets", [{ level: 1 }]).unwrap();
+			const give = editing<Data, Data, false>((giver) => {
+				const pet = giver.pets.pop()!;
+				bob.edit((data) => data.pets.push(pet)).unwrap();
+				pet.level = 5;
+			});
+			trade(ann, bob, give).unwrap();
+			same(`${textOf(ann.data)}, ${textOf(bob.data)}`, "100 [] 0, 100 [5] 0", "the data");
+		});
+	});
+
+	it("a helper works while the outer function is still filling a list", () => {
+		withPlayers((ann) => {
+			ann.edit((data) => {
+				data.pets[1] = { level: 2 };
+				award(ann, 500);
+				data.pets[0] = { level: 1 };
+			}).unwrap();
+			same(textOf(ann.data), "600 [1, 2] 1", "the data");
 		});
 	});
 
@@ -198,6 +242,7 @@ export = () => {
 			}).unwrap();
 			same(staleReads(lobby).size(), 0, "warnings with helpers only");
 			ann.edit((data) => {
+				for (const _ of $range(1, 200)) canAfford(1);
 				for (const _ of $range(1, 3)) if (canAfford(40)) data.pets.push({ level: 1 });
 			}).unwrap();
 			same(textOf(ann.data), "40 [1, 1, 1] 1", "the data");
