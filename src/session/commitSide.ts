@@ -198,6 +198,7 @@ export class CommitSide<T extends object> {
 		this.progress ??= "settled";
 		this.session.writes.ledger.settled(data);
 		this.live.settle(data);
+		this.session.writes.changeTimes.watch(data);
 	}
 
 	/**

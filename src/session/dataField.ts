@@ -48,11 +48,14 @@ export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, p
 }
 
 /**
- * Returns a switch. While it is on, reads of `profile.data` call `read`. While it is off, they cost nothing extra. `field` is
- * the result of {@link dataFieldOf}.
+ * Returns the profile's metatable, and a function for its `__index` that has reads of `profile.data` call `read`. Setting
+ * `__index` back to `field`, the result of {@link dataFieldOf}, makes them cost nothing extra again.
  */
-export function dataRedirectOf<D>(profile: object, field: DataField<D>, read: () => unknown): (isOn: boolean) => void {
-	const own = getmetatable(profile) as { __index: unknown };
+export function dataRedirectOf<D>(
+	profile: object,
+	field: DataField<D>,
+	read: () => unknown,
+): [{ __index: unknown }, Callback] {
 	const redirect = (_: object, name: string): unknown => (name === "data" ? read() : field[name as "data"]);
-	return (isOn) => (own.__index = isOn ? redirect : field);
+	return [getmetatable(profile) as { __index: unknown }, redirect];
 }

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { gameLine } from "../util/gameLine";
 import { perPlatform } from "../util/perPlatform";
 import { logWarning, warnOnce } from "../util/warnings";
 
@@ -18,20 +19,20 @@ export class EditTime {
 	public hasWarned = false;
 	private since = -math.huge;
 	private total = 0;
-	/** Seconds by the calling line. */
+	/** Seconds by the line of the edit's function. */
 	private readonly byLine = new Map<string, number>();
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** The edit at `line` ran from `began` until `ended`, on the platform's clock. */
-	public note(line: string, hasPath: boolean, began: number, ended: number): void {
+	/** The edit with the function `change` ran from `began` until `ended`, on the platform's clock. */
+	public note(change: Callback, hasPath: boolean, began: number, ended: number): void {
 		const { platform, byLine } = this;
 		const seconds = ended - began;
 		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
 			warnOnce(
 				platform,
 				"slow_edit",
-				`Baton: the edit at ${line} took ${"%.1f".format(seconds * 1000)} ms. ${CURE}`,
+				`Baton: the edit at ${gameLine(change)} took ${"%.1f".format(seconds * 1000)} ms. ${CURE}`,
 				{},
 				"slow edit",
 			);
@@ -42,6 +43,9 @@ export class EditTime {
 			byLine.clear();
 		}
 		this.total += seconds;
+		// Finding the line takes a tenth of a small edit's time, so it waits until a warning is in sight.
+		if (this.total < (MOST_SHARE * WINDOW_SECONDS) / 2) return;
+		const line = gameLine(change);
 		byLine.set(line, (byLine.get(line) ?? 0) + seconds);
 		if (this.hasWarned || this.total <= MOST_SHARE * WINDOW_SECONDS) return;
 		this.hasWarned = true;

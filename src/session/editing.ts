@@ -1,5 +1,5 @@
 import { FIRST_INDEX } from "../data/firstIndex";
-import { draftAlong, draftOf, fold, Sources } from "../data/fold";
+import { draftAlong, draftOf, fold, Sources, tryFold } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
 import {
 	isRefusal,
@@ -95,8 +95,9 @@ export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle
 	owner?.openDraft(draft, data as object, sources);
 	const returned = edit.change(draft, second);
 	closeOpened(openBefore);
-	const changed = fold(draft, data as object, sources);
-	if (platform !== undefined && warnOfResult(platform, edit.change, returned, draft, data as object, changed))
+	const [changed] = tryFold(draft, data as object, sources);
+	if (platform === undefined || (returned === undefined && changed !== data)) return changed as D;
+	if (warnOfResult(platform, edit.change, returned, draft, data as object, changed))
 		onIdle?.(platform, edit.change, returned, second);
 	return changed as D;
 }
@@ -240,18 +241,15 @@ export function forList<F extends Callback>(
 	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, owners, edit.change, platform, 1)) as F;
 }
 
-/** The function for `update` that makes a profile's edit, and counts its time. Call it right in the public method. */
+/** The function for `update` that makes a profile's edit, and counts its time. */
 export function updateFor(edit: Edit, call: EditCall & { readonly platform: Platform }): <D>(data: D) => D {
 	const { platform } = call;
 	const time = editTimeOf(platform);
 	if (time.hasWarned) return (data) => edited(edit, data, call);
-	let [source, line] = debug.info(3, "sl");
-	// The caller may be `pcall`, or none at all.
-	if (line === undefined || line < 0) [source, line] = debug.info(edit.change, "sl");
 	return (data) => {
 		const began = platform.clock();
 		const changed = edited(edit, data, call);
-		time.note(`${source}:${line}`, edit.keys !== undefined, began, platform.clock());
+		time.note(edit.change, edit.keys !== undefined, began, platform.clock());
 		return changed;
 	};
 }

@@ -36,23 +36,41 @@ export interface DraftHost {
  */
 export class OpenDraft implements Closable {
 	/** False once its function has returned, and only reads still go to it. */
-	public takesCalls = true;
+	public takesCalls!: boolean;
 	/** Called for each nested call that has changed it. */
 	public onJoin?: () => void;
+	private readonly host!: DraftHost;
+	/** The draft of the same profile that was open before. */
+	private readonly outer!: OpenDraft | false;
+	/** The draft itself, the data that it was made of, and the origin of each of its tables. */
+	private readonly tables!: object;
+	private readonly base!: object;
+	private readonly sources!: Sources;
 	/** The draft as of the last nested call. */
-	private snapshot: object | false;
-	private reads = 0;
-	private checkedReads = 0;
+	private snapshot!: object | false;
+	private reads?: { count: number; readonly maxChecked: number };
 
-	/** `tables` is a draft of `base`. `outer` is the draft of the same profile that was open before. */
-	public constructor(
-		private readonly host: DraftHost,
-		private readonly outer: OpenDraft | false,
-		private readonly tables: object,
-		private readonly base: object,
-		private readonly sources: Sources,
-	) {
-		this.snapshot = outer !== false && outer.snapshot;
+	/** Opens a draft until its function returns. Every edit calls this, and a table literal is much cheaper than `new`. */
+	public static open(
+		host: DraftHost,
+		outer: OpenDraft | false,
+		tables: object,
+		base: object,
+		sources: Sources,
+	): OpenDraft {
+		const fields = {
+			takesCalls: true,
+			host,
+			outer,
+			tables,
+			base,
+			sources,
+			snapshot: outer !== false && outer.snapshot,
+		};
+		const draft = setmetatable(fields, OpenDraft as LuaMetatable<object>) as unknown as OpenDraft;
+		host.setDraft(draft);
+		opened.push(draft);
+		return draft;
 	}
 
 	/**
@@ -72,8 +90,9 @@ export class OpenDraft implements Closable {
 	/** Returns what `profile.data` shows, which is `stored` before the first nested call. Warns if the draft is newer. */
 	public read(stored: object): object {
 		const shown = this.snapshot || stored;
-		if (++this.reads === 1) this.checkedReads = MAX_COMPARED_TABLES / this.sources.size();
-		const isChecked = this.reads <= this.checkedReads || (this.reads & (this.reads - 1)) === 0;
+		this.reads ??= { count: 0, maxChecked: MAX_COMPARED_TABLES / this.sources.size() };
+		const count = ++this.reads.count;
+		const isChecked = count <= this.reads.maxChecked || (count & (count - 1)) === 0;
 		if (isChecked && !sameData(shown, this.tables)) {
 			const { platform, name } = this.host;
 			const text =

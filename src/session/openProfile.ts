@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { decidingOf, Decision, stayOutside } from "../util/deciding";
-import { noYield, opened, valueOf } from "../util/noYield";
+import { noYield, valueOf } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { logWarning } from "../util/warnings";
@@ -111,7 +111,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
 		this.shown = dataFieldOf(this, session.name, gate.forGame(session.live.latest), store.platform);
-		const redirect = dataRedirectOf(this, this.shown, () => (this.draft as OpenDraft).read(this.shown.data));
+		const [metatable, redirect] = dataRedirectOf(this, this.shown, () =>
+			(this.draft as OpenDraft).read(this.shown.data),
+		);
 		this.drafting = {
 			name: session.name,
 			gate,
@@ -119,7 +121,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 			owner: this,
 			setDraft: (draft) => {
 				this.draft = draft;
-				redirect(draft !== false);
+				metatable.__index = draft !== false ? redirect : this.shown;
 			},
 		};
 		this.told = this.data;
@@ -303,10 +305,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	// What the session has it do. None of these yields.
 
 	public openDraft(tables: object, base: object, sources: Sources): OpenDraft {
-		const draft = new OpenDraft(this.drafting, this.draft, tables, base, sources);
-		this.drafting.setDraft(draft);
-		opened.push(draft);
-		return draft;
+		return OpenDraft.open(this.drafting, this.draft, tables, base, sources);
 	}
 
 	/** Fires `onChanged` if the data have changed since it last fired. */

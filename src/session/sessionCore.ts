@@ -64,7 +64,8 @@ export class SessionCore<T extends object>
 		this.live = new LiveData(platform, data, {
 			onLive: (latest) => {
 				this.profile.shown.data = context.gate.forGame(latest);
-				this.writes.changeTimes.record(latest);
+				const { changeTimes } = this.writes;
+				if (changeTimes.watched !== false) changeTimes.record(changeTimes.watched);
 			},
 			onStable: (hasNewData, isLate) => {
 				ledger.forgetReplaced();

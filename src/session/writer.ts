@@ -103,7 +103,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			host.changes.tell();
 		});
 		this.traffic = new KeyTraffic(context, key);
-		this.changeTimes = new ChangeTimes(context.store.platform.clock, live.latest);
+		this.changeTimes = new ChangeTimes(context.store.platform.clock, live);
 		this.tail = new TailLink(context.store.place, key, {
 			prepare: () => this.unsaved.prepare(live.stable),
 			collect: () => {
@@ -111,6 +111,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 				this.traffic.warnIfLarge(live.stable);
 				const [tail, bequest] = [this.unsaved.collect(host.state, this.partOf(live.stable)), live.bequeath()];
 				this.changeTimes.collected = bequest?.data ?? live.stable;
+				this.changeTimes.watch(this.changeTimes.collected);
 				return bequest !== undefined
 					? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames)
 					: tail;
@@ -214,6 +215,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	/** What a write stores of `data`, which have the effect of the same messages as the stable data. */
 	public partOf(data: object): DataPart {
+		this.changeTimes.watch(data);
 		return {
 			data,
 			migrations: this.host.context.gate.migrationNames,

@@ -1,4 +1,4 @@
-import { health } from "../../../src";
+import { health, trade } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { Game, play, playWith } from "../game";
 
@@ -38,6 +38,18 @@ export = () => {
 				}
 			},
 		);
+	});
+
+	it("counts from the first change after a stored trade", () => {
+		playWith({ driver: { tails: false, autosaveSeconds: 3600, lockTtlSeconds: 36000 } }, (lobby, world) => {
+			const [a, b] = [lobby.join().profile, lobby.join(8).profile];
+			lobby.run(() => trade(a, b, () => [{ coins: 1 }, { coins: 2 }])).unwrap();
+			world.wait(100);
+			expect(healthOf(lobby).unprotectedSeconds).to.equal(0);
+			lobby.earn(a, 1);
+			world.wait(3);
+			expect(healthOf(lobby).unprotectedSeconds).to.be.near(3, 0.2);
+		});
 	});
 
 	it("reports both stores and a drop-in's changes during an outage, and clears afterwards", () => {
