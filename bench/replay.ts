@@ -54,7 +54,7 @@ export const HOP_GOALS: Readonly<Record<string, number>> = {
 
 export const replayRows: ReadonlyArray<Row> = STEPS.map((step) => ({ id: step, part: "replay", title: TITLES[step] }));
 
-const SAMPLES = 25;
+const SAMPLES = 51;
 /** Longer than Roblox's cache, and than ProfileService's pause between writes. */
 const APART_SECONDS = 8;
 /** A holder that releases by itself does so within this time of the other server's load. */
