@@ -204,8 +204,8 @@ function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sources): 
 }
 
 /**
- * Replaces the game's own tables that a nested function has inserted by copies, as an edit of its own would. Otherwise a helper that inserts the same
- * template twice would make two items of one table.
+ * Copies the tables that a nested function has inserted, as a separate edit would. Otherwise a helper that inserts the same
+ * template twice would make two items that share one table.
  */
 function copyInserted(parent: Table, isOwn: (value: unknown) => boolean): Table {
 	for (const [key, child] of parent) {

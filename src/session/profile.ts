@@ -83,7 +83,7 @@ export interface Profile<T extends object> {
 	/**
 	 * Saves the data for the last time, and lets other servers have the record. First it waits for a trade or transaction
 	 * of the profile, and runs the `onReleasing` handlers. Yields until the data are stored. Does nothing if the profile
-	 * is released already, or inside an `onReleasing` handler or a cleanup of `observe`, where it does not wait either.
+	 * is released already. Inside an `onReleasing` handler or a cleanup of `observe`, it does nothing and does not yield.
 	 *
 	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying until the server ends.
 	 * `lock_lost`. `unknown_outcome` if the data store did not answer, and another server has had the record since: the last
