@@ -8,6 +8,11 @@ import { Findings, SideReport } from "../sideGame";
 import { HINDRANCES, playHinderedWill } from "./hinderedWill";
 
 const ENDS: ReadonlyArray<OutageEvent> = ["crash", "shutdown"];
+/**
+ * The longest wait after an outage that ends during a shutdown. The server may end while it still retries a commit, and that
+ * commit's players then wait as after a crash.
+ */
+const CLOSING_WAIT_SECONDS = 30;
 
 /** The troubles that have targets. A crash in the first seconds of a MemoryStore outage has none. */
 const TROUBLES: ReadonlyArray<readonly [trouble: Trouble, events: ReadonlyArray<OutageEvent>, leastSeconds: number]> = [
@@ -52,11 +57,13 @@ export function playOutageSeed(seed: number): SideReport {
 	// An outage may also end while the server still closes. Its last second is an exception.
 	const outageEndSeconds = plan.event === "shutdown" && random.chance(0.5) ? random.between(20, 26.5) : undefined;
 	const setup = { first: open, second: open, pets: 20, healthySeconds, healsAtEvent, outageEndSeconds };
+	const targets = targetsOf(plan, library === "Drop-in");
+	if (outageEndSeconds !== undefined && targets.waitSeconds !== undefined) targets.waitSeconds = CLOSING_WAIT_SECONDS;
 	findings.count(`outage: ${trouble}`);
 	return findings.play(
 		`seed ${seed}, outage: ${trouble}, ${plan.event} (${library}, ${plan.players} ${plan.pace})`,
 		() => {
-			const misses = missesOf(playOutage(world, plan, setup), targetsOf(plan, library === "Drop-in"));
+			const misses = missesOf(playOutage(world, plan, setup), targets);
 			assert(misses.isEmpty(), misses.join("; "));
 		},
 	);
