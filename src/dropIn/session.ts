@@ -113,8 +113,9 @@ export class Session implements Scanned {
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
 		this.loaded = { record: { ...record, Data: this.snapshots.open() }, info: watch.stored!.info };
 		this.changes = new SessionChanges(context.lateFields, this.snapshots.data);
-		this.overwrites = new Overwrites(platform, { store, key: core.profile.key });
-		this.removedFields = new RemovedFields(library, { store, key: core.profile.key });
+		const name = { store, key: core.profile.key };
+		this.overwrites = new Overwrites(platform, name);
+		this.removedFields = new RemovedFields(library, name);
 		this.saves = new Saves(platform, {
 			write: (heardAt) => this.write(heardAt),
 			tell: (connectedBy) => {

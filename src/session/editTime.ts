@@ -43,7 +43,7 @@ export class EditTime {
 			byLine.clear();
 		}
 		this.total += seconds;
-		// Finding the line takes a tenth of a small edit's time, so it waits until a warning is in sight.
+		// Finding the line takes a tenth of a small edit's time, so it is skipped below half of the warning threshold.
 		if (this.total < (MOST_SHARE * WINDOW_SECONDS) / 2) return;
 		const line = gameLine(change);
 		byLine.set(line, (byLine.get(line) ?? 0) + seconds);

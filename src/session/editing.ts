@@ -39,7 +39,7 @@ export interface Edit {
 	readonly keys?: ReadonlyArray<defined>;
 }
 
-/** See `OpenDraft`. */
+/** The members of `OpenDraft` that messages and transactions use. */
 export interface JoinedDraft {
 	onJoin?: () => void;
 	linger(): void;

@@ -53,13 +53,13 @@ export class FieldChange {
 		let made = value;
 		if (this.what === "profile.increment") {
 			if (old !== undefined && !typeIs(old, "number")) error(`data${stepTo(field)} is no number`, 0);
-			made = (old ?? 0) + (value as number);
+			made = this.valueAfter(old);
 		} else if (typeIs(value, "table") && typeIs(old, "table")) made = fold(value, old, new Map());
 		if (made === old) return data;
 		return table.clone(data as Fields).set(field, made) as D;
 	}
 
-	/** The field's new value in a draft, once {@link refusal} has accepted the change. Pure. */
+	/** The field's new value. For an increment, `old` must be a number or undefined. Pure. */
 	public valueAfter(old: unknown): unknown {
 		return this.what === "profile.increment"
 			? ((old as number | undefined) ?? 0) + (this.value as number)

@@ -95,10 +95,11 @@ export class OpenDraft implements Closable {
 		const isChecked = count <= this.reads.maxChecked || (count & (count - 1)) === 0;
 		if (isChecked && !sameData(shown, this.tables)) {
 			const { platform, name } = this.host;
+			const place = gameLine();
 			const text =
-				`Baton: profile.data at ${gameLine()} does not show what the running function has written to its draft of ` +
+				`Baton: profile.data at ${place} does not show what the running function has written to its draft of ` +
 				`"${name.key}". Read the draft, or write with increment, set or a nested edit`;
-			warnOnce(platform, "stale_read", text, name, `stale ${gameLine()}`);
+			warnOnce(platform, "stale_read", text, name, `stale ${place}`);
 		}
 		return shown;
 	}

@@ -311,7 +311,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	/** Fires `onChanged` if the data have changed since it last fired. */
 	public announce(): void {
 		// Not `this.data`, which shows an open draft.
-		const [{ data }, { told }] = [this.shown, this];
+		const { data } = this.shown;
+		const { told } = this;
 		this.told = data;
 		if (data === told) return;
 		// The game's handlers may read the leaderstats.
