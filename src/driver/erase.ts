@@ -1,4 +1,5 @@
 import { DEFAULT_SCOPE } from "../backend/limits";
+import { internalsOf } from "../handoff/handoff";
 import { formatOf } from "../legacy/importLegacy";
 import { UserLike } from "../platform/user";
 import { erase, EraseContext } from "../repair/erase";
@@ -37,7 +38,7 @@ export function eraseUser<T extends object>(
 		beforeRemoval: (key, { Lock }) => {
 			if (Lock?.Presence === undefined) return ok(undefined);
 			const eraseTail = (): Result<undefined> =>
-				context.observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+				internalsOf(context.observer!).peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
 			return retried(platform, retry, eraseTail);
 		},
 		onRemoved: (key, record) => {

@@ -2,7 +2,7 @@ import { ClearingContext } from "../recovery/context";
 import { SessionContext } from "../session/context";
 import { Session } from "../session/session";
 import { SchedulerLike } from "../util/scheduler";
-import { Handoff } from "../handoff/handoff";
+import { Handoff, internalsOf } from "../handoff/handoff";
 import { executorOf } from "../recovery/executor";
 import { finishRecord } from "../recovery/finishing";
 import { Acquirer } from "../session/acquirer";
@@ -45,11 +45,11 @@ export class HandoffLink<T extends object> {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
-		const { peers } = context.observer!;
+		const { peers, sweep } = internalsOf(context.observer!);
 		if (context.store.traits.isDataStore) peers.hasDataStoreBackend = true;
 		else peers.otherBackends.add(context.store.place);
 		executorOf(context.store.platform).drivers.set(context.store.place, context);
-		context.observer!.sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
+		sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 
 	/** Turns handoff on where it is to be. Does not yield. */
@@ -66,13 +66,14 @@ export class HandoffLink<T extends object> {
 			!platform.isStudio;
 		const used = given ?? (isOn ? Handoff.shared(platform, platform.jobId) : undefined);
 		if (used === undefined) return;
+		const { tails, sweep, requests } = internalsOf(used);
 		context.handoff = used;
 		if (this.parts.settings.tails !== false) {
-			context.tails = used.tails;
-			earlierChangesOf(platform).tails.add(used.tails);
-			used.tails.enable(context.store.traits.usesHttp);
+			context.tails = tails;
+			earlierChangesOf(platform).tails.add(tails);
+			tails.enable(context.store.traits.usesHttp);
 			// Studio has a MemoryStore of its own, in which no live server beats.
-			if (!platform.isStudio) used.sweep.start();
+			if (!platform.isStudio) sweep.start();
 			// Those that were loaded before.
 			for (const { writes } of slots.sessions()) writes.joinTails();
 		}
@@ -113,7 +114,7 @@ export class HandoffLink<T extends object> {
 				for (const session of this.parts.slots.sessions()) session.lock.doubt();
 			},
 		});
-		used.requestBox.listen(() => !slots.sessions().isEmpty());
+		requests.box.listen(() => !slots.sessions().isEmpty());
 		used.start(scheduler);
 	}
 

@@ -1,3 +1,4 @@
+import { internalsOf } from "../handoff/handoff";
 import { Silence } from "../handoff/lifeWatch";
 import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock, StoredRecord } from "../record/types";
@@ -82,10 +83,10 @@ export class DropInWait implements LockWaiter {
 		const { JobId, Token, Presence } = lock;
 		const proof = { ...proofOf(lock), isOverdue: true };
 		if (Presence === undefined) return { proof, holds: () => true, gap: "it keeps no tails" };
-		const observer = this.context.observer!;
-		this.silence = observer.lifeOf(JobId).watchSilence();
+		const { lives, peers } = internalsOf(this.context.observer!);
+		this.silence = lives.watchOf(JobId).watchSilence();
 		const { holds } = this.silence;
-		const found = observer.peers.read(JobId);
+		const found = peers.read(JobId);
 		// Without MemoryStore, the spill is the only copy of the tail (rule T5.7).
 		if (!found.success) return undefined;
 		const { entry, gap } = found.value;

@@ -7,6 +7,7 @@ import { readOptions } from "../driver/options";
 import { serverState } from "../driver/serverState";
 import { SharingLink } from "../driver/sharingLink";
 import { BatonError } from "../errors";
+import { internalsOf } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { withRequestFence } from "../record/openRequests";
 import { Carried, FIELD_CODEC, SHARED_CODEC } from "../record/payload";
@@ -271,7 +272,7 @@ export class FrontStore {
 	public eraseTail(key: string, { Lock }: RawRecord): Result<undefined> {
 		const { observer, store } = this.parts.context;
 		if (Lock?.Presence === undefined) return ok(undefined);
-		return observer!.peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+		return internalsOf(observer!).peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
 	}
 
 	private closeBy(deadline: number): boolean {

@@ -1,14 +1,17 @@
 import { Platform } from "../platform/platform";
-import { HandoffTails } from "../tails/deprecated";
-import { PeerTails } from "../tails/peerTails";
-import { Finisher, Sweep } from "../tails/sweep";
 import { perPlatform } from "../util/perPlatform";
 import { JobPriority, SchedulerLike } from "../util/scheduler";
 import { HEARTBEAT } from "../util/timing";
+import {
+	ReleasedLifeWatch,
+	ReleasedPeers,
+	ReleasedPresence,
+	ReleasedRequestBox,
+	ReleasedSweep,
+	ReleasedTails,
+} from "./deprecated";
 import { HandoffDriver } from "./drivers";
-import { LifeWatch } from "./lifeWatch";
-import { Presence, PresenceReading } from "./presence";
-import { RequestBox } from "./requestBox";
+import { PresenceReading } from "./presence";
 import { HandoffOptions, ServerParts } from "./serverParts";
 
 const sharedHandoffs = perPlatform(() => new Map<string, Handoff>());
@@ -36,18 +39,18 @@ export class Handoff {
 
 	/** This server, as others name it. */
 	public readonly jobId: string;
-	/** Shows other servers that this one lives. */
-	public readonly presence: Presence;
-	/** What this server keeps of its players' unsaved changes. */
-	public readonly tails: HandoffTails;
-	/** What other servers keep of theirs. */
-	public readonly peers: PeerTails;
-	/** Clears away what crashed servers have left. */
-	public readonly sweep: Sweep;
-	/** Carries requests for locks while messages do not arrive. */
-	public readonly requestBox: RequestBox;
-	/** @deprecated Use `sweep.finishers`. */
-	public readonly finishers: Map<string, Finisher>;
+	/** @deprecated Use {@link isAlive}, {@link flag} and {@link reachesMemory}. */
+	public readonly presence: ReleasedPresence;
+	/** @deprecated Use `health()` to monitor the write-ahead log. */
+	public readonly tails: ReleasedTails;
+	/** @deprecated Use `driver.peek` to read a profile with its unsaved changes. */
+	public readonly peers: ReleasedPeers;
+	/** @deprecated Attached drivers sweep automatically. */
+	public readonly sweep: ReleasedSweep;
+	/** @deprecated Use {@link request}. */
+	public readonly requestBox: ReleasedRequestBox;
+	/** @deprecated Attached drivers sweep automatically. */
+	public readonly finishers: ReleasedSweep["finishers"];
 	/** Whether the first beat is under way. */
 	public isStarting = false;
 	private readonly parts: ServerParts;
@@ -113,8 +116,8 @@ export class Handoff {
 		return this.presence.silenceSeconds();
 	}
 
-	/** The watch over a server's life that all loads of this server share. Does not yield. */
-	public lifeOf(jobId: string): LifeWatch {
+	/** @deprecated Use {@link isAlive}. */
+	public lifeOf(jobId: string): ReleasedLifeWatch {
 		return this.parts.lives.watchOf(jobId);
 	}
 
@@ -172,4 +175,9 @@ export class Handoff {
 	public close(nothingCanLand: boolean): void {
 		this.parts.close(nothingCanLand);
 	}
+}
+
+/** Returns the internal objects behind a `Handoff`. The package does not export this function. Does not yield. */
+export function internalsOf(handoff: Handoff): ServerParts {
+	return handoff["parts"];
 }

@@ -4,7 +4,7 @@ import { Platform } from "../platform/platform";
 import { isMarkOf } from "../record/tail";
 import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock } from "../record/types";
-import { Handoff } from "./handoff";
+import { Handoff, internalsOf } from "./handoff";
 import { isFresh, LifeWatch, takeoverBy } from "./lifeWatch";
 import { tailIn } from "../tails/generation";
 import { Operation } from "../util/operation";
@@ -65,7 +65,10 @@ export class HolderWatch {
 			this.boxedAt = -math.huge;
 			this.ask(lock);
 		}
-		const life = lock.Presence === true && lock.Tx !== true ? this.handoff.lifeOf(lock.JobId) : undefined;
+		const life =
+			lock.Presence === true && lock.Tx !== true
+				? internalsOf(this.handoff).lives.watchOf(lock.JobId)
+				: undefined;
 		if (life === this.life || this.stopped) return;
 		this.stopWaiting?.();
 		this.life = life;
@@ -84,7 +87,7 @@ export class HolderWatch {
 		const { lock, life } = this;
 		if (lock === undefined) return undefined;
 		const profile = { driver: this.store.place, key: this.request.key };
-		const left = tailIn(this.handoff.lifeOf(lock.JobId).entry, profile);
+		const left = tailIn(internalsOf(this.handoff).lives.watchOf(lock.JobId).entry, profile);
 		// Rule T4a.3: a mark is final.
 		if (isMarkOf(left, lock.Token))
 			return { proof: { ...proofOf(lock), isGivenUp: true }, tail: left, holds: () => true };
@@ -137,7 +140,7 @@ export class HolderWatch {
 		// MessagingService may be down, and a lost message causes no error.
 		if (lock.Presence === undefined || clock() - this.boxedAt < HANDOFF.box / 3) return;
 		this.boxedAt = clock();
-		this.handoff.requestBox.leave(lock.JobId, {
+		internalsOf(this.handoff).requests.box.leave(lock.JobId, {
 			D: driverName,
 			K: key,
 			L: lock.Token,

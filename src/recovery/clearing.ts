@@ -1,4 +1,5 @@
 import { BatonError } from "../errors";
+import { internalsOf } from "../handoff/handoff";
 import { isFresh, LifeWatch, takeoverBy } from "../handoff/lifeWatch";
 import { Entered, Knowledge, Obstacle, ReadTrade, TakenLock } from "../record/entry";
 import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
@@ -201,7 +202,7 @@ export class Clearing<T extends object> {
 	 */
 	public takeByAge({ JobId, Token }: StoredLock, tails: FoundTails): void {
 		const { store, observer } = this.context;
-		const { holds, stop } = observer!.lifeOf(JobId).watchSilence();
+		const { holds, stop } = internalsOf(observer!).lives.watchOf(JobId).watchSilence();
 		const left = leftFor(JobId, tails, { driver: store.place, key: this.request.key }, Token);
 		const takeover = { ...left, silentToken: Token, holds };
 		this.forgetAge();
@@ -249,8 +250,12 @@ export class Clearing<T extends object> {
 		const { request } = this;
 		const { tail, gap, proof, will }: Partial<Takeover> = this.lastTakeover ?? {};
 		metric("lock.taken", 1, { verdict });
-		if (tail !== undefined)
-			observer?.peers.discard(lock.JobId, { driver: store.place, key: request.key, token: lock.Token });
+		if (tail !== undefined && observer !== undefined)
+			internalsOf(observer).peers.discard(lock.JobId, {
+				driver: store.place,
+				key: request.key,
+				token: lock.Token,
+			});
 		if (recovered !== undefined && tail?.W !== undefined)
 			this.context.recovered?.(request.key, recovered, tail.W, request.userIds);
 		if (refusal !== undefined) {
@@ -285,7 +290,7 @@ export class Clearing<T extends object> {
 		const why = verdict === "stopped" ? "which has stopped" : staleBy;
 		const loss = gap !== undefined ? `. What it had not saved may be lost: ${gap}` : "";
 		if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
-		if (lock.Presence !== undefined) observer?.sweep.plan(lock.JobId);
+		if (lock.Presence !== undefined && observer !== undefined) internalsOf(observer).sweep.plan(lock.JobId);
 		logWarning(
 			store.platform,
 			gap === undefined ? "lock_taken" : "log_missing",
@@ -365,7 +370,10 @@ export class Clearing<T extends object> {
 		const again = lockedElsewhere(context.store.name, request.key, lock);
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
 		this.forgetAge();
-		const watch = lock.Presence !== undefined ? context.observer?.lifeOf(lock.JobId) : undefined;
+		const watch =
+			lock.Presence !== undefined && context.observer !== undefined
+				? internalsOf(context.observer).lives.watchOf(lock.JobId)
+				: undefined;
 		// A watch that began now would hold an expired lock for longer than a young one.
 		const isAlmostOverdue = (request.overdueIn?.(lock) ?? math.huge) < PROOF.verdict;
 		if (needsPresence && !isAlmostOverdue) {
@@ -399,10 +407,14 @@ export class Clearing<T extends object> {
 	 */
 	private leaveToOthers(jobId: string, token: string, seconds: number): Result<number> {
 		const { store, observer } = this.context;
-		const noted = noteRefusal(observer!.peers.spills, jobId, { driver: store.place, key: this.request.key, token });
+		const noted = noteRefusal(internalsOf(observer!).peers.spills, jobId, {
+			driver: store.place,
+			key: this.request.key,
+			token,
+		});
 		if (!noted.success) return noted;
 		const left = math.max(0, seconds - (noted.value ?? math.huge));
-		if (left > 0) observer!.sweep.call(jobId);
+		if (left > 0) internalsOf(observer!).sweep.call(jobId);
 		return ok(left);
 	}
 

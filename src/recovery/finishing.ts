@@ -1,3 +1,4 @@
+import { internalsOf } from "../handoff/handoff";
 import { takeoverBy } from "../handoff/lifeWatch";
 import { Entered, entryOf, Obstacle } from "../record/entry";
 import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
@@ -34,7 +35,7 @@ export function finishRecord<T extends object>(
 	if (shape === undefined) return false;
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
-	if (context.observer!.lifeOf(jobId).isBack(silentAt) !== false) return false;
+	if (internalsOf(context.observer!).lives.watchOf(jobId).isBack(silentAt) !== false) return false;
 	const decide = (value: unknown, heldTime: number | undefined, known: Known): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
@@ -52,7 +53,7 @@ export function finishRecord<T extends object>(
 	// A holder that is back renews its locks, which ends the range of their tails.
 	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
 	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
-	const life = isUrgent ? context.observer!.lifeOf(jobId) : undefined;
+	const life = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
 	// The sweep's own proof is seconds old by now.
 	const death = life?.verdict();

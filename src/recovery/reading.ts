@@ -1,5 +1,6 @@
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
+import { internalsOf } from "../handoff/handoff";
 import { heldTimeOf, Shape, shapeOf } from "../record/shape";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Entered, entryOf, withTaken } from "../record/entry";
@@ -100,7 +101,7 @@ function withHolderTail<T extends object>(
 	const entered = enter();
 	const lock = entered.success ? entered.value.record.Lock : undefined;
 	if (!entered.success || lock?.Presence === undefined || observer === undefined) return entered;
-	const tails = observer.peers.read(lock.JobId, lock.Presence);
+	const tails = internalsOf(observer).peers.read(lock.JobId, lock.Presence);
 	const gap = tails.success ? tails.value.gap : tails.error.message;
 	if (gap !== undefined) {
 		logWarning(

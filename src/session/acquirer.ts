@@ -135,7 +135,7 @@ export class Acquirer<T extends object> {
 		entered: LandedRun<Entered>,
 	): Result<Tried<StoredRecord>> {
 		const { store, gate, handoff, loadsWait = "player" } = this.context;
-		const inputs = { ...known, ...gate.rules, time: store.platform.time(), presence: handoff?.presence.flag() };
+		const inputs = { ...known, ...gate.rules, time: store.platform.time(), presence: handoff?.flag() };
 		const decide = (value: unknown, updatedTime: number | undefined, keyInfo?: RecordInfo): Decision => {
 			quota.found = { value, writtenAt: updatedTime };
 			const decision = acquire(value, updatedTime, { ...inputs, keyInfo });

@@ -9,7 +9,7 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	/** The option `lockTtlSeconds`. */
 	readonly ttlSeconds: number;
 	readonly trades: OpenTrades;
-	readonly handoff?: Pick<Handoff, "presence" | "reachesMemory">;
+	readonly handoff?: Pick<Handoff, "flag" | "reachesMemory">;
 	/** Where sessions keep their unsaved changes, once handoff is on. Left out with `tails: false`. */
 	readonly tails?: Tails;
 	/** Given if records are shared with another library. */

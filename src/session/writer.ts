@@ -127,7 +127,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			recordBytes: () => this.traffic.saveBytes(live.stable),
 		});
 		this.sender = new Sender(ledger, {
-			presence: () => context.handoff?.presence.flag(),
+			presence: () => context.handoff?.flag(),
 			bytesOf: (record, written) => this.traffic.recordBytes(record, written, live.latest),
 			onStored: (part, written) => this.onStored(part, written),
 			update: (waiting, transform) => {
@@ -205,7 +205,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	/** Whether the lock on the record says that this server beats while it does not, or the other way round. */
 	public isFlaggedWrongly(): boolean {
-		return this.ledger.maySayPresent !== (this.host.context.handoff?.presence.flag() === true);
+		return this.ledger.maySayPresent !== (this.host.context.handoff?.flag() === true);
 	}
 
 	/** Whether tails keep its changes, and nobody waits for a write: then saves can be rare. */

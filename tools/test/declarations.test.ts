@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import ts from "typescript";
 import { findBreaks } from "../compat/breaks.ts";
@@ -78,6 +79,35 @@ for (const { name, tsconfig, entry, sources, since } of PACKAGES) {
 		});
 	}
 }
+
+/** The sorted names of the public members of a class or interface in `source`. */
+function membersOf(source: string, name: string): Array<string> {
+	const { statements } = ts.createSourceFile("source.ts", source, ts.ScriptTarget.Latest, true);
+	const types = statements.filter((each) => ts.isClassDeclaration(each) || ts.isInterfaceDeclaration(each));
+	return [...types.find((each) => each.name?.text === name)!.members]
+		.flatMap((member): Array<ts.NamedDeclaration> =>
+			ts.isConstructorDeclaration(member) ? member.parameters.filter((each) => each.modifiers) : [member],
+		)
+		.filter((member) => !(ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Private))
+		.map((member) => member.name!.getText())
+		.sort();
+}
+
+test("the deprecated interfaces of Handoff have exactly the members that 7bb660d2 exposed", async (t) => {
+	if (!(await isInHistory("7bb660d2"))) return t.skip(lackOf("7bb660d2"));
+	const released = (path: string, name: string): Array<string> =>
+		membersOf(execFileSync("git", ["show", `7bb660d2:src/${path}.ts`], { cwd: root, encoding: "utf8" }), name);
+	const frozen = readFileSync(fromRoot("src", "handoff", "deprecated.ts"), "utf8");
+	const expected = {
+		ReleasedPresence: released("handoff/presence", "Presence"),
+		ReleasedTails: [...released("tails/tails", "Tails"), ...released("tails/deprecated", "HandoffTails")].sort(),
+		ReleasedPeers: released("tails/peerTails", "PeerTails"),
+		ReleasedSweep: released("tails/sweep", "Sweep"),
+		ReleasedRequestBox: released("handoff/requestBox", "RequestBox"),
+		ReleasedLifeWatch: released("handoff/lifeWatch", "LifeWatch"),
+	};
+	for (const [name, members] of Object.entries(expected)) assert.deepEqual(membersOf(frozen, name), members, name);
+});
 
 const GAME = `import { Api01, BatonError, DataDriver, ErrorType, Result, trade, transaction } from "./index";
 const options = { name: "Data", defaults: { coins: 0 } };

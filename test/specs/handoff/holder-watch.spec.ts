@@ -32,10 +32,9 @@ function watching(
 		};
 		const lifeOf = () => setmetatable({ ...life }, { __index: holder as never });
 		const handoff = {
-			lifeOf,
+			parts: { lives: { watchOf: lifeOf }, requests: { box: { leave: () => {} } } },
 			request: () => (holder.requests += 1),
 			requestUnscoped: () => {},
-			requestBox: { leave: () => {} },
 		} as unknown as Handoff;
 		const { clock, task: taskLibrary } = server.platform;
 		const { platform } = server;
