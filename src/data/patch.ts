@@ -5,12 +5,12 @@ import { patched } from "./applyPatch";
 import { patchOfBytes } from "./byteDiff";
 import { piecesByEnds } from "./listDiff";
 import { patchOfList } from "./listPatch";
-import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isForm1, isList, kindOf, List, Patch } from "./patchFormat";
+import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isList, kindOf, List, Patch } from "./patchFormat";
 import { pathToDifference, probe } from "./probe";
 import { isHeavier, LEAST_GAIN, lighterOf } from "./weight";
 
 // Not `export … from`: the compiler would put code above the directives, and Luau would ignore them.
-export { isForm1, patched };
+export { patched };
 export type { Patch } from "./patchFormat";
 
 type Parts = Map<string, Patch | undefined>;

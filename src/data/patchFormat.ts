@@ -46,17 +46,3 @@ export function kindOf(patch: Patch | undefined): FinePatch[0] | undefined {
 	const tag = typeIs(patch, "table") ? (patch as List)[0] : undefined;
 	return typeIs(tag, "string") ? (tag as FinePatch[0]) : undefined;
 }
-
-/** Whether servers that know only form 1 of tails apply this patch correctly. Pure. */
-export function isForm1(patch: Patch | undefined): boolean {
-	if (type(patch) !== "table") return true;
-	const size = (patch as List).size();
-	if (size > 0) return size === 1 || (patch as List)[1] === true;
-	for (const [, part] of pairs(patch as FieldPatches)) if (type(part) === "table" && !isForm1(part)) return false;
-	return true;
-}
-
-/** False if all patches in a JSON text are of form 1. Far quicker than {@link isForm1} for each. Pure. */
-export function mayHaveForm2(json: string): boolean {
-	return ['["L"', '["B"', '["C"'].some((start) => json.find(start, 1, true)[0] !== undefined);
-}

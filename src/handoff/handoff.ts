@@ -139,7 +139,7 @@ export class Handoff {
 		this.parts.requests.request(driverName, key, holder, token, isForNobody);
 	}
 
-	/** The same by the driver's unscoped name, if it has one, for a holder that may know only that. Yields. */
+	/** @deprecated Use {@link request}. Sends the request without the store's scope, as servers of 0.1 expect. Yields. */
 	public requestUnscoped(driverName: string, key: string, holder: string, token: string, isForNobody = false): void {
 		this.parts.requests.requestUnscoped(driverName, key, holder, token, isForNobody);
 	}

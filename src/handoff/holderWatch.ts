@@ -134,9 +134,8 @@ export class HolderWatch {
 		this.repeat = taskLibrary.delay(HANDOFF.request, () => this.ask(lock, true));
 		const [driverName, { key, isForNobody }] = [this.store.place, request];
 		taskLibrary.spawn(() => this.handoff.request(driverName, key, lock.JobId, lock.Token, isForNobody));
-		// Only when the first request had no effect, so that a usual handoff costs no second message.
+		// Only when the first request had no effect, so that a usual handoff costs no MemoryStore write.
 		if (!isRepeat) return;
-		taskLibrary.spawn(() => this.handoff.requestUnscoped(driverName, key, lock.JobId, lock.Token, isForNobody));
 		// MessagingService may be down, and a lost message causes no error.
 		if (lock.Presence === undefined || clock() - this.boxedAt < HANDOFF.box / 3) return;
 		this.boxedAt = clock();

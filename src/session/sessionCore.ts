@@ -260,7 +260,7 @@ export class SessionCore<T extends object>
 		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
-		this.writes.tail.leave(event.kind === "lost" && event.reason === "gone");
+		this.writes.tail.leave();
 		this.writes.unsaved.supersede();
 		const tell = this.writes.queue.dismiss("all");
 		// The driver first: whoever hears of it may load the key again at once.

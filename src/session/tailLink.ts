@@ -17,8 +17,8 @@ export class TailLink {
 		this.touch();
 	}
 
-	public leave(isErased: boolean): void {
-		this.joined?.tails.leave(this.joined.slot, isErased);
+	public leave(): void {
+		this.joined?.tails.leave(this.joined.slot);
 		this.joined = undefined;
 	}
 

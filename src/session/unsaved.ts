@@ -1,4 +1,3 @@
-import { coarsened } from "../data/coarsen";
 import { Patch, patchOf } from "../data/patch";
 import { LostChanges } from "../errors";
 import { migrationsFor, requestsIn } from "../record/openRequests";
@@ -64,12 +63,6 @@ export class Unsaved {
 		const C = bare(data) !== data ? carriedIn(data) : undefined;
 		const N = { L: this.ledger.willRanges(), P, C, M: isMigrated ? migrations : undefined, Of, Ids };
 		return { ...(tail ?? { L: this.ledger.ranges(), W: this.playedWeek?.() }), N };
-	}
-
-	/** The newest tail, with a patch of form 1. */
-	public coarse(): StoredTail {
-		const tail = this.tail!;
-		return { ...tail, P: coarsened(tail.P!, bare(this.tailData!)) };
 	}
 
 	/** From now on generations name the session, so that a sweep frees its record. Returns whether that is new. */

@@ -116,7 +116,6 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 					? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames)
 					: tail;
 			},
-			coarse: () => this.unsaved.coarse(),
 			confirm: () => {
 				this.unsaved.confirm();
 				this.changeTimes.logged = this.changeTimes.collected;

@@ -73,6 +73,11 @@ export class OwnEntry {
 		return written.bytes > room || this.platform.clock() >= written.refreshAt;
 	}
 
+	/** Makes every later write use form 2. */
+	public useSpillForm(): void {
+		this.form = SPILL_FORM;
+	}
+
 	/** Whether the last write failed for lack of memory, so that a smaller one may work. */
 	public isFull(): boolean {
 		return isMemoryFull(this.problem ?? "");

@@ -1,4 +1,3 @@
-import { isForm1, mayHaveForm2 } from "../data/patchFormat";
 import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { ServerTails, TailKey } from "./generation";
@@ -15,8 +14,6 @@ export interface TailSource {
 	readonly prepare: () => void;
 	/** The current tail, for the next generation; undefined if the record has everything. */
 	readonly collect: () => StoredTail | undefined;
-	/** What was collected last, with a patch of form 1. */
-	readonly coarse: () => StoredTail;
 	/** A generation with what was collected last has been answered. */
 	readonly confirm: () => void;
 	/** The player who brings quota for this profile, also after leaving. */
@@ -46,8 +43,6 @@ export class TailSlot implements TailKey {
 	/** The tail as collected last, and as the last answered generation has it. */
 	public collected?: SizedTail;
 	public confirmed?: SizedTail;
-	/** The collected tail in form 1, if it is not, while the entry is. */
-	public coarse?: SizedTail;
 	/** The marked tail that notes carry, and whether it is current and the entry is known to have it. */
 	public mark?: SizedTail;
 	public isMarkStored = false;
@@ -80,8 +75,6 @@ export class TailSlots {
 	public listed = new Array<TailSlot>();
 	/** Whether the collected tails differ from the last answered generation. */
 	public isChanged = false;
-	/** Whether generations are in form 1 so far, which all releases with tails read. */
-	public keepsForm1 = true;
 	private stale = new Array<TailSlot>();
 	private unconfirmed = new Set<TailSlot>();
 	/** The slots whose tail was ever marked. */
@@ -150,7 +143,6 @@ export class TailSlots {
 		}
 		// One call measures all: a call for each would take longer than everything else that is done for a tail.
 		const text = parts.isEmpty() ? "" : this.platform.http.JSONEncode(parts);
-		const mayBeFiner = this.keepsForm1 && mayHaveForm2(text);
 		let from = 1;
 		for (const slot of stale) {
 			const tail = tails.get(slot);
@@ -159,12 +151,7 @@ export class TailSlots {
 			slot.isStale = false;
 			slot.collectedVersion = slot.version;
 			slot.collected = undefined;
-			slot.coarse = undefined;
 			if (tail === undefined) continue;
-			if (mayBeFiner && !isForm1(tail.P)) {
-				const coarse = { ...slot.source.coarse(), N: tail.N };
-				slot.coarse = this.sized(slot, coarse);
-			}
 			const [to] = text.find(separator, from, true);
 			slot.collected = { tail, bytes: to! - from };
 			from = to! + separator.size();
@@ -193,11 +180,6 @@ export class TailSlots {
 	/** The collected tails. */
 	public generation(): Batch {
 		return this.batchOf(({ collected }) => collected);
-	}
-
-	/** The same in form 1. Only while {@link keepsForm1}. */
-	public coarseGeneration(): Batch {
-		return this.batchOf(({ coarse, collected }) => coarse ?? collected);
 	}
 
 	/** The marks. With `repeats`, also the last answered generation. */
@@ -240,10 +222,6 @@ export class TailSlots {
 			if (player !== undefined && players.add(player).size() >= CROWD) break;
 		}
 		return math.max(1, players.size());
-	}
-
-	private sized({ key }: TailSlot, tail: StoredTail): SizedTail {
-		return { tail, bytes: this.platform.http.JSONEncode([key, tail]).size() };
 	}
 
 	private batchOf(pick: (slot: TailSlot) => SizedTail | undefined): Batch {

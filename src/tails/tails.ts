@@ -139,13 +139,8 @@ export class Tails {
 		this.slots.touch(slot, hasNewData);
 	}
 
-	/** A session has ended, and its slot is not used again. `isErased`: its record is gone. Does not yield. */
-	public leave(slot: TailSlot, isErased = false): void {
-		// An older release's erasure closes the spill, and a sweep's grace counts from then. A spill in use finds out itself.
-		if (isErased && this.made.place !== "spill") {
-			this.spill.invalidate();
-			if (!this.entry.hasRival) this.spill.keepOpen();
-		}
+	/** A session has ended, and its slot is not used again. Does not yield. */
+	public leave(slot: TailSlot): void {
 		this.slots.remove(slot);
 		this.standIn.forget(slot);
 		this.markBytes.delete(slot);
@@ -402,9 +397,7 @@ export class Tails {
 		const avoidsEntry = this.isFailingOver() && !(isSpillDown && this.context.isBeating());
 		if (batch.bytes <= room && !avoidsEntry) {
 			this.made = { place: "entry", bytes: batch.bytes, players };
-			const coarse = slots.keepsForm1 && !entry.announcesSpill ? slots.coarseGeneration() : undefined;
-			slots.keepsForm1 = coarse !== undefined && coarse.bytes <= room;
-			const outcome = this.writeEntry(slots.keepsForm1 ? coarse! : batch);
+			const outcome = this.writeEntry(batch);
 			if (outcome.kind !== "failed" || entry.hasRival) return outcome;
 			this.avoid("entry");
 			// A full MemoryStore still accepts the note that announces the spill.
@@ -419,7 +412,7 @@ export class Tails {
 		const G = this.nextNumber();
 		slots.adoptMarks();
 		this.isInDoubt = true;
-		const put = entry.put({ V: slots.keepsForm1 ? PLAIN_FORM : SPILL_FORM, G, T }, bytes, this.round.hasBeaten);
+		const put = entry.put({ V: PLAIN_FORM, G, T }, bytes, this.round.hasBeaten);
 		if (put === "lost") return { kind: "postponed", seconds: 0 };
 		if (put === "failed") return { kind: "failed", cause: "entry", detail: entry.problem };
 		slots.confirmMarks();
@@ -469,7 +462,7 @@ export class Tails {
 		if (!entry.announcesSpill && !this.canFailOver())
 			return { kind: "failed", cause: "entry", detail: entry.problem };
 		// From now on the entry must outlive the spill, and only form 2 does (see `lifeOf`).
-		this.slots.keepsForm1 = false;
+		entry.useSpillForm();
 		const G = this.nextNumber();
 		this.budget.spill(bytes);
 		this.spilledAt = platform.clock();

@@ -1,5 +1,4 @@
-import { coarsened } from "../../../src/data/coarsen";
-import { isForm1, Patch, patched, patchOf } from "../../../src/data/patch";
+import { Patch, patched, patchOf } from "../../../src/data/patch";
 import { sameData } from "../../../src/util/sameData";
 import { copyThroughJson, encodeJson } from "../../../kit/cloud/json";
 import { SeededRandom } from "../../../kit/cloud/random";
@@ -12,6 +11,14 @@ const HISTORIES = 8;
 const SLACK_BYTES = 220;
 
 // Tails 1.4.
+/** Whether a patch uses only the kinds that 70559e7 knows. */
+function isForm1(patch: Patch | undefined): boolean {
+	if (!typeIs(patch, "table")) return true;
+	const list = patch as ReadonlyArray<defined>;
+	if (list.size() > 0) return list.size() === 1 || list[1] === true;
+	return [...(patch as ReadonlyMap<string, Patch>)].every(([, part]) => isForm1(part));
+}
+
 export = () => {
 	/** Applies the patch to each base as a store returns both, with today's code and that of 70559e7. Returns its size. */
 	function check(now: defined, bases: ReadonlyArray<defined>, patch = patchOf(now, bases)): number {
@@ -26,8 +33,6 @@ export = () => {
 			must(sameData(patched(base, ofOld), now), "a patch of 70559e7 is misread");
 			const [isRead, data] = pcall(() => old.patched(base, stored));
 			must(isForm1(stored) ? sameData(data, now) : !isRead, "70559e7 must read form 1, and throw on form 2");
-			const coarse = copyThroughJson(coarsened(stored, now));
-			must(sameData(old.patched(base, coarse), now), "70559e7 must read a coarsened patch");
 		}
 		return encodeJson(stored).size();
 	}

@@ -34,7 +34,6 @@ function watching(
 		const handoff = {
 			parts: { lives: { watchOf: lifeOf }, requests: { box: { leave: () => {} } } },
 			request: () => (holder.requests += 1),
-			requestUnscoped: () => {},
 		} as unknown as Handoff;
 		const { clock, task: taskLibrary } = server.platform;
 		const { platform } = server;

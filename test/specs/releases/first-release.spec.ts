@@ -10,10 +10,11 @@ import {
 	TransactionConfig,
 } from "../../../src";
 import { Store } from "../../../src/platform/platform";
+import { StoredRecord } from "../../../src/record/types";
 import { readOptions } from "../../../src/transaction/options";
 import { DEFAULT_RETRY } from "../../../src/util/retry";
 import { expectText, failureOf, must, thrownBy } from "../assertions";
-import { Game, play, playWith, SETTLE_SECONDS } from "../game";
+import { Game, play, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
 
 const withText = (bytes: number) => (data: Inventory) => ({ ...data, flags: { text: "x".rep(bytes) } });
@@ -123,18 +124,24 @@ export = () => {
 		});
 	});
 
-	it("drivers with a scope hand over to it and from it", () => {
+	it("drivers with a scope hand over to it, and from it after the deprecated requestUnscoped", () => {
 		withBuilds(
 			["0c1bb75", "today"],
-			(old, fresh) => {
-				[old, fresh, old, fresh].forEach((host, hop) => {
-					const { profile, seconds } = host.arrive();
-					expect(profile?.data.coins).to.equal(100 + hop);
-					// Today's build uses the unscoped name from its second request on. The old one waits out its cache.
-					must(seconds < (hop === 0 ? 1 : 5), `hop ${hop} took ${seconds} s`);
-					host.change(profile!, (data) => plus(data, 1));
-					host.world.wait(10);
-				});
+			(old, fresh, world) => {
+				fresh.change(fresh.arrive().profile!, (data) => plus(data, 1));
+				world.wait(10);
+				const { profile, seconds } = old.arrive();
+				expect(profile?.data.coins).to.equal(101);
+				must(seconds < 5, `the hop took ${seconds} s`);
+				const { platform, jobId } = fresh.server;
+				const { Token } = world.store(STORE, "Season2").get<StoredRecord>(profile!.key)!.Lock!;
+				const handoff = Handoff.shared(platform, jobId);
+				fresh.server.run(() =>
+					handoff.requestUnscoped(`${STORE}/Season2`, profile!.key, old.server.jobId, Token),
+				);
+				world.wait(5);
+				expect(profile!.active).to.equal(false);
+				expect(fresh.arrive().profile?.data.coins).to.equal(101);
 			},
 			{ scope: "Season2" },
 		);

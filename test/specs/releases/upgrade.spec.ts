@@ -77,28 +77,31 @@ export = () => {
 		});
 	});
 
-	it("tails keep the first form while that fits, so 70559e7 gets 20 pets that have levelled up", () => {
-		withBuilds(["today", "70559e7"], (fresh, old, world) => {
-			const [{ profile }] = USERS.map((user) => fresh.join(user));
-			fresh.change(profile, (data) => ({ ...data, pets: petsOf(60, 1) }));
-			fresh.save(profile).unwrap();
-			const levelUp = (count: number) => {
-				fresh.change(profile, (data) => ({
-					...data,
-					pets: data.pets.map((pet, index) =>
-						index % 3 === 0 && index < 3 * count ? { ...pet, level: 2 } : pet,
-					),
-				}));
-				world.wait(4);
-				return (world.services.memory.memory.inspect(TAILS_NAME, fresh.server.jobId)!.value as Generation).V;
-			};
-			same(levelUp(20), 1, "the form");
-			fresh.server.crash();
-			const { profile: back, seconds } = old.arrive(1);
-			sameData(back?.data, profile.data);
-			must(seconds < 15, `${seconds} s`);
+	for (const release of ["2e3cb52", "7bb660d2"] as const) {
+		it(`${release} applies fine patches from a log in form 1`, () => {
+			withBuilds(["today", release], (fresh, old, world) => {
+				const [{ profile }] = USERS.map((user) => fresh.join(user));
+				fresh.change(profile, (data) => ({ ...data, pets: petsOf(60, 1) }));
+				fresh.save(profile).unwrap();
+				const levelUp = (count: number) => {
+					fresh.change(profile, (data) => ({
+						...data,
+						pets: data.pets.map((pet, index) =>
+							index % 3 === 0 && index < 3 * count ? { ...pet, level: 2 } : pet,
+						),
+					}));
+					world.wait(4);
+					return (world.services.memory.memory.inspect(TAILS_NAME, fresh.server.jobId)!.value as Generation)
+						.V;
+				};
+				same(levelUp(20), 1, "the form");
+				fresh.server.crash();
+				const { profile: back, seconds } = old.arrive(1);
+				sameData(back?.data, profile.data);
+				must(seconds < 15, `${seconds} s`);
+			});
 		});
-	});
+	}
 
 	it("with tails: false, no commit keeps 70559e7 out of a shared key, wherever its server crashes [long]", () => {
 		for (const nth of $range(1, 14)) {

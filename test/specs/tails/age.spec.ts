@@ -101,7 +101,7 @@ export = () => {
 				world.waitUntil(() => !town.profiles[2].active, 10);
 
 				world.wait(0.5);
-				expect(town.spill()!.O).to.equal(O! + 1);
+				expect(town.spill()!.O).to.equal(O);
 			});
 		});
 

@@ -224,15 +224,6 @@ export = () => {
 		});
 	});
 
-	it("rule T5.11: it opens its spill again, so that a later outage has the sweep's whole grace", () => {
-		withTown(2, (town, world) => {
-			const tool = new Game(world, { release: "47c3ce2" }).attach();
-			tool.run(() => tool.driver.erase(2)).unwrap();
-			world.wait(10);
-			expect(town.spill()!.X).to.equal(undefined);
-		});
-	});
-
 	it("a tail counts once: a record that is reverted to what the crash left stays so [long]", () => {
 		inBothPlaces((town, world) => {
 			const left = town.record();
