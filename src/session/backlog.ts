@@ -3,6 +3,7 @@ import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
 import { COMMIT, USUAL_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { redoTrackerOf } from "./redo/tracker";
 
 /** A profile's data after so many changes. */
 export interface Snapshot<D extends object = object> {
@@ -13,10 +14,8 @@ export interface Snapshot<D extends object = object> {
 /** A commit's place in the backlog. */
 export interface QueuedCommit {
 	/** `queued` behind changes that are not stable; `writing`; or `passed`: only its participants still wait for it. */
-	stage: "queued" | "writing" | "passed";
+	stage: "queued" | "writing" | "late";
 	isStuck(): boolean;
-	/** Whether a will can stand for it. */
-	fitsWill(): boolean;
 }
 
 /** A session's data, as the backlog sees them. Nothing here yields. */
@@ -26,13 +25,9 @@ export interface Backlogged {
 	/** Wakes whoever waits for stable data, once all profiles of a batch have theirs. */
 	announce(): void;
 	/** Other profiles' changes no longer wait for its commit. */
-	reportPass(): void;
+	reportLate(): void;
 	/** Whether its changes come from scans. */
 	isScanned(): boolean;
-	/** The store of its markers, if another server could store its part of a will. */
-	willMarkers(): object | undefined;
-	/** The will has changed. Must run no code of the game. */
-	touchWill(): void;
 }
 
 /** Finds the changes of stores whose games change their tables in place. */
@@ -74,7 +69,11 @@ export class Backlog {
 	/** How many edits are telling their handlers just now. */
 	private telling = 0;
 
-	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {
+	/** @param onParked Called when a participant of a late commit has a newer change. Must not run game code. */
+	public constructor(
+		private readonly platform: Pick<Platform, "task" | "clock">,
+		private readonly onParked: () => void,
+	) {
 		this.turns = new Changes(platform);
 	}
 
@@ -89,26 +88,9 @@ export class Backlog {
 		return false;
 	}
 
-	/** How many profiles the will has: the participants of all passed commits, or none (rule E15). */
-	public willSize(): number {
-		let [size, markers] = [0, undefined as object | undefined];
-		for (const [profile, commit] of this.commits) {
-			if (commit.stage !== "passed") continue;
-			markers ??= profile.willMarkers();
-			if (markers === undefined || profile.willMarkers() !== markers || !commit.fitsWill()) return 0;
-			size += 1;
-		}
-		return size;
-	}
-
 	/** The last change of a participant that is of one instant with the stable data of all others. */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
 		return this.parked.get(profile);
-	}
-
-	/** A changed will counts as a change of all its profiles (rule E16). Does not yield. */
-	public touchWill(): void {
-		for (const [profile, commit] of this.commits) if (commit.stage === "passed") profile.touchWill();
 	}
 
 	/** Whether a commit that begins now would have to wait for its turn. */
@@ -158,7 +140,6 @@ export class Backlog {
 	/** The profile's commit is over for it. Does not yield. */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
-		if (this.commits.get(profile)?.stage === "passed") this.touchWill();
 		this.commits.delete(profile);
 		this.parked.delete(profile);
 		if (parked !== undefined) this.items.unshift(this.batchOf(profile, parked, true));
@@ -204,7 +185,7 @@ export class Backlog {
 	/** Makes stable what no commit holds back; with `passes`, all but the participants' own changes. Does not yield. */
 	public drain(passes = false): void {
 		const { items, commits } = this;
-		const passed = new Array<Backlogged>();
+		const late = new Array<Backlogged>();
 		const stabilized = new Array<Backlogged>();
 		let hasParked = false;
 		for (; !items.isEmpty(); items.shift()) {
@@ -220,12 +201,12 @@ export class Backlog {
 			}
 			for (const profile of blockers) {
 				const commit = commits.get(profile)!;
-				if (commit.stage !== "passed") passed.push(profile);
-				commit.stage = "passed";
+				if (commit.stage !== "late") late.push(profile);
+				commit.stage = "late";
 			}
 			for (const profile of head.profiles) {
 				const change = head.changes.get(profile)!;
-				if (commits.get(profile)?.stage === "passed") {
+				if (commits.get(profile)?.stage === "late") {
 					this.parked.set(profile, change);
 					hasParked = true;
 				} else {
@@ -234,9 +215,9 @@ export class Backlog {
 				}
 			}
 		}
-		if (hasParked) this.touchWill();
+		if (hasParked) this.onParked();
 		// Only now: whoever is woken may save, or run code of the game.
-		for (const profile of passed) profile.reportPass();
+		for (const profile of late) profile.reportLate();
 		for (const profile of stabilized) profile.announce();
 		this.turns.tell();
 	}
@@ -281,4 +262,4 @@ export class Backlog {
 }
 
 /** The backlog of a server. */
-export const backlogOf = perPlatform((platform) => new Backlog(platform));
+export const backlogOf = perPlatform((platform) => new Backlog(platform, () => redoTrackerOf(platform).touch()));

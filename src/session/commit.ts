@@ -5,6 +5,7 @@ import { retried } from "../util/operation";
 import { doubling } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { backlogOf, QueuedCommit } from "./backlog";
+import { RedoCommit, redoTrackerOf } from "./redo/tracker";
 
 /** The data that the game sees of one participant. Nothing here yields. */
 export interface CommitView {
@@ -23,16 +24,12 @@ export interface CommitView {
 }
 
 /** A trade, transaction or purchase, from the moment when the game sees its outcome until that is stored or undone. */
-export class Commit implements QueuedCommit {
+export class Commit implements QueuedCommit, RedoCommit {
 	/** Without a session it never enters the backlog. */
 	public stage: QueuedCommit["stage"] = "writing";
-	/** Whether its outcome was in a will, which another server may store whatever this one decides (rule E20). */
-	public isWilled = false;
-	/** Whether a will was ever possible since it was passed, so that Baton may not have warned yet. */
-	public wasFit = false;
+	public isUndone = false;
 	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
 	private views: ReadonlyArray<CommitView> = [];
-	private isUndone = false;
 	private isOverdue = false;
 
 	public constructor(
@@ -62,7 +59,7 @@ export class Commit implements QueuedCommit {
 		if (this.isUndone) return;
 		this.isUndone = true;
 		this.ids.clear();
-		if (this.stage === "passed") backlogOf(this.platform).touchWill();
+		if (this.stage === "late") redoTrackerOf(this.platform).touch();
 		const views = this.showing();
 		for (const view of views) view.undo();
 		for (const view of views) view.announce();
@@ -78,15 +75,14 @@ export class Commit implements QueuedCommit {
 		return !this.isUndone && this.hasEditsOnTop();
 	}
 
-	public fitsWill(): boolean {
+	public isRedoable(): boolean {
 		// Once it is undone, a will has only the later edits, which need nothing else of it.
 		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
 	}
 
-	/** A generation gets its will. */
-	public noteWill(): void {
-		this.wasFit = true;
-		this.isWilled ||= !this.isUndone;
+	/** Returns true if the outcome was in a redo record. Another server may then store it even after an abort (rule E20). */
+	public mayBeReplayed(): boolean {
+		return redoTrackerOf(this.platform).hasIssuedOutcome(this);
 	}
 
 	/** The ids that it gives a participant's record. */

@@ -15,6 +15,7 @@ import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { cutShort, leftToWill, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
+import { RedoParticipant } from "./redo/participant";
 import { SessionWrite } from "./sender";
 import { closedBy, hasEnded, isHeld, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
@@ -28,6 +29,7 @@ export interface CommitHost<T extends object> {
 	readonly profile: { readonly userIds?: ReadonlyArray<number>; readonly onSaved: Signal<[]> };
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: Writer<T>;
+	readonly redo: Pick<RedoParticipant, "issue">;
 	dispatch(event: SessionEvent): void;
 	reserveError(): BatonError | undefined;
 	closedError(): BatonError | undefined;
@@ -256,8 +258,8 @@ export class CommitSide<T extends object> {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
 		// Even a will that is not logged yet stays: a generation without it could hold one half of a gift.
-		const bequest = live.bequeath();
-		if (bequest !== undefined) return this.leaveToWill(bequest.data);
+		const redoPart = session.redo.issue();
+		if (redoPart !== undefined) return this.leaveToWill(redoPart.data);
 		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
 		this.session.writes.queue.overtake();
 		// Then only its partner's record is left to the next load, and its own edits can be stored.

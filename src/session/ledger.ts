@@ -8,9 +8,6 @@ import { Adoption, WriteId, WriteRequest } from "../record/write";
 /** Stands for stored data in another format than the session's data. */
 export const OTHER_FORMAT: object = {};
 
-/** So many more writes a will outlasts: an outage makes about 20 a minute, and each generation counts anew. */
-const WILL_WRITES = 100;
-
 /** The lock that an acquire took. */
 export interface HeldLock {
 	readonly token: string;
@@ -39,8 +36,6 @@ export class Ledger {
 	/** Whether the lock on the record may say that this server beats. */
 	public maySayPresent: boolean;
 	private seq: number;
-	/** The highest number after which a will counts. */
-	private willSeq = 0;
 	/** The number of the last write that was answered as stored. */
 	private answeredSeq: number;
 	/** The locks that this one goes on from, until a write under it was answered. */
@@ -81,18 +76,19 @@ export class Ledger {
 		return this.cachedRanges;
 	}
 
-	/** The same for a will, which outlasts the writes that its commit has yet to send (rule E17). */
-	public willRanges(): StoredTail["L"] {
+	/** Like {@link ranges}, but includes future writes up to the sequence number `lastSeq`. */
+	public rangesUpTo(lastSeq: number): StoredTail["L"] {
 		const { lock, answeredSeq: answered } = this;
-		this.willSeq = this.seq + WILL_WRITES;
-		return [rangeOf({ token: lock.token, answered, sent: this.willSeq }), ...this.adopted.map(rangeOf)];
+		return [rangeOf({ token: lock.token, answered, sent: lastSeq }), ...this.adopted.map(rangeOf)];
 	}
 
-	/** No will counts after the next write. */
-	public skipWill(): void {
-		if (this.willSeq === 0) return;
-		this.seq = math.max(this.seq, this.willSeq);
-		this.willSeq = 0;
+	public lastSent(): number {
+		return this.seq;
+	}
+
+	/** Gives the next write a sequence number above `seq`. */
+	public skipTo(seq: number): void {
+		this.seq = math.max(this.seq, seq);
 		this.cachedRanges = undefined;
 	}
 

@@ -14,26 +14,16 @@ export interface LiveListener<D> {
 	readonly onAnnounce: () => void;
 	/** Edits on top of a commit were dropped with it. */
 	readonly onDropped: () => void;
-	/** As `Backlogged.reportPass`. */
-	readonly onPassed: () => void;
-	/** As `Backlogged.isScanned`, `willMarkers` and `touchWill`. */
+	/** The session is about to show the outcome of `commit`. Must not run game code. */
+	readonly onCommitBegan: (commit: Commit) => void;
+	/** See `Backlogged.reportLate`. */
+	readonly onCommitLate: () => void;
+	/** The session has left its commit. Must not run game code. */
+	readonly onCommitEnded: () => void;
+	/** See `Backlogged.isScanned`. */
 	readonly isScanned?: () => boolean;
-	readonly willMarkers?: () => object | undefined;
-	readonly onWill?: () => void;
-	/** Writes may have newer data from now on than a will of its last commit. Must run no code of the game. */
-	readonly onPastWill?: () => void;
 	/** As `CommitView.reportStuck`. */
 	readonly onStuck: (cause: BatonError) => void;
-}
-
-/** One profile's part of the will. */
-export interface Bequest {
-	readonly data: object;
-	/** What its commit may write to the record. */
-	readonly bases: ReadonlyArray<object>;
-	/** How many profiles the will has. */
-	readonly of: number;
-	readonly ids?: ReadonlyArray<string>;
 }
 
 interface StableWait {
@@ -55,10 +45,6 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	/** During a commit: the data before it, and those that edits go on from, which are its outcome until an undo. */
 	private marks?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
 	private hasUntoldDrop = false;
-	/** Whether it has left a commit, and its stable data are still those of then. */
-	private hasJustLeft = false;
-	/** Whether a will of its last commit has had other data of it than the outcome. */
-	private hasWilledEdits = false;
 	private waits: Array<StableWait> = [];
 	private readonly backlog: Backlog;
 
@@ -124,35 +110,17 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		if (kept !== base || !canSave) this.rollBack(kept);
 		this.commit = undefined;
 		this.marks = undefined;
-		this.hasJustLeft = true;
+		this.listener.onCommitEnded();
 		this.backlog.leave(this);
 	}
 
-	/** Whether another server may store changes that are not stable here. */
-	public isWilled(): boolean {
-		return this.commit !== undefined && (this.commit.isWilled || this.hasWilledEdits);
-	}
-
-	/** Its part of the will, if there is one, which others may store from then on. Does not yield. */
-	public bequeath(): Bequest | undefined {
-		const { commit, backlog } = this;
-		if (commit?.stage !== "passed") return undefined;
-		const of = backlog.willSize();
-		if (of === 0) {
-			// The guarantee stops holding once a will is taken back, or can no longer be made.
-			if (commit.wasFit) this.reportPass();
-			return undefined;
-		}
+	/**
+	 * Returns the data before the session's late commit, and after it. `latest` includes the edits on top, up to the moment
+	 * that the other sessions' stable data has reached.
+	 */
+	public lateVersions(): { readonly before: object; readonly outcome: object; readonly latest: object } {
 		const { before, base } = this.marks!;
-		commit.noteWill();
-		const { data } = backlog.parkedOf(this) ?? base;
-		this.hasWilledEdits ||= data !== base.data;
-		return {
-			data,
-			bases: [before.data, base.data],
-			of,
-			ids: commit.idsOf(this),
-		};
+		return { before: before.data, outcome: base.data, latest: (this.backlog.parkedOf(this) ?? base).data };
 	}
 
 	// See `CommitView` and `Backlogged`.
@@ -160,8 +128,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	public show(commit: Commit, outcome: object): void {
 		const before: Snapshot<D> = { data: this.latest, version: this.version };
 		const base = outcome === before.data ? before : { data: outcome as D, version: before.version + 1 };
-		this.passWill();
-		this.hasWilledEdits = false;
+		this.listener.onCommitBegan(commit);
 		this.commit = commit;
 		this.marks = { before, base };
 		this.setLatest(base);
@@ -183,8 +150,6 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		const hasNewData = data !== this.stable;
 		this.stable = data as D;
 		this.stableVersion = version;
-		// Tables that a game changes in place count as edited also if they are not (rule E12).
-		if (hasNewData || this.hasWilledEdits) this.passWill();
 		this.listener.onStable(hasNewData, isLate);
 	}
 
@@ -199,31 +164,16 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		}
 	}
 
-	public reportPass(): void {
-		if (this.commit !== undefined) this.commit.wasFit ||= this.backlog.willSize() > 0;
-		this.listener.onPassed();
+	public reportLate(): void {
+		this.listener.onCommitLate();
 	}
 
 	public isScanned(): boolean {
 		return this.listener.isScanned?.() === true;
 	}
 
-	public willMarkers(): object | undefined {
-		return this.listener.willMarkers?.();
-	}
-
-	public touchWill(): void {
-		this.listener.onWill?.();
-	}
-
 	public reportStuck(cause: BatonError): void {
 		this.listener.onStuck(cause);
-	}
-
-	/** No sooner: a write that ends the will would end it for its partners, whose edits may be nowhere else (rule E17). */
-	private passWill(): void {
-		if (this.hasJustLeft) this.listener.onPastWill?.();
-		this.hasJustLeft = false;
 	}
 
 	private rollBack(to: Snapshot<D>): void {

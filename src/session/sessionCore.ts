@@ -7,7 +7,6 @@ import { Changes } from "../util/changes";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { Adoption, AdoptionHost } from "./adoption";
-import { backlogOf } from "./backlog";
 import { CommitHost, CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
 import { Ledger } from "./ledger";
@@ -23,6 +22,7 @@ import {
 	releasedProfile,
 	restartingServer,
 } from "./profileErrors";
+import { RedoHost, RedoParticipant } from "./redo/participant";
 import { Loaded, Session, SessionOwner } from "./session";
 import { InboxHost, SessionInbox } from "./sessionInbox";
 import { LockHost, SessionLock } from "./sessionLock";
@@ -34,7 +34,7 @@ import { Writer, WriterHost } from "./writer";
  * its own, which documents the members.
  */
 export class SessionCore<T extends object>
-	implements Session<T>, ProfileHost<T>, CommitHost<T>, WriterHost<T>, InboxHost<T>, LockHost, AdoptionHost
+	implements Session<T>, ProfileHost<T>, CommitHost<T>, WriterHost<T>, InboxHost<T>, LockHost, AdoptionHost, RedoHost
 {
 	public state: SessionState = OPEN;
 	public saveFrom?: number;
@@ -46,6 +46,7 @@ export class SessionCore<T extends object>
 	public readonly inbox: SessionInbox<T>;
 	public readonly lock: SessionLock;
 	public readonly commits: CommitSide<T>;
+	public readonly redo: RedoParticipant;
 	private readonly adoption: Adoption;
 	/** Set once edits were dropped with a commit. */
 	private dropped?: BatonError;
@@ -61,6 +62,7 @@ export class SessionCore<T extends object>
 		const mailbox = new Mailbox(context.messages, key, meta, taken);
 		this.key = key;
 		this.name = { store: name, key };
+		this.redo = new RedoParticipant(this, ledger);
 		this.live = new LiveData(platform, data, {
 			onLive: (latest) => {
 				this.profile.shown.data = context.gate.forGame(latest);
@@ -68,21 +70,17 @@ export class SessionCore<T extends object>
 				if (changeTimes.watched !== false) changeTimes.record(changeTimes.watched);
 			},
 			onStable: (hasNewData, isLate) => {
+				this.redo.onDataStable(hasNewData);
 				ledger.forgetReplaced();
 				this.writes.tail.touch(hasNewData);
 				if (isLate) context.tails?.catchUp();
 			},
 			onAnnounce: () => this.announce(),
 			onDropped: () => this.onDropped(),
-			onPassed: () => {
-				if (backlogOf(platform).willSize() > 0) context.tails?.catchUp();
-				else context.tails?.reportSlowCommit(`"${key}" of store "${name}" takes part in it`);
-			},
+			onCommitBegan: (commit) => this.redo.onCommitBegan(commit),
+			onCommitLate: () => this.redo.onCommitLate(),
+			onCommitEnded: () => this.redo.onCommitEnded(),
 			isScanned: () => context.tails?.scanned.has(context.store.place) !== false,
-			willMarkers: () =>
-				context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined,
-			onWill: () => this.writes.tail.touch(true),
-			onPastWill: () => ledger.skipWill(),
 			onStuck: (cause) => this.commits.endure(cause),
 		});
 		this.profile = new OpenProfile(this, userIds);
@@ -205,7 +203,7 @@ export class SessionCore<T extends object>
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
 		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
-		const unstable = this.live.isWilled() ? "unsure" : "lost";
+		const unstable = this.redo.mayBeReplayed() ? "unsure" : "lost";
 		const problem = lostLock(
 			this.name,
 			why,

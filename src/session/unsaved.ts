@@ -5,7 +5,7 @@ import { carriedIn, listIn } from "../record/payload";
 import { PlayedWeek, StoredTail, withTail } from "../record/tail";
 import { Body, DataPart, lockOnly } from "../record/write";
 import { Ledger, OTHER_FORMAT } from "./ledger";
-import { Bequest } from "./liveData";
+import { RedoPart } from "./redo/participant";
 import { isWrittenByTrade, SessionState } from "./state";
 
 /**
@@ -52,16 +52,16 @@ export class Unsaved {
 		return this.tail;
 	}
 
-	/** Adds a bequest to a tail. Its patch also fits whatever the commit writes, and its own result (rule E15). */
-	public withBequest(tail: StoredTail | undefined, bequest: Bequest, migrations: ReadonlyArray<string>): StoredTail {
-		const { data, of: Of, ids: Ids } = bequest;
+	/** Adds a redo part to a tail. The part's patch also applies to whatever the commit writes, and to its own result (rule E15). */
+	public withRedoPart(tail: StoredTail | undefined, part: RedoPart, migrations: ReadonlyArray<string>): StoredTail {
+		const { data, ranges: L, size: Of, ids: Ids } = part;
 		const bases = [...this.ledger.bases];
-		for (const base of [...bequest.bases, data]) if (!bases.includes(base)) bases.push(base);
+		for (const base of [...part.bases, data]) if (!bases.includes(base)) bases.push(base);
 		const isMigrated = bases.includes(OTHER_FORMAT);
 		const [isMade, patch] = isMigrated ? [false] : pcall(() => patchOf(bare(data), bases.map(bare)));
 		const P = isMade ? patch : ([bare(data)] as const);
 		const C = bare(data) !== data ? carriedIn(data) : undefined;
-		const N = { L: this.ledger.willRanges(), P, C, M: isMigrated ? migrations : undefined, Of, Ids };
+		const N = { L, P, C, M: isMigrated ? migrations : undefined, Of, Ids };
 		return { ...(tail ?? { L: this.ledger.ranges(), W: this.playedWeek?.() }), N };
 	}
 

@@ -20,6 +20,7 @@ import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { failingWrite, ProfileName, releasedWithout, supersededSave, untoldRelease } from "./profileErrors";
 import { isRelease, Outcome, Patience, QueueHost, WriteQueue } from "./queue";
+import { RedoParticipant } from "./redo/participant";
 import { Sender } from "./sender";
 import { dueWrite, hasEnded, SessionEvent, SessionState, WriteKind } from "./state";
 import { TailLink } from "./tailLink";
@@ -57,6 +58,7 @@ export interface WriterHost<T extends object> {
 		readonly userIds?: ReadonlyArray<number>;
 		readonly onSaved: Signal<[]>;
 	};
+	readonly redo: Pick<RedoParticipant, "issue">;
 	readonly inbox: { receive(inbox: ReadonlyArray<StoredMessage> | undefined): void };
 	dispatch(event: SessionEvent): void;
 	/** As `dispatch`, for an event that ends the session. */
@@ -90,7 +92,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		public readonly ledger: Ledger,
 		private readonly live: Pick<
 			LiveData<object>,
-			"latest" | "stable" | "stableVersion" | "isStable" | "awaitStable" | "bequeath"
+			"latest" | "stable" | "stableVersion" | "isStable" | "awaitStable"
 		>,
 		private readonly mailbox: Pick<Mailbox<T>, "heldIds" | "acknowledge">,
 	) {
@@ -109,11 +111,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			collect: () => {
 				// While tails keep the changes, the next write may be minutes away.
 				this.traffic.warnIfLarge(live.stable);
-				const [tail, bequest] = [this.unsaved.collect(host.state, this.partOf(live.stable)), live.bequeath()];
-				this.changeTimes.collected = bequest?.data ?? live.stable;
+				const tail = this.unsaved.collect(host.state, this.partOf(live.stable));
+				const redoPart = host.redo.issue();
+				this.changeTimes.collected = redoPart?.data ?? live.stable;
 				this.changeTimes.watch(this.changeTimes.collected);
-				return bequest !== undefined
-					? this.unsaved.withBequest(tail, bequest, context.gate.migrationNames)
+				return redoPart !== undefined
+					? this.unsaved.withRedoPart(tail, redoPart, context.gate.migrationNames)
 					: tail;
 			},
 			confirm: () => {

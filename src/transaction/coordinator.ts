@@ -244,7 +244,7 @@ export class Coordinator {
 			const decided = this.participants[0].context.markers.decide(this.tx.id, "committed", ONE_TRY);
 			if (!decided.success) return decided.error;
 			if (decided.value === "aborted") this.commit.undo();
-			tell(decided.value === "committed" || this.commit.isWilled);
+			tell(decided.value === "committed" || this.commit.mayBeReplayed());
 			runAll(
 				this.platform,
 				this.shares().map((share) => () => share.settle(decided.value)),

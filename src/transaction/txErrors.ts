@@ -28,12 +28,12 @@ export function undecided(
 
 /** A commit that was in a will never answers `aborted`: another server may still store it (rule E20). */
 export function unlessWilled<R>(
-	{ isWilled }: { readonly isWilled: boolean },
+	commit: { mayBeReplayed(): boolean },
 	participants: ReadonlyArray<Named>,
 	answer: Result<R>,
 	operation: "trade" | "transaction" = "transaction",
 ): Result<R> {
-	if (answer.success || answer.error.type !== "aborted" || !isWilled) return answer;
+	if (answer.success || answer.error.type !== "aborted" || !commit.mayBeReplayed()) return answer;
 	const { cause = new BatonError("lock_lost", "Baton: another server has taken it over") } = answer.error;
 	return err(undecided(participants, cause, operation));
 }

@@ -4,7 +4,8 @@ import { Commit } from "../../src/session/commit";
 import { CommitSide } from "../../src/session/commitSide";
 import { EarlierChanges } from "../../src/session/earlierChanges";
 import { Ledger } from "../../src/session/ledger";
-import { LiveData } from "../../src/session/liveData";
+import { RedoParticipant } from "../../src/session/redo/participant";
+import { RedoTracker } from "../../src/session/redo/tracker";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace, seesRecord, writesRecord } from "./seam";
 
@@ -14,7 +15,8 @@ const FENCED_SEQ = 1e9;
 const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
 const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
 const ledgers = (load: Load) => classOf<Ledger>(load, "src/session/ledger", "Ledger");
-const lives = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
+const participants = (load: Load) => classOf<RedoParticipant>(load, "src/session/redo/participant", "RedoParticipant");
+const trackers = (load: Load) => classOf<RedoTracker>(load, "src/session/redo/tracker", "RedoTracker");
 
 /** Takers treat these hindrances of a will as final. */
 const givesUp = (isMeant: (execution: Execution) => boolean) => (load: Load) =>
@@ -33,7 +35,7 @@ export const wills: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a passed commit gets no will",
 		rules: ["E15"],
-		breaks: (load) => replace(backlogs(load), "willSize", () => () => 0),
+		breaks: (load) => replace(trackers(load), "planFor", () => () => ({ kind: "none" })),
 	},
 	{
 		name: "a will has no ids",
@@ -44,16 +46,19 @@ export const wills: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a commit with a lockless key or a message gets a will",
 		rules: ["E15"],
-		breaks: (load) => replace(commits(load), "fitsWill", () => () => true),
+		breaks: (load) => replace(commits(load), "isRedoable", () => () => true),
 	},
 	{
 		name: "a changed will counts as no change",
 		rules: ["E16"],
 		breaks: (load) => {
-			const touched = new WeakSet<object>();
-			replace(lives(load), "touchWill", (touch) => (live) => {
-				if (!touched.has(live)) touch(live);
-				touched.add(live);
+			replace(trackers(load), "add", (add) => (tracker, member) => {
+				const { touchTail } = member;
+				rawset(member, "touchTail", () => {
+					touchTail();
+					rawset(member, "touchTail", () => {});
+				});
+				add(tracker, member);
 			});
 		},
 	},
@@ -62,21 +67,21 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		rules: ["E17"],
 		scriptedOnly: "needs a save that is due as a passed commit ends, and a crash before the next generation",
 		breaks: (load) =>
-			replace(lives(load), "leaveCommit", (leave) => (live, canSave) => {
-				leave(live, canSave);
-				(live as unknown as { passWill(): void }).passWill();
+			replace(participants(load), "onCommitEnded", (onEnded) => (participant) => {
+				onEnded(participant);
+				participant.onDataStable(true);
 			}),
 	},
 	{
 		name: "a will ends with its commit's next write",
 		rules: ["E17"],
-		breaks: (load) => replace(ledgers(load), "willRanges", () => (ledger) => ledger.ranges()),
+		breaks: (load) => replace(ledgers(load), "rangesUpTo", () => (ledger) => ledger.ranges()),
 	},
 	{
 		name: "a will counts after its commit",
 		rules: ["E17"],
 		scriptedOnly: "needs tails that fail from the end of a passed commit until a crash, with a save between",
-		breaks: (load) => replace(ledgers(load), "skipWill", () => () => {}),
+		breaks: (load) => replace(ledgers(load), "skipTo", () => () => {}),
 	},
 	{
 		name: "a load takes its lock without the will",
@@ -128,12 +133,7 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		name: "a commit that was in a will answers aborted",
 		rules: ["E20"],
 		scriptedOnly: "needs a holder that returns after another server has stored its will",
-		breaks: (load) =>
-			replace(lives(load), "bequeath", (bequeath) => (live) => {
-				const bequest = bequeath(live);
-				if (live.commit !== undefined) live.commit.isWilled = false;
-				return bequest;
-			}),
+		breaks: (load) => replace(trackers(load), "addIssuedOutcome", () => () => {}),
 	},
 	{
 		name: "a closing server releases the locks of its will",
@@ -143,7 +143,7 @@ export const wills: ReadonlyArray<RuleMutant> = [
 				classOf<CommitSide<object>>(load, "src/session/commitSide", "CommitSide"),
 				"cut",
 				(cut) => (side) => {
-					rawset(side.live, "bequeath", () => undefined);
+					rawset(side["session"].redo, "issue", () => undefined);
 					cut(side);
 				},
 			),

@@ -25,7 +25,9 @@ function alone(body: (bench: Bench) => void): void {
 			onAnnounce: ignore,
 			onStuck: ignore,
 			onDropped: () => heard.push("dropped"),
-			onPassed: () => heard.push("passed"),
+			onCommitBegan: ignore,
+			onCommitEnded: ignore,
+			onCommitLate: () => heard.push("passed"),
 		};
 		const all = [1, 2, 3].map(() => new LiveData<Coins>(platform, { coins: 0 }, listener));
 		const begin = (live: LiveData<Coins>) => {

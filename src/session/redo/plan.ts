@@ -1,0 +1,27 @@
+/** What {@link planRedo} needs to know about one session in a late commit. */
+export interface LateSession {
+	/** The store of the session's transaction markers. Undefined if other servers cannot read its tail or its record. */
+	readonly markers: object | undefined;
+	/** False if its commit includes a lockless key or a message, or has lost a participant. */
+	readonly isCommitRedoable: boolean;
+}
+
+/** Whether the next generation gets a redo record. `size` is the number of sessions in it. */
+export type RedoPlan =
+	| { readonly kind: "none" }
+	| { readonly kind: "ready"; readonly size: number }
+	| { readonly kind: "blocked"; readonly by: "unloggedSession" | "differentMarkers" | "commit" };
+
+/**
+ * Plans one redo record for all sessions in late commits, or none at all (rule E15). A record for only some of them could
+ * store one half of a transfer between two sessions. Pure.
+ */
+export function planRedo(sessions: ReadonlyArray<LateSession>): RedoPlan {
+	if (sessions.isEmpty()) return { kind: "none" };
+	for (const { markers, isCommitRedoable } of sessions) {
+		if (markers === undefined) return { kind: "blocked", by: "unloggedSession" };
+		if (markers !== sessions[0].markers) return { kind: "blocked", by: "differentMarkers" };
+		if (!isCommitRedoable) return { kind: "blocked", by: "commit" };
+	}
+	return { kind: "ready", size: sessions.size() };
+}

@@ -1,0 +1,71 @@
+// A commit is *late* once it has delayed other profiles' changes for 5 s. Those changes then go to the log without it, so
+// the log could hold one half of a transfer whose other half waits for the commit. To prevent that, each generation also
+// carries a *redo record*: the latest data of all sessions in late commits. If the server ends, the next one stores that
+// data in one transaction (`recovery/replayer`). This folder holds all the state for writing redo records.
+import { perPlatform } from "../../util/perPlatform";
+import { planRedo, RedoPlan } from "./plan";
+
+/** The members of `Commit` that redo records depend on. */
+export interface RedoCommit {
+	readonly stage: "queued" | "writing" | "late";
+	isRedoable(): boolean;
+}
+
+/** A session that is in a commit. No function yields. */
+export interface RedoMember {
+	readonly commit: RedoCommit;
+	/** See `LateSession.markers`. */
+	readonly markers: () => object | undefined;
+	/** Marks the session's tail as changed. Must not run game code. */
+	readonly touchTail: () => void;
+	/** Called when a redo record is planned for `commit`. */
+	readonly onPlanned: () => void;
+}
+
+/**
+ * Plans a server's redo record, and keeps its parts consistent. No method yields.
+ *
+ * Invariant: whenever the record changes, the tails of all its sessions are marked as changed in the same frame (rule E16).
+ * A generation therefore never mixes parts from different moments.
+ */
+export class RedoTracker {
+	private readonly members = new Array<RedoMember>();
+	/** The commits whose outcome was in a redo part. They are asked after their sessions have left (rule E20). */
+	private readonly issuedOutcomes = new WeakSet<RedoCommit>();
+
+	public add(member: RedoMember): void {
+		this.members.push(member);
+	}
+
+	public remove(member: RedoMember): void {
+		if (member.commit.stage === "late") this.touch();
+		this.members.remove(this.members.indexOf(member));
+	}
+
+	/** Call this when the data or the outcome of a late commit changes, so that the next generation rebuilds every part. */
+	public touch(): void {
+		for (const { commit, touchTail } of this.members) if (commit.stage === "late") touchTail();
+	}
+
+	/** Plans the redo record for the current late commits. If there is one, tells the sessions of `commit`. */
+	public planFor(commit: RedoCommit): RedoPlan {
+		const late = this.members.filter((member) => member.commit.stage === "late");
+		const plan = planRedo(
+			late.map((each) => ({ markers: each.markers(), isCommitRedoable: each.commit.isRedoable() })),
+		);
+		if (plan.kind === "ready") for (const member of late) if (member.commit === commit) member.onPlanned();
+		return plan;
+	}
+
+	public addIssuedOutcome(commit: RedoCommit): void {
+		this.issuedOutcomes.add(commit);
+	}
+
+	/** Returns true if another server may store the outcome of `commit`, whatever this server decides. */
+	public hasIssuedOutcome(commit: RedoCommit): boolean {
+		return this.issuedOutcomes.has(commit);
+	}
+}
+
+/** Returns the server's only tracker. */
+export const redoTrackerOf = perPlatform(() => new RedoTracker());
