@@ -1,5 +1,5 @@
 import { DeepReadonly } from "../data/deepReadonly";
-import { KeyMemory } from "../recovery/clearing";
+import { KeyMemory } from "../recovery/request";
 import { lookAt, readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { ONE_TRY } from "../util/retry";

@@ -1,12 +1,11 @@
+import { Evidence } from "../handoff/evidence";
 import { internalsOf } from "../handoff/handoff";
 import { Silence } from "../handoff/lifeWatch";
-import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock, StoredRecord } from "../record/types";
 import { ClearingContext } from "../recovery/context";
 import { LockWaiter } from "../session/lockWait";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
-import { leftFor } from "../tails/generation";
 import { PROOF } from "../util/timing";
 
 /**
@@ -15,9 +14,10 @@ import { PROOF } from "../util/timing";
  */
 export class DropInWait implements LockWaiter {
 	public readonly order: ForeignWait;
-	public readonly overdueAt: number;
+	/** When this load takes even a recently written lock, on the platform's clock. */
+	private readonly overdueAt: number;
 	private met?: { readonly token: string; readonly at: number };
-	private overdue?: Takeover;
+	private overdue?: Evidence;
 	private silence?: Silence;
 	/** When a heartbeat was last seen. */
 	private aliveAt = -math.huge;
@@ -25,7 +25,7 @@ export class DropInWait implements LockWaiter {
 	public constructor(
 		private readonly context: Pick<ClearingContext<object>, "handoff" | "observer">,
 		private readonly foreign: ForeignContext,
-		private readonly key: string,
+		key: string,
 	) {
 		this.order = new ForeignWait(foreign, key);
 		this.overdueAt = foreign.store.platform.clock() + foreign.times.stealSeconds;
@@ -35,15 +35,19 @@ export class DropInWait implements LockWaiter {
 		return this.order.deadline();
 	}
 
-	public takeover(): Takeover | undefined {
+	public evidence(): Evidence | undefined {
 		return this.overdue;
 	}
 
-	public overdueIn({ Token }: StoredLock): number {
-		if (this.met?.token !== Token) return math.huge;
+	public watchDeadline({ Token }: StoredLock): number | "skip" {
 		const { store, times } = this.foreign;
+		// The last round of heartbeat reads must finish before the lock is overdue.
+		const deadline = this.overdueAt - PROOF.verdict;
+		if (this.met?.token !== Token) return deadline;
 		const silentIn = this.aliveAt + PROOF.whole - store.platform.clock();
-		return math.max(silentIn, this.order.secondsLeft(times.stealSeconds, this.met.at));
+		const overdueIn = math.max(silentIn, this.order.secondsLeft(times.stealSeconds, this.met.at));
+		// Otherwise an expired lock would keep the player out for longer than a recent one.
+		return overdueIn < PROOF.verdict ? "skip" : deadline;
 	}
 
 	public stop(): void {
@@ -75,26 +79,22 @@ export class DropInWait implements LockWaiter {
 		}
 		// One read that fails must not cost a living server its lock.
 		const isSilent = now - this.aliveAt >= PROOF.whole;
-		return order.ask(record!, at, () => (this.overdue = isSilent ? this.takeoverOf(lock) : undefined));
+		return order.ask(record!, at, () => (this.overdue = isSilent ? this.readEvidence(lock) : undefined));
 	}
 
 	/** Only reads: the holder may well be alive, and its other players need its entry and its spill. Yields. */
-	private takeoverOf(lock: StoredLock): Takeover | undefined {
-		const { JobId, Token, Presence } = lock;
-		const proof = { ...proofOf(lock), isOverdue: true };
-		if (Presence === undefined) return { proof, holds: () => true, gap: "it keeps no tails" };
+	private readEvidence(lock: StoredLock): Evidence | undefined {
+		const { JobId, Presence } = lock;
+		if (Presence === undefined)
+			return { kind: "overdue", lock, tails: { gap: "it keeps no tails" }, holds: () => true };
 		const { lives, peers } = internalsOf(this.context.observer!);
 		this.silence = lives.watchOf(JobId).watchSilence();
 		const { holds } = this.silence;
 		const found = peers.read(JobId);
 		// Without MemoryStore, the spill is the only copy of the tail (rule T5.7).
 		if (!found.success) return undefined;
-		const { entry, gap } = found.value;
-		return {
-			...leftFor(JobId, found.value, { driver: this.foreign.store.place, key: this.key }, Token),
-			proof,
-			holds,
-			gap: gap ?? (entry === undefined ? "its entry in MemoryStore cannot be read" : undefined),
-		};
+		const { entry, spill } = found.value;
+		const gap = found.value.gap ?? (entry === undefined ? "its entry in MemoryStore cannot be read" : undefined);
+		return { kind: "overdue", lock, tails: { entry, spill, gap }, holds };
 	}
 }

@@ -12,7 +12,7 @@ import { Platform } from "../platform/platform";
 import { withRequestFence } from "../record/openRequests";
 import { Carried, FIELD_CODEC, SHARED_CODEC } from "../record/payload";
 import { Outcome } from "../record/shape";
-import { KeyMemory } from "../recovery/clearing";
+import { KeyMemory } from "../recovery/request";
 import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { SharedRecord, SharingTimes, TIMES } from "../sharing/format";

@@ -2,10 +2,10 @@ import { requestBudgetOf } from "../backend/requestBudget";
 import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
 import { isMarkOf } from "../record/tail";
-import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock } from "../record/types";
+import { Evidence } from "./evidence";
 import { Handoff, internalsOf } from "./handoff";
-import { isFresh, LifeWatch, takeoverBy } from "./lifeWatch";
+import { evidenceOf, isFresh, LifeWatch } from "./lifeWatch";
 import { tailIn } from "../tails/generation";
 import { Operation } from "../util/operation";
 import { HANDOFF, PROOF } from "../util/timing";
@@ -83,19 +83,19 @@ export class HolderWatch {
 	}
 
 	/** What lets the next try take the lock; undefined while nothing does. Does not yield. */
-	public takeover(): Takeover | undefined {
+	public evidence(): Evidence | undefined {
 		const { lock, life } = this;
 		if (lock === undefined) return undefined;
 		const profile = { driver: this.store.place, key: this.request.key };
-		const left = tailIn(internalsOf(this.handoff).lives.watchOf(lock.JobId).entry, profile);
+		const { entry } = internalsOf(this.handoff).lives.watchOf(lock.JobId);
 		// Rule T4a.3: a mark is final.
-		if (isMarkOf(left, lock.Token))
-			return { proof: { ...proofOf(lock), isGivenUp: true }, tail: left, holds: () => true };
+		if (isMarkOf(tailIn(entry, profile), lock.Token))
+			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
 		// Without an entry, only the silence since this very lock was met counts: a write shows that the holder lives.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
-		return takeoverBy(life, death, profile, lock);
+		return evidenceOf(life, death, lock);
 	}
 
 	/** The pause in seconds after a try that has met the lock, in place of the `usual` one. Does not yield. */
@@ -103,7 +103,7 @@ export class HolderWatch {
 		const { platform, since } = this;
 		// The holder's reply or the proof of its stop ends the pause, so a crowd need not poll.
 		if (this.store.traits.usesHttp)
-			return math.max(usual, this.takeover() === undefined ? reserveHttpPoll(platform) : 0);
+			return math.max(usual, this.evidence() === undefined ? reserveHttpPoll(platform) : 0);
 		// A lock that claims no heartbeat is of a server that hears no request, or is in trouble.
 		const mayAnswer = this.lock?.Presence === true && !this.isSilent();
 		const now = platform.clock();
@@ -115,10 +115,10 @@ export class HolderWatch {
 	/** The load's time is up. Yields until a proof that began in time is finished. Returns whether a try follows with it. */
 	public awaitProof(): boolean {
 		const { operation } = this.request;
-		while (this.isSilent() && this.takeover() === undefined && operation.left() > -this.life!.graceSeconds()) {
+		while (this.isSilent() && this.evidence() === undefined && operation.left() > -this.life!.graceSeconds()) {
 			if (!operation.pause(PROOF.poll)) return false;
 		}
-		return this.takeover() !== undefined;
+		return this.evidence() !== undefined;
 	}
 
 	private isSilent(): boolean {

@@ -1,11 +1,11 @@
 import { Platform } from "../platform/platform";
+import { Evidence } from "./evidence";
 import { Presence } from "./presence";
 import { BatonError } from "../errors";
-import { proofOf, Takeover } from "../record/takeover";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
 import { EntryRead } from "../tails/entry";
-import { FoundTails, Generation, leftFor, TailKey } from "../tails/generation";
+import { FoundTails, Generation } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
 import { Operation } from "../util/operation";
 import { servedAt } from "../util/pace";
@@ -42,10 +42,9 @@ export function tailsOf({ tails, spill, gap }: Death): FoundTails {
 	return { entry: tails, spill, gap };
 }
 
-/** What takes a profile's lock while `watch` confirms this proof. Does not yield. */
-export function takeoverBy(watch: LifeWatch, death: Death, profile: TailKey, lock: StoredLock): Takeover {
-	const left = leftFor(lock.JobId, tailsOf(death), profile, lock.Token);
-	return { ...left, proof: proofOf(lock), holds: watch.confirms(death) };
+/** Returns evidence against `lock` that holds as long as `watch` confirms this proof. Does not yield. */
+export function evidenceOf(watch: LifeWatch, death: Death, lock: StoredLock): Evidence {
+	return { kind: "stopped", lock, tails: tailsOf(death), holds: watch.confirms(death) };
 }
 
 /** What the looks so far have found. */

@@ -4,7 +4,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { asTransform, Decided } from "../record/shape";
 import { StoredMeta, StoredRecord } from "../record/types";
-import { KeyMemory } from "../recovery/clearing";
+import { KeyMemory } from "../recovery/request";
 import { ClearingContext } from "../recovery/context";
 import { readThrough } from "../recovery/reading";
 import { txTokens } from "../recovery/txLock";

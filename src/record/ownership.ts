@@ -17,6 +17,11 @@ export interface StoppedProof {
 	readonly isOverdue?: boolean;
 }
 
+/** Returns a proof that names exactly this version of the lock. Pure. */
+export function proofOf({ JobId, Token, Turn, Seq, Time }: StoredLock): StoppedProof {
+	return { jobId: JobId, token: Token, turn: Turn, seq: Seq, time: Time };
+}
+
 /** What the asking server knows. All of it is fixed before the transform runs, but evidence can lapse. */
 export interface Claim {
 	/** The asking server. */

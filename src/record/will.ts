@@ -1,10 +1,9 @@
 import { TAILS } from "../util/timing";
 import { RecordRules, refusalOf } from "./entry";
-import { Claim, ownershipOf } from "./ownership";
+import { Claim, ownershipOf, proofOf } from "./ownership";
 import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { packPending } from "./sharedPending";
 import { countsFor, StoredTail, withTail } from "./tail";
-import { proofOf } from "./takeover";
 import { StoredPointer, StoredRecord } from "./types";
 import { isPointerTo } from "./write";
 
@@ -35,15 +34,15 @@ export interface WillRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 
 export type WillDecision =
 	| { readonly write: StoredRecord }
-	/** `unfit`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
-	| { readonly write?: undefined; readonly keep: "prepared" | "unfit" | "held" | "lapsed"; readonly isFinal?: true }
+	/** `never`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
+	| { readonly write?: undefined; readonly keep: "prepared" | "never" | "held" | "lapsed"; readonly isFinal?: true }
 	/** This server's `check` or migrations reject the result. Another version of the game may accept it. */
 	| { readonly write?: undefined; readonly keep: "refused"; readonly reason: string }
 	/** The old commit has to be decided first. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
 
-const UNFIT: WillDecision = { keep: "unfit", isFinal: true };
+const NEVER: WillDecision = { keep: "never", isFinal: true };
 
 /**
  * Phase one of a will (rule E19): the record gets what a load would make of it without the will, and its bequest as
@@ -55,12 +54,12 @@ const UNFIT: WillDecision = { keep: "unfit", isFinal: true };
 export function prepareWill(value: unknown, heldTime: number | undefined, request: WillRequest): WillDecision {
 	const { id, jobId, tail, claim, trade, problemOf } = request;
 	const shape = shapeOf(value);
-	if (shape.kind !== "record") return UNFIT;
+	if (shape.kind !== "record") return NEVER;
 	if (shape.record.Pending?.Id === id) return { keep: "prepared" };
 	const record = settleDecided(shape.record, request.decided);
 	const { Lock, Pending, Meta } = record;
 	const bequest = tail.N;
-	if (Lock?.JobId !== jobId || bequest === undefined || !countsFor(bequest, Lock)) return UNFIT;
+	if (Lock?.JobId !== jobId || bequest === undefined || !countsFor(bequest, Lock)) return NEVER;
 	if (claim.holds?.() === false) return { keep: "lapsed" };
 	// It takes no lock that a load could not.
 	const evidence = { silentToken: Lock.Token, stoppedProof: request.isStopped ? proofOf(Lock) : undefined };
@@ -68,10 +67,10 @@ export function prepareWill(value: unknown, heldTime: number | undefined, reques
 	if (Pending !== undefined) return { keep: "pending", id: Pending.Id };
 	const pointer = Meta.PendingTransaction;
 	if (pointer !== undefined && (trade === undefined || !isPointerTo(pointer, trade.pointer)))
-		return request.isJournalGone === true ? UNFIT : { keep: "pointer", pointer };
+		return request.isJournalGone === true ? NEVER : { keep: "pointer", pointer };
 	const [newest, willed] = [withTail(record, Lock, tail), withTail(record, Lock, bequest)];
 	// The patches no longer fit if somebody has edited the record under the lock.
-	if (willed === record || (newest === record && countsFor(tail, Lock))) return UNFIT;
+	if (willed === record || (newest === record && countsFor(tail, Lock))) return NEVER;
 	const before = pointer !== undefined ? afterTrade(newest, trade!) : newest;
 	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, willed, problemOf);
 	if (reason !== undefined) return { keep: "refused", reason };

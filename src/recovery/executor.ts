@@ -1,9 +1,9 @@
-import { asTransform, Outcome } from "../record/shape";
+import { asTransform } from "../record/shape";
 import { StoredTail } from "../record/tail";
-import { Takeover, Will } from "../record/takeover";
 import { OldCommit, prepareWill, WillDecision } from "../record/will";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
+import { RedoRecord } from "../tails/generation";
 import { retried } from "../util/operation";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
@@ -15,23 +15,10 @@ import { claimOf, ClearingContext } from "./context";
 import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
-
-/**
- * Why a will has no decision:
- *
- * - `unfit`: it can no longer be applied, for example because one of its locks was taken.
- * - `elsewhere`: this server lacks the driver of a participant.
- * - `failing`: a request keeps failing, or a participant's lock cannot be taken yet.
- * - `lapsed`: its server may be back.
- * - `refusal`: this version of the game rejects a participant's data, for that reason.
- */
-type Hindrance = "unfit" | "elsewhere" | "failing" | "lapsed" | { readonly refusal: string };
-
-/** How far a server has got with a will. */
-export type Execution = Outcome | Hindrance;
+import { Execution, Hindrance, Takeover } from "./takeoverPlan";
 
 /** The evidence against a will's server, and the will. */
-type Case = Takeover & { readonly will: Will };
+type Case = Takeover & { readonly redo: RedoRecord };
 
 /** Longer than the timeout of one request, so that a slow request is retried. */
 const STEPS = quickFor(COMMIT.write);
@@ -50,7 +37,7 @@ export class Executor {
 
 	/** Yields until the will is decided, or cannot be from here now. A step that fails is tried for 15 s. */
 	public execute(found: Case, markers: MarkerStore): Execution {
-		const { id } = found.will;
+		const { id } = found.redo;
 		const shared = this.running.get(id) ?? new Waiter<Execution>(this.platform);
 		if (!this.running.has(id)) {
 			this.running.set(id, shared);
@@ -66,26 +53,26 @@ export class Executor {
 	}
 
 	private decide(found: Case, markers: MarkerStore): Execution {
-		const { id, heirs } = found.will;
+		const { id, participants } = found.redo;
 		// First, so that no record comes to depend on a store of markers that fails.
 		const known = this.tried(() => markers.read(id));
 		if (!known.success) return "failing";
 		if (known.value !== undefined) return known.value;
-		if (heirs.some(({ tail }) => tail.N?.Of !== heirs.size())) return "unfit";
-		if (heirs.some(({ driver }) => this.drivers.get(driver)?.markers !== markers)) return "elsewhere";
+		if (participants.some(({ tail }) => tail.N?.Of !== participants.size())) return "never";
+		if (participants.some(({ driver }) => this.drivers.get(driver)?.markers !== markers)) return "notHere";
 		const steps = new Array<Hindrance | "prepared">();
 		runAll(
 			this.platform,
-			heirs.map(
+			participants.map(
 				({ driver, key, tail }) =>
 					() =>
 						steps.push(this.prepare(found, driver, key, tail, {})),
 			),
 		);
 		if (steps.includes("lapsed")) return "lapsed";
-		if (steps.includes("unfit")) return "unfit";
+		if (steps.includes("never")) return "never";
 		for (const step of steps) if (typeIs(step, "table")) return step;
-		if (steps.includes("failing") || steps.size() < heirs.size()) return "failing";
+		if (steps.includes("failing") || steps.size() < participants.size()) return "failing";
 		const decided = markers.decide(id, "committed", STEPS);
 		return decided.success ? decided.value : "failing";
 	}
@@ -100,7 +87,7 @@ export class Executor {
 	): Hindrance | "prepared" {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
-		const { will, proof, holds } = found;
+		const { redo, proof, holds } = found;
 		// An overdue lock proves nothing about its holder's other locks, so those must have expired.
 		const isStopped = proof !== undefined && proof.isOverdue !== true;
 		if (!isStopped && store.backend.hasStoreTime) store.learnTime();
@@ -108,8 +95,8 @@ export class Executor {
 		const { problemOf } = context.gate.rules;
 		const request = {
 			...old,
-			id: will.id,
-			jobId: will.jobId,
+			id: redo.id,
+			jobId: redo.jobId,
 			tail,
 			claim,
 			isStopped,
@@ -117,7 +104,7 @@ export class Executor {
 		};
 		const transform = asTransform((value, heldTime): WillDecision => prepareWill(value, heldTime, request));
 		const answer = this.tried(() => store.update(key, "caller", transform));
-		if (!answer.success) return answer.error.kind === "rejected" ? "unfit" : "failing";
+		if (!answer.success) return answer.error.kind === "rejected" ? "never" : "failing";
 		const { report } = answer.value;
 		if (report.write !== undefined) return "prepared";
 		if (report.keep === "held") {
@@ -134,7 +121,7 @@ export class Executor {
 		}
 		// Rule E22.
 		const { pointer } = report;
-		if (!isPointer(pointer)) return "unfit";
+		if (!isPointer(pointer)) return "never";
 		const recovery = new Recovery(store);
 		const decided = this.tried(() =>
 			recovery.update(pointer.Key, (value) => decideJournal(value, pointer.Token, "Aborted")),

@@ -1,5 +1,5 @@
 import { internalsOf } from "../handoff/handoff";
-import { takeoverBy } from "../handoff/lifeWatch";
+import { evidenceOf } from "../handoff/lifeWatch";
 import { Entered, entryOf, Obstacle } from "../record/entry";
 import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
@@ -8,7 +8,8 @@ import { ok } from "../result";
 import { FoundTails, tailFor, TailKey } from "../tails/generation";
 import { invariant } from "../util/invariant";
 import { SWEEP } from "../util/timing";
-import { Clearing, KeyMemory, Known } from "./clearing";
+import { Clearing } from "./clearing";
+import { KeyMemory, Known } from "./request";
 import { ClearingContext } from "./context";
 import { lookAt } from "./reading";
 
@@ -57,19 +58,16 @@ export function finishRecord<T extends object>(
 	const stopWatching = life?.wait(() => {});
 	// The sweep's own proof is seconds old by now.
 	const death = life?.verdict();
-	const proved = typeIs(death, "table")
-		? { ...takeoverBy(life!, death, profile, lock), silentToken: lock.Token }
-		: undefined;
+	const proved = typeIs(death, "table") ? { ...evidenceOf(life!, death, lock), isSilentToo: true } : undefined;
 	const clearing = new Clearing(context, {
 		key,
-		purpose: "load",
+		purpose: "sweep",
 		memory: new KeyMemory(context),
 		token: "",
-		sparesWill: true,
-		takeover: () => proved,
+		evidence: () => proved,
 		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});
-	if (life === undefined) clearing.takeByAge(lock, tails);
+	if (life === undefined) clearing.takeover.allowExpired(lock, tails);
 	const freed = clearing.run<Decision>((known) => {
 		const transform = asTransform((value, heldTime) => decide(value, heldTime, known));
 		const answer = store.update(key, "caller", transform);

@@ -12,7 +12,8 @@ import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
 import { logWarning } from "../util/warnings";
 import { withCommittedMessages } from "./boundMessages";
-import { Clearing, KeyMemory } from "./clearing";
+import { Clearing } from "./clearing";
+import { KeyMemory } from "./request";
 import { ClearingContext } from "./context";
 
 /** What was found stored. */

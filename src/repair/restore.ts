@@ -5,7 +5,7 @@ import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
-import { Known, Tried } from "../recovery/clearing";
+import { Known, Tried } from "../recovery/request";
 import { ok, Result } from "../result";
 import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";

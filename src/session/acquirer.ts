@@ -5,7 +5,7 @@ import { acquire, AcquireDecision, Entered } from "../record/entry";
 import { clearLock, giveBack, GiveBackDecision, GiveBackRequest } from "../record/giveBack";
 import { givenBack, superseded } from "../record/recordErrors";
 import { StoredRecord } from "../record/types";
-import { Known, Tried } from "../recovery/clearing";
+import { Known, Tried } from "../recovery/request";
 import { ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Operation } from "../util/operation";

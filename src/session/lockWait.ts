@@ -1,10 +1,11 @@
 import { Waiting } from "../backend/timeouts";
 import { BatonError } from "../errors";
+import { Evidence } from "../handoff/evidence";
 import { HolderWatch } from "../handoff/holderWatch";
 import { Obstacle } from "../record/entry";
-import { Takeover } from "../record/takeover";
 import { StoredLock, StoredRecord } from "../record/types";
-import { Clearing, KeyMemory, Known, NextTry, Tried } from "../recovery/clearing";
+import { Clearing } from "../recovery/clearing";
+import { KeyMemory, Known, NextTry, Tried } from "../recovery/request";
 import { ClearingContext } from "../recovery/context";
 import { Result } from "../result";
 import { Operation } from "../util/operation";
@@ -24,13 +25,11 @@ export interface LockWaiter {
 	 */
 	meet(record: StoredRecord | undefined): number;
 	/** What lets the next try take that lock. */
-	takeover?(): Takeover | undefined;
+	evidence?(): Evidence | undefined;
 	/** The load is over. Does not yield. */
 	stop?(): void;
-	/** From when it takes the lock of a holder that it cannot watch, on the platform's clock. */
-	readonly overdueAt?: number;
-	/** Seconds until it takes this very lock, unless the holder answers or beats. Does not yield. */
-	overdueIn?(lock: StoredLock): number;
+	/** See `ResolveRequest.watchDeadline`. */
+	watchDeadline?(lock: StoredLock): number | "skip";
 	/** Given if the newest load of a record is to win. */
 	readonly order?: LoadOrder;
 }
@@ -96,10 +95,9 @@ export class LockWait<T extends object> {
 			token: this.token,
 			abandons,
 			operation,
-			overdueAt: this.other?.overdueAt,
-			overdueIn: (lock) => this.other?.overdueIn?.(lock),
+			watchDeadline: (lock) => this.other?.watchDeadline?.(lock),
 			asksHolder: waitsForLock && context.handoff !== undefined,
-			takeover: () => this.holder?.takeover() ?? this.other?.takeover?.(),
+			evidence: () => this.holder?.evidence() ?? this.other?.evidence?.(),
 			pause: (why, following) => (this.pause(why, following) ? undefined : why),
 		});
 	}
@@ -137,11 +135,11 @@ export class LockWait<T extends object> {
 		if (operation.isCancelled()) return false;
 
 		// Any other protocol.
-		const otherPause = other?.meet(this.holder?.takeover() === undefined ? held?.record : undefined) ?? 0;
+		const otherPause = other?.meet(this.holder?.evidence() === undefined ? held?.record : undefined) ?? 0;
 		this.moveDeadline();
 		if (other?.order?.isSuperseded === true) return false;
 
-		if (atOnce || other?.takeover?.() !== undefined) return !operation.isCancelled();
+		if (atOnce || other?.evidence?.() !== undefined) return !operation.isCancelled();
 		if (!waitsForLock && (held !== undefined || obstacle?.keep === "legacy")) return false;
 		this.context.metric("load.retried", 1, { type: why.type });
 		return this.rest(obstacle, math.max(quota.leastPause(), otherPause));

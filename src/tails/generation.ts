@@ -1,5 +1,4 @@
 import { isMarkOf, namesToken, shortToken, StoredTail } from "../record/tail";
-import { Takeover } from "../record/takeover";
 
 /** Name of the MemoryStore map that holds the entries, and of the data store that holds the spills. Keys are JobIds. */
 export const TAILS_NAME = "CKTails";
@@ -64,6 +63,23 @@ export interface LockedKey extends TailKey {
 	readonly token: string;
 }
 
+/** The latest data of all sessions in a server's late commits, as stored in one generation (rule E15). */
+export interface RedoRecord {
+	/** The key of the marker that decides it. */
+	readonly id: string;
+	readonly jobId: string;
+	readonly participants: ReadonlyArray<TailKey & { readonly tail: StoredTail }>;
+}
+
+/** What a server's log holds for one of its locks. */
+export interface Leftovers {
+	readonly tail?: StoredTail;
+	/** The reason why a newer tail may be missing. */
+	readonly gap?: string;
+	/** The redo record that `tail` is a part of, if any. */
+	readonly redo?: RedoRecord;
+}
+
 /** Whether a stored value is an entry or a spill in a form that this build reads. Pure. */
 export function isGeneration(value: unknown): value is Generation {
 	if (!typeIs(value, "table")) return false;
@@ -87,21 +103,16 @@ export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: s
 }
 
 /** What server `jobId` has left to whoever takes its lock of `token`. Pure. */
-export function leftFor(
-	jobId: string,
-	tails: FoundTails,
-	profile: TailKey,
-	token: string,
-): Pick<Takeover, "tail" | "gap" | "will"> {
+export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Leftovers {
 	const { entry, spill, gap } = tails;
 	const tail = tailFor(tails, profile, token);
 	if (tail?.N === undefined) return { tail, gap };
 	const place = rankOf(entry) >= rankOf(spill) ? entry : spill;
 	const all = keysOf(place).map((each) => ({ ...each, tail: tailIn(place, each)! }));
-	const heirs = all
+	const participants = all
 		.filter((each) => each.tail.N !== undefined)
 		.sort((a, b) => `${a.driver} ${a.key}` < `${b.driver} ${b.key}`);
-	return { tail, gap, will: { id: `${jobId}.${rankOf(place)}`, jobId, heirs } };
+	return { tail, gap, redo: { id: `${jobId}.${rankOf(place)}`, jobId, participants } };
 }
 
 /** Whether a transaction's id names a will of server `jobId`. Pure. */

@@ -59,7 +59,7 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		breaks: (load) =>
 			replace(
 				classOf<DropInWait>(load, "src/frontEnd/dropInWait", "DropInWait"),
-				"takeover",
+				"evidence",
 				() => () => undefined,
 			),
 	},

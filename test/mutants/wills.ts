@@ -1,4 +1,5 @@
-import { Execution, Executor } from "../../src/recovery/executor";
+import { Executor } from "../../src/recovery/executor";
+import { Execution } from "../../src/recovery/takeoverPlan";
 import { Backlog } from "../../src/session/backlog";
 import { Commit } from "../../src/session/commit";
 import { CommitSide } from "../../src/session/commitSide";
@@ -26,7 +27,7 @@ const givesUp = (isMeant: (execution: Execution) => boolean) => (load: Load) =>
 		(execute) =>
 			(executor, ...args) => {
 				const execution = execute(executor, ...args);
-				return isMeant(execution) ? "unfit" : execution;
+				return isMeant(execution) ? "never" : execution;
 			},
 	);
 
@@ -87,14 +88,14 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		name: "a load takes its lock without the will",
 		rules: ["E18"],
 		breaks: (load) =>
-			replace(classOf<Executor>(load, "src/recovery/executor", "Executor"), "execute", () => () => "unfit"),
+			replace(classOf<Executor>(load, "src/recovery/executor", "Executor"), "execute", () => () => "never"),
 	},
 	{ name: "a will is given up for a step that fails", rules: ["E18"], breaks: givesUp((why) => why === "failing") },
 	{ name: "a will is given up for a check", rules: ["E18"], breaks: givesUp((why) => typeIs(why, "table")) },
 	{
 		name: "a sweep gives up a will for a missing driver",
 		rules: ["E18"],
-		breaks: givesUp((why) => why === "elsewhere"),
+		breaks: givesUp((why) => why === "notHere"),
 	},
 	{
 		name: "a will commits although a record is not prepared",
@@ -108,7 +109,7 @@ export const wills: ReadonlyArray<RuleMutant> = [
 			);
 			replace(executors, "prepare", (prepare) => (executor, ...args) => {
 				const step = prepare(executor, ...args);
-				return step === "failing" || step === "unfit" ? "prepared" : step;
+				return step === "failing" || step === "never" ? "prepared" : step;
 			});
 		},
 	},

@@ -47,11 +47,11 @@ export = () => {
 	it("a holder that has stopped is proof for the very lock that was met last", () => {
 		watching((watch, holder, _, clock) => {
 			watch.meet(LOCK);
-			expect(watch.takeover()).to.equal(undefined);
+			expect(watch.evidence()).to.equal(undefined);
 			holder.death = { tails: TAILS, since: clock(), at: clock() };
-			expect(watch.takeover()?.proof?.seq).to.equal(LOCK.Seq);
+			expect(watch.evidence()?.lock.Seq).to.equal(LOCK.Seq);
 			watch.meet({ ...LOCK, Seq: 5 });
-			expect(watch.takeover()?.proof?.seq).to.equal(5);
+			expect(watch.evidence()?.lock.Seq).to.equal(5);
 		});
 	});
 
@@ -60,9 +60,9 @@ export = () => {
 			watch.meet(LOCK);
 			holder.death = { tails: TAILS, since: clock(), at: clock() };
 			pause(2.9);
-			expect(watch.takeover()).to.be.ok();
+			expect(watch.evidence()).to.be.ok();
 			pause(0.2);
-			expect(watch.takeover()).to.equal(undefined);
+			expect(watch.evidence()).to.equal(undefined);
 		});
 	});
 
@@ -72,13 +72,13 @@ export = () => {
 			watching((watch, holder, pause, clock) => {
 				watch.meet(LOCK);
 				holder.death = { since: clock(), at: clock() };
-				expect(watch.takeover()).to.be.ok();
+				expect(watch.evidence()).to.be.ok();
 				pause(1);
 				watch.meet({ ...LOCK, ...other });
-				expect(watch.takeover()).to.equal(undefined);
+				expect(watch.evidence()).to.equal(undefined);
 				pause(3.6);
 				holder.death = { ...holder.death, at: clock() };
-				expect(watch.takeover()).to.be.ok();
+				expect(watch.evidence()).to.be.ok();
 			});
 		}
 	});
@@ -89,7 +89,7 @@ export = () => {
 				holder.death = { tails: TAILS, since: clock(), at: clock() };
 				watch.meet(LOCK);
 				watch.meet(other);
-				expect(watch.takeover()).to.equal(undefined);
+				expect(watch.evidence()).to.equal(undefined);
 				expect(holder.waiting).to.equal(0);
 			});
 		}

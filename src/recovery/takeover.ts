@@ -1,0 +1,190 @@
+import { Evidence } from "../handoff/evidence";
+import { internalsOf } from "../handoff/handoff";
+import { evidenceOf, isFresh, LifeWatch } from "../handoff/lifeWatch";
+import { ServerParts } from "../handoff/serverParts";
+import { TakenLock } from "../record/entry";
+import { lockedElsewhere, refusedTail, unresolvedTransaction } from "../record/recordErrors";
+import { StoredLock } from "../record/types";
+import { ok, Result } from "../result";
+import { FoundTails, RedoRecord, TailKey } from "../tails/generation";
+import { noteRefusal } from "../tails/spill";
+import { PROOF, TAILS } from "../util/timing";
+import { ClearingContext } from "./context";
+import { executorOf } from "./executor";
+import { isOutcome } from "./markerStore";
+import { ResolveRequest, Step } from "./request";
+import { Execution, nextStep, Takeover, takeoverOf, TakeoverProgress } from "./takeoverPlan";
+import { reportTakenLock } from "./takeoverReport";
+
+/**
+ * Prepares one request for taking another server's session lock. Loads, lockless writes, sweeps and drop-ins all use this
+ * class, through their `ConflictResolver`. It does the I/O for the decisions of `nextStep`.
+ *
+ * Invariants: a lock is taken only while its evidence holds (rules 2.3 and 3.3), in the write that applies its tail (rule
+ * T4.3), and after its redo record is decided or given up (rule E18).
+ */
+export class LockTakeover<T extends object> {
+	/** True until the grace period of a tail that this server's `check` rejects is over (rule T4.4). */
+	public sparesTail = true;
+	/** Evidence against the holder of an expired lock, and the function that stops watching that holder. */
+	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
+	/** The last redo record that no longer blocks this request. */
+	private replayed?: { readonly id: string; readonly result: Execution };
+	/** The last takeover that a try used. A later try may find that this one took the lock, and its response was lost. */
+	private lastUsed?: Takeover;
+	private readonly profile: TailKey;
+	private readonly taker: TakeoverProgress["taker"];
+
+	public constructor(
+		private readonly context: ClearingContext<T>,
+		private readonly request: ResolveRequest,
+	) {
+		const { key, purpose } = request;
+		this.profile = { driver: context.store.place, key };
+		this.taker = purpose === "load" || purpose === "sweep" ? purpose : "write";
+	}
+
+	/** Replays the holder's redo record, and yields if there is one. Returns a step if no try may be made yet. */
+	public prepare(): Step | undefined {
+		const { store, markers } = this.context;
+		const { key, operation, memory } = this.request;
+		const takeover = this.current();
+		const redo = takeover?.redo;
+		if (takeover === undefined || redo === undefined || redo.id === this.replayed?.id) return undefined;
+		let progress: TakeoverProgress = { taker: this.taker, redo: "untried" };
+		let why = unresolvedTransaction(store.name, key);
+		for (;;) {
+			const step = nextStep({ ...progress, isOutOfTime: operation !== undefined && operation.left() <= 0 });
+			if (step === "retry") return { again: why, atOnce: false };
+			if (step === "fail") return { failed: why };
+			if (step === "take") break;
+			if (step === "readGrace") {
+				const refusal = typeIs(progress.redo, "table") ? progress.redo.refusal : undefined;
+				const grace = this.graceOf(takeover, redo, refusal !== undefined ? TAILS.refused : TAILS.failingWill);
+				if (!grace.success) why = grace.error;
+				else if (refusal !== undefined) why = refusedTail(store.name, key, refusal, grace.value);
+				progress = { ...progress, grace: grace.success ? grace.value : "unknown" };
+			} else {
+				const result = executorOf(store.platform).execute({ ...takeover, redo }, markers);
+				progress = { ...progress, redo: result, isLastTry: progress.grace === 0 };
+			}
+		}
+		const result = progress.redo as Execution;
+		this.replayed = { id: redo.id, result };
+		if (isOutcome(result)) memory.decisions.find(redo.id, result);
+	}
+
+	/** Returns what the try that begins now may take. Does not yield. */
+	public beginTry(): Takeover | undefined {
+		const takeover = this.current();
+		this.lastUsed = takeover ?? this.lastUsed;
+		return takeover;
+	}
+
+	/** Call this when a try's request has failed. The whole store may be down, and an outage must not drop a redo record. */
+	public onStoreFailed(): void {
+		if (this.replayed?.result === "failing") this.replayed = undefined;
+	}
+
+	/** Handles a try that found `lock` held. If it `isExpired`, yields to find out whether its holder still runs. */
+	public onHeld(lock: StoredLock, isExpired: boolean): Step {
+		const { store, observer } = this.context;
+		const { key, operation, asksHolder, watchDeadline } = this.request;
+		const again = lockedElsewhere(store.name, key, lock);
+		this.stop();
+		if (lock.Presence === undefined || observer === undefined) return { again, atOnce: false };
+		const watch = this.server().lives.watchOf(lock.JobId);
+		const limit = watchDeadline?.(lock) ?? math.huge;
+		if (isExpired && limit !== "skip") {
+			const deadline = operation?.deadline ?? store.platform.clock() + PROOF.whole;
+			const tails = watch.tailsByAge(math.min(deadline, limit), operation);
+			if (!tails.success) return { again: tails.error, atOnce: false };
+			if (tails.value === "cancelled") return { again, atOnce: true };
+			if (tails.value !== "alive") {
+				this.allowExpired(lock, tails.value);
+				const redo = this.takeoverOf(this.expired!.evidence).redo !== undefined ? "untried" : "absent";
+				if (nextStep({ taker: this.taker, redo, canProve: lock.Presence }) === "prove") this.prove(lock, watch);
+				return { again, atOnce: true };
+			}
+			// The lock may be an orphan of a running server. A hint makes that server clear it, and kicks no player.
+			if (asksHolder !== true)
+				store.platform.task.spawn(() => observer.hint(store.place, key, lock.JobId, lock.Token, false));
+		}
+		return { again: watch.failure ?? again, atOnce: false };
+	}
+
+	/** Lets the next tries take `lock` if it has expired, until its holder sends a heartbeat again. Does not yield. */
+	public allowExpired(lock: StoredLock, tails: FoundTails): void {
+		const { holds, stop } = this.server().lives.watchOf(lock.JobId).watchSilence();
+		this.stop();
+		this.expired = { evidence: { kind: "silent", lock, tails, holds }, stop };
+	}
+
+	/** Handles a try in which this server's `check` or a migration rejected the tail of `lock` (rule T4.4). Yields. */
+	public onTailRejected({ JobId, Token }: StoredLock, reason: string): Step {
+		const left = this.leaveToOthers(JobId, Token, TAILS.refused);
+		if (!left.success) return { again: left.error, atOnce: false };
+		const why = refusedTail(this.context.store.name, this.request.key, reason, left.value);
+		this.sparesTail = left.value > 0;
+		if (!this.sparesTail) return { again: why, atOnce: true };
+		// A lockless write keeps its edits and tries again later.
+		return this.taker === "load" ? { failed: why } : { again: why, atOnce: false };
+	}
+
+	/** Call this when a write has taken a lock. Does not yield. */
+	public onTaken(taken: TakenLock): void {
+		reportTakenLock(this.context, this.request, taken, this.lastUsed ?? {});
+	}
+
+	/** Stops watching the holder of an expired lock, and discards that evidence. Does not yield. */
+	public stop(): void {
+		this.expired?.stop();
+		this.expired = undefined;
+	}
+
+	private current(): Takeover | undefined {
+		if (this.expired?.evidence.holds() === false) this.stop();
+		const evidence = this.expired?.evidence ?? this.request.evidence?.();
+		return evidence && this.takeoverOf(evidence);
+	}
+
+	private takeoverOf(evidence: Evidence): Takeover {
+		return takeoverOf(evidence, this.profile);
+	}
+
+	/** Waits for a proof that the holder of an expired lock has stopped. Yields for up to 15 s. */
+	private prove(lock: StoredLock, watch: LifeWatch): void {
+		const { operation } = this.request;
+		const stop = watch.wait(() => {});
+		// Like any other proof, this one ends at most 15 s after the load's deadline (rule T4.6).
+		const death = watch.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
+		if (death === "alive") this.stop();
+		if (death === "alive" || !isFresh(death, this.context.store.platform.clock())) return stop();
+		this.stop();
+		this.expired = { evidence: { ...evidenceOf(watch, death, lock), isSilentToo: true }, stop };
+	}
+
+	/** Returns the seconds left of a redo record's grace period, which lasts `seconds` in all. Yields. Errors: `roblox`. */
+	private graceOf({ proof, silentToken }: Takeover, { jobId }: RedoRecord, seconds: number): Result<number> {
+		const left = this.leaveToOthers(jobId, proof?.token ?? silentToken!, seconds);
+		// The timer is in a DataStore, whose outage must not keep the players of another backend out.
+		return left.success || this.context.store.traits.isDataStore ? left : ok(0);
+	}
+
+	/**
+	 * Leaves a lock's tail or redo record to other servers for `seconds`, counted from the first call on any server, and
+	 * asks their sweeps to try it. Yields. Returns the seconds that are left. Errors: `roblox`.
+	 */
+	private leaveToOthers(jobId: string, token: string, seconds: number): Result<number> {
+		const { peers, sweep } = this.server();
+		const elapsed = noteRefusal(peers.spills, jobId, { ...this.profile, token });
+		if (!elapsed.success) return elapsed;
+		const left = math.max(0, seconds - (elapsed.value ?? math.huge));
+		if (left > 0) sweep.call(jobId);
+		return ok(left);
+	}
+
+	private server(): ServerParts {
+		return internalsOf(this.context.observer!);
+	}
+}

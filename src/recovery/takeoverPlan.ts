@@ -1,0 +1,83 @@
+import { Evidence } from "../handoff/evidence";
+import { proofOf, StoppedProof } from "../record/ownership";
+import { Outcome } from "../record/shape";
+import { leftFor, Leftovers, tailIn, TailKey } from "../tails/generation";
+import { invariant } from "../util/invariant";
+
+/** `Evidence` in the form that a record's transform uses, with what the holder's log has for that record. */
+export interface Takeover extends Leftovers {
+	/** Allows taking this exact lock, whatever its age. */
+	readonly proof?: StoppedProof;
+	/** Allows taking the lock with this token if it has expired. */
+	readonly silentToken?: string;
+	/** See `Evidence.holds`. */
+	readonly holds: () => boolean;
+}
+
+/** Returns what `evidence` allows for one profile. Pure. */
+export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, profile: TailKey): Takeover {
+	const proof = proofOf(lock);
+	if (kind === "released") return { tail: tailIn(tails.entry, profile), proof: { ...proof, isGivenUp: true }, holds };
+	const left = { ...leftFor(lock.JobId, tails, profile, lock.Token), holds };
+	if (kind === "silent") return { ...left, silentToken: lock.Token };
+	if (kind === "overdue") return { ...left, proof: { ...proof, isOverdue: true } };
+	return { ...left, proof, silentToken: isSilentToo === true ? lock.Token : undefined };
+}
+
+/**
+ * The reason why a replay did not decide a redo record:
+ *
+ * - `never`: no server can apply it any more, for example because one of its locks was taken.
+ * - `notHere`: this server lacks the driver of a participant.
+ * - `failing`: a request keeps failing, or a participant's lock cannot be taken yet.
+ * - `lapsed`: the server that wrote it may be back.
+ * - `refusal`: this version of the game rejects a participant's data, for the given reason.
+ */
+export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
+
+/** The result of replaying a redo record. */
+export type Execution = Outcome | Hindrance;
+
+/** What is known about one attempt to take a lock. */
+export interface TakeoverProgress {
+	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
+	readonly taker: "load" | "write" | "sweep";
+	/** The state of the redo record that the lock's tail belongs to. */
+	readonly redo: "absent" | "untried" | Execution;
+	/** True if the holder is only known to be silent, and its heartbeats could prove that it has stopped. */
+	readonly canProve?: boolean;
+	/** Seconds for which the redo record is still left to other servers. `unknown` if that timer could not be read. */
+	readonly grace?: number | "unknown";
+	/** True if `redo` is the result of the replay that follows the end of the grace period. */
+	readonly isLastTry?: boolean;
+	/** True if the caller's deadline has passed. */
+	readonly isOutOfTime?: boolean;
+}
+
+/**
+ * - `prove`: wait for a proof that the holder has stopped, since the other locks of the redo record may not have expired.
+ * - `replay`: store the redo record.
+ * - `readGrace`: start or read the timer for which the redo record is left to other servers.
+ * - `take`: take the lock. That drops a redo record that is not decided yet.
+ * - `retry` and `fail`: leave the lock alone, and try again after a pause or return an error.
+ */
+export type TakeoverStep = "prove" | "replay" | "readGrace" | "take" | "retry" | "fail";
+
+/** Decides what a server does next to take a lock (rule E18). Throws if `progress` is impossible. Pure. */
+export function nextStep({ taker, redo, canProve, grace, isLastTry, isOutOfTime }: TakeoverProgress): TakeoverStep {
+	const isTried = redo !== "absent" && redo !== "untried";
+	invariant(grace === undefined || (isTried && taker !== "sweep"), "only a failed replay starts a grace period");
+	invariant(isLastTry !== true || grace === 0, "the last replay follows the grace period (rule E18)");
+	if (redo === "untried") return canProve === true ? "prove" : "replay";
+	if (redo === "absent" || redo === "committed" || redo === "aborted" || redo === "never") return "take";
+	// No player waits for a sweep, so it never drops a record that another server or a later try could store.
+	if (redo === "lapsed" || taker === "sweep") return "retry";
+	// A place that lacks a driver may be the game's only entrance, so its players cannot wait for another place.
+	if (redo === "notHere" && taker === "load") return "take";
+	if (grace === undefined) return "readGrace";
+	// The failure may stem from an outage that has just ended. The timer has now been read, so the store works again.
+	if (grace === 0) return redo === "failing" && isLastTry !== true ? "replay" : "take";
+	// This server would reject the data on every try, so a load fails at once. A write keeps its edits and comes back.
+	const givesUp = grace !== "unknown" && typeIs(redo, "table") ? taker === "load" : isOutOfTime === true;
+	return givesUp ? "fail" : "retry";
+}

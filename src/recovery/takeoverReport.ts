@@ -1,0 +1,77 @@
+import { internalsOf } from "../handoff/handoff";
+import { formatOf } from "../legacy/importLegacy";
+import { TakenLock } from "../record/entry";
+import { staleAfter } from "../record/ownership";
+import { droppedWill } from "../record/recordErrors";
+import { FENCED_SEQ } from "../record/shape";
+import { countsFor } from "../record/tail";
+import { isWillOf } from "../tails/generation";
+import { logWarning } from "../util/warnings";
+import { ClearingContext } from "./context";
+import { ResolveRequest } from "./request";
+import { Takeover } from "./takeoverPlan";
+
+/** Emits the metrics and warnings for a lock that a write has taken, and schedules the cleanup of its log. Does not yield. */
+export function reportTakenLock<T extends object>(
+	context: ClearingContext<T>,
+	{ key, userIds, memory }: ResolveRequest,
+	{ lock, verdict, refusedTail, recovered }: TakenLock,
+	{ tail, gap, proof, redo }: Partial<Takeover>,
+): void {
+	const { store, metric, observer } = context;
+	const server = observer && internalsOf(observer);
+	const subject = { store: store.name, key };
+	metric("lock.taken", 1, { verdict });
+	if (tail !== undefined) server?.peers.discard(lock.JobId, { driver: store.place, key, token: lock.Token });
+	if (recovered !== undefined && tail?.W !== undefined) context.recovered?.(key, recovered, tail.W, userIds);
+	if (refusedTail !== undefined) {
+		metric("tails.uncovered", 1, { cause: "refused" });
+		logWarning(
+			store.platform,
+			"recovery_rejected",
+			`Baton: "${key}" in store "${store.name}" is back without what server ${lock.JobId} had not saved, ` +
+				`because no load would work with that: ${refusedTail}`,
+			subject,
+		);
+	}
+	// The record may have held a prepared redo part even if the log is gone.
+	const decided = memory.decisions.noted.filter(({ id }) => isWillOf(id, lock.JobId));
+	const hadRedo = (redo !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
+	if (hadRedo && decided.every(({ outcome }) => outcome !== "committed")) {
+		metric("edits.dropped", 1);
+		logWarning(store.platform, "edits_dropped", droppedWill(store.name, key, lock.JobId), subject);
+	}
+	// No progress is at stake with this server's own lock, a released lock or a transaction's lock.
+	if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
+	const staleBy =
+		proof?.isOverdue === true
+			? "which has not answered, and whose heartbeats cannot be read"
+			: `which has not written it for over ${staleAfter(lock, context)} s`;
+	const why = verdict === "stopped" ? "which has stopped" : staleBy;
+	const loss = gap !== undefined ? `. What it had not saved may be lost: ${gap}` : "";
+	if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
+	if (lock.Presence !== undefined) server?.sweep.plan(lock.JobId);
+	logWarning(
+		store.platform,
+		gap === undefined ? "lock_taken" : "log_missing",
+		`Baton: took the lock of "${key}" in store "${store.name}" from server ${lock.JobId}, ${why}${loss}`,
+		subject,
+	);
+}
+
+/** Reports that an import has taken the expired lock of another library's `session`. Does not yield. */
+export function reportLegacyLock<T extends object>(
+	{ store, gate, metric }: ClearingContext<T>,
+	key: string,
+	session: string,
+): void {
+	const { library } = formatOf(gate.rules.importLegacy)!;
+	metric("lock.taken", 1, { verdict: "stale" });
+	logWarning(
+		store.platform,
+		"old_library_crashed",
+		`Baton: moved "${key}" in store "${store.name}" over from ${library}, whose session ${session} has ` +
+			`not written it for too long; what that session had not saved is lost`,
+		{ store: store.name, key },
+	);
+}
