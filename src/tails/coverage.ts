@@ -1,9 +1,16 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { Metric } from "../util/metrics";
-import { TAILS } from "../util/timing";
+import { HEARTBEAT, TAILS } from "../util/timing";
 import { describeUnprotected, unprotectedReminderOf } from "../util/unprotected";
 import { logWarning } from "../util/warnings";
+import { LogStore } from "./chooseStore";
+
+/** After this many failed generations in a row, the log counts as down. */
+const MOST_FAILURES = 2;
+
+/** The names of the two stores in metrics and warnings. */
+const CAUSES = { primary: "entry", spill: "spill" } as const;
 
 const UNKEPT = "what players have done since their last save cannot be kept";
 const LOSS = "so a crash may cost them";
@@ -30,19 +37,93 @@ const WARNINGS = {
 	slow: ["log_slow", "a save went ahead of the other players' changes, so a crash just now could have torn a gift"],
 } as const;
 
-/** Why play is not covered. `heartbeat` has its own warning, by presence. */
+/** The reason why recent changes are missing from the log. `Presence` has its own warning for `heartbeat`. */
 export type GapCause = keyof typeof WARNINGS | "heartbeat";
 
-/** Knows whether generations keep up with play, and tells the game when they do not. Nothing here yields. */
+/** Why a generation was not stored. */
+export interface Failure {
+	readonly cause: GapCause;
+	readonly detail?: string;
+}
+
+/** The state of the log at one moment, as far as it decides about warnings. */
+export interface LogStatus {
+	/** False while no driver uses the log. */
+	readonly isEnabled: boolean;
+	readonly isStopped: boolean;
+	/** True while a generation or a refresh is being written. */
+	readonly isWriting: boolean;
+	/** The store of a generation that was sent and not acknowledged, if there is one. */
+	readonly inDoubt?: LogStore;
+}
+
+/**
+ * Tracks whether the write-ahead log keeps up with the players' changes, and decides when to warn. No method yields.
+ *
+ * Invariant (rule T5.8): while generations fail or hang, a warning comes with the second failure in a row, or once the last
+ * stored generation is 9.5 s old. Each cause warns at most once in `TAILS.warning` seconds, but always counts in the metric.
+ */
 export class Coverage {
+	/** The number of failed generations since the last stored one. */
+	public failures = 0;
+	/** The start of the last round that protected all changes, and the last failure since. Replaced by each such round. */
+	private covered: { readonly at: number; failure?: Failure };
 	private behindSince?: number;
 	private readonly warnedAt = new Map<GapCause, number>();
 
 	public constructor(
 		private readonly platform: Platform,
 		private readonly metric: Metric,
-	) {}
+		private readonly status: () => LogStatus,
+	) {
+		this.covered = { at: platform.clock() };
+	}
 
+	/** Returns true while generations keep failing. Saves then stop waiting for the log (rule T3.3). */
+	public isDown(): boolean {
+		return this.failures >= MOST_FAILURES;
+	}
+
+	/** The round that began at `roundAt` has stored all changes, or has started a direct save of them. */
+	public onCovered(roundAt: number, isStored: boolean): void {
+		if (isStored) this.failures = 0;
+		this.covered = { at: roundAt };
+	}
+
+	public onFailed(failure: Failure): void {
+		this.failures += 1;
+		if (this.isDown() && this.status().isEnabled) this.report(failure.cause, failure.detail);
+		this.covered.failure = failure;
+	}
+
+	/** Warns if the round that began at `roundAt` hangs. Its failure would otherwise be reported too late. */
+	public watchRound(roundAt: number): void {
+		const { platform, covered } = this;
+		// After a freeze or a failed heartbeat the log is old already, so this round gets a heartbeat period to catch up.
+		const at = math.max(covered.at + TAILS.lasting, roundAt + HEARTBEAT.period);
+		platform.task.delay(at - platform.clock(), () => {
+			const { isStopped, isWriting, inDoubt } = this.status();
+			const isUnreported = (isWriting || inDoubt !== undefined || this.failures > 0) && !this.isDown();
+			if (this.covered !== covered || !isUnreported || isStopped) return;
+			const { cause, detail } = covered.failure ?? {
+				cause: CAUSES[inDoubt ?? "primary"],
+				detail: "the write is not answered",
+			};
+			this.report(cause, detail);
+		});
+	}
+
+	/** Warns if a refresh hangs after a successful round. The next round, which would notice that, waits for the refresh. */
+	public watchRefresh(roundAt: number): void {
+		if (this.covered.at === roundAt) this.watchRound(roundAt);
+	}
+
+	/** A save has waited for `store` for so many seconds, and goes ahead without its generation. */
+	public reportSaveAhead(store: LogStore, seconds: number): void {
+		this.report("slow", `the ${CAUSES[store]} did not take them within ${math.round(seconds * 10) / 10} s`);
+	}
+
+	/** Returns false once the log has been behind for 10 s. Profiles are then saved every minute (rule T3.4). */
 	public isCovered(): boolean {
 		return this.behindSince === undefined || this.platform.clock() - this.behindSince < TAILS.grace;
 	}

@@ -224,6 +224,22 @@ export class TailSlots {
 		return math.max(1, players.size());
 	}
 
+	/** Returns the bytes of the tails that hold a whole migrated profile until its running save succeeds. */
+	public migratingBytes(): number {
+		let bytes = 0;
+		for (const { collected, source } of this.listed) {
+			if (collected?.tail.M !== undefined && !source.canSave()) bytes += collected.bytes;
+		}
+		return bytes;
+	}
+
+	/** Describes a generation of so many bytes and its largest tail, for a warning. */
+	public describeSize(bytes: number): string {
+		const bytesOf = ({ collected }: TailSlot): number => collected?.bytes ?? 0;
+		const largest = this.listed.reduce((max, slot) => (bytesOf(slot) > bytesOf(max) ? slot : max));
+		return `${bytes} bytes are unsaved, ${bytesOf(largest)} of them in "${largest.key}" of store "${largest.driver}"`;
+	}
+
 	private batchOf(pick: (slot: TailSlot) => SizedTail | undefined): Batch {
 		const T = new Map<string, Map<string, StoredTail>>();
 		let bytes = ENVELOPE_BYTES;

@@ -1,3 +1,4 @@
+import { GenerationWriter } from "../../src/tails/generationWriter";
 import { PeerTails } from "../../src/tails/peerTails";
 import { TailSlots } from "../../src/tails/slots";
 import { RuleMutant } from "./mutant";
@@ -10,7 +11,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 		rules: ["T5.8"],
 		breaks: (load) =>
 			replace(
-				classOf<{ canFailOver(): boolean }>(load, "src/tails/tails", "Tails"),
+				classOf<GenerationWriter>(load, "src/tails/generationWriter", "GenerationWriter"),
 				"canFailOver",
 				() => () => false,
 			),

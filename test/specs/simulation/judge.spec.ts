@@ -77,7 +77,8 @@ class Stage {
 	}
 
 	public warn(cause: GapCause): void {
-		new Coverage(this.holder.platform, () => {}).report(cause);
+		const status = () => ({ isEnabled: true, isStopped: false, isWriting: false });
+		new Coverage(this.holder.platform, () => {}, status).report(cause);
 	}
 
 	/** The other server takes the lock, and its game gets this log. */

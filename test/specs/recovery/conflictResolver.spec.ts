@@ -1,0 +1,103 @@
+import { partsOf } from "../../../src/driver/dataDriver";
+import { BatonError } from "../../../src/errors";
+import { Obstacle } from "../../../src/record/entry";
+import { Outcome } from "../../../src/record/shape";
+import { StoredLock } from "../../../src/record/types";
+import { Clearing } from "../../../src/recovery/clearing";
+import { KeyMemory, Known, Purpose } from "../../../src/recovery/request";
+import { err, ok } from "../../../src/result";
+import { KEY, play } from "../game";
+
+const LOCK: StoredLock = { JobId: "other", Token: "token", Turn: 1, Seq: 0, Time: 0 };
+const PENDING: Obstacle = { keep: "pending", pending: { Id: "tx", Data: {}, Migrations: [], JobId: "other" } };
+const HELD: Obstacle = { keep: "held", lock: LOCK, needsStoreTime: false, needsPresence: false };
+const LOST_TRADE: Obstacle = { keep: "pointer", pointer: { Key: "CKTxn_gone", Token: "trade" } };
+
+interface Case {
+	readonly purpose: Purpose;
+	/** What each try meets, before the last one goes through. */
+	readonly tries: ReadonlyArray<Obstacle | "no answer">;
+	readonly marker?: Outcome;
+	/** Each pause, then what the last try knew or the error, then the marker. */
+	readonly expected: string;
+}
+
+const CASES: ReadonlyArray<readonly [name: string, Case]> = [
+	["waits after a failed request", { purpose: "load", tries: ["no answer"], expected: "wait, through" }],
+	["waits for a held lock", { purpose: "load", tries: [HELD], expected: "wait, through" }],
+	[
+		"takes an orphan at once, but only once",
+		{
+			purpose: "load",
+			tries: [
+				{ keep: "orphan", lock: LOCK },
+				{ keep: "orphan", lock: LOCK },
+			],
+			expected: "at once, wait, through token",
+		},
+	],
+	[
+		"a load aborts a transaction",
+		{ purpose: "load", tries: [PENDING], expected: "at once, through aborted, marker aborted" },
+	],
+	["so does a sweep", { purpose: "sweep", tries: [PENDING], expected: "at once, through aborted, marker aborted" }],
+	["a flush waits for it", { purpose: "flush", tries: [PENDING], expected: "wait, through" }],
+	[
+		"a peek ignores it, and writes nothing",
+		{ purpose: "peek", tries: [PENDING], expected: "at once, through aborted" },
+	],
+	[
+		"a load keeps a decision",
+		{
+			purpose: "load",
+			tries: [PENDING],
+			marker: "committed",
+			expected: "at once, through committed, marker committed",
+		},
+	],
+	["a missing journal is read again", { purpose: "peek", tries: [LOST_TRADE], expected: "at once, through" }],
+	[
+		"and then fails",
+		{ purpose: "peek", tries: [LOST_TRADE, LOST_TRADE], expected: "at once, unresolved_transaction" },
+	],
+	[
+		"fails on an invalid record",
+		{ purpose: "load", tries: [{ keep: "invalid", reason: "a string" }], expected: "invalid_record" },
+	],
+];
+
+export = () => {
+	for (const [name, { purpose, tries, marker, expected }] of CASES) {
+		it(name, () => {
+			play((lobby) =>
+				lobby.run(() => {
+					const { context } = partsOf(lobby.driver);
+					if (marker !== undefined) context.markers.decide("tx", marker).unwrap();
+					const seen = new Array<string>();
+					const left = [...tries];
+					const resolver = new Clearing(context, {
+						key: KEY,
+						purpose,
+						memory: new KeyMemory(context),
+						token: "",
+						pause: (_, { atOnce }) => void seen.push(atOnce ? "at once" : "wait"),
+					});
+					const result = resolver.run<Known>((known) => {
+						const met = left.shift();
+						if (met === "no answer") return err(new BatonError("roblox", met));
+						return ok(met !== undefined ? { obstacle: met } : { through: known });
+					});
+					const learned = result.success
+						? (result.value.takeOrphan ?? result.value.decided?.[0]?.outcome)
+						: undefined;
+					seen.push(
+						result.success ? `through${learned !== undefined ? ` ${learned}` : ""}` : result.error.type,
+					);
+					const stored = context.markers.read("tx").unwrap();
+					if (stored !== undefined) seen.push(`marker ${stored}`);
+					expect(seen.join(", ")).to.equal(expected);
+				}),
+			);
+		});
+	}
+};
