@@ -114,7 +114,7 @@ function scanAfter(change: (data: Draft<Data>) => unknown): Action {
 			const { gate } = OpenProfile.commitsOf(profile)!.context;
 			const mirror = new Mirror(
 				profile.data,
-				(data, before) => gate.admit("", data, before).success,
+				(data, before) => gate.validate("", data, before).success,
 				() => {},
 			);
 			const live = mirror.open() as Draft<Data>;

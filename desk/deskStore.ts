@@ -2,7 +2,7 @@ import {
 	Backend,
 	BackendFactory,
 	BatonError,
-	ClearingContext,
+	ResolverContext,
 	DataGate,
 	DEFAULT_RETRY,
 	err,
@@ -133,7 +133,7 @@ export class DeskStore {
 	}
 
 	/** What a driver would work with whose game has written a record with these migrations. Does not yield. */
-	public context(migrations: ReadonlyArray<string>): ClearingContext<object> {
+	public context(migrations: ReadonlyArray<string>): ResolverContext<object> {
 		const { platform, store, markers } = this;
 		const gate = new UnknownData(store.name, ownMigrations(migrations), platform);
 		return {
@@ -180,7 +180,7 @@ class NoSessions implements Reach {
 
 	public awaitEarlier(): void {}
 
-	public look(): void {}
+	public poll(): void {}
 
 	public save(): boolean {
 		return false;

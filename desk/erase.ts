@@ -120,10 +120,10 @@ export class Eraser {
 
 	private purge(userId: number): Result<unknown> {
 		const { platform, options } = this.desk;
-		const [fine, answer] = pcall(() => options.purge!(userId));
-		if (fine && answer.Success) return ok(platform.http.JSONDecode(answer.Body));
-		const why = fine ? `HTTP ${answer.StatusCode}` : tostring(answer);
+		const [isOk, answer] = pcall(() => options.purge!(userId));
+		if (isOk && answer.Success) return ok(platform.http.JSONDecode(answer.Body));
+		const why = isOk ? `HTTP ${answer.StatusCode}` : tostring(answer);
 		const message = `Baton: the record of user ${userId} is erased, but the purge failed (${why}). Erase again`;
-		return err(new BatonError("roblox", message, { retryable: !fine || answer.StatusCode >= 500 }));
+		return err(new BatonError("roblox", message, { retryable: !isOk || answer.StatusCode >= 500 }));
 	}
 }

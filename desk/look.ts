@@ -9,7 +9,7 @@ import {
 	isShared,
 	JournalState,
 	KeyMemory,
-	lookAt,
+	readShape,
 	ok,
 	ONE_TRY,
 	ownMigrations,
@@ -181,7 +181,7 @@ const LOOK_SECONDS = 1;
 
 /** Asks the server that has a record to save it. Yields until it has, or has taken too long, or had nothing to save. */
 export function haveSaved({ store, handoff, platform, publisher }: DeskStore, key: string): Look["fresh"] {
-	const before = lookAt(store, key);
+	const before = readShape(store, key);
 	const lock = before?.kind === "record" ? before.record.Lock : undefined;
 	if (lock === undefined || lock.Tx === true) return undefined;
 	// The original libraries take no such request.
@@ -192,7 +192,7 @@ export function haveSaved({ store, handoff, platform, publisher }: DeskStore, ke
 	const deadline = platform.clock() + SAVE_SECONDS;
 	do {
 		platform.task.wait(LOOK_SECONDS);
-		const shape = lookAt(store, key);
+		const shape = readShape(store, key);
 		if (shape?.kind === "record" && shape.record.Lock?.Seq !== lock.Seq) return "saved";
 	} while (platform.clock() < deadline);
 	return "silent";

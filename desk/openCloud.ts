@@ -65,8 +65,8 @@ export class OpenCloudStores extends HttpLayer {
 		const body = this.http.JSONEncode({ topic, message });
 		const path = `/cloud/v2/universes/${this.place.universe}:publishMessage`;
 		const headers = { "Content-Type": "application/json" };
-		const [fine, answer] = pcall(() => this.send("POST", path, {}, headers, body));
-		return fine && answer.Success;
+		const [isOk, answer] = pcall(() => this.send("POST", path, {}, headers, body));
+		return isOk && answer.Success;
 	}
 
 	public RequestAsync(request: HttpRequest): HttpResponse {

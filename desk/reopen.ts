@@ -1,6 +1,6 @@
 import {
 	asTransform,
-	entryOf,
+	admissionOf,
 	isShared,
 	isUnresolved,
 	Obstacle,
@@ -64,7 +64,7 @@ export function reopen(desk: DeskStore, key: string, toHandler: boolean): Result
 			const record = recordIn(value);
 			// A later turn has finished it, and its session is not to be ended.
 			if (record?.Meta.Turn !== first.Meta.Turn || !isUnresolved(record)) return {};
-			const entry = entryOf(value, heldTime, context.gate.rules, { ...known, anyFormat: true });
+			const entry = admissionOf(value, heldTime, context.gate.rules, { ...known, anyFormat: true });
 			if (entry.keep === "mine" || entry.keep === "released") error("Baton: the desk has no lock");
 			if (entry.keep !== undefined) return { obstacle: entry };
 			return {

@@ -138,8 +138,8 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 		return undefined;
 	}, isUnmoved(snapshot.record));
 	const context = { ...desk.context([]), store };
-	const clearing = takeOver(desk, context, key);
-	const done = restore(context, { key, snapshot, id, whenFree: (attempt) => clearing.run(attempt) });
+	const resolver = takeOver(desk, context, key);
+	const done = restore(context, { key, snapshot, id, whenFree: (attempt) => resolver.run(attempt) });
 	if (done.success) {
 		const { replaced, isRepeated } = done.value;
 		const first = isRepeated ? firstResult(desk, key, id) : ok(undefined);

@@ -67,8 +67,8 @@ export function send(
 	});
 	const message = new OpenMessage<unknown>(name, desk.messengerOver(store));
 	// It throws over an option that is wrong: in a game that is a mistake in the code.
-	const [fine, result] = pcall(() => message.send(userId ?? key, value, { id }));
-	if (!fine) return err(new BatonError("invalid_data", tostring(result)));
+	const [isOk, result] = pcall(() => message.send(userId ?? key, value, { id }));
+	if (!isOk) return err(new BatonError("invalid_data", tostring(result)));
 	if (result.success || result.error === used) return ok(seen.sent!);
 	if (result.error.type !== "unknown_outcome" || seen.hasWritten === true) return result;
 	const cause = (result.error.cause?.message ?? "").split("; that write may be stored all the same").join("");

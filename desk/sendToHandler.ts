@@ -26,7 +26,7 @@ import { refusalOfNewKey } from "./newKey";
 import { SendRequest, Sent } from "./send";
 
 /** ProfileStore drops the oldest message of a longer queue. */
-const MOST_UPDATES = 1000;
+const MAX_UPDATES = 1000;
 
 interface Decision {
 	readonly write?: RawRecord;
@@ -54,8 +54,8 @@ function decide(value: unknown, message: StoredMessage): Decision {
 		const why = `a message of this id waits for a DataDriver, and server ${Lock.JobId} has the record. Send it again once the player has left`;
 		return { refusal: ["busy", why] };
 	}
-	if (updatesOf(record)[1].size() >= MOST_UPDATES || !hasRoomFor(message.Id, sentIds(record))) {
-		const why = `${MOST_UPDATES} messages wait there, or it has had 200 in ten minutes. Send it again later`;
+	if (updatesOf(record)[1].size() >= MAX_UPDATES || !hasRoomFor(message.Id, sentIds(record))) {
+		const why = `${MAX_UPDATES} messages wait there, or it has had 200 in ten minutes. Send it again later`;
 		return { refusal: ["inbox_full", why] };
 	}
 	return { write: withUpdate(withoutWaiting(record, message.Id), message) };

@@ -1,10 +1,10 @@
-import { Clearing, ClearingContext, KeyMemory, StoredLock } from "../src/internal";
+import { ConflictResolver, ResolverContext, KeyMemory, StoredLock } from "../src/internal";
 import { DeskStore } from "./deskStore";
 
 /** How long the server that has the record may take to give it up, in seconds. Then the record is taken. */
 const ASK_SECONDS = 20;
 /** Seconds between two looks whether it has, and between two times that it is asked. */
-const LOOK_SECONDS = 1;
+const POLL_INTERVAL = 1;
 const REPEAT_SECONDS = 4;
 /** How long the store may go without an answer, in seconds. */
 const PATIENCE_SECONDS = 60;
@@ -12,9 +12,9 @@ const PATIENCE_SECONDS = 60;
 /** Clears the way to a record: asks its holder to release it, and after 20 s takes any lock. Does not yield. */
 export function takeOver(
 	{ handoff, platform, store }: DeskStore,
-	patient: ClearingContext<object>,
+	patient: ResolverContext<object>,
 	key: string,
-): Clearing<object> {
+): ConflictResolver<object> {
 	const since = platform.clock();
 	let askedAt = -math.huge;
 	const context = { ...patient };
@@ -23,7 +23,7 @@ export function takeOver(
 		askedAt = platform.clock();
 		platform.task.spawn(() => handoff.request(store.place, key, lock.JobId, lock.Token, true));
 	};
-	return new Clearing<object>(context, {
+	return new ConflictResolver<object>(context, {
 		key,
 		purpose: "load",
 		memory: new KeyMemory(context),
@@ -35,7 +35,7 @@ export function takeOver(
 			if (obstacle === undefined && (why.retryable === false || seconds > PATIENCE_SECONDS)) return why;
 			if (seconds > 2 * PATIENCE_SECONDS) return why;
 			if (seconds > ASK_SECONDS) context.takesAnyLock = true;
-			if (!atOnce) platform.task.wait(LOOK_SECONDS);
+			if (!atOnce) platform.task.wait(POLL_INTERVAL);
 			return undefined;
 		},
 	});

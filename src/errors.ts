@@ -1,42 +1,44 @@
 /**
  * Why a call failed:
  *
- * - `roblox`: a Roblox service or your backend failed. A write may be stored or not. `retryable` tells whether the same
- *   call may work later.
- * - `profile_locked`: another server has the player's data (`holder`). Nothing was written.
- * - `lock_lost`: another server has taken the record (`holder`), or somebody has changed it from outside. This call
- *   wrote nothing. `changes` tells whether earlier changes are stored.
- * - `already_loaded`: this server has the key open already. Use `driver.get`.
- * - `profile_closed`: the driver or the server is closing. For a trade or transaction also: the server restarts in a
- *   few seconds.
- * - `released`: the profile was released.
- * - `player_left`: the player left before the profile was ready.
- * - `invalid_data`: the data failed the driver's `check`, or cannot be stored (`path`). Nothing was written.
- * - `invalid_key`: the key is empty, over 50 bytes, not valid UTF-8, or reserved for Baton. Nothing was written.
+ * - `roblox`: a Roblox service or your backend failed. A write may or may not have been saved. `retryable` says whether
+ *   the same call may succeed later.
+ * - `profile_locked`: another server (`holder`) holds the session lock. Nothing was written.
+ * - `lock_lost`: another server (`holder`) took the lock, or the record was changed from outside the game. This call
+ *   wrote nothing. `changes` says whether earlier changes were saved.
+ * - `already_loaded`: this server already has the key open. Use `driver.get`.
+ * - `profile_closed`: the driver or the server is closing. Trades and transactions also return it a few seconds before
+ *   a scheduled restart.
+ * - `released`: the profile has been released.
+ * - `player_left`: the player left before the profile loaded.
+ * - `invalid_data`: the data failed the driver's `check`, or the value at `path` cannot be stored. Nothing was written.
+ * - `invalid_key`: the key is empty, over 50 bytes, not valid UTF-8, or reserved by Baton. Nothing was written.
  * - `invalid_record`: the stored value is not a Baton record. Nothing was written.
  * - `outdated`: a newer version of the game wrote the record. Nothing was written.
- * - `migration_mismatch`: the record went through migrations that this driver does not have, or in another order.
- * - `migration_failed`: a migration threw, yielded or returned nothing. The record stays as it was.
- * - `unresolved_transaction`: an earlier trade or transaction of the record is not finished.
- * - `unknown_outcome`: a write had no answer, and nobody can tell any more whether it is stored.
- * - `same_profile`: a trade or transaction got one profile twice. Nothing was written.
+ * - `migration_mismatch`: the record has had migrations that this driver lacks or lists in another order.
+ * - `migration_failed`: a migration or `fill` threw or yielded, or a migration returned nothing. The record is
+ *   unchanged.
+ * - `unresolved_transaction`: an earlier trade or transaction of this record has not finished.
+ * - `unknown_outcome`: a write got no response, and Baton can no longer find out whether it was saved.
+ * - `same_profile`: a trade or transaction was given the same profile twice. Nothing was written.
  * - `busy`: one of the profiles is in another trade or transaction. Nothing was written.
- * - `aborted`: the trade or transaction has failed, and nobody's data changed. `cause` says why. Without a `cause`,
- *   another server has cancelled it.
- * - `undecided`: nobody knows yet whether the trade or transaction is committed. Baton finds out by itself.
- * - `recovery_failed`: an earlier trade of the record cannot be finished. The record stays as it was.
- * - `tx_lock_lost`: the transaction took too long, and its lock on a lockless profile expired.
- * - `tx_marker_invalid`: something other than Baton has written into the data store `CKMarkers`. The record stays as it
- *   was.
- * - `lockless_locked`: a server has opened the key of this lockless profile with `load` (`holder`). Nothing was
- *   written.
- * - `inbox_full`: too many messages wait for that player. This one was not sent.
- * - `not_found`: nothing was stored at that moment.
- * - `unsupported`: the backend cannot do this.
+ * - `aborted`: the trade or transaction failed, and no data changed. `cause` says why. If there is no `cause`, another
+ *   server aborted it.
+ * - `undecided`: it is not yet known whether the trade or transaction committed. Baton resolves it automatically.
+ * - `recovery_failed`: an earlier trade of this record cannot be finished. The record is unchanged.
+ * - `tx_lock_lost`: the transaction took so long that its lock on a lockless profile expired.
+ * - `tx_marker_invalid`: something other than Baton wrote to the DataStore `CKMarkers`. The record is unchanged.
+ * - `lockless_locked`: a server (`holder`) opened this lockless profile's key with `load`. Nothing was written.
+ * - `inbox_full`: too many messages are waiting for that player. This one was not sent.
+ * - `not_found`: nothing was stored at that time.
+ * - `unsupported`: the backend does not support this call.
  */
 export type ErrorType = ErrorTypeOf<BatonError>;
 
-/** Games match error types exhaustively, so the union cannot grow. A marker on the error's type selects another one. */
+/**
+ * Selects the error types of `api: "0.1"` if the error's type has that marker. The default union cannot grow, because
+ * games match it exhaustively.
+ */
 type ErrorTypeOf<E> = E extends { readonly _errorType: infer Marked extends string } ? Marked : DefaultErrorType;
 
 export type DefaultErrorType =
@@ -68,16 +70,16 @@ export type DefaultErrorType =
 	| "unsupported";
 
 /**
- * What an error of Roblox's services means:
+ * The kind of a `roblox` error:
  *
- * - `retryable`: the same call may work later. A write may be stored all the same.
- * - `rejected`: Roblox will always refuse this call. Nothing was written.
- * - `closing`: the server has ended. No service works any more.
- * - `noAccess`: Studio may not use the data stores, or the place is not published.
+ * - `retryable`: the same call may succeed later. A write may have been saved despite the error.
+ * - `rejected`: Roblox will always reject this call. Nothing was written.
+ * - `closing`: the server has shut down, and its services no longer work.
+ * - `noAccess`: Studio has no access to DataStores, or the place is not published.
  */
 export type RobloxErrorKind = "retryable" | "rejected" | "closing" | "noAccess";
 
-/** The server that has a record. */
+/** The server that holds a session lock. */
 export interface LockHolder {
 	readonly jobId: string;
 	readonly token: string;
@@ -86,44 +88,47 @@ export interface LockHolder {
 }
 
 /**
- * What became of a profile's last changes when its lock is lost:
+ * What happened to a profile's latest changes when its lock was lost:
  *
- * - `stored`: all of them are stored.
- * - `unsure`: they were sent to the data store or to MemoryStore, and the server that has the lock now may have them.
- * - `lost`: those since the last save are lost, unless the other server has found them in MemoryStore.
+ * - `stored`: all of them were saved.
+ * - `unsure`: they were sent to the DataStore or the write-ahead log, so the new holder may have them.
+ * - `lost`: changes since the last save are lost, unless the new holder found them in the write-ahead log.
  */
 export type LostChanges = "stored" | "unsure" | "lost";
 
-/** What an error knows besides its type and message. */
+/** The optional fields of a {@link BatonError}. The error types that set a field are in parentheses. */
 export interface ErrorDetails {
-	/** The driver's store, where the error is about one. */
+	/** The name of the DataStore, if the error concerns one. */
 	readonly store?: string;
-	/** The record's key, where the error is about one. */
+	/** The key of the record, if the error concerns one. */
 	readonly key?: string;
-	/** The server that has the record (`profile_locked`, `lock_lost`). */
+	/** The server that holds the lock (`profile_locked`, `lock_lost`). */
 	readonly holder?: LockHolder;
-	/** What became of the profile's last changes (`lock_lost`, `unknown_outcome`). */
+	/** What happened to the profile's latest changes (`lock_lost`, `unknown_outcome`). */
 	readonly changes?: LostChanges;
-	/** Where in the data the problem is, like `data.pets[3].name` (`invalid_data`). */
+	/** The location of the invalid value, such as `data.pets[3].name` (`invalid_data`). */
 	readonly path?: string;
-	/** Whether the same call may work later (`roblox`). */
+	/** Whether the same call may succeed later (`roblox`). */
 	readonly retryable?: boolean;
-	/** What kind of error it is (`roblox`). */
+	/** The kind of service error (`roblox`). */
 	readonly kind?: RobloxErrorKind;
-	/** The error that led to this one. */
+	/** The error that caused this one. */
 	readonly cause?: BatonError;
 }
 
-/** What every message begins with, so that whoever reads a server's output knows whose it is. */
+/** The prefix of every message, which identifies Baton in the server's output. */
 const NAME = "Baton: ";
 
-/** `text` as a message of Baton's: the name in front, and not once more for each error that the text quotes. Pure. */
+/** Returns `text` with Baton's prefix at the start, and removes the prefix from any messages that it quotes. Pure. */
 export function signed(text: string): string {
 	const [unsigned] = text.gsub(NAME, "");
 	return NAME + unsigned;
 }
 
-/** A typed error. `tostring(error)` is its message: what happened, to which key and store, and what to do. */
+/**
+ * An error that Baton returns. Branch on `type`. `tostring(error)` returns `message`, which names the key, the cause
+ * and the fix.
+ */
 export class BatonError {
 	public readonly type: ErrorTypeOf<this>;
 	public readonly message: string;

@@ -17,7 +17,7 @@ export { MemoryRecords } from "./backend/memoryRecords";
 export { MemoryDriver, MemoryDriverOptions, MemoryRead, MemorySet } from "./handoff/memoryDriver";
 export { MessageDriver, MessageDriverOptions, Subscription } from "./handoff/messageDriver";
 export { Job, JobOptions, JobPriority, Scheduler, SchedulerLike, SchedulerOptions } from "./util/scheduler";
-export { DataDriver, trade, transaction } from "./compat/entry";
+export { DataDriver, trade, transaction } from "./compat";
 export { Api01, TradeResult, TransactionConfig } from "./compat/types01";
 export { Draft, editing, EditPath } from "./session/editing";
 export { FieldOf, NumberFieldOf } from "./session/fields";
@@ -71,7 +71,7 @@ export {
 	Stock,
 	StockDefinition,
 } from "./escrow/types";
-export { ProfileService, ProfileStore } from "./dropIn/entry";
+export { ProfileService, ProfileStore } from "./dropIn";
 export { ProfileSignal } from "./dropIn/emitter";
 export {
 	GlobalUpdateData,

@@ -1,25 +1,25 @@
 import { BatonError } from "./errors";
 
-/** The answer of a call that worked. */
+/** The result of a call that succeeded. */
 export interface Ok<T> {
 	readonly success: true;
 	readonly value: T;
-	/** Gives the value. */
+	/** Returns `value`. */
 	unwrap(): T;
 }
 
-/** The answer of a call that failed. */
+/** The result of a call that failed. */
 export interface Err {
 	readonly success: false;
-	/** What went wrong: its `type` is for your code, its `message` for people. */
+	/** What went wrong. Branch on its `type`, and log its `message`. */
 	readonly error: BatonError;
 	/** Prints the error's message, and throws the error. */
 	unwrap(): never;
 }
 
 /**
- * The answer of a call that may fail. Look at `success` before you use `value`. Or call `unwrap`: it gives the value,
- * and throws the error if the call has failed.
+ * The result of a call that can fail. Check `success`, then read `value` or `error`. Alternatively call `unwrap`, which
+ * returns the value or throws the error.
  */
 export type Result<T> = Ok<T> | Err;
 
@@ -28,18 +28,19 @@ function valueOf<T>(this: Ok<T>): T {
 }
 
 function raise(this: Err): never {
-	// Roblox shows no text for a thrown table. It is no warning, since the caller may catch it.
+	// Print the message, because Roblox shows no text for a thrown table. It is not a warning, since the caller may
+	// catch it.
 	print(this.error.message);
 	error(this.error, 2);
 }
 
-/** Makes the answer of a call that worked, for a backend of your own. Does not yield. */
+/** Creates a successful result, for a custom backend. Does not yield. */
 export function ok<T>(value: T): Ok<T> {
-	// Plain tables, since objects of a class take three times as long, and each call has several answers.
+	// Use a plain table: a class instance takes three times as long to create, and each call creates several results.
 	return { success: true, value, unwrap: valueOf };
 }
 
-/** Makes the answer of a call that failed, for a backend of your own. Does not yield. */
+/** Creates a failed result, for a custom backend. Does not yield. */
 export function err(cause: BatonError): Err {
 	return { success: false, error: cause, unwrap: raise };
 }

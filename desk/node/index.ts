@@ -62,7 +62,7 @@ function begin({ url, cloud, store, scope, key, perMinute }: Opening): OpenDesk 
 function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments): Result<unknown> {
 	const { who, savesFirst, at, limit, message, value, id, isDry, perMinute } = args;
 	const asked = id !== undefined ? { id, toHandler: args.to === "handler" } : undefined;
-	if (name === "look") return at !== undefined ? desk.lookAt(who, at) : desk.look(who, savesFirst, asked);
+	if (name === "look") return at !== undefined ? desk.readShape(who, at) : desk.look(who, savesFirst, asked);
 	if (name === "versions") return desk.versions(who, limit);
 	if (name === "dataAt") return desk.dataAt(who, at!);
 	if (name === "send" && args.to === "handler") return desk.sendToHandler(who, message, value, id, args.create);
@@ -94,9 +94,9 @@ function outcomeOf(event: Call, args: unknown): object {
 
 /** Makes a call, and tells how it has ended. Whatever throws fails this call alone. */
 function serve(event: Call, body: string): void {
-	const [fine, text] = pcall(() => encodeJson(outcomeOf(event, decodeJson(body))));
-	const message = fine || !isUtf8(tostring(text)) ? "the call threw" : tostring(text);
-	host.hostTell("answer", event.call!, fine ? text : encodeJson({ error: { kind: "misuse", message } }));
+	const [isOk, text] = pcall(() => encodeJson(outcomeOf(event, decodeJson(body))));
+	const message = isOk || !isUtf8(tostring(text)) ? "the call threw" : tostring(text);
+	host.hostTell("answer", event.call!, isOk ? text : encodeJson({ error: { kind: "misuse", message } }));
 }
 
 for (;;) {

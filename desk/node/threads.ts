@@ -45,8 +45,8 @@ export class Threads implements TaskLibrary {
 
 	public resume(target: thread, args: ReadonlyArray<unknown>): void {
 		if (coroutine.status(target) !== "suspended") return;
-		const [fine, cause] = coroutine.resume(target, ...args);
-		if (!fine) this.onError(`${tostring(cause)}\n${debug.traceback(target)}`);
+		const [isOk, cause] = coroutine.resume(target, ...args);
+		if (!isOk) this.onError(`${tostring(cause)}\n${debug.traceback(target)}`);
 	}
 
 	/** Runs all threads that are due. Returns the seconds until the next one. */

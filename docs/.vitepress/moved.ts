@@ -45,6 +45,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"headless-tests#let-things-go-wrong": "testing#play-your-game",
 	"headless-tests#run-your-first-test": "testing",
 	"live-check#two-real-servers": "internals/live-check#two-servers-with-players",
+	"internals/recovery#wills": "internals/recovery#redo-records",
 	"lockless#why-each-update-counts-once": "internals/recovery#transactions",
 	"moving-over#converting-records": "importing#from-profilestore-or-lapis",
 	"moving-over#from-another-library": "importing#from-another-library",

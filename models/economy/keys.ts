@@ -6,14 +6,14 @@ import { type Call, type Errand, type Key, type On, ORIGIN, type Run, type World
 function withRequest(on: On, run: Run, call: Call, id: number, { grantedOn }: Errand): Array<Run> {
 	const { key, replies } = run;
 	const answer = key.answers[id];
-	const isHeir = call.session !== ORIGIN;
+	const isSuccessor = call.session !== ORIGIN;
 	replies[id] = "no";
 	if (answer === "fence") return [run];
-	if (answer === "grant" && (on.known || isHeir)) {
+	if (answer === "grant" && (on.known || isSuccessor)) {
 		replies[id] = "give";
 	} else if (id <= key.floor) {
 		if (on.look) replies[id] = "look";
-	} else if (isHeir) {
+	} else if (isSuccessor) {
 		if (!on.fence || key.isSoldOut) return [run];
 		key.answers[id] = "fence";
 		run.writes = true;

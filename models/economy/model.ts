@@ -27,7 +27,7 @@ function moves(on: On, world: World, move: Move<World>): void {
 		const byLuck: Move<World> = (label, change) => move(label, change);
 		storeMoves(on, world, byLuck, "a late call", (of) => of.late[index]!);
 	}
-	if (world.sessions.length <= world.budget.heirs) {
+	if (world.sessions.length <= world.budget.successors) {
 		move("another server loads the player", (next) => load(on, next, false));
 		if (world.tail) move("another server loads the player with the tail", (next) => load(on, next, true));
 	}

@@ -100,7 +100,7 @@ function callingMoves(on: On, world: World, act: Act, place: number): void {
 /** A crash needs no move: a session that has lost the player may never move again. */
 export function sessionMoves(on: On, world: World, move: Move<World>, place: number): void {
 	const { errands, call } = world.sessions[place]!;
-	const name = place === ORIGIN ? "the origin" : `heir ${place}`;
+	const name = place === ORIGIN ? "the origin" : `successor ${place}`;
 	const act: Act = (what, change, chance = "sure") =>
 		move(`${name} ${what}`, (next) => change(next.sessions[place]!, next), chance);
 	for (const id of errands.keys()) {
@@ -117,11 +117,11 @@ export function load(on: On, world: World, hasTail: boolean): void {
 	const { tail, record } = world;
 	if (hasTail) world.record = tail!.map((own, id) => (on.together ? own : { ...own, isOpen: record[id]!.isOpen }));
 	world.tail = undefined;
-	const heir = sessionOf(copyOf(world.record));
-	heir.errands.forEach((errand, id) => {
-		if (!heir.data[id]!.isOpen) return;
+	const successor = sessionOf(copyOf(world.record));
+	successor.errands.forEach((errand, id) => {
+		if (!successor.data[id]!.isOpen) return;
 		errand.step = "ask";
 		if (!on.order) errand.wasArchived = world.archive[id];
 	});
-	world.sessions.push(heir);
+	world.sessions.push(successor);
 }

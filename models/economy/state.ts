@@ -3,7 +3,7 @@ import type { Switch } from "./switches.ts";
 
 export type On = Switches<Switch>;
 
-/** The session that takes every payment. The later ones are heirs. */
+/** The session that takes every payment. The later ones are successors. */
 export const ORIGIN = 0;
 
 /** The size of a case, and how often each kind of thing may still happen. */
@@ -11,7 +11,7 @@ export interface Budget {
 	readonly requests: number;
 	readonly shards: number;
 	/** Another server loads the player. */
-	readonly heirs: number;
+	readonly successors: number;
 	/** A call of a key answers with an error, and may land at any later time. */
 	errors: number;
 	/** A transform first runs on the key's previous value. */

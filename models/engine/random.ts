@@ -1,7 +1,7 @@
 import type { Model, Result, State } from "./model.ts";
 import { after } from "./search.ts";
 
-const MOST_MOVES = 1000;
+const MAX_MOVES = 1000;
 
 /** Gives whole numbers from 0 to below its argument. */
 export type Random = (bound: number) => number;
@@ -19,7 +19,7 @@ export function walk<S extends State>(model: Model<S>, games: number): Result {
 	for (let game = 0; game < games; game++) {
 		const random = randomOf(game);
 		const trace: Array<string> = [];
-		for (let state = model.initial; trace.length < MOST_MOVES;) {
+		for (let state = model.initial; trace.length < MAX_MOVES;) {
 			const offers: Array<{ label: string; change: (next: S) => void }> = [];
 			model.moves(state, (label, change) => offers.push({ label, change }));
 			const offer = offers[random(offers.length)];

@@ -2,7 +2,7 @@ import type { Finding, Model, Result, State } from "./model.ts";
 import { copyOf, fingerprintOf } from "./values.ts";
 
 /** A case that grows beyond this has lost its bounds. */
-const MOST_STATES = 3_000_000;
+const MAX_STATES = 3_000_000;
 
 /** The state after a move, with `violation` set if the move or that state breaks a promise. */
 export function after<S extends State>(model: Model<S>, state: S, change: (next: S) => void): S {
@@ -46,7 +46,7 @@ export function search<S extends State>(model: Model<S>): Result {
 			if (!sureSources.has(to)) sureSources.set(to, []);
 			sureSources.get(to)!.push(from);
 		});
-		if (waiting.length > MOST_STATES) finding ??= { violation: "the search has too many states", trace: [] };
+		if (waiting.length > MAX_STATES) finding ??= { violation: "the search has too many states", trace: [] };
 	}
 
 	if (finding === undefined && model.goal !== undefined) {

@@ -6,7 +6,7 @@ import { STORIES } from "./stories.ts";
 import { type Switch, SWITCHES } from "./switches.ts";
 
 type Name = keyof typeof STORIES;
-type More = Pick<Setup, "hasQuota" | "handover" | "hasWills" | "hasOldServers"> &
+type More = Pick<Setup, "hasQuota" | "handover" | "hasRedoRecords" | "hasOldServers"> &
 	Pick<Case<Switch>, "notices" | "expected">;
 
 function one(name: Name, by: Setup["by"], budget: Budget, { notices, expected, ...more }: More = {}): Case<Switch> {
@@ -29,13 +29,13 @@ function both(name: Name, budget: Budget, more: More = {}): Array<Case<Switch>> 
 const TORN = "a gift is torn";
 const NO_MESSAGE = "a transaction counts without its message";
 
-/** With wills, a pass excuses no torn gift. */
-function willed(name: Name, budget: Budget, more: More = {}): Case<Switch> {
-	return one(name, "marker", { pass: 1, ...budget }, { hasWills: true, ...more });
+/** With redo records, a pass exemptions no torn gift. */
+function redone(name: Name, budget: Budget, more: More = {}): Case<Switch> {
+	return one(name, "marker", { pass: 1, ...budget }, { hasRedoRecords: true, ...more });
 }
 
 function journaled(name: Name, budget: Budget, more: More = {}, by: Setup["by"] = "journal"): Case<Switch> {
-	return one(name, by, { pass: 1, ...budget }, { hasWills: true, ...more });
+	return one(name, by, { pass: 1, ...budget }, { hasRedoRecords: true, ...more });
 }
 
 export const instant: Suite<Switch> = {
@@ -56,23 +56,23 @@ export const instant: Suite<Switch> = {
 		one("sending", "marker", { lose: 1, save: 1 }, { notices: ["keep"] }),
 		one("sending", "marker", { leave: 1, limit: 1 }, { hasQuota: true }),
 
-		willed("onward", { late: 1 }, { notices: ["will", "partners", "ceiling", "first", "fence", "held", "stay"] }),
-		willed("onward", { leave: 1, lose: 1 }),
-		willed("inward", { save: 1 }, { notices: ["ahead"] }),
-		willed("buying", { late: 1, save: 1 }, { notices: ["ids"] }),
-		willed("mixed", { save: 1 }),
-		willed("overlap", { late: 1 }),
-		willed("again", { save: 1, limit: 1 }),
-		willed("before", { save: 1, limit: 1 }),
-		willed("sending", {}, { notices: ["plain"] }),
-		willed("sending", { limit: 1, late: 1 }),
-		willed("onward", { loss: 1, late: 1 }, { hasOldServers: true, notices: ["every"] }),
-		willed("buyers", { loss: 1, late: 1, cut: 1 }, { hasOldServers: true }),
-		willed("onward", { cramp: 1, late: 1, loss: 1 }),
-		willed("mixed", { loss: 1 }, { hasOldServers: true }),
-		willed("buying", { suspect: 1, steal: 1, late: 1 }, { hasOldServers: true }),
-		willed("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true, notices: ["skip"] }),
-		willed("later", { suspect: 1, steal: 1, lose: 1 }, { hasOldServers: true, notices: ["unsure"] }),
+		redone("onward", { late: 1 }, { notices: ["redo", "partners", "ceiling", "first", "fence", "held", "stay"] }),
+		redone("onward", { leave: 1, lose: 1 }),
+		redone("inward", { save: 1 }, { notices: ["ahead"] }),
+		redone("buying", { late: 1, save: 1 }, { notices: ["ids"] }),
+		redone("mixed", { save: 1 }),
+		redone("overlap", { late: 1 }),
+		redone("again", { save: 1, limit: 1 }),
+		redone("before", { save: 1, limit: 1 }),
+		redone("sending", {}, { notices: ["plain"] }),
+		redone("sending", { limit: 1, late: 1 }),
+		redone("onward", { loss: 1, late: 1 }, { hasOldServers: true, notices: ["every"] }),
+		redone("buyers", { loss: 1, late: 1, cut: 1 }, { hasOldServers: true }),
+		redone("onward", { cramp: 1, late: 1, loss: 1 }),
+		redone("mixed", { loss: 1 }, { hasOldServers: true }),
+		redone("buying", { suspect: 1, steal: 1, late: 1 }, { hasOldServers: true }),
+		redone("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true, notices: ["skip"] }),
+		redone("later", { suspect: 1, steal: 1, lose: 1 }, { hasOldServers: true, notices: ["unsure"] }),
 
 		journaled("onward", { late: 1 }, { notices: ["journal"] }),
 		journaled("onward", { leave: 1, lose: 1 }),
@@ -89,12 +89,12 @@ export const instant: Suite<Switch> = {
 		journaled("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true }),
 		journaled("onward", { suspect: 1, steal: 1 }, { hasOldServers: true }),
 
-		// In the entry, the outcome can be lost between two loads, and it does not bind the decision.
-		one("onward", "marker", { cut: 1, loss: 1 }, { handover: "entry", expected: "half a trade" }),
-		one("onward", "journal", { cut: 1 }, { handover: "entry", expected: TORN }),
-		one("sending", "marker", { cut: 1 }, { handover: "entry", expected: NO_MESSAGE }),
+		// In the primary log, the outcome can be lost between two loads, and it does not bind the decision.
+		one("onward", "marker", { cut: 1, loss: 1 }, { handover: "primary", expected: "half a trade" }),
+		one("onward", "journal", { cut: 1 }, { handover: "primary", expected: TORN }),
+		one("sending", "marker", { cut: 1 }, { handover: "primary", expected: NO_MESSAGE }),
 		// No released server takes an id from a tail.
-		one("buying", "marker", { cut: 1 }, { handover: "entry", expected: "a purchase is granted twice or never" }),
+		one("buying", "marker", { cut: 1 }, { handover: "primary", expected: "a purchase is granted twice or never" }),
 
 		// The spill is no help in an outage. With a throttled key it saves only a marker's commit between sessions.
 		one("onward", "marker", { late: 1, loss: 1, steal: 1 }, { handover: "spill", hasQuota: true }),

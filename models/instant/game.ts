@@ -57,7 +57,7 @@ function beginTrade(setup: Setup, world: Running, who: readonly [Player, Player]
 		return { player, before, after };
 	};
 	begin(world, [shareOf(who[0], who[1]), shareOf(who[1], who[0])], sends);
-	if (setup.hasWills && isByJournal(setup, number)) commits[number]!.lacksJournal = true;
+	if (setup.hasRedoRecords && isByJournal(setup, number)) commits[number]!.lacksJournal = true;
 }
 
 function begin(world: Running, shares: ReadonlyArray<Share>, sends: boolean): void {

@@ -27,7 +27,7 @@ export const silence: Suite<Switch> = {
 		{
 			title: "a crash or a fault of MemoryStore at any moment",
 			run: (on) => search(silenceModel(on)),
-			notices: ["markAfter", "missed", "number", "again", "mark", "flag"],
+			notices: ["markAfter", "missed", "number", "again", "primary", "flag"],
 		},
 		{
 			title: "a waiter without room for a heartbeat",

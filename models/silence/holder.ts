@@ -7,15 +7,15 @@ const RETRY_TICKS = 2;
 
 function beatIfDue(world: World): void {
 	world.turn = "faults";
-	if (world.isEntryDue) {
-		world.hasEntry = true;
-		world.isEntryDue = world.knowsEntry = false;
+	if (world.isPrimaryDue) {
+		world.hasPrimary = true;
+		world.isPrimaryDue = world.knowsPrimary = false;
 	}
 	if (world.untilBeat > 0) return;
 	world.untilBeat = world.isRefused ? RETRY_TICKS : BEAT_TICKS;
 	if (world.isRefused) return;
-	// Its last heartbeat is gone before its time, so the entry may be gone too.
-	if (world.life === 0 && world.age < LIFE_TICKS) world.isEntryDue = true;
+	// Its last heartbeat is gone before its time, so the primary log may be gone too.
+	if (world.life === 0 && world.age < LIFE_TICKS) world.isPrimaryDue = true;
 	world.age = 0;
 	world.life = LIFE_TICKS;
 	world.knowsBeat = false;
@@ -40,7 +40,12 @@ export function faultMoves(on: On, world: World, move: Move<World>): void {
 	if (world.mayRefuse) set("MemoryStore refuses S", { mayRefuse: false, isRefused: true, isCalm: false });
 	if (world.isRefused) set("MemoryStore takes the writes of S again", { isRefused: false, turn: "waiter" });
 	if (world.mayLoseAll) {
-		const lost = { life: 0, hasEntry: false, knowsEntry: false, isEntryDue: world.isEntryDue || !on.markAfter };
+		const lost = {
+			life: 0,
+			hasPrimary: false,
+			knowsPrimary: false,
+			isPrimaryDue: world.isPrimaryDue || !on.markAfter,
+		};
 		const mayLoseBeat = world.mayLoseBeat && !world.isFull;
 		set("MemoryStore loses everything", { ...lost, mayLoseAll: false, mayLoseBeat, isCalm: false });
 	}

@@ -33,18 +33,18 @@ export interface World extends State {
 	isRefused: boolean;
 	/** The lock's `Presence`. */
 	hasFlag: boolean;
-	isEntryDue: boolean;
+	isPrimaryDue: boolean;
 
 	/** What is left of the heartbeat's life. */
 	life: number;
-	hasEntry: boolean;
+	hasPrimary: boolean;
 
 	/** MemoryStore is full, and has no room for a heartbeat of X. */
 	isFull: boolean;
 	watch?: Watch;
-	/** Whether X has read this very heartbeat, and this very entry. */
+	/** Whether X has read this very heartbeat, and this very primary log. */
 	knowsBeat: boolean;
-	knowsEntry: boolean;
+	knowsPrimary: boolean;
 
 	// What only the judge knows.
 	deadFor: number;
@@ -65,12 +65,12 @@ export const INITIAL: World = {
 	untilBeat: BEAT_TICKS,
 	isRefused: false,
 	hasFlag: true,
-	isEntryDue: false,
+	isPrimaryDue: false,
 	life: LIFE_TICKS,
-	hasEntry: true,
+	hasPrimary: true,
 	isFull: false,
 	knowsBeat: false,
-	knowsEntry: false,
+	knowsPrimary: false,
 	deadFor: 0,
 	joinedAfter: 0,
 	isCalm: true,

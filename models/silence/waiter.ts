@@ -11,15 +11,15 @@ const [EARLY_TICKS, PROMISED_TICKS] = [6, 24];
 /** In a full MemoryStore it is 23 s. */
 const PROMISED_FULL_TICKS = 46;
 /** Counters stop here, since nothing tells larger values apart. */
-const [MOST_AGE, MOST_DEAD] = [30, 60];
+const [MAX_AGE, MAX_DEAD] = [30, 60];
 
 function endTick(world: World): void {
 	const { watch, isAlive, isFull } = world;
 	world.turn = "holder";
 	world.life = Math.max(0, world.life - 1);
 	world.untilBeat = isAlive ? Math.max(0, world.untilBeat - 1) : 0;
-	world.age = isAlive ? Math.min(MOST_AGE, world.age + 1) : 0;
-	if (!isAlive) world.deadFor = Math.min(MOST_DEAD, world.deadFor + 1);
+	world.age = isAlive ? Math.min(MAX_AGE, world.age + 1) : 0;
+	if (!isAlive) world.deadFor = Math.min(MAX_DEAD, world.deadFor + 1);
 	if (watch === undefined) return;
 	watch.sinceNew = Math.min(MISSED_TICKS, watch.sinceNew + 1);
 	if (watch.goneFor !== undefined) watch.goneFor = Math.min(isFull ? UNTOLD_TICKS : MISSED_TICKS, watch.goneFor + 1);
@@ -38,7 +38,7 @@ function look(on: On, world: World, watch: Watch, isOld: boolean): void {
 	if (world.life > 0 && (!isOld || on.probe)) {
 		if (!world.knowsBeat || !on.number) {
 			world.knowsBeat = true;
-			world.knowsEntry = world.hasEntry;
+			world.knowsPrimary = world.hasPrimary;
 			watch.sinceNew = 0;
 		}
 		watch.sameFor = watch.sinceNew;
@@ -52,10 +52,10 @@ function look(on: On, world: World, watch: Watch, isOld: boolean): void {
 	}
 	const hasMissed = !on.missed || watch.sameFor >= MISSED_TICKS || watch.goneFor >= MISSED_TICKS;
 	if (!hasMissed || (on.again && watch.goneFor < AGAIN_TICKS)) return;
-	if (!on.mark || (world.hasEntry && world.knowsEntry)) {
+	if (!on.primary || (world.hasPrimary && world.knowsPrimary)) {
 		watch.provedFor = 1;
 	} else {
-		world.knowsEntry = world.hasEntry;
+		world.knowsPrimary = world.hasPrimary;
 		watch.goneFor = watch.sameFor = 0;
 	}
 }
@@ -68,7 +68,7 @@ function take(on: On, world: World): void {
 }
 
 export function waiterMoves(on: On, { watch, hasFlag, isFull }: World, move: Move<World>): void {
-	const lookAndWait = (next: World, isOld = false): void => {
+	const pollAndWait = (next: World, isOld = false): void => {
 		look(on, next, next.watch!, isOld);
 		endTick(next);
 	};
@@ -77,15 +77,15 @@ export function waiterMoves(on: On, { watch, hasFlag, isFull }: World, move: Mov
 		if (!hasFlag) return;
 		move("X meets the lock, and 0.5 s pass", (next) => {
 			next.joinedAfter = next.deadFor;
-			next.knowsEntry = next.hasEntry;
+			next.knowsPrimary = next.hasPrimary;
 			next.knowsBeat = false;
 			next.watch = { sinceNew: 0, sameFor: 0 };
-			lookAndWait(next);
+			pollAndWait(next);
 		});
 	} else if (watch.provedFor === undefined) {
-		move("X looks, and 0.5 s pass", (next) => lookAndWait(next));
+		move("X looks, and 0.5 s pass", (next) => pollAndWait(next));
 		// A waiter with a heartbeat notices an old copy by that.
-		if (isFull) move("X looks at an old copy, and 0.5 s pass", (next) => lookAndWait(next, true));
+		if (isFull) move("X looks at an old copy, and 0.5 s pass", (next) => pollAndWait(next, true));
 	} else {
 		move("X takes the lock", (next) => take(on, next));
 		if (watch.provedFor < WRITE_TICKS) move("0.5 s pass", endTick);

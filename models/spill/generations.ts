@@ -5,17 +5,23 @@ import { senderOf } from "./stores.ts";
 import { FIELDS, type Player, PLAYERS } from "./stories.ts";
 
 function tailOf({ story }: Setup, server: Server, player: Player, isFiner: boolean): Tail | undefined {
-	const { bases, answered, sent, isGone, isMarked = false } = server.sessions[player];
+	const { bases, answered, sent, isGone, isReleaseLogged = false } = server.sessions[player];
 	const now = story[player][server.version]!;
 	const changed = FIELDS.filter((field) => bases.some((base) => story[player][base]![field] !== now[field]));
-	if (isGone || (changed.length === 0 && !isMarked)) return undefined;
-	return { from: answered, to: sent, patch: each(changed, (field) => now[field]), isMark: isMarked, isFiner };
+	if (isGone || (changed.length === 0 && !isReleaseLogged)) return undefined;
+	return {
+		from: answered,
+		to: sent,
+		patch: each(changed, (field) => now[field]),
+		isLoggedRelease: isReleaseLogged,
+		isFiner,
+	};
 }
 
 function putOf({ server, places }: Running, place: PlaceName, { rank, tails }: Generation): Put {
-	const own = place === "entry" ? { form: server.form } : { opening: server.opening };
+	const own = place === "primary" ? { form: server.form } : { opening: server.opening };
 	const value = { ...own, number: (server.writes += 1), rank, tails };
-	return { kind: "put", place, value, makes: place === "entry" && places.entry === undefined };
+	return { kind: "put", place, value, makes: place === "primary" && places.primary === undefined };
 }
 
 /** Returns whether S takes the write for stored. */
@@ -27,7 +33,8 @@ function hear({ on }: Setup, world: Running, hasLanded: boolean, { place, value 
 	}
 	if (value.form === 2) server.isTold = true;
 	for (const player of PLAYERS) {
-		if (place === "entry" && value.tails[player]?.isMark) world.marked[player] = server.sessions[player].written;
+		if (place === "primary" && value.tails[player]?.isLoggedRelease)
+			world.released[player] = server.sessions[player].written;
 	}
 	return true;
 }
@@ -43,7 +50,7 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 			next.isSpilled = false;
 			if (place === "spill" && !server.isTold && setup.options.hasOldServers) next.hasFailedOver = true;
 			next.server.confirmed = place === "spill" && !on.spillAhead ? server.version : undefined;
-			if (!on.stay && place === "entry") next.server.form = 1;
+			if (!on.stay && place === "primary") next.server.form = 1;
 			if (place === "spill" || (isFiner && on.form)) next.server.form = 2;
 			const tails = each(PLAYERS, (who) => (who === leftOut ? undefined : tailOf(setup, server, who, isFiner)));
 			return putOf(next, place, { rank: server.writes + 1, tails });
@@ -64,12 +71,12 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 	};
 	if (server.budget.generations === 0) return;
 	const mustAnnounce = setup.options.hasOtherBackend && on.tell;
-	if (place === "entry" || server.isTold || !mustAnnounce) generation("", false);
-	if (place === "entry" && server.budget.finer > 0) generation(", with a finer patch", true);
-	if (place === "entry" && !on.all) generation(", without A", false, "A");
+	if (place === "primary" || server.isTold || !mustAnnounce) generation("", false);
+	if (place === "primary" && server.budget.finer > 0) generation(", with a finer patch", true);
+	if (place === "primary" && !on.all) generation(", without A", false, "A");
 }
 
-export function noteMoves(setup: Setup, world: Running, move: Move<Running>, place: PlaceName): void {
+export function refreshMoves(setup: Setup, world: Running, move: Move<Running>, place: PlaceName): void {
 	const { on } = setup;
 	const { server } = world;
 	const isInUse = server.lastAnswered.place === place;
@@ -78,7 +85,7 @@ export function noteMoves(setup: Setup, world: Running, move: Move<Running>, pla
 		const left = on.empty ? undefined : world.places[place];
 		const repeated = isInUse && on.keep ? server.lastAnswered : (left ?? NO_GENERATION);
 		const tails = each(PLAYERS, (player) =>
-			place === "entry" && server.sessions[player].isMarked
+			place === "primary" && server.sessions[player].isReleaseLogged
 				? tailOf(setup, server, player, false)
 				: repeated.tails[player],
 		);
@@ -93,7 +100,7 @@ export function noteMoves(setup: Setup, world: Running, move: Move<Running>, pla
 		"sure",
 	)(`note ${server.writes + 1} goes to the ${place}`, begin, (next, hasLanded, put) => {
 		hear(setup, next, hasLanded, put);
-		const hasTails = PLAYERS.some((player) => put.value.tails[player]?.isMark === false);
+		const hasTails = PLAYERS.some((player) => put.value.tails[player]?.isLoggedRelease === false);
 		if (hasLanded && !isInUse && hasTails) next.violation = "old tails stay on a living server";
 	});
 }

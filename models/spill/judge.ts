@@ -11,8 +11,8 @@ export function judgeReturn({ story }: Setup, world: World, player: Player): str
 	if (!isSince(0)) return "data that the player never had";
 	if (!isSince(world.saved[player])) return "an answered save is undone";
 	if (server !== undefined && !isSince(server.version)) return "play is lost without a crash";
-	if (world.isExcused) return undefined;
-	if (!isSince(Math.max(world.logged, world.marked[player]))) return "older than the last answered tail";
+	if (world.isExempt) return undefined;
+	if (!isSince(Math.max(world.logged, world.released[player]))) return "older than the last answered tail";
 	if (!world.isOneInstant || isErased || records[otherOf(player)].seq !== undefined) return undefined;
 	const isOneInstant = story.A.some((had, version) =>
 		isSame([had, story.B[version]], [records.A.data, records.B.data]),
@@ -24,7 +24,7 @@ export function judge({ isErased, places }: World): string | undefined {
 	return isErased && places.spill?.tails.A ? "an erased player's tail is in the spill" : undefined;
 }
 
-/** The entry of a server that never had a spill expires by itself. */
+/** The primary log of a server that never had a spill expires by itself. */
 export function isClearedAway({ server, places, isListed }: World): boolean {
-	return server === undefined && places.spill === undefined && (places.entry === undefined || !isListed);
+	return server === undefined && places.spill === undefined && (places.primary === undefined || !isListed);
 }

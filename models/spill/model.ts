@@ -8,7 +8,7 @@ import { PLAYERS } from "./stories.ts";
 import { erasureMoves, loadMoves, sweepMoves } from "./takers.ts";
 
 /**
- * Tails in two places. Server S plays A and B, sends each generation to its entry or its spill, and crashes or closes.
+ * Tails in two places. Server S plays A and B, sends each generation to its primary log or its spill, and crashes or closes.
  * Loads, a sweep and an erasure follow in any order. Not modelled: time, sizes, transactions, messages, adoption, and
  * the list of erased locks: an erasure here always closes the spill.
  */
@@ -28,20 +28,20 @@ function tidy(world: World): void {
 	if (world.budget.loss === 0) world.isSpilled = false;
 	for (const player of free) {
 		world.loads[player] = undefined;
-		world.saved[player] = world.marked[player] = 0;
+		world.saved[player] = world.released[player] = 0;
 	}
 	if (world.server === undefined && free.length === PLAYERS.length) {
 		world.logged = 0;
-		world.isOneInstant = world.isExcused = false;
+		world.isOneInstant = world.isExempt = false;
 		for (const player of free) world.records[player].data = undefined;
 	}
 	world.late = inOneOrder(world.late.filter((write) => matters(world, write)));
 }
 
 function landLate(setup: Setup, world: World, write: Write): void {
-	// A known limit: a write that makes a lost entry anew lands after the end. That entry expires by itself.
+	// A known limit: a write that makes a lost primary log anew lands after the end. That primary log expires by itself.
 	if (land(setup, world, write) && write.kind === "put" && write.makes && world.server === undefined) {
-		world.isExcused = true;
+		world.isExempt = true;
 		world.isListed = false;
 	}
 }
@@ -61,17 +61,17 @@ function moves(setup: Setup, world: World, move: Move<World>): void {
 			landLate(setup, next, write);
 		});
 	});
-	if (budget.loss > 0 && places.entry !== undefined) {
-		move("MemoryStore loses the entry", (next) => {
+	if (budget.loss > 0 && places.primary !== undefined) {
+		move("MemoryStore loses the primary log", (next) => {
 			next.budget.loss -= 1;
-			next.places.entry = undefined;
-			next.marked = { A: 0, B: 0 };
+			next.places.primary = undefined;
+			next.released = { A: 0, B: 0 };
 			if (next.isSpilled) return;
 			next.logged = 0;
 			next.isOneInstant = false;
 		});
 	}
-	if (places.entry?.isStub) move("the stub expires", (next) => (next.places.entry = undefined), "sure");
+	if (places.primary?.isStub) move("the stub expires", (next) => (next.places.primary = undefined), "sure");
 	if (server !== undefined) serverMoves(setup, world as Running, move as Move<Running>);
 	for (const player of PLAYERS) if (world.records[player].seq !== undefined) loadMoves(setup, world, move, player);
 	if (server !== undefined) return;

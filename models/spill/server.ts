@@ -1,6 +1,6 @@
 import type { Move } from "../engine/model.ts";
 import { isSame } from "../engine/values.ts";
-import { generationMoves, noteMoves } from "./generations.ts";
+import { generationMoves, refreshMoves } from "./generations.ts";
 import type { Opening, Running, SessionWrite, Setup, World } from "./state.ts";
 import { senderOf } from "./stores.ts";
 import { otherOf, type Player, PLAYERS } from "./stories.ts";
@@ -15,7 +15,7 @@ export function serverMoves(setup: Setup, world: Running, move: Move<Running>): 
 	}
 	move("S crashes", (next: World) => (next.server = undefined), "sure");
 	if (PLAYERS.every((player) => (on.released ? sessions[player].isGone : sessions[player].isLeaving))) {
-		move("S closes: it removes its entry, and asks to remove its spill", close, "sure");
+		move("S closes: it removes its primary log, and asks to remove its spill", close, "sure");
 	}
 	if (budget.doubt > 0 && world.places.spill !== undefined) {
 		move("somebody closes the spill of the living S", ({ server, places }) => {
@@ -24,15 +24,15 @@ export function serverMoves(setup: Setup, world: Running, move: Move<Running>): 
 		});
 	}
 	if (budget.open > 0 && opening === undefined) openingMoves(setup, world, move);
-	for (const place of opening === undefined ? (["entry"] as const) : (["entry", "spill"] as const)) {
+	for (const place of opening === undefined ? (["primary"] as const) : (["primary", "spill"] as const)) {
 		generationMoves(setup, world, move, place);
-		noteMoves(setup, world, move, place);
+		refreshMoves(setup, world, move, place);
 	}
 	for (const player of PLAYERS) if (!sessions[player].isGone) sessionMoves(setup, world, move, player);
 }
 
 function close(world: World): void {
-	world.server = world.places.entry = undefined;
+	world.server = world.places.primary = undefined;
 	world.late.push({ kind: "removal" });
 }
 
@@ -54,7 +54,7 @@ function openingMoves(setup: Setup, world: Running, move: Move<Running>): void {
 
 function sessionMoves(setup: Setup, world: Running, move: Move<Running>, player: Player): void {
 	const { version: now, confirmed, budget, sessions } = world.server;
-	const { isLeaving, isMarked, written } = sessions[player];
+	const { isLeaving, isReleaseLogged, written } = sessions[player];
 	const write = (kind: SessionWrite["kind"], version: number, isBlind = false): void => {
 		if (budget[kind] === 0 || (isBlind && budget.blind === 0)) return;
 		const begin = (next: Running): SessionWrite => {
@@ -86,11 +86,12 @@ function sessionMoves(setup: Setup, world: Running, move: Move<Running>, player:
 
 	if (isLeaving) {
 		write("release", written);
-		const mark = ({ server }: Running): void => {
-			server.budget.mark -= 1;
-			server.sessions[player].isMarked = true;
+		const loggedRelease = ({ server }: Running): void => {
+			server.budget.loggedRelease -= 1;
+			server.sessions[player].isReleaseLogged = true;
 		};
-		if (budget.mark > 0 && !isMarked) move(`S marks ${player}`, mark, "sure");
+		if (budget.loggedRelease > 0 && !isReleaseLogged)
+			move(`S logs the release of ${player}`, loggedRelease, "sure");
 		return;
 	}
 	const others = setup.story[otherOf(player)];

@@ -8,7 +8,7 @@ export interface ServerBudget {
 	notes: number;
 	save: number;
 	release: number;
-	mark: number;
+	loggedRelease: number;
 	/** A write of a record without a generation. */
 	blind: number;
 	/** Openings of the spill, beside the one that S starts with. */
@@ -25,7 +25,7 @@ export interface Budget {
 	late: number;
 	/** Such a write lands twice. */
 	twice: number;
-	/** MemoryStore loses the entry. */
+	/** MemoryStore loses the primary log. */
 	loss: number;
 	/** A sweeping server ends. */
 	dies: number;
@@ -35,11 +35,11 @@ export interface Budget {
 export interface Options extends Partial<ServerBudget & Budget> {
 	/** S starts without an open spill. */
 	readonly isFresh?: true;
-	/** The entry is in form 2 from the start. */
+	/** The primary log is in form 2 from the start. */
 	readonly isTold?: true;
 	/** Loads may be of a release that knows no spill. */
 	readonly hasOldServers?: true;
-	/** The records are outside DataStores, so a spill is used only once the entry announces it. */
+	/** The records are outside DataStores, so a spill is used only once the primary log announces it. */
 	readonly hasOtherBackend?: true;
 	readonly hasSweeps?: true;
 }
@@ -54,24 +54,24 @@ export interface Tail {
 	readonly from: number;
 	readonly to: number;
 	readonly patch: Partial<Data>;
-	readonly isMark: boolean;
+	readonly isLoggedRelease: boolean;
 	readonly isFiner: boolean;
 }
 
 export interface Generation {
-	/** The generation's own number, which a note repeats. 0 for none. */
+	/** The generation's own number, which a refresh repeats. 0 for none. */
 	readonly rank: number;
 	readonly tails: Partial<ByPlayer<Tail>>;
 }
 
 export const NO_GENERATION: Generation = { rank: 0, tails: {} };
 
-export type PlaceName = "entry" | "spill";
+export type PlaceName = "primary" | "spill";
 
 export interface Place extends Generation {
 	/** The number of its last write. */
 	readonly number: number;
-	/** Only in the entry. */
+	/** Only in the primary log. */
 	readonly form?: 1 | 2;
 	/** Only in the spill. */
 	readonly opening?: number;
@@ -83,7 +83,7 @@ export interface Put {
 	readonly kind: "put";
 	readonly place: PlaceName;
 	readonly value: Place;
-	/** It makes a lost entry anew. */
+	/** It makes a lost primary log anew. */
 	readonly makes: boolean;
 }
 
@@ -107,12 +107,12 @@ export interface Opening {
 	readonly opening: number;
 }
 
-/** The entry becomes a stub, or the spill is removed. */
-export interface Clearing {
+/** The primary log becomes a stub, or the spill is removed. */
+export interface Cleanup {
 	readonly kind: "stub" | "removal";
 }
 
-export type Write = Put | Taking | SessionWrite | Opening | Clearing;
+export type Write = Put | Taking | SessionWrite | Opening | Cleanup;
 
 export interface Session {
 	/** The numbers of its last write, and of its last answered one. */
@@ -123,7 +123,7 @@ export interface Session {
 	/** The newest version that it has written. */
 	written: number;
 	isLeaving?: true;
-	isMarked?: true;
+	isReleaseLogged?: true;
 	isGone?: true;
 }
 
@@ -136,7 +136,7 @@ export interface Server {
 	/** The answered opening. */
 	opening?: number;
 	form: 1 | 2;
-	/** A write of the entry in form 2 was answered. */
+	/** A write of the primary log in form 2 was answered. */
 	isTold: boolean;
 	/** The version in the newest generation, once that is answered. */
 	confirmed?: number;
@@ -145,16 +145,16 @@ export interface Server {
 	readonly budget: ServerBudget;
 }
 
-/** With `entry` it has yet to close the spill. Otherwise it knows its tail. */
+/** A load that has `primary` must still close the spill. Otherwise it has chosen its tail. */
 export interface Load {
 	readonly seq: number;
-	readonly entry?: Generation;
+	readonly primary?: Generation;
 	readonly tail?: Tail;
 }
 
 export type Sweep =
-	| { readonly entry: Generation }
-	| { readonly records: Array<Pick<Taking, "player" | "tail">>; readonly clearings: Array<Clearing> };
+	| { readonly primary: Generation }
+	| { readonly records: Array<Pick<Taking, "player" | "tail">>; readonly cleanups: Array<Cleanup> };
 
 export interface World extends State {
 	/** Undefined once S has ended. */
@@ -168,20 +168,20 @@ export interface World extends State {
 	readonly budget: Budget;
 
 	// What only the judge knows.
-	/** The versions that were saved, that were marked, and of the last answered generation. */
+	/** The versions that were saved, whose release was logged, and of the last answered generation. */
 	readonly saved: ByPlayer<number>;
-	marked: ByPlayer<number>;
+	released: ByPlayer<number>;
 	logged: number;
 	/** Whether both have to come back as of one instant. */
 	isOneInstant: boolean;
 	/** Only saves are promised. */
-	isExcused: boolean;
+	isExempt: boolean;
 	/** The newest generation is an answered one in the spill. */
 	isSpilled: boolean;
-	/** Whether a sweep can find the entry. */
+	/** Whether a sweep can find the primary log. */
 	isListed: boolean;
 	isErased?: true;
-	/** A generation was sent to the spill before the entry announced it. */
+	/** A generation was sent to the spill before the primary log announced it. */
 	hasFailedOver?: true;
 }
 
@@ -189,7 +189,16 @@ export interface World extends State {
 export type Running = World & { server: Server };
 
 export function initialOf({ story, options }: Setup): World {
-	const { generations = 0, notes = 0, save = 0, release = 0, mark = 0, blind = 0, open = 0, doubt = 0 } = options;
+	const {
+		generations = 0,
+		notes = 0,
+		save = 0,
+		release = 0,
+		loggedRelease = 0,
+		blind = 0,
+		open = 0,
+		doubt = 0,
+	} = options;
 	const { finer = 0, late = 0, twice = 0, loss = 0, dies = 0, erase = 0, isFresh, isTold = false } = options;
 	const form = isTold ? 2 : 1;
 	const opening = isFresh ? undefined : 1;
@@ -202,12 +211,12 @@ export function initialOf({ story, options }: Setup): World {
 			form,
 			isTold,
 			confirmed: 0,
-			lastAnswered: { place: "entry", ...NO_GENERATION },
+			lastAnswered: { place: "primary", ...NO_GENERATION },
 			sessions: each(PLAYERS, () => ({ sent: 0, answered: 0, bases: [0], written: 0 })),
-			budget: { generations, notes, save, release, mark, blind, open, doubt, finer },
+			budget: { generations, notes, save, release, loggedRelease, blind, open, doubt, finer },
 		},
 		places: {
-			entry: { form, number: 0, ...NO_GENERATION },
+			primary: { form, number: 0, ...NO_GENERATION },
 			spill: isFresh ? undefined : { opening, number: 0, ...NO_GENERATION },
 		},
 		records: each(PLAYERS, (player) => ({ data: story[player][0], seq: 0 })),
@@ -215,10 +224,10 @@ export function initialOf({ story, options }: Setup): World {
 		loads: {},
 		budget: { late, twice, loss, dies, erase },
 		saved: { A: 0, B: 0 },
-		marked: { A: 0, B: 0 },
+		released: { A: 0, B: 0 },
 		logged: 0,
 		isOneInstant: true,
-		isExcused: false,
+		isExempt: false,
 		isSpilled: false,
 		isListed: !isFresh,
 	};

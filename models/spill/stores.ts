@@ -34,7 +34,13 @@ export function land(setup: Setup, world: World, write: Write): boolean {
 			return true;
 		}
 		case "stub":
-			places.entry &&= { form: 1, number: places.entry.number, ...NO_GENERATION, isClosed: true, isStub: true };
+			places.primary &&= {
+				form: 1,
+				number: places.primary.number,
+				...NO_GENERATION,
+				isClosed: true,
+				isStub: true,
+			};
 			return true;
 		case "removal":
 			places.spill = undefined;
@@ -45,9 +51,9 @@ export function land(setup: Setup, world: World, write: Write): boolean {
 function landPut({ on }: Setup, { places }: World, { place, value, makes }: Put): boolean {
 	const stored = places[place];
 	if (stored === undefined) {
-		if (place === "entry" ? !makes : on.noMake) return false;
+		if (place === "primary" ? !makes : on.noMake) return false;
 	} else {
-		const isOvertaken = stored.number >= value.number && (place === "entry" || on.spillCompare);
+		const isOvertaken = stored.number >= value.number && (place === "primary" || on.spillCompare);
 		if (stored.isClosed || isOvertaken || (on.opening && stored.opening !== value.opening)) return false;
 	}
 	places[place] = value;
@@ -56,7 +62,7 @@ function landPut({ on }: Setup, { places }: World, { place, value, makes }: Put)
 
 function landTaking(setup: Setup, world: World, { player, seq, tail }: Taking): boolean {
 	const record = world.records[player];
-	if (record.seq === undefined || (record.seq !== seq && !tail?.isMark)) return false;
+	if (record.seq === undefined || (record.seq !== seq && !tail?.isLoggedRelease)) return false;
 	if (tail && record.seq >= tail.from && record.seq <= tail.to) record.data = { ...record.data!, ...tail.patch };
 	unlock(setup, world, player);
 	return true;
@@ -75,9 +81,9 @@ export function matters(world: World, write: Write): boolean {
 		const { seq } = world.records[write.player];
 		return seq !== undefined && (write.kind === "take" || seq < write.seq);
 	}
-	const { entry } = world.places;
-	if (write.kind !== "put" || write.place !== "entry" || write.makes || entry === undefined) return true;
-	return !entry.isClosed && (world.budget.loss > 0 || entry.number < write.value.number);
+	const { primary } = world.places;
+	if (write.kind !== "put" || write.place !== "primary" || write.makes || primary === undefined) return true;
+	return !primary.isClosed && (world.budget.loss > 0 || primary.number < write.value.number);
 }
 
 /** Sends the write that `begin` makes. It is answered, or may land late. */

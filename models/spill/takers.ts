@@ -1,5 +1,5 @@
 import type { Move } from "../engine/model.ts";
-import type { Clearing, Generation, PlaceName, Setup, Sweep, Tail, Taking, World } from "./state.ts";
+import type { Cleanup, Generation, PlaceName, Setup, Sweep, Tail, Taking, World } from "./state.ts";
 import { NO_GENERATION } from "./state.ts";
 import { senderOf, unlock } from "./stores.ts";
 import { type Player, PLAYERS } from "./stories.ts";
@@ -8,15 +8,15 @@ import { type Player, PLAYERS } from "./stories.ts";
 function close({ on }: Setup, { places }: World, place: PlaceName): Generation {
 	const stored = places[place];
 	if (stored === undefined) return NO_GENERATION;
-	if (place === "spill" ? on.closeSpill : on.closeEntry || stored.form === 1) {
+	if (place === "spill" ? on.closeSpill : on.closePrimary || stored.form === 1) {
 		places[place] = { ...stored, isClosed: true };
 	}
 	return { rank: stored.rank, tails: stored.tails };
 }
 
-function choose({ on }: Setup, entry: Generation, spill: Generation, player: Player): Tail | undefined {
-	if (on.markFirst && entry.tails[player]?.isMark) return entry.tails[player];
-	const [higher, lower] = spill.rank > (on.highest ? entry.rank : 0) ? [spill, entry] : [entry, spill];
+function choose({ on }: Setup, primary: Generation, spill: Generation, player: Player): Tail | undefined {
+	if (on.releaseFirst && primary.tails[player]?.isLoggedRelease) return primary.tails[player];
+	const [higher, lower] = spill.rank > (on.highest ? primary.rank : 0) ? [spill, primary] : [primary, spill];
 	return higher.tails[player] ?? (on.noMix ? undefined : lower.tails[player]);
 }
 
@@ -24,8 +24,8 @@ function choose({ on }: Setup, entry: Generation, spill: Generation, player: Pla
 export function loadMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const load = world.loads[player];
 	if (load === undefined) return firstLoadMoves(setup, world, move, player);
-	const { seq, entry, tail } = load;
-	if (entry === undefined) {
+	const { seq, primary, tail } = load;
+	if (primary === undefined) {
 		const send = senderOf(setup, world, move, "luck");
 		return send(`${player}: takes the lock`, (next): Taking => {
 			next.loads[player] = undefined;
@@ -33,59 +33,60 @@ export function loadMoves(setup: Setup, world: World, move: Move<World>, player:
 		});
 	}
 	move(`${player}: closes the spill`, (next) => {
-		next.loads[player] = { seq, tail: choose(setup, entry, close(setup, next, "spill"), player) };
+		next.loads[player] = { seq, tail: choose(setup, primary, close(setup, next, "spill"), player) };
 	});
 	if (setup.on.mustRead) return;
-	move(`${player}: cannot read the spill`, (next) => (next.loads[player] = { seq, tail: entry.tails[player] }));
+	move(`${player}: cannot read the spill`, (next) => (next.loads[player] = { seq, tail: primary.tails[player] }));
 }
 
 function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const { on, options } = setup;
-	const { entry } = world.places;
+	const { primary } = world.places;
 	const seq = world.records[player].seq!;
-	const tail = entry?.tails[player];
-	if (tail?.isMark) move(`${player}: reads the mark`, (next) => (next.loads[player] = { seq, tail }));
+	const tail = primary?.tails[player];
+	if (tail?.isLoggedRelease)
+		move(`${player}: reads the logged release`, (next) => (next.loads[player] = { seq, tail }));
 	if (world.server !== undefined) return;
-	move(`${player}: ${entry ? "closes the" : "finds no"} entry`, (next) => {
-		const read = close(setup, next, "entry");
-		const readsSpill = entry ? entry.form === 2 || (on.always && !options.hasOtherBackend) : on.noEntry;
-		next.loads[player] = readsSpill ? { seq, entry: read } : { seq, tail };
+	move(`${player}: ${primary ? "closes the" : "finds no"} entry`, (next) => {
+		const read = close(setup, next, "primary");
+		const readsSpill = primary ? primary.form === 2 || (on.always && !options.hasOtherBackend) : on.noPrimary;
+		next.loads[player] = readsSpill ? { seq, primary: read } : { seq, tail };
 	});
 
 	if (!options.hasOldServers) return;
-	if (entry === undefined || !on.sameMap) {
+	if (primary === undefined || !on.sameMap) {
 		move(`${player}: an old server finds no entry`, (next) => (next.loads[player] = { seq }));
-	} else if (entry.form === 1) {
+	} else if (primary.form === 1) {
 		move(`${player}: an old server closes the entry`, (next) => {
-			close(setup, next, "entry");
+			close(setup, next, "primary");
 			// A known limit: it misses a spill that is not announced, and may get only the last save.
-			next.isExcused ||= world.hasFailedOver === true;
+			next.isExempt ||= world.hasFailedOver === true;
 			// It drops a patch that it cannot apply.
 			next.loads[player] = { seq, tail: tail?.isFiner ? undefined : tail };
 		});
 	} else {
 		// A known limit: it cannot read form 2.
 		move(`${player}: an old server goes by the lock's age`, (next) => {
-			next.isExcused = true;
+			next.isExempt = true;
 			next.loads[player] = { seq };
 		});
 	}
 }
 
-function planOf(setup: Setup, entry: Generation, spill: Generation): Sweep {
-	const isInEither = (player: Player): boolean => (entry.tails[player] ?? spill.tails[player]) !== undefined;
-	const records = PLAYERS.map((player) => ({ player, tail: choose(setup, entry, spill, player) })).filter(
+function planOf(setup: Setup, primary: Generation, spill: Generation): Sweep {
+	const isInEither = (player: Player): boolean => (primary.tails[player] ?? spill.tails[player]) !== undefined;
+	const records = PLAYERS.map((player) => ({ player, tail: choose(setup, primary, spill, player) })).filter(
 		({ player, tail }) => tail !== undefined || (setup.on.finishBoth && isInEither(player)),
 	);
-	const clearings: Array<Clearing> = [{ kind: "stub" }, { kind: "removal" }];
-	return { records, clearings: setup.on.spillLast ? clearings : clearings.reverse() };
+	const cleanups: Array<Cleanup> = [{ kind: "stub" }, { kind: "removal" }];
+	return { records, cleanups: setup.on.spillLast ? cleanups : cleanups.reverse() };
 }
 
 export function sweepMoves(setup: Setup, world: World, move: Move<World>): void {
 	const { sweep } = world;
 	if (sweep === undefined) {
-		const start = (next: World): void => void (next.sweep = { entry: close(setup, next, "entry") });
-		if (world.places.spill !== undefined) move("a sweep finds the key, and closes the entry", start, "sure");
+		const start = (next: World): void => void (next.sweep = { primary: close(setup, next, "primary") });
+		if (world.places.spill !== undefined) move("a sweep finds the key, and closes the primary log", start, "sure");
 		return;
 	}
 	if (world.budget.dies > 0) {
@@ -94,18 +95,18 @@ export function sweepMoves(setup: Setup, world: World, move: Move<World>): void 
 			next.sweep = undefined;
 		});
 	}
-	if ("entry" in sweep) {
-		const plan = (next: World): void => void (next.sweep = planOf(setup, sweep.entry, close(setup, next, "spill")));
+	if ("primary" in sweep) {
+		const plan = (next: World): void =>
+			void (next.sweep = planOf(setup, sweep.primary, close(setup, next, "spill")));
 		return move("the sweep closes the spill", plan, "sure");
 	}
 
 	const send = senderOf(setup, world, move, "sure");
 	const [record, ...records] = sweep.records;
-	const [clearing, ...clearings] = sweep.clearings;
+	const [cleanup, ...cleanups] = sweep.cleanups;
 	if (record === undefined) {
-		const goOn = (next: World): void =>
-			void (next.sweep = clearings.length > 0 ? { records, clearings } : undefined);
-		return send(`the sweep: ${clearing!.kind}`, () => clearing!, goOn);
+		const goOn = (next: World): void => void (next.sweep = cleanups.length > 0 ? { records, cleanups } : undefined);
+		return send(`the sweep: ${cleanup!.kind}`, () => cleanup!, goOn);
 	}
 	const goOn = (next: World): void => void (next.sweep = { ...sweep, records });
 	const begin = (next: World): Taking => {

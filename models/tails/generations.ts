@@ -1,12 +1,12 @@
 import { each, type Move } from "../engine/model.ts";
-import type { Mark, Running, Server, Setup, Tail } from "./state.ts";
+import type { LoggedRelease, Running, Server, Setup, Tail } from "./state.ts";
 import { senderOf } from "./stores.ts";
 import { FIELDS, messageWaits, type Player, PLAYERS } from "./stories.ts";
 
 function tailOf({ on, story }: Setup, server: Server, player: Player): Tail | undefined {
-	const { isGone, mark, lastTail, bases, token, answered, sent, earlier } = server.sessions[player];
+	const { isGone, loggedRelease, lastTail, bases, token, answered, sent, earlier } = server.sessions[player];
 	if (isGone) return undefined;
-	if ((server.isCommitting && on.frozen) || (mark && !on.whole)) return lastTail;
+	if ((server.isCommitting && on.frozen) || (loggedRelease && !on.whole)) return lastTail;
 	const versions = story.versions[player];
 	const now = versions[server.version]!;
 	const covered = on.allBases ? bases : bases.slice(0, 1);
@@ -19,9 +19,9 @@ function tailOf({ on, story }: Setup, server: Server, player: Player): Tail | un
 	};
 }
 
-function markOf({ on }: Setup, server: Server, player: Player): Mark | undefined {
-	const { mark, isGone, token, earlier, underWay } = server.sessions[player];
-	if (mark === undefined || isGone) return undefined;
+function loggedReleaseOf({ on }: Setup, server: Server, player: Player): LoggedRelease | undefined {
+	const { loggedRelease, isGone, token, earlier, underWay } = server.sessions[player];
+	if (loggedRelease === undefined || isGone) return undefined;
 	const tokens = [token];
 	if (earlier !== undefined) tokens.push(earlier.token);
 	if (underWay?.isAwaited && !on.ended) tokens.push(underWay.token);
@@ -30,9 +30,9 @@ function markOf({ on }: Setup, server: Server, player: Player): Mark | undefined
 
 export function makeGeneration(setup: Setup, server: Server): void {
 	const tails = each(PLAYERS, (player) => tailOf(setup, server, player));
-	const marks = each(PLAYERS, (player) => markOf(setup, server, player));
-	const entry = { number: (server.generations += 1), tails, marks };
-	server.underWay = { kind: "generation", version: server.version, entry };
+	const loggedReleases = each(PLAYERS, (player) => loggedReleaseOf(setup, server, player));
+	const primary = { number: (server.generations += 1), tails, loggedReleases };
+	server.underWay = { kind: "generation", version: server.version, primary };
 	if (!server.isCommitting) for (const player of PLAYERS) server.sessions[player].lastTail = tails[player];
 }
 
@@ -50,10 +50,10 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 		next.server.confirmed = next.logged = underWay.version;
 		next.isOneInstant = true;
 		for (const player of setup.on.sent ? [] : PLAYERS) {
-			if (underWay.entry.marks[player]) next.server.sessions[player].mark = "answered";
+			if (underWay.primary.loggedReleases[player]) next.server.sessions[player].loggedRelease = "answered";
 		}
 	};
-	senderOf(setup, world, move)(`generation ${underWay.entry.number}`, underWay, onAnswer, ({ server }) => {
+	senderOf(setup, world, move)(`generation ${underWay.primary.number}`, underWay, onAnswer, ({ server }) => {
 		server.underWay = undefined;
 		if (setup.on.newest) server.confirmed = undefined;
 	});

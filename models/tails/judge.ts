@@ -11,21 +11,21 @@ export function judgeLoad(setup: Setup, world: World, player: Player): string | 
 
 /** The game sees the record. If that is for the first time, notes what has become of the data that S had. */
 export function judgeReturn({ story }: Setup, world: World, player: Player): string | undefined {
-	const { loaded, saved, logged, isExcused } = world;
+	const { loaded, saved, logged, isExempt } = world;
 	if (loaded[player] !== undefined) return undefined;
 	const data = (loaded[player] = world.records[player].data);
 	const isSince = (oldest: number): boolean => story.versions[player].slice(oldest).some((had) => isSame(had, data));
 	if (!isSince(0)) return "data that the player never had";
 	// While S lives, nothing may be missing.
 	const promised = Math.max(saved[player], logged, world.server?.sessions[player].written ?? 0);
-	if (!isExcused[player] && !isSince(promised)) {
+	if (!isExempt[player] && !isSince(promised)) {
 		return saved[player] > logged ? "an answered save is undone" : "older than the last answered tail";
 	}
 
 	const { A, B } = loaded;
 	if (A === undefined || B === undefined) return undefined;
 	if (story.hasTransaction && A.items + B.items !== 1) return "half a transaction";
-	if (!world.isOneInstant || isExcused.A || isExcused.B) return undefined;
+	if (!world.isOneInstant || isExempt.A || isExempt.B) return undefined;
 	const isOneInstant = story.versions.A.some((had, version) => isSame([had, story.versions.B[version]], [A, B]));
 	return isOneInstant ? undefined : "A and B are back at different moments";
 }

@@ -7,8 +7,8 @@ import { PLAYERS } from "./stories.ts";
 import { takerMoves } from "./takers.ts";
 
 /**
- * Tails in the entry. Server S plays A and B, writes generations and saves, and crashes or marks a lock. Other servers
- * take the locks. Not modelled: journals, migrations, and a living server whose entry is closed.
+ * Tails in the primary log. Server S plays A and B, writes generations and saves, and crashes or logs a release. Other servers
+ * take the locks. Not modelled: journals, migrations, and a living server whose primary log is closed.
  */
 export function tailsModel(setup: Setup, budget: Partial<ServerBudget & Budget>): Model<World> {
 	const isOver = ({ loaded }: World): boolean => !setup.story.hasMessage && PLAYERS.every((player) => loaded[player]);
@@ -24,7 +24,7 @@ export function tailsModel(setup: Setup, budget: Partial<ServerBudget & Budget>)
 }
 
 function moves(setup: Setup, world: World, move: Move<World>): void {
-	const { server, entry, budget } = world;
+	const { server, primary, budget } = world;
 	world.late.forEach((write, index) => {
 		const label = `a late ${write.kind}${"player" in write ? ` of ${write.player}` : ""} lands`;
 		move(label, (next) => {
@@ -37,17 +37,18 @@ function moves(setup: Setup, world: World, move: Move<World>): void {
 			land(setup, next, write);
 		});
 	});
-	if (budget.loss > 0 && entry !== undefined) {
-		move("MemoryStore loses the entry", (next) => {
+	if (budget.loss > 0 && primary !== undefined) {
+		move("MemoryStore loses the primary log", (next) => {
 			next.budget.loss -= 1;
-			next.entry = undefined;
+			next.primary = undefined;
 			next.logged = 0;
 			next.isOneInstant = false;
 		});
 	}
 	if (server !== undefined) serverMoves(setup, world as Running, move as Move<Running>);
 	for (const player of PLAYERS) {
-		const isWanted = !server || world.loads[player] || server.sessions[player].mark || entry?.marks[player];
+		const isWanted =
+			!server || world.loads[player] || server.sessions[player].loggedRelease || primary?.loggedReleases[player];
 		if (isWanted) takerMoves(setup, world, move, player);
 	}
 }

@@ -5,12 +5,12 @@ import { ADOPTED, type Running, type ServerBudget, type Session, type SessionWri
 import { free, senderOf } from "./stores.ts";
 import { otherOf, type Player } from "./stories.ts";
 
-/** Saves, releases, marks and adoptions of one session of S. */
+/** Saves, releases, logged releases and adoptions of one session of S. */
 export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, player: Player): void {
 	const { on, story } = setup;
 	const { server } = world;
 	const { version, confirmed } = server;
-	const { isGone, isLeaving, mark, underWay, written, token } = server.sessions[player];
+	const { isGone, isLeaving, loggedRelease, underWay, written, token } = server.sessions[player];
 	const spend = (
 		what: keyof ServerBudget,
 		label: string,
@@ -27,10 +27,10 @@ export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, 
 	if (isGone) return;
 
 	// During a transaction too. Baton does not do that, but it would be safe.
-	if (!server.underWay && !mark && (isLeaving || server.isCommitting)) {
-		spend("mark", `S marks ${player} as released`, (next, session) => {
+	if (!server.underWay && !loggedRelease && (isLeaving || server.isCommitting)) {
+		spend("loggedRelease", `S logs the release of ${player}`, (next, session) => {
 			if (!isLeaving) session.written = version;
-			session.mark = "sent";
+			session.loggedRelease = "sent";
 			session.isLeaving = true;
 			makeGeneration(setup, next.server);
 		});
@@ -53,7 +53,7 @@ export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, 
 			session.isLeaving = true;
 		});
 	}
-	if (mark) save(`S withdraws the flag of ${player}`, written);
+	if (loggedRelease) save(`S withdraws the flag of ${player}`, written);
 	if (isLeaving) spend("adopt", `${player} is back on S`, (next) => adopt(setup, next, player));
 	if (token !== ADOPTED && world.records[player].lock?.token === ADOPTED) {
 		move(`S clears the lock of ${player} that came late`, (next) => {
@@ -70,8 +70,8 @@ export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, 
 }
 
 function begin({ on }: Setup, session: Session, write: Pick<SessionWrite, "kind" | "player" | "version">): void {
-	const { token, earlier, mark, bases } = session;
-	const isLockOnly = (mark !== undefined && !on.withData) || undefined;
+	const { token, earlier, loggedRelease, bases } = session;
+	const isLockOnly = (loggedRelease !== undefined && !on.withData) || undefined;
 	session.underWay = { ...write, token, seq: (session.sent += 1), adopts: earlier?.token, isLockOnly };
 	session.written = write.version;
 	if (!bases.includes(write.version)) bases.push(write.version);
@@ -80,14 +80,14 @@ function begin({ on }: Setup, session: Session, write: Pick<SessionWrite, "kind"
 function adopt(setup: Setup, world: Running, player: Player): void {
 	const { on } = setup;
 	const session = world.server.sessions[player];
-	const { token, answered, sent, written, mark } = session;
-	if (on.word && (on.sent ? mark !== undefined : mark === "answered")) {
+	const { token, answered, sent, written, loggedRelease } = session;
+	if (on.word && (on.sent ? loggedRelease !== undefined : loggedRelease === "answered")) {
 		const adoption = { token: ADOPTED, seq: 1, adopts: token, isAwaited: true } as const;
 		session.underWay = { kind: "save", player, version: written, ...adoption };
 		return;
 	}
 	world.isAdopted[player] = true;
-	if (world.records[player].lock === undefined) world.isExcused[player] = true;
+	if (world.records[player].lock === undefined) world.isExempt[player] = true;
 	session.earlier = { token, from: answered, to: sent };
 	goOnUnder(session, 0);
 	begin(setup, session, { kind: "save", player, version: world.server.version });
@@ -96,7 +96,7 @@ function adopt(setup: Setup, world: Running, player: Player): void {
 function goOnUnder(session: Session, seq: number): void {
 	session.token = ADOPTED;
 	session.sent = session.answered = seq;
-	session.mark = session.isLeaving = undefined;
+	session.loggedRelease = session.isLeaving = undefined;
 }
 
 function answerMoves(setup: Setup, world: Running, move: Move<Running>, write: SessionWrite): void {

@@ -6,7 +6,7 @@ import type { Switch } from "./switches.ts";
 export const [FIRST, ADOPTED] = [1, 50];
 
 /** How often S may do each thing. `blind` is a save without a generation. */
-export type ServerBudget = Record<"generations" | "save" | "release" | "mark" | "adopt" | "blind", number>;
+export type ServerBudget = Record<"generations" | "save" | "release" | "loggedRelease" | "adopt" | "blind", number>;
 
 /** How often each other thing may happen. */
 export interface Budget {
@@ -16,7 +16,7 @@ export interface Budget {
 	late: number;
 	/** Such a write lands twice. */
 	twice: number;
-	/** MemoryStore loses the entry. */
+	/** MemoryStore loses the primary log. */
 	loss: number;
 	/** An operator puts a record's first version back. */
 	revert: number;
@@ -52,12 +52,12 @@ export interface Tail {
 }
 
 /** The tokens that S gives up. */
-export type Mark = ReadonlyArray<number>;
+export type LoggedRelease = ReadonlyArray<number>;
 
-export interface Entry {
+export interface Primary {
 	readonly number: number;
 	readonly tails: Partial<ByPlayer<Tail>>;
-	readonly marks: Partial<ByPlayer<Mark>>;
+	readonly loggedReleases: Partial<ByPlayer<LoggedRelease>>;
 	isClosed?: true;
 }
 
@@ -73,7 +73,7 @@ export interface StoredRecord {
 export interface GenerationWrite {
 	readonly kind: "generation";
 	readonly version: number;
-	readonly entry: Entry;
+	readonly primary: Primary;
 }
 
 export interface SessionWrite extends Lock {
@@ -83,7 +83,7 @@ export interface SessionWrite extends Lock {
 	/** The token that it takes over from. */
 	readonly adopts?: number;
 	readonly isLockOnly?: true;
-	/** It adopts a marked lock, and the player waits for the answer. */
+	/** It adopts a lock whose release is logged, and the player waits for the answer. */
 	readonly isAwaited?: true;
 }
 
@@ -91,7 +91,7 @@ export interface SessionWrite extends Lock {
 export interface Grounds {
 	/** The lock whose holder it has proved dead. */
 	proof?: Lock;
-	mark?: Mark;
+	loggedRelease?: LoggedRelease;
 	tail?: Tail;
 }
 
@@ -118,7 +118,7 @@ export interface Session {
 	underWay?: SessionWrite;
 	lastTail?: Tail;
 	prepare?: "answered" | "unanswered";
-	mark?: "sent" | "answered";
+	loggedRelease?: "sent" | "answered";
 	isLeaving?: true;
 	isGone?: true;
 }
@@ -144,7 +144,7 @@ export interface World extends State {
 	/** Undefined once S has crashed. */
 	server?: Server;
 	readonly records: ByPlayer<StoredRecord>;
-	entry?: Entry;
+	primary?: Primary;
 	marker?: "committed" | "aborted";
 	late: Array<Write>;
 	readonly loads: Partial<ByPlayer<Load>>;
@@ -160,7 +160,7 @@ export interface World extends State {
 	/** Whether both have to come back as of one instant. */
 	isOneInstant: boolean;
 	/** Nothing is promised for this player. */
-	readonly isExcused: Partial<ByPlayer<true>>;
+	readonly isExempt: Partial<ByPlayer<true>>;
 	readonly isAdopted: Partial<ByPlayer<true>>;
 	/** What the first load has found, and what the last later session has stored. */
 	readonly loaded: Partial<ByPlayer<Data>>;
@@ -180,7 +180,7 @@ export function firstRecordOf(story: Story, player: Player): StoredRecord {
 }
 
 export function initialOf(story: Story, given: Partial<ServerBudget & Budget>): World {
-	const { generations = 0, save = 0, release = 0, mark = 0, adopt = 0, blind = 0, ...rest } = given;
+	const { generations = 0, save = 0, release = 0, loggedRelease = 0, adopt = 0, blind = 0, ...rest } = given;
 	const budget = { lose: 0, late: 0, twice: 0, loss: 0, revert: 0, loads: 1, dies: 0, giveUp: 0, sweep: 0, ...rest };
 	return {
 		server: {
@@ -188,10 +188,10 @@ export function initialOf(story: Story, given: Partial<ServerBudget & Budget>): 
 			generations: 0,
 			confirmed: 0,
 			sessions: each(PLAYERS, () => ({ token: FIRST, sent: 0, answered: 0, bases: [0], written: 0 })),
-			budget: { generations, save, release, mark, adopt, blind },
+			budget: { generations, save, release, loggedRelease, adopt, blind },
 		},
 		records: each(PLAYERS, (player) => firstRecordOf(story, player)),
-		entry: { number: 0, tails: {}, marks: {} },
+		primary: { number: 0, tails: {}, loggedReleases: {} },
 		late: [],
 		loads: {},
 		sweeps: {},
@@ -201,7 +201,7 @@ export function initialOf(story: Story, given: Partial<ServerBudget & Budget>): 
 		saved: { A: 0, B: 0 },
 		logged: 0,
 		isOneInstant: true,
-		isExcused: {},
+		isExempt: {},
 		isAdopted: {},
 		loaded: {},
 		storedLater: {},

@@ -1,11 +1,21 @@
 import type { Move } from "../engine/model.ts";
 import { isSame } from "../engine/values.ts";
-import type { Lock, Mark, SessionWrite, Setup, StoredRecord, Tail, TakingWrite, World, Write } from "./state.ts";
+import type {
+	Lock,
+	LoggedRelease,
+	SessionWrite,
+	Setup,
+	StoredRecord,
+	Tail,
+	TakingWrite,
+	World,
+	Write,
+} from "./state.ts";
 import { FIRST } from "./state.ts";
 import { messageWaits } from "./stories.ts";
 
-export function givesUp({ on }: Setup, mark: Mark | undefined, lock: Lock | undefined): boolean {
-	return mark !== undefined && lock !== undefined && (mark.includes(lock.token) || !on.exact);
+export function givesUp({ on }: Setup, loggedRelease: LoggedRelease | undefined, lock: Lock | undefined): boolean {
+	return loggedRelease !== undefined && lock !== undefined && (loggedRelease.includes(lock.token) || !on.exact);
 }
 
 export function free(record: StoredRecord, token: number): void {
@@ -20,10 +30,10 @@ export function applyTail({ on }: Setup, record: StoredRecord, { patch, hasConsu
 
 /** Whether the store would not refuse a write outright. */
 export function canLand({ on }: Setup, world: World, write: Write): boolean {
-	const { entry } = world;
+	const { primary } = world;
 	if (write.kind === "commit") return world.marker === undefined;
 	if (write.kind === "generation") {
-		return entry === undefined || (!entry.isClosed && (!on.compare || entry.number < write.entry.number));
+		return primary === undefined || (!primary.isClosed && (!on.compare || primary.number < write.primary.number));
 	}
 	const { lock, releasedToken } = world.records[write.player];
 	if ("seq" in write) {
@@ -39,7 +49,7 @@ export function land(setup: Setup, world: World, write: Write): boolean {
 	if (write.kind === "commit") world.marker ??= "committed";
 	else if (write.kind !== "generation" && !("seq" in write)) landTaking(setup, world, write);
 	else if (!canLand(setup, world, write)) return false;
-	else if (write.kind === "generation") world.entry = { ...write.entry };
+	else if (write.kind === "generation") world.primary = { ...write.primary };
 	else landSessionWrite(setup, world, write);
 	return true;
 }
@@ -55,7 +65,7 @@ function landSessionWrite({ on, story }: Setup, world: World, write: SessionWrit
 	if (kind === "release") free(record, token);
 	else record.lock = { token, seq };
 	// A known limit: S plays on though its release has landed, and nobody looks for the tail of a free record.
-	if (kind === "release" && token === FIRST && world.isAdopted[player]) world.isExcused[player] = true;
+	if (kind === "release" && token === FIRST && world.isAdopted[player]) world.isExempt[player] = true;
 }
 
 function counts({ on }: Setup, tail: Tail, lock: Lock | undefined): boolean {
@@ -64,13 +74,17 @@ function counts({ on }: Setup, tail: Tail, lock: Lock | undefined): boolean {
 	return (!on.from || lock.seq >= range.from) && (!on.upTo || lock.seq <= range.to);
 }
 
-function landTaking(setup: Setup, world: World, { kind, player, token, proof, mark, tail }: TakingWrite): void {
+function landTaking(
+	setup: Setup,
+	world: World,
+	{ kind, player, token, proof, loggedRelease, tail }: TakingWrite,
+): void {
 	const record = world.records[player];
 	const { lock } = record;
 	if (lock === undefined) {
 		if (kind === "finish" || record.releasedToken === token) return;
 	} else {
-		if (lock.token === token || !(givesUp(setup, mark, lock) || isSame(lock, proof))) return;
+		if (lock.token === token || !(givesUp(setup, loggedRelease, lock) || isSame(lock, proof))) return;
 		const session = world.server?.sessions[player];
 		if (session && !session.isLeaving && !session.isGone) world.violation = "a session that goes on loses its lock";
 	}

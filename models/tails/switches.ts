@@ -12,14 +12,14 @@ export const SWITCHES = {
 	alone: "T3.2, no write starts while a generation is under way",
 	newest: "T3.2, nor after an unanswered one",
 	after: "T3.2, nothing is saved from a generation that is older than the last write",
-	close: "T4.2, a taker closes the entry first",
+	close: "T4.2, a taker closes the primary log first",
 	inOne: "T4.3, the write that takes the lock applies the tail",
-	whole: "T4a.2, a mark comes with the tail of now",
-	withData: "T4a.3, a marked lock is never written without the data",
-	sent: "T4a.3, a mark is final once it is sent",
+	whole: "T4a.2, a logged release comes with the tail of now",
+	withData: "T4a.3, a release is never logged without the data",
+	sent: "T4a.3, a logged release is final once it is sent",
 	exact: "T4a.4, it counts only for the locks that it names",
 	word: "T4a.5, a player who is back goes on only once the store has answered",
-	ended: "T4a.5, no mark names the lock of that adoption",
+	ended: "T4a.5, no logged release names the lock of that adoption",
 };
 
 export type Switch = keyof typeof SWITCHES;

@@ -11,14 +11,14 @@ export function takerMoves(setup: Setup, world: World, move: Move<World>, player
 	const { lock } = world.records[player];
 	const load = world.loads[player];
 	sweepMoves(setup, world, move, player);
-	if (load?.phase === "looks") return lookMove(setup, world, move, player);
+	if (load?.phase === "looks") return pollMove(setup, world, move, player);
 	if (load?.phase === "takes") return takingMoves(setup, world, move, player, load);
 	if (load?.phase === "has") return playingMoves(setup, world, move, player, load);
 
 	if (world.budget.revert > 0 && !world.server && !world.loaded[player] && isOfS(lock)) {
 		move(`an operator puts ${player}'s first version back`, (next) => {
 			next.budget.revert -= 1;
-			next.isExcused[player] = true;
+			next.isExempt[player] = true;
 			next.records[player] = firstRecordOf(setup.story, player);
 		});
 	}
@@ -33,8 +33,8 @@ export function takerMoves(setup: Setup, world: World, move: Move<World>, player
 	}
 }
 
-function close({ on }: Setup, { entry }: World): void {
-	if (entry !== undefined && on.close) entry.isClosed = true;
+function close({ on }: Setup, { primary }: World): void {
+	if (primary !== undefined && on.close) primary.isClosed = true;
 }
 
 function sweepMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
@@ -47,24 +47,24 @@ function sweepMoves(setup: Setup, world: World, move: Move<World>, player: Playe
 	} else if (world.budget.sweep > 0 && !world.server && isOfS(lock) && pending === undefined) {
 		move(`a sweep reads ${player}'s lock and tail`, (next) => {
 			next.budget.sweep -= 1;
-			next.sweeps[player] = { proof: lock, tail: world.entry?.tails[player] };
+			next.sweeps[player] = { proof: lock, tail: world.primary?.tails[player] };
 			close(setup, next);
 		});
 	}
 }
 
-function lookMove(setup: Setup, world: World, move: Move<World>, player: Player): void {
+function pollMove(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const { lock, pending } = world.records[player];
-	const mark = world.entry?.marks[player];
-	// A mark needs no proof that S is dead, and closes nothing.
-	const isMarked = givesUp(setup, mark, lock);
-	if (!isMarked && world.server !== undefined && isOfS(lock)) return;
-	move(`${player}: reads the ${isMarked ? "mark" : "lock"} and the tail`, (next) => {
+	const loggedRelease = world.primary?.loggedReleases[player];
+	// A logged release needs no proof that S is dead, and closes nothing.
+	const isReleaseLogged = givesUp(setup, loggedRelease, lock);
+	if (!isReleaseLogged && world.server !== undefined && isOfS(lock)) return;
+	move(`${player}: reads the ${isReleaseLogged ? "loggedRelease" : "lock"} and the tail`, (next) => {
 		const readsTail = isOfS(lock) || !setup.on.bound;
-		const tail = readsTail ? world.entry?.tails[player] : undefined;
-		const grounds = isMarked ? { mark } : { proof: lock };
+		const tail = readsTail ? world.primary?.tails[player] : undefined;
+		const grounds = isReleaseLogged ? { loggedRelease } : { proof: lock };
 		next.loads[player] = { token: world.loads[player]!.token, phase: "takes", tail, ...grounds };
-		if (readsTail && !isMarked) close(setup, next);
+		if (readsTail && !isReleaseLogged) close(setup, next);
 		if (pending !== undefined) next.marker ??= "aborted";
 	});
 }
@@ -77,8 +77,8 @@ function endLoad(world: World, player: Player, why: "giveUp" | "dies"): void {
 }
 
 function takingMoves(setup: Setup, world: World, move: Move<World>, player: Player, load: Load): void {
-	const { token, proof, mark, tail } = load;
-	const write = { kind: "take", player, token, proof, mark, tail } as const;
+	const { token, proof, loggedRelease, tail } = load;
+	const write = { kind: "take", player, token, proof, loggedRelease, tail } as const;
 	senderOf(setup, world, move)(`${player}: takes the lock`, write, (next) => {
 		const hasLock = next.records[player].lock?.token === token;
 		next.loads[player]!.phase = hasLock ? "has" : "looks";

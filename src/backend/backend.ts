@@ -1,6 +1,6 @@
 import { Result } from "../result";
 
-/** What the store knows about a record besides its value. */
+/** The metadata of a stored record. */
 export interface RecordInfo {
 	/** When the record was last written, in Unix seconds on the store's clock. Undefined if the store has no clock. */
 	readonly updatedTime?: number;
@@ -8,14 +8,15 @@ export interface RecordInfo {
 	readonly metadata: object;
 }
 
-/** A record as read. */
+/** A stored value with its metadata. */
 export interface ReadRecord {
 	readonly value: unknown;
 	readonly info: RecordInfo;
 }
 
 /**
- * What a transform decides: to write something, or to keep what is stored. In both cases it reports `R` to its caller.
+ * The result of a transform: a value to `write`, or none to leave the record unchanged. `report` is returned to the
+ * caller in both cases.
  */
 export type Change<R> =
 	| {
@@ -27,23 +28,25 @@ export type Change<R> =
 	| {
 			readonly write?: undefined;
 			readonly report: R;
-			/** The caller gives something up for good on this report, so it is worth a request to be sure of it. */
+			/**
+			 * True if the caller will act irreversibly on `report`, so the backend should confirm that it did not read
+			 * a cached value.
+			 */
 			readonly isFinal?: boolean;
 	  };
 
 /**
- * Decides a change from what is stored. The store may run it several times, and also after the caller has got an error.
- * So it must not yield, read a clock, call a service or change anything else. `value` is undefined if nothing is
- * stored.
+ * Computes a change from the stored value, which is undefined if there is none. The backend may run it several times,
+ * even after the caller has received an error. It must not yield, read a clock, call a service or have side effects.
  */
 export type Transform<R> = (value: unknown, info: RecordInfo | undefined) => Change<R>;
 
-/** The answer to an update. */
+/** The result of `Backend.update`. */
 export interface Answer<R> {
-	/** What the last run of the transform reported. */
+	/** The `report` of the transform's last run. */
 	readonly report: R;
 	readonly wrote: boolean;
-	/** Whether an earlier run of the same update wanted to write. That write may be stored. */
+	/** True if an earlier run of the transform returned a write, which may have been stored. */
 	readonly mayHaveWritten?: boolean;
 	/**
 	 * When it was written, in Unix seconds on the store's clock. Undefined if nothing was written, or the store has no
@@ -60,47 +63,50 @@ export interface RecordVersion {
 	readonly deleted: boolean;
 }
 
-/** Some keys of a store. */
+/** One page of a key listing. */
 export interface KeyPage {
 	readonly keys: ReadonlyArray<string>;
 	/** False if there may be more. */
 	readonly isAll: boolean;
 }
 
-/** What Baton may assume of a backend. */
+/** The properties of a backend that change how Baton uses it. */
 export interface BackendTraits {
-	/** Other servers have the same records. Otherwise nothing is handed over, swept or queued for. */
+	/**
+	 * True if other servers can reach the same records. Otherwise Baton skips handoff, sweeps and queueing between
+	 * servers.
+	 */
 	readonly isShared: boolean;
-	/** It is a Roblox data store, so Baton keeps within the quotas of the server and of each key. */
+	/** True for a Roblox DataStore, so that Baton stays within the per-server and per-key quotas. */
 	readonly isDataStore: boolean;
-	/** Its calls draw on the server's HTTP quota, so polls and early saves are paced. */
+	/** True if requests count against the server's HTTP quota, so that Baton paces polls and early saves. */
 	readonly usesHttp: boolean;
 }
 
 /**
- * One store of records. Values are plain data and may hold buffers. A backend keeps copies of what it gets, and gives
- * copies of what it keeps. All methods may yield. They make one try and never throw. After an error of `update` or
- * `remove`, the change may be stored all the same, also later.
+ * A store of records. Values are plain data and may contain buffers. A backend must copy the values that it stores and
+ * returns. Each method may yield, makes one attempt and never throws. After an error from `update` or `remove`, the
+ * change may still be stored, even later.
  */
 export interface Backend {
-	/** Its name in messages, such as `DataStore`. */
+	/** The backend's name in error messages, such as `DataStore`. */
 	readonly name: string;
-	/** Default: those of the built-in backend of this name. With any other name, only `isShared` holds. */
+	/** Default: the traits of the built-in backend with this name. For any other name, only `isShared` is true. */
 	readonly traits?: BackendTraits;
-	/** Whether `RecordInfo.updatedTime` is there. */
+	/** True if the backend sets `RecordInfo.updatedTime`. */
 	readonly hasStoreTime: boolean;
-	/** Reads the record, runs `transform`, and writes what that returns. Nobody else may write the record in between. */
+	/** Atomically reads the record, runs `transform` and writes its result. */
 	update<R>(key: string, transform: Transform<R>): Result<Answer<R>>;
-	/** Reads the record. With `fresh`, it must not come from a cache. Undefined if nothing is stored. */
+	/** Reads the record, or returns undefined if there is none. If `fresh` is true, it must bypass any cache. */
 	read(key: string, fresh: boolean): Result<ReadRecord | undefined>;
-	/** Deletes the record. Leave it out if the backend cannot do that. */
+	/** Deletes the record. Omit it if the backend cannot delete. */
 	remove?(key: string): Result<undefined>;
-	/** All keys that begin with `prefix`. Leave it out if the backend cannot list keys. */
+	/** Returns all keys that start with `prefix`. Omit it if the backend cannot list keys. */
 	listKeys?(prefix: string): Result<ReadonlyArray<string>>;
-	/** Those of them that one request finds. Only needed if removed keys make `listKeys` slow. */
+	/** Returns the keys with `prefix` that one request finds. Needed only if deleted keys make `listKeys` slow. */
 	listFirstKeys?(prefix: string): Result<KeyPage>;
-	/** The record's versions, the newest first. Leave it out if the backend keeps no versions. */
+	/** Returns the record's versions, newest first. Omit it if the backend keeps no versions. */
 	listVersions?(key: string, limit: number): Result<ReadonlyArray<RecordVersion>>;
-	/** The record as it was at `unixSeconds`. Leave it out if the backend keeps no versions. */
+	/** Returns the record as it was at `unixSeconds`. Omit it if the backend keeps no versions. */
 	readAt?(key: string, unixSeconds: number): Result<ReadRecord | undefined>;
 }

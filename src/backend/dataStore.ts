@@ -21,7 +21,7 @@ import { withoutTestPlayers } from "./userIds";
 /** Largest page that Roblox gives (`ListVersionsAsync`, `ListKeysAsync`). */
 const PAGE_SIZE = 100;
 /** How often one update starts again because it has met an outdated copy. More would take other servers' writes each time. */
-const MOST_RESTARTS = 3;
+const MAX_RESTARTS = 3;
 /** After so many seconds it leaves that to its caller, whose next update of the key would soon overtake it. */
 const RESTART_SECONDS = 3;
 
@@ -74,8 +74,8 @@ interface Sent<R> {
 }
 
 function runOn<R>(found: KeyValue, transform: Transform<R>): Run<R> {
-	const [fine, decided] = pcall(transform, found.value, recordInfo(found.info));
-	return fine ? { found, change: decided } : { found, thrown: tostring(decided) };
+	const [isOk, decided] = pcall(transform, found.value, recordInfo(found.info));
+	return isOk ? { found, change: decided } : { found, thrown: tostring(decided) };
 }
 
 /** A standard Roblox data store. */
@@ -100,7 +100,7 @@ class DataStoreBackend implements Backend {
 		const call = this.call("the update", key);
 		const began = this.platform.clock();
 		let newest: KeyValue | undefined;
-		for (let restarts = 0; restarts <= MOST_RESTARTS; restarts++) {
+		for (let restarts = 0; restarts <= MAX_RESTARTS; restarts++) {
 			const sent = this.send(key, transform);
 			const version = sent.last?.found.info?.Version;
 			const isJustRead = newest !== undefined && newest.info?.Version === version;
@@ -256,8 +256,8 @@ class DataStoreBackend implements Backend {
 	}
 
 	private attempt<T>(call: StoreCall, body: (store: Store) => T): Result<T> {
-		const [fine, result] = pcall(() => body(this.open()));
-		if (fine) return ok(result);
+		const [isOk, result] = pcall(() => body(this.open()));
+		if (isOk) return ok(result);
 		this.hooks.onFailed?.(call.key, tostring(result));
 		return err(this.failure(call, tostring(result)));
 	}

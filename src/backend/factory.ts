@@ -1,14 +1,14 @@
 import { Platform } from "../platform/platform";
 import { Backend } from "./backend";
 
-/** What a backend gets: which store it is for. */
+/** Identifies the store that a backend is created for. */
 export interface BackendContext {
 	readonly platform: Platform;
-	/** The driver's name: the store's name. */
+	/** The name of the store, which is the driver's `name`. */
 	readonly store: string;
 	/** The store's scope. Undefined means Roblox's `global`. */
 	readonly scope?: string;
 }
 
-/** Makes the backend of one store, for the option `backend`. Must not yield. */
+/** Creates the backend for one store. Pass it as the `backend` option. Must not yield. */
 export type BackendFactory = (context: BackendContext) => Backend;

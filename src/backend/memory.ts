@@ -18,8 +18,8 @@ class MemoryBackend implements Backend {
 
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 		const stored = this.records.get(this.id(key));
-		const [fine, change] = pcall(() => transform(stored?.value, stored?.info));
-		if (!fine) {
+		const [isOk, change] = pcall(() => transform(stored?.value, stored?.info));
+		if (!isOk) {
 			const call = { backend: this.name, store: this.context.store, key, what: "the update" };
 			return err(transformError(call, tostring(change)));
 		}
@@ -66,8 +66,8 @@ class MemoryBackend implements Backend {
 const recordsOfServer = perPlatform(() => new MemoryRecords());
 
 /**
- * Keeps records in this server's memory, for tests. They are gone when the server ends. Drivers of the same name and
- * scope on this server have the same records. Give several servers the same `shared` records. Does not yield.
+ * Stores records in this server's memory, for tests. Drivers with the same name and scope on one server see the same
+ * records. To share records between emulated servers, pass each the same `shared`. Does not yield.
  */
 export function memoryBackend(shared?: MemoryRecords): BackendFactory {
 	return (context) => new MemoryBackend(context, shared ?? recordsOfServer(context.platform));

@@ -61,16 +61,16 @@ class KeptKey {
 	}
 }
 
-/** The records of `memoryBackend`. Give the same ones to several drivers, and each driver sees what the others store. */
+/** The storage behind `memoryBackend`. Drivers that are given the same instance see each other's writes. */
 export class MemoryRecords {
 	private readonly keys = new Map<string, KeptKey>();
 
-	/** The record of a key, a copy. */
+	/** Returns a copy of the record `id`. */
 	public get(id: string): ReadRecord | undefined {
 		return this.keys.get(id)?.get();
 	}
 
-	/** The ids of all records that begin so. */
+	/** Returns the ids of all records that start with `beginning`. */
 	public ids(beginning: string): Array<string> {
 		const found = new Array<string>();
 		for (const [id, kept] of this.keys) {
@@ -79,7 +79,7 @@ export class MemoryRecords {
 		return found;
 	}
 
-	/** Stores a copy of the record, or removes it where undefined; `now` is Unix seconds. */
+	/** Stores a copy of `record`, or deletes the record if it is undefined. `now` is in Unix seconds. */
 	public put(id: string, record: ReadRecord | undefined, now: number): void {
 		let kept = this.keys.get(id);
 		if (kept === undefined) {
@@ -89,12 +89,12 @@ export class MemoryRecords {
 		kept.put(record, now);
 	}
 
-	/** The record of a key as it was at a time in Unix seconds, a copy. */
+	/** Returns a copy of the record as it was at `time`, in Unix seconds. */
 	public at(id: string, time: number): ReadRecord | undefined {
 		return this.keys.get(id)?.at(time);
 	}
 
-	/** The versions of a key, newest first. */
+	/** Returns the record's versions, newest first. */
 	public list(id: string, limit: number): Array<RecordVersion> {
 		return this.keys.get(id)?.list(limit) ?? [];
 	}

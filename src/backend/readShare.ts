@@ -7,7 +7,7 @@ import { jsonBytes, READ_BYTES } from "./throughput";
 const BYTES_A_SECOND = READ_BYTES / 6 / WINDOW_SECONDS;
 const BURST_SECONDS = WINDOW_SECONDS / 2;
 /** So many reads of a key may be under way before its size is known. */
-const MOST_UNMEASURED = 4;
+const MAX_UNMEASURED = 4;
 
 interface KeyReads {
 	bytes?: number;
@@ -38,12 +38,12 @@ export class ReadShare {
 		const { clock, http, task: taskLibrary } = this.platform;
 		const deadline = clock() + seconds;
 		const reads = this.readsOf(key);
-		if (!this.ended.until(() => reads.bytes !== undefined || reads.open < MOST_UNMEASURED, deadline))
+		if (!this.ended.until(() => reads.bytes !== undefined || reads.open < MAX_UNMEASURED, deadline))
 			return undefined;
 		const startAt = reads.fullAt - BURST_SECONDS;
 		if (startAt > deadline) return undefined;
 		// More than these were calls that failed.
-		if (reads.uncharged.push(clock()) > MOST_UNMEASURED + 1) reads.uncharged.shift();
+		if (reads.uncharged.push(clock()) > MAX_UNMEASURED + 1) reads.uncharged.shift();
 		reads.open += 1;
 		this.charge(reads);
 		if (startAt > clock()) taskLibrary.wait(startAt - clock());

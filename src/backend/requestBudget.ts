@@ -4,7 +4,7 @@ import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 import { BulkLine } from "./bulkLine";
 
 /** Requests set aside while commits run: a base, so many for each session, and less than an empty server's 60 in all. */
-const RESERVE = { base: 4, each: 2, most: 50 };
+const RESERVE = { base: 4, each: 2, max: 50 };
 /** Others leave a little more, or they would take each request before a waiting commit or lookup sees it. */
 const LEAD = 2;
 /** Reads that lookups leave for joins, saves and sales: a base, and so many for each player. */
@@ -31,7 +31,7 @@ export class RequestBudget {
 	/** Roblox has answered 0 for kinds of requests that it did not count, so 0 means nothing until more was seen. */
 	private isCounted = false;
 	/** The most reads that a lookup has found. A game may lower its limit, so the floor takes half of that at most. */
-	private mostReads = 0;
+	private maxReads = 0;
 
 	/** For each driver, the keys that it has yet to release. */
 	public readonly holders: Set<KeyHolder> = new Set();
@@ -45,7 +45,7 @@ export class RequestBudget {
 			platform,
 			() =>
 				!this.isShortForLookups(LEAD) &&
-				this.left() > math.max(this.floor(), math.min(this.releases(), this.mostReads / 2)),
+				this.left() > math.max(this.floor(), math.min(this.releases(), this.maxReads / 2)),
 		);
 	}
 
@@ -64,12 +64,12 @@ export class RequestBudget {
 	/** Whether the budget has what the commits need. Does not yield. */
 	public hasRoom(spare = 0): boolean {
 		const left = this.left();
-		return this.claims === 0 || left >= math.min(RESERVE.base + RESERVE.each * this.claims, RESERVE.most) + spare;
+		return this.claims === 0 || left >= math.min(RESERVE.base + RESERVE.each * this.claims, RESERVE.max) + spare;
 	}
 
 	/** Whether a request that only shortens a wait leaves enough for all others. Does not yield. */
 	public hasPlenty(): boolean {
-		return this.left() > RESERVE.most + this.platform.players.GetPlayers().size();
+		return this.left() > RESERVE.max + this.platform.players.GetPlayers().size();
 	}
 
 	/** Whether a request would have to queue. Does not yield. */
@@ -84,8 +84,8 @@ export class RequestBudget {
 
 	/** Whether a lookup would take a request that anything else may need (rule X21). Does not yield. */
 	public isShortForLookups(spare = 0): boolean {
-		const reads = this.reportedOf("StandardRead") ?? this.mostReads;
-		this.mostReads = math.max(this.mostReads, reads);
+		const reads = this.reportedOf("StandardRead") ?? this.maxReads;
+		this.maxReads = math.max(this.maxReads, reads);
 		return reads < this.floor(spare) || this.isShort();
 	}
 
@@ -108,7 +108,7 @@ export class RequestBudget {
 
 	private floor(spare = 0): number {
 		const floor = FLOOR.base + FLOOR.each * this.platform.players.GetPlayers().size();
-		return math.min(floor + spare, this.mostReads / 2);
+		return math.min(floor + spare, this.maxReads / 2);
 	}
 
 	private waitWhile(isShort: () => boolean, isCancelled?: () => boolean): boolean {
@@ -134,8 +134,8 @@ export class RequestBudget {
 
 	private reportedOf(kind: "StandardRead" | "StandardWrite"): number | undefined {
 		const service = this.platform.dataStores as unknown as BudgetService;
-		const [fine, left] = pcall(() => service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType[kind]));
-		return fine ? left : undefined;
+		const [isOk, left] = pcall(() => service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType[kind]));
+		return isOk ? left : undefined;
 	}
 }
 

@@ -232,9 +232,9 @@ export class Store {
 
 	/** Makes a call of the backend. A game's own may throw, although it must not. */
 	private caught<R>(what: string, key: string, call: () => Result<R>): Result<R> {
-		const [fine, answer] = pcall(call);
-		if (fine && answer !== undefined) return answer;
-		return this.unsure(what, key, fine ? "got no answer from the backend" : `threw: ${answer}`);
+		const [isOk, answer] = pcall(call);
+		if (isOk && answer !== undefined) return answer;
+		return this.unsure(what, key, isOk ? "got no answer from the backend" : `threw: ${answer}`);
 	}
 
 	private unanswered(what: string, key: string, since: number): Err {

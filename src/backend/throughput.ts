@@ -10,8 +10,8 @@ export const LARGE_BYTES = 1_000_000;
 
 /** What a stored value counts against these limits; 0 if it cannot be encoded. Does not yield. */
 export function jsonBytes(http: Platform["http"], value: unknown): number {
-	const [fine, text] = pcall(() => http.JSONEncode(value));
-	return fine ? text.size() : 0;
+	const [isOk, text] = pcall(() => http.JSONEncode(value));
+	return isOk ? text.size() : 0;
 }
 
 /** The same for a refusal: infinite if the value cannot be encoded. Does not yield. */

@@ -13,16 +13,16 @@
 export type Waiting = "tails" | "player" | "patient" | "save" | "closing" | "caller" | "nobody" | "forever";
 
 /** In seconds. `growth` is the factor for each timeout in a row. */
-const TIMEOUTS: Record<Waiting, { readonly least: number; readonly most: number; readonly growth?: number }> = {
-	tails: { least: 2, most: 7 },
+const TIMEOUTS: Record<Waiting, { readonly least: number; readonly max: number; readonly growth?: number }> = {
+	tails: { least: 2, max: 7 },
 	// Ten times what Roblox commonly takes, and a third of a join's wait.
-	player: { least: 5, most: 30, growth: 2 },
-	patient: { least: 20, most: 30, growth: 2 },
-	save: { least: 5, most: 30, growth: 1.25 },
-	closing: { least: 5, most: 30, growth: 1.25 },
-	caller: { least: 10, most: 30 },
-	nobody: { least: 30, most: 30 },
-	forever: { least: math.huge, most: math.huge },
+	player: { least: 5, max: 30, growth: 2 },
+	patient: { least: 20, max: 30, growth: 2 },
+	save: { least: 5, max: 30, growth: 1.25 },
+	closing: { least: 5, max: 30, growth: 1.25 },
+	caller: { least: 10, max: 30 },
+	nobody: { least: 30, max: 30 },
+	forever: { least: math.huge, max: math.huge },
 };
 
 /** What is known of the tries before, as an `Operation` has it. */
@@ -35,7 +35,7 @@ export interface Tries {
 
 /** The timeout of a request in seconds, if its service has needed `latency` of late. Pure. */
 export function timeoutOf(waiting: Waiting, latency = 0, tries?: Tries): number {
-	const { least, most, growth = 1 } = TIMEOUTS[waiting];
+	const { least, max, growth = 1 } = TIMEOUTS[waiting];
 	const grown = tries !== undefined ? math.min(least * growth ** tries.timeouts, tries.left?.() ?? math.huge) : 0;
-	return math.min(math.max(least, grown, waiting === "closing" ? 0 : latency), most);
+	return math.min(math.max(least, grown, waiting === "closing" ? 0 : latency), max);
 }

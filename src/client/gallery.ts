@@ -2,11 +2,11 @@ import { Patch } from "../data/patchFormat";
 import { TaskLibrary } from "../platform/platform";
 import { Receiver, Replica } from "./receiver";
 
-/** What the server's `replicate` shows everybody of each player. */
+/** Every player's view, from a `replicate` call with `to: "everybody"`. */
 export interface Replicas<T extends object> {
 	/**
-	 * The replica of a player. When that player leaves, it keeps its last data and drops its handlers. Does not yield. Throws
-	 * if `player` is no Player.
+	 * Returns a player's replica. After that player leaves, the replica keeps its last data and disconnects its
+	 * handlers. Does not yield. Throws if `player` is not a Player.
 	 */
 	of(player: Player): Replica<T>;
 }

@@ -5,13 +5,15 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 
-/** A player's data, as the server's `replicate` picks them. They are frozen. No method yields. */
+/** The client's frozen copy of the data that the server sends with `replicate`. No method yields. */
 export interface Replica<T extends object> {
-	/** The data now. Undefined until the profile is loaded and its snapshot has arrived. */
+	/** Returns the current data, or undefined until the first snapshot arrives. */
 	get(): DeepReadonly<T> | undefined;
-	/** Calls `handler` as soon as there are data, and after each change. Returns a function that removes it. */
+	/** Calls `handler` as soon as there is data, and after each change. Returns a function that disconnects it. */
 	observe(handler: (data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined) => void): () => void;
-	/** The same for one part, such as `(data) => data.coins`. Tables with the same content count as unchanged. */
+	/**
+	 * Like `observe`, for the part that `pick` returns, such as `(data) => data.coins`. Tables are compared by content.
+	 */
 	observeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V | undefined) => void): () => void;
 }
 

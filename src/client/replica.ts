@@ -10,8 +10,8 @@ const receivers = new Map<string, object>();
 const galleries = new Map<string, object>();
 
 /**
- * The local player's data, which the server sends with `replicate`. `name` is that of the driver, or the `name` given to
- * `replicate`. All scripts of a client get the same replica. Does not yield.
+ * Returns the local player's data, which the server sends with `replicate`. `name` is the driver's name, or the `name`
+ * option of `replicate`. All scripts on a client share the same replica. Does not yield.
  */
 export function replica<T extends object>(name: string): Replica<T> {
 	if (!typeIs(name, "string")) error('Baton: replica needs the name of the driver, such as "PlayerData"', 2);
@@ -28,8 +28,8 @@ export function replica<T extends object>(name: string): Replica<T> {
 }
 
 /**
- * Every player's data that the server sends with `replicate` and `to: "everybody"`, under this `name`. All scripts of a client
- * get the same replicas. Does not yield.
+ * Returns every player's view from the `replicate` call that has this `name` and `to: "everybody"`. All scripts on a
+ * client share the same replicas. Does not yield.
  */
 export function replicas<T extends object>(name: string): Replicas<T> {
 	if (!typeIs(name, "string")) error('Baton: replicas needs the "name" that replicate has got', 2);

@@ -7,7 +7,10 @@ import { Profile } from "../session/profile";
 import { TransactionOptions } from "../transaction/options";
 import { Subscribable } from "../util/signal";
 
-/** How a trade ended, with the driver option `api: "0.1"`. `unsettled`: the keys that their next load will write. */
+/**
+ * The outcome of a trade with the driver option `api: "0.1"`. `unsettled` lists the keys that get their result at their
+ * next load.
+ */
 export type TradeResult =
 	| { readonly outcome: "committed"; readonly id: string; readonly unsettled: ReadonlyArray<string> }
 	| { readonly outcome: "cancelled" };

@@ -14,9 +14,9 @@ const LONG = 128;
 /** How far from the expected position a match is looked for, in bytes. */
 const NEAR = 256;
 /** How many times a match may be replaced by a longer one. */
-const MOST_ROUNDS = 8;
+const MAX_ROUNDS = 8;
 /** How many searches of the whole base one comparison may make: its time stays linear in the size. */
-const MOST_FAR_SEARCHES = 48;
+const MAX_FAR_SEARCHES = 48;
 
 /** Runs of `now` that `base` has too, in order and without overlap. Greedy, so not always the fewest. Pure. */
 export function matchesOf(now: string, base: string): Array<Match> {
@@ -32,12 +32,12 @@ export function matchesOf(now: string, base: string): Array<Match> {
 		const byEnd = shift !== endShift ? commonBytes(newer, at, older, at + endShift) : 0;
 		if (byEnd > count) [from, count] = [at + endShift, byEnd];
 		if (count < LONG) {
-			const isFar = at - anchored >= patience && farSearches < MOST_FAR_SEARCHES;
+			const isFar = at - anchored >= patience && farSearches < MAX_FAR_SEARCHES;
 			if (isFar) [patience, farSearches] = [patience * 2, farSearches + 1];
 			const start = isFar ? 0 : math.max(0, done + shift - NEAR);
 			const window = isFar ? base : base.sub(start + 1, at + shift + NEAR + LONG);
 			let hit: number | undefined = 0;
-			for (let round = 0; round < MOST_ROUNDS && count < LONG && at + count < now.size(); round++) {
+			for (let round = 0; round < MAX_ROUNDS && count < LONG && at + count < now.size(); round++) {
 				hit = window.find(now.sub(at + 1, at + math.max(SHORTEST, count + 1)), hit + 1, true)[0];
 				if (hit === undefined) break;
 				from = start + hit - 1;

@@ -9,13 +9,13 @@ export function bytesIn(value: unknown): string | undefined {
 /** How many bytes are equal from `at` in `a` and `from` in `b` on. */
 export function commonBytes(a: buffer, at: number, b: buffer, from: number): number {
 	if (from < 0) return 0;
-	const most = math.min(buffer.len(a) - at, buffer.len(b) - from);
+	const max = math.min(buffer.len(a) - at, buffer.len(b) - from);
 	let count = 0;
 	let block = 8;
 	// Strings are compared natively, which beats a loop over bytes. Blocks grow until one differs, and then shrink.
 	let isGrowing = true;
 	while (block >= 8) {
-		const fits = count + block <= most;
+		const fits = count + block <= max;
 		if (fits && buffer.readstring(a, at + count, block) === buffer.readstring(b, from + count, block)) {
 			count += block;
 			if (isGrowing && block < 512) block *= 4;
@@ -24,6 +24,6 @@ export function commonBytes(a: buffer, at: number, b: buffer, from: number): num
 			block /= 4;
 		}
 	}
-	while (count < most && buffer.readu8(a, at + count) === buffer.readu8(b, from + count)) count += 1;
+	while (count < max && buffer.readu8(a, at + count) === buffer.readu8(b, from + count)) count += 1;
 	return count;
 }

@@ -1,8 +1,8 @@
 type Leaf = string | number | boolean | undefined | buffer | thread | Callback;
 
 /**
- * `T` with all its fields readonly, also those of tables inside it. It is the type of `profile.data`, which you change
- * with `edit` or `update` only.
+ * `T` with every field readonly, at any depth. This is the type of `profile.data`, which you change through `edit` or
+ * `update`.
  */
 export type DeepReadonly<T> = T extends Leaf
 	? T

@@ -25,9 +25,9 @@ function commonEnds(now: List, bases: ReadonlyArray<List>): LuaTuple<[number, nu
 	let rest = size - start;
 	for (const base of bases) {
 		const baseSize = base.size();
-		const most = math.min(rest, baseSize - start);
+		const max = math.min(rest, baseSize - start);
 		rest = 0;
-		while (rest < most && rawequal(now[size - 1 - rest], base[baseSize - 1 - rest])) rest += 1;
+		while (rest < max && rawequal(now[size - 1 - rest], base[baseSize - 1 - rest])) rest += 1;
 	}
 	return $tuple(start, rest);
 }

@@ -3,13 +3,13 @@ import { err, ok, Result } from "../result";
 import { noYield } from "../util/noYield";
 import { stepTo } from "./check/unstorable";
 
-/** A step that turns old data into a newer format. */
+/** A step that converts old data to a newer format. */
 export interface Migration {
-	/** Each record remembers this name, so that the step runs only once. Never change it, and never use it again. */
+	/** Identifies the step in each record, so that it runs only once. Never change or reuse a name. */
 	readonly name: string;
 	/**
-	 * Gets a copy of the old data, which it may change in place, and returns all of them in the new format. A field that it
-	 * leaves out is erased. Must not yield.
+	 * Receives a copy of the old data, which it may modify, and returns the complete data in the new format. A field
+	 * that it omits is deleted. Must not yield.
 	 */
 	readonly migrate: (data: unknown) => unknown;
 }

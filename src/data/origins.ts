@@ -8,7 +8,7 @@ import { isHeavier, PIECE_BYTES } from "./weight";
 type Table = ReadonlyMap<defined, defined>;
 
 /** How many fields of an element are looked up. */
-const MOST_LOOKUPS = 8;
+const MAX_LOOKUPS = 8;
 /** So many elements in a row that changed in place show a pattern. */
 const STREAK = 4;
 
@@ -88,7 +88,7 @@ class Origins {
 			if (type(value) === "table" || (typeIs(there, "table") && (there as Table).get(key) === value)) continue;
 			const index = this.indexesBy(key)?.get(value);
 			if (index !== undefined) found.push(index);
-			if (++lookups === MOST_LOOKUPS) break;
+			if (++lookups === MAX_LOOKUPS) break;
 		}
 		return found;
 	}
@@ -96,7 +96,7 @@ class Origins {
 	private indexesBy(key: defined): Map<defined, number> | undefined {
 		let indexes = this.byField.get(key);
 		// Elements with names of their own would each cost a pass over the list.
-		if (indexes !== undefined || this.byField.size() >= 2 * MOST_LOOKUPS) return indexes;
+		if (indexes !== undefined || this.byField.size() >= 2 * MAX_LOOKUPS) return indexes;
 		indexes = new Map();
 		for (const [index, element] of this.dropped) {
 			const value = type(element) === "table" ? (element as Table).get(key) : undefined;

@@ -16,7 +16,7 @@ export type { Patch } from "./patchFormat";
 type Parts = Map<string, Patch | undefined>;
 
 /** Elements inside of more lists go whole: each list nests a patch five tables deeper, and JSON's depth has a limit. */
-const MOST_LISTS = 4;
+const MAX_LISTS = 4;
 
 const hasFields = (value: unknown): boolean => type(value) === "table" && type(next(value as Fields)[0]) === "string";
 const isOfFields = (patch: Patch): boolean => type(patch) === "table" && (patch as List).size() === 0;
@@ -129,7 +129,7 @@ function patchOfOne(
 	if ((now as List).size() > 0 && isList(base)) {
 		const diff = (item: defined, old: defined, earlier: defined, part?: Patch) =>
 			patchOfOne(item, old, earlier, part, lists + 1);
-		return patchOfList(now as List, base as List, before, patch, lists < MOST_LISTS ? diff : undefined);
+		return patchOfList(now as List, base as List, before, patch, lists < MAX_LISTS ? diff : undefined);
 	}
 	// Without a value before, the patch only says that the field was gone.
 	const goesOn = before !== undefined && (patch === undefined || isOfFields(patch));

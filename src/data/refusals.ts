@@ -3,7 +3,7 @@ import { Platform } from "../platform/platform";
 import { logWarning } from "../util/warnings";
 
 /** So many different refusals get a warning of their own in a period, so that a loop cannot fill the output. */
-const MOST_TOLD = 20;
+const MAX_TOLD = 20;
 /** Seconds after which the others are told together. */
 const PERIOD_SECONDS = 30;
 
@@ -24,7 +24,7 @@ export class Refusals {
 		if (told.isEmpty()) platform.task.delay(PERIOD_SECONDS, () => this.sumUp());
 		// A mistake in the data hits every player alike.
 		const kind = cause.type === "invalid_data" ? cause.message.split(`"${cause.key}"`).join("") : cause.message;
-		if (told.has(kind) || told.size() >= MOST_TOLD) {
+		if (told.has(kind) || told.size() >= MAX_TOLD) {
 			const what = `"${cause.key}" (${cause.type})`;
 			untold.set(what, (untold.get(what) ?? 0) + 1);
 		} else {

@@ -1,9 +1,9 @@
 // Clients load this module, too. Its texts are a stored format.
 
-/** The values that {@link toStored} takes, beside `UDim` and `UDim2`. */
+/** The types that {@link toStored} accepts, in addition to `UDim` and `UDim2`. */
 export type RobloxValue = Vector2 | Vector3 | CFrame | Color3 | BrickColor | DateTime | EnumItem;
 
-/** A text that {@link toStored} has made of a `T`. */
+/** A string that {@link toStored} created from a `T`. */
 export type Stored<T> = string & { readonly _nominal_stored: T };
 
 const KINDS = "a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item";
@@ -54,8 +54,9 @@ function textOf(value: unknown): string {
 }
 
 /**
- * A text that can be stored in place of a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item, and of which
- * {@link fromStored} makes an equal value. Does not yield. Throws for any other value, and for NaN or infinity in it.
+ * Encodes a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item as a string that can be
+ * saved. {@link fromStored} decodes it to an equal value. Does not yield. Throws for any other value, and for one that
+ * contains NaN or infinity.
  */
 export function toStored<T extends RobloxValue | UDim | UDim2>(value: T): Stored<T> {
 	return textOf(value) as Stored<T>;
@@ -98,13 +99,13 @@ function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
 }
 
 /**
- * The value of which {@link toStored} has made this text. Does not yield. Throws for any other text, and for an enum item that
- * Roblox no longer has.
+ * Decodes a string from {@link toStored}. Does not yield. Throws for any other string, and for an enum item that Roblox
+ * has removed.
  */
 export function fromStored<T extends RobloxValue | UDim | UDim2>(stored: Stored<T>): T {
 	if (!typeIs(stored, "string")) error(`Baton: fromStored takes what toStored has made, not ${typeOf(stored)}`, 2);
-	const [fine, value] = pcall(valueOf, stored);
-	if (fine && value !== undefined) return value as T;
+	const [isOk, value] = pcall(valueOf, stored);
+	if (isOk && value !== undefined) return value as T;
 	error(
 		`Baton: fromStored takes what toStored has made of ${KINDS} that Roblox has, not ` +
 			"%q".format(stored.sub(1, 60)),

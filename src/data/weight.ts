@@ -26,7 +26,7 @@ export function isHeavier(value: unknown, bytes: number): boolean {
 	return weightOf(value, bytes) > bytes;
 }
 
-/** Of two patches with the same effect, `fine` if it is worth form 2. Pure. */
+/** Of two patches with the same effect, returns the finer one only if it saves enough to be worth form 2. Pure. */
 export function lighterOf(coarse: Patch, fine: Patch): Patch {
 	return isHeavier(coarse, weightOf(fine) + LEAST_GAIN) ? fine : coarse;
 }

@@ -35,25 +35,28 @@ import { saveAll } from "./saveAll";
 import { ServerState, serverState } from "./serverState";
 import { checkMoment, peekAt, restoreAt } from "./versions";
 
-/** How many versions `listVersions` gives where it is not told. */
+/** The default `limit` of `listVersions`. */
 const VERSIONS = 100;
 /**
- * Loads and saves the data of all players, in one data store. Make a driver when the server starts, connect to its
- * events, then `attach` it. A server has one driver for each name and scope.
+ * Loads and saves player data in one DataStore, with session locking. Create a driver when the server starts, connect
+ * to its events, then call `attach`. A server can have one driver for each name and scope.
  */
 export class DataDriver<T extends object> {
-	/** Fires when a player's profile is loaded. Connect before `attach`. Elsewhere, use `observe`. */
+	/**
+	 * Fires when a player's profile has loaded. Connect before `attach`. Scripts that may start later should use
+	 * `observe`.
+	 */
 	public readonly onReady: Subscribable<[player: Player, profile: Profile<T>]>;
-	/** Fires when a player's data could not be loaded. The player is kicked right after. */
+	/** Fires when a player's data fails to load, just before the player is kicked. */
 	public readonly onLoadFailed: Subscribable<[player: Player, cause: BatonError]>;
 	/**
-	 * Fires when this server has stored a user's data, also if the user is not here. `data` are undefined if they were
-	 * erased.
+	 * Fires when this server has saved a user's data, even if the user is not on this server. `data` is undefined if it
+	 * was erased.
 	 */
 	public readonly onSaved: Subscribable<[userId: number, data: DeepReadonly<T> | undefined]>;
-	/** The name of the data store. */
+	/** The name of the DataStore. */
 	public readonly name: string;
-	/** Roblox's services, or those that a test has given. */
+	/** The Roblox services that the driver uses. Tests can replace them with the `platform` option. */
 	public readonly platform: Platform;
 
 	private readonly readySignal: Signal<[player: Player, profile: Profile<T>]>;
@@ -61,14 +64,14 @@ export class DataDriver<T extends object> {
 	private readonly observers: Observers<T>;
 	private readonly server: ServerState;
 	private readonly parts: DriverParts<T>;
-	/** As in `ServerState.enter`. */
+	/** Closes the driver by `deadline`, and returns true if no write is left. Registered with `ServerState.enter`. */
 	private readonly closeBy: (deadline: number) => boolean;
 	private kernel?: Kernel;
 	private sessions?: PlayerSessions<T>;
 
 	/**
-	 * Makes the driver. Does not read, write or yield. Throws if an option is wrong, or if this server already has a
-	 * driver of the same name and scope.
+	 * Creates the driver. Makes no requests and does not yield. Throws if an option is invalid, or if this server
+	 * already has a driver with the same name and scope.
 	 */
 	public constructor(options: DriverOptions<T>) {
 		const settings = readOptions(options);
@@ -80,7 +83,8 @@ export class DataDriver<T extends object> {
 		const given = typeIs(settings.handoff, "table") ? settings.handoff.jobId : undefined;
 		const jobId = settings.jobId ?? given ?? this.server.jobId;
 		if (given !== undefined && given !== jobId) {
-			// Its locks would name a server that nobody hears from, which others would take for stopped.
+			// Its locks would name a server that sends no heartbeats, so other servers would assume that it has
+			// crashed.
 			error(`Baton: DataDriver: option "jobId" is "${jobId}", but that of the given handoff is "${given}"`, 3);
 		}
 		this.readySignal = new Signal(taskLibrary);
@@ -115,18 +119,20 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Starts the driver. From now on Baton loads the profile of each player who is here or joins. It releases the profile
-	 * when the player leaves or the server closes. `kernel` is for game frameworks: leave it out otherwise. Does not
-	 * yield. Throws if the driver is attached already, or closed.
+	 * Starts loading the profile of every current and future player. Each profile is saved and released when its player
+	 * leaves or the server shuts down. `kernel` is only for game frameworks. Does not yield. Throws if the driver is
+	 * already attached or closed.
 	 */
 	public attach(kernel: Kernel = this.server.sharedKernel()): void {
 		if (this.sessions !== undefined) error(`Baton: driver "${this.name}" is attached already`, 2);
-		// A game that is still starting cannot know that its server closes: then the driver is attached, and loads nothing.
+		// A script that starts late cannot know that the server is shutting down, so attach without loading instead of
+		// throwing.
 		if (this.server.isClosing()) this.parts.context.isClosing = true;
 		else if (this.parts.context.isClosing)
 			error(`Baton: driver "${this.name}" is closed and cannot be attached`, 2);
 		this.kernel = kernel;
-		// Connections end with the script whose thread has made them.
+		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
+		// destroyed.
 		inOwnThread(this.platform, () => {
 			this.begin();
 			if (!this.parts.context.isClosing) this.parts.link.start(kernel.scheduler);
@@ -137,11 +143,12 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Opens the record of `key`, a user id or the record's key, or makes a new one. Release the profile when you are done.
-	 * `attach` does this for players by itself. Yields.
+	 * Takes the session lock of `key` and returns its profile, creating the record if needed. `key` is a user id or a
+	 * DataStore key. Call `profile.release` when you are done. You do not need this for players, whom `attach` loads.
+	 * Yields.
 	 *
-	 * If another server has the record, the load fails at once, unless you set `options.waitForLock`. If the data store
-	 * fails, Baton tries again for up to `lockWaitSeconds`. A load that fails leaves the record as it was.
+	 * If another server holds the lock, the load fails immediately unless you set `options.waitForLock`. DataStore
+	 * errors are retried for up to `lockWaitSeconds`. A failed load leaves the record unchanged.
 	 *
 	 * Errors: `invalid_key`, `already_loaded`, `profile_locked`, `invalid_record`, `outdated`, `migration_mismatch`,
 	 * `migration_failed`, `invalid_data`, `unresolved_transaction`, `recovery_failed`, `tx_marker_invalid`,
@@ -173,11 +180,11 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Opens the record of `key` so that many servers can change it, such as a guild's bank. Each call gives another profile
-	 * with the same data. Close it when you are done. The others stay open. Roblox keeps at most 4 `userIds` with the
-	 * record, for the right to erasure. Reads nothing. Does not yield. Throws if `userIds` are not user ids.
+	 * Opens `key` without a session lock, so that many servers can change it at once, as with a guild bank. Each call
+	 * returns a separate profile for the same data; close it when you are done. `userIds` tags the key with up to 4
+	 * users for right-to-erasure requests. Makes no requests and does not yield. Throws if `userIds` is invalid.
 	 *
-	 * Errors: `invalid_key`, `already_loaded` if this server has the key by `load`, `profile_closed`.
+	 * Errors: `invalid_key`, `profile_closed`, and `already_loaded` if this server opened the key with `load`.
 	 */
 	public lockless(key: string, userIds?: ReadonlyArray<number>): Result<LocklessProfile<T>> {
 		readLoadOptions("driver.lockless", { userIds });
@@ -195,13 +202,15 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Defines a message that can change the data of any player: here, on another server, or offline. `apply` gets the data
-	 * and the message, and returns the new data. It must not yield, and must use nothing but its two arguments: it may run
-	 * on another server, and more than once. Define every message on every server, before `attach`. Never change what a
-	 * message does. `name` has 1 to 50 bytes. Does not yield. Throws if the name is taken, or after `attach`.
+	 * Defines a message that changes a player's data, whether the player is on this server, on another one, or offline.
+	 * `apply` receives the data and the message, and returns the new data. It may run on another server and more than
+	 * once, so it must not yield or use anything except its arguments.
 	 *
-	 * If `apply` throws, or Baton refuses its data, the message waits, and a warning says so. Each load tries it again. It
-	 * also waits on servers with an older version of the game, which do not know it.
+	 * Define every message on every server before `attach`, and never change what an existing message does. `name` is 1
+	 * to 50 bytes. Does not yield. Throws if the name is already defined, or if called after `attach`.
+	 *
+	 * If `apply` throws or returns invalid data, Baton logs a warning, keeps the message and retries it at each load.
+	 * The message is also kept while the player is on a server that does not define it.
 	 */
 	public message<M>(name: string, apply: (data: DeepReadonly<T>, message: M) => DeepReadonly<T> | T): Message<M> {
 		const problem = checkName("the name of a message", name);
@@ -218,23 +227,28 @@ export class DataDriver<T extends object> {
 		return new OpenMessage<M>(name, messages.messenger);
 	}
 
-	/** The open profile of `key`, a user id or a record's key. Undefined if this server has none. Does not yield. */
+	/** Returns this server's open profile for `key` (a user id or a DataStore key), or undefined. Does not yield. */
 	public get(key: number | string | UserLike): Profile<T> | undefined {
 		const named = this.parts.keys.of(key);
 		const session = named.success ? this.parts.slots.get(named.value)?.session : undefined;
 		return session !== undefined && isInUse(session) ? session.profile : undefined;
 	}
 
-	/** The player's profile. Undefined until it is loaded, and once it accepts no more edits. Does not yield. Throws before `attach`. */
+	/**
+	 * Returns the player's profile, or undefined while it is loading and after it has closed. Does not yield. Throws if
+	 * called before `attach`.
+	 */
 	public profileOf(player: Player): Profile<T> | undefined {
 		return this.attached("profileOf").profileOf(player);
 	}
 
 	/**
-	 * Calls `handler` once for each player whose profile is open, now or later, each in a thread of its own. A function that it
-	 * returns is called when that session ends: before the last save, unless the lock is lost. `reacquire` begins another
-	 * session. Returns a function that stops this, and calls the functions that are left. Works before and after `attach`.
-	 * Does not yield. Throws if `handler` is no function.
+	 * Calls `handler` in a new thread for every player whose profile is open now or opens later. If `handler` returns a
+	 * function, that function is called when the session ends: before the final save, unless the lock was lost.
+	 * `reacquire` starts a new session.
+	 *
+	 * Returns a function that stops observing and runs the remaining cleanup functions. Works before and after
+	 * `attach`. Does not yield. Throws if `handler` is not a function.
 	 */
 	public observe(handler: ProfileObserver<T>): () => void {
 		if (!typeIs(handler, "function"))
@@ -243,9 +257,9 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * The player's profile. Yields until it is loaded. Throws before `attach`.
+	 * Yields until the player's profile has loaded, and returns it. Throws if called before `attach`.
 	 *
-	 * Errors: `player_left`, those of `load`, and `released` or `lock_lost` if the profile is no longer open.
+	 * Errors: `player_left`, the errors of `load`, and `released` or `lock_lost` if the profile has already closed.
 	 */
 	public waitForProfile(player: Player): Result<Profile<T>> {
 		return this.attached("waitForProfile").waitFor(player);
@@ -262,7 +276,7 @@ export class DataDriver<T extends object> {
 	 */
 	public releaseForTeleport(player: Player): Result<undefined> {
 		const profile = this.attached("releaseForTeleport").profileOf(player);
-		// Inside a handler of the release, nothing is stored yet.
+		// If a release is already running its handlers, nothing is saved yet, so do not report success.
 		if (profile?.active === true && OpenProfile.hostOf(profile)!.state.kind !== "parting") return profile.release();
 		const message =
 			`Baton: player ${player.Name} has no open profile in store "${this.name}"; ` +
@@ -271,14 +285,13 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Reads the stored data of `key`, a user id or a record's key. Works wherever the player is, and changes nothing.
-	 * Undefined if nothing is stored. While the player plays, the data may be a few seconds old: with
-	 * `options.savesFirst`, the player's server saves them first. `options.at` gives the data of an earlier moment.
-	 * Yields.
+	 * Returns the saved data of `key` (a user id or a DataStore key) without locking or changing it, or undefined if
+	 * there is none. The data of an online player may be a few seconds old. Set `options.savesFirst` to have that
+	 * player's server save first, or `options.at` to read an earlier version. Yields.
 	 *
 	 * Errors: `invalid_key`, `invalid_record`, `outdated`, `migration_mismatch`, `migration_failed`, `invalid_data`,
-	 * `unresolved_transaction`, `tx_marker_invalid`, `roblox`. With `at` also `unsupported` by the backend. Throws if
-	 * an option is unknown, or `at` is not a time in the past.
+	 * `unresolved_transaction`, `tx_marker_invalid`, `roblox`, and `unsupported` if `at` is set and the backend keeps
+	 * no versions. Throws if an option is unknown, or `at` is not in the past.
 	 */
 	public peek(key: number | string | UserLike, options: PeekOptions = {}): Result<DeepReadonly<T> | undefined> {
 		const { at, savesFirst } = readPeekOptions(options);
@@ -288,7 +301,8 @@ export class DataDriver<T extends object> {
 		if (at === undefined && savesFirst !== true) return peek(this.parts, named.value);
 		if (at === undefined) stayOutside(this.platform, "driver.peek", "Read before it");
 		const { store } = this.parts.context;
-		// Restores and messages make the same reads, so those do not give way by themselves (rule X21).
+		// Wait for request budget here, because the reads below are shared with restores and messages, which must not
+		// wait (rule X21).
 		if (store.budget?.giveWayToAll() === false) return store.throttled(named.value);
 		if (at !== undefined) return peekAt(this.parts.context, named.value, at);
 		inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
@@ -296,10 +310,11 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Lists the stored versions of `key`, a user id or a record's key, the newest first. Roblox keeps the last version of
-	 * every hour for 30 days. Yields.
+	 * Lists the saved versions of `key` (a user id or a DataStore key), newest first. Roblox keeps the last version of
+	 * each hour for 30 days. Yields.
 	 *
-	 * Errors: `invalid_key`, `unsupported` by the backend, `roblox`. Throws if `limit` is not a whole number, 1 or more.
+	 * Errors: `invalid_key`, `roblox`, and `unsupported` if the backend keeps no versions. Throws if `limit` is not a
+	 * positive integer.
 	 */
 	public listVersions(key: number | string | UserLike, limit = VERSIONS): Result<ReadonlyArray<RecordVersion>> {
 		if (!typeIs(limit, "number") || !(limit >= 1) || limit % 1 !== 0) {
@@ -310,13 +325,14 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Puts the data of `key`, a user id or a record's key, back to what a load would have given at `unixSeconds`, and
-	 * returns them. Today's data need not load. If the player is in the game, the call fails, unless you set
-	 * `options.waitForLock`. Then the player is kicked. Yields.
+	 * Rolls the data of `key` (a user id or a DataStore key) back to what a load would have returned at `unixSeconds`,
+	 * and returns that data. Works even if the current data fails to load. If the player is online, the call fails
+	 * unless you set `options.waitForLock`, which kicks the player. Yields.
 	 *
-	 * Errors: `not_found` if nothing was stored at that time, `unresolved_transaction` if the outcome of a trade of that
-	 * time is no longer stored, `unsupported` by the backend, and those of `load`. After `roblox` the data may be restored.
-	 * Throws if `unixSeconds` is not a time in the past, or an option is wrong.
+	 * Errors: `not_found` if nothing was saved at that time, `unresolved_transaction` if a trade was running then and
+	 * its outcome is no longer stored, `unsupported` if the backend keeps no versions, and the errors of `load`. After
+	 * a `roblox` error the restore may still have succeeded. Throws if `unixSeconds` is not in the past, or an option
+	 * is invalid.
 	 */
 	public restoreAt(
 		key: number | string | UserLike,
@@ -333,12 +349,15 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Removes a user's record and save slots, or the record of a key, and copies that crashed trades have left. A save slot
-	 * has a key like `Player_7_slot2`, and was loaded with `userIds` of that user alone. If the user is in the game, on any
-	 * server, the user is kicked, and nothing more is stored. Other players keep what they have got from the user. You can
-	 * call it again. Yields.
+	 * Deletes a user's data, for a right-to-erasure (GDPR) request: the record, any save slots, and copies left in the
+	 * journals of interrupted trades. Given a key instead of a user id, it deletes that record. A save slot is a key
+	 * such as `Player_7_slot2` that was loaded with only that user in `userIds`.
 	 *
-	 * Errors: `invalid_key`, `unsupported` by the backend, `roblox`. Something may be left then, so call it again.
+	 * If the user is online on any server, the user is kicked and nothing more is saved. Other players keep what they
+	 * received from the user. Yields.
+	 *
+	 * Errors: `invalid_key`, `unsupported` by the backend, `roblox`. Some data may remain after an error, so call it
+	 * again.
 	 */
 	public erase(userId: number | string | UserLike): Result<undefined> {
 		stayOutside(this.platform, "driver.erase");
@@ -346,16 +365,18 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * What to fill in on the Creator Hub (Data Stores Manager, RTBF Deletion), so that Roblox erases a user's record by
-	 * itself. Roblox does not remove copies that crashed trades have left. {@link erase} does. Does not yield.
+	 * Returns the values to enter on the Creator Hub (Data Stores Manager, RTBF Deletion) so that Roblox deletes a
+	 * user's record automatically. Unlike {@link erase}, Roblox does not delete copies left by interrupted trades. Does
+	 * not yield.
 	 */
 	public erasureTemplate(): ErasureTemplate {
 		return templateOf(this.parts);
 	}
 
 	/**
-	 * Changes several profiles of this driver together, or none of them. `change` gets a list with the data of each profile.
-	 * It returns a list with the new data in the same order, or false to cancel. The rest is as with `transaction`. Yields.
+	 * Changes several profiles of this driver atomically. `change` receives a list with each profile's data, and
+	 * returns the new data in the same order, or false to cancel. Otherwise it behaves like the `transaction` function.
+	 * Yields.
 	 */
 	public transaction(
 		profiles: ReadonlyArray<Transactable<T>>,
@@ -366,9 +387,9 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Saves all profiles that have changed, at the same time. Yields until that is done. Returns how many there were.
+	 * Saves all changed profiles in parallel, and returns how many there were. Yields.
 	 *
-	 * Errors: that of the first profile that could not be saved. Its message says how many could not be saved.
+	 * Errors: the error of the first profile that failed to save. Its message includes the number of failures.
 	 */
 	public saveAll(): Result<number> {
 		stayOutside(this.platform, "driver.saveAll", "Save afterwards");
@@ -376,10 +397,10 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Saves and releases all profiles, and loads no more. Baton does this by itself when the server closes.
-	 * Yields for 28 s at most. You can call it again. When it has worked, the server can have another driver of this name.
+	 * Saves and releases all profiles, and stops loading new ones. Baton calls this automatically at shutdown. Yields
+	 * for up to 28 s, and is safe to call again. After it succeeds, you can create another driver with the same name.
 	 *
-	 * Errors: `roblox`, with the keys that could not be released in time. Baton keeps trying while the server runs.
+	 * Errors: `roblox`, listing the keys that were not released in time. Baton keeps retrying while the server runs.
 	 */
 	public close(): Result<undefined> {
 		stayOutside(this.platform, "driver.close");
@@ -390,14 +411,20 @@ export class DataDriver<T extends object> {
 		});
 	}
 
-	/** The profile's session ends, the lock alone is given up, and the next load, on any server, settles the trade. */
+	/**
+	 * Ends a session whose commit could not finish. Its lock is released without saving, and the next load finishes the
+	 * commit.
+	 */
 	private profileBarred(session: Session<T>): void {
 		if (this.sessions !== undefined) this.sessions.endUnfinished(session);
 		else this.platform.task.spawn(() => session.profile.release());
 		this.kernel?.events.transactionEnded.fire(session.key, true);
 	}
 
-	/** What the first load or `attach` starts. */
+	/**
+	 * Starts periodic jobs and binds the shutdown handler. Called by `attach` and by each load; only the first call has
+	 * an effect.
+	 */
 	private begin(): void {
 		if (this.parts.context.isClosing) return;
 		this.server.bindClose();
@@ -411,7 +438,7 @@ export class DataDriver<T extends object> {
 	}
 }
 
-/** How features on top of a driver, such as escrows, reach its parts. It is no public API. */
+/** Returns a driver's internals, for features built on it such as escrows. Not a public API. */
 export function partsOf<T extends object>(driver: DataDriver<T>): DriverParts<T> {
 	return driver["parts"];
 }

@@ -9,7 +9,7 @@ import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { DriverParts } from "./driverParts";
 
-/** What to fill in on the Creator Hub, so that Roblox erases a user's data by itself. */
+/** The values to enter on the Creator Hub so that Roblox deletes a user's data automatically. */
 export interface ErasureTemplate {
 	readonly kind: "Standard Key" | "Ordered Key";
 	readonly dataStore: string;

@@ -1,9 +1,9 @@
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { SessionContext } from "../session/context";
 import { Session } from "../session/session";
 import { SchedulerLike } from "../util/scheduler";
 import { Handoff, internalsOf } from "../handoff/handoff";
-import { executorOf } from "../recovery/executor";
+import { replayerOf } from "../recovery/replayer";
 import { finishRecord } from "../recovery/finishing";
 import { Acquirer } from "../session/acquirer";
 import { backlogOf } from "../session/backlog";
@@ -17,7 +17,7 @@ import { ServerState } from "./serverState";
 
 /** What a driver's link to handoff needs. */
 export interface LinkParts<T extends object> {
-	readonly context: Writable<ClearingContext<T> & Pick<SessionContext<T>, "tails">>;
+	readonly context: Writable<ResolverContext<T> & Pick<SessionContext<T>, "tails">>;
 	readonly settings: DriverSettings<T>;
 	readonly server: ServerState;
 	readonly slots: KeySlots<T>;
@@ -40,7 +40,7 @@ export class HandoffLink<T extends object> {
 			: Handoff.shared(platform, context.jobId);
 	}
 
-	/** The driver is its store's on this server, so the server's sweeps and wills go through it. Does not yield. */
+	/** The driver is its store's on this server, so the server's sweeps and redo records go through it. Does not yield. */
 	public enter(): void {
 		const { context } = this.parts;
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
@@ -48,7 +48,7 @@ export class HandoffLink<T extends object> {
 		const { peers, sweep } = internalsOf(context.observer!);
 		if (context.store.traits.isDataStore) peers.hasDataStoreBackend = true;
 		else peers.otherBackends.add(context.store.place);
-		executorOf(context.store.platform).drivers.set(context.store.place, context);
+		replayerOf(context.store.platform).drivers.set(context.store.place, context);
 		sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 

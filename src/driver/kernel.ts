@@ -2,22 +2,22 @@ import { Scheduler, SchedulerLike } from "../util/scheduler";
 import { Platform } from "../platform/platform";
 import { Signal } from "../util/signal";
 
-/** Ends the sessions of players. If several drivers ask for the same player, only the first one counts. */
+/** Ends players' sessions. If several drivers end the same player's session, only the first call has an effect. */
 export interface KernelSessions {
 	/**
-	 * Runs `endNow` in a new thread, and returns true. If this player's session has ended before, does nothing and returns
-	 * false. Does not yield.
+	 * Runs `endNow` in a new thread and returns true. Returns false without running it if this player's session has
+	 * already ended. Does not yield.
 	 */
 	finish(player: Player, endNow: () => void): boolean;
 }
 
 /** Events of all drivers on a server. */
 export interface KernelEvents {
-	/** A trade has ended, but the record `key` does not have its result yet. The next load writes it. */
+	/** Fires when a trade has ended but the record `key` does not have its result yet. The next load writes it. */
 	readonly transactionEnded: Signal<[key: string, unsettled: boolean]>;
 }
 
-/** For game frameworks: give it to `driver.attach`, and the driver uses your scheduler, sessions and events. */
+/** Lets a game framework supply its own scheduler, sessions and events. Pass it to `driver.attach`. */
 export interface Kernel {
 	readonly scheduler: SchedulerLike;
 	readonly sessions: KernelSessions;
@@ -25,7 +25,7 @@ export interface Kernel {
 }
 
 class PlainSessions implements KernelSessions {
-	// Weak, and yet safe: whoever ends a session holds its player until PlayerRemoving.
+	// A weak set is safe here, because the code that ends a session holds the Player until PlayerRemoving.
 	private readonly ended = new WeakSet<Player>();
 
 	public constructor(private readonly platform: Platform) {}
@@ -38,7 +38,7 @@ class PlainSessions implements KernelSessions {
 	}
 }
 
-/** The kernel that Baton uses if you give none. Does not yield. */
+/** Creates the kernel that Baton uses by default. Does not yield. */
 export function plainKernel(platform: Platform): Kernel {
 	return {
 		scheduler: new Scheduler(platform),

@@ -2,7 +2,7 @@ import { Keeper } from "../message/keeper";
 import { Messenger, Reach } from "../message/messenger";
 import { UserLike } from "../platform/user";
 import { StoredRecord } from "../record/types";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { Result } from "../result";
 import { Acquirer } from "../session/acquirer";
 import { earlierChangesOf } from "../session/earlierChanges";
@@ -12,7 +12,7 @@ import { Keys } from "./keys";
 
 /** What messages need of their driver. */
 export interface MessageParts<T extends object> {
-	readonly context: ClearingContext<T>;
+	readonly context: ResolverContext<T>;
 	readonly slots: KeySlots<T>;
 	readonly acquirer: Acquirer<T>;
 	readonly keys: Keys;
@@ -48,7 +48,7 @@ export class MessageLink<T extends object> implements Reach {
 		}
 		if (session !== undefined || Lock.JobId !== this.parts.context.jobId) return false;
 		// The load may have read the record before the message came.
-		this.parts.context.store.platform.task.spawn(() => this.look(key));
+		this.parts.context.store.platform.task.spawn(() => this.poll(key));
 		return true;
 	}
 
@@ -61,7 +61,7 @@ export class MessageLink<T extends object> implements Reach {
 		earlierChangesOf(this.parts.context.store.platform).awaitWritten();
 	}
 
-	public look(key: string): void {
+	public poll(key: string): void {
 		this.sessionOf(key)?.inbox.read();
 	}
 

@@ -5,7 +5,10 @@ import { metricSignalOf } from "../util/metrics";
 import { Signal, SignalConnection, Subscribable } from "../util/signal";
 import { BatonWarning, warningSignalOf } from "../util/warnings";
 
-/** `"failing"` if Baton's last two requests or last two writes to the service failed or timed out, the second within the last minute. */
+/**
+ * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed
+ * out, and the later one was within the last minute.
+ */
 export type ServiceStatus = "ok" | "failing";
 
 /** The state of this server's storage, over all drivers and drop-in stores. */
@@ -31,7 +34,10 @@ export function health(platform?: Platform): Health {
 	};
 }
 
-/** A signal of the running server. It is looked up at first use, so that requiring Baton has no side effects. */
+/**
+ * Forwards to a signal of the running server. The signal is created on first use, so that requiring Baton has no side
+ * effects.
+ */
 class ServerSignal<T extends Array<unknown>> implements Subscribable<T> {
 	public constructor(private readonly signalOf: (platform: Platform) => Signal<T>) {}
 

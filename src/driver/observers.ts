@@ -2,7 +2,7 @@ import { TaskLibrary } from "../platform/platform";
 import { Profile } from "../session/profile";
 import { Signal } from "../util/signal";
 
-/** Gets a player's open profile, and may return a function that is called when that session ends. May yield. */
+/** Receives a player's open profile. It may yield, and may return a cleanup function to run when the session ends. */
 export type ProfileObserver<T extends object> = (player: Player, profile: Profile<T>) => (() => void) | void;
 
 /** One player's time with an open profile. */

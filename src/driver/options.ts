@@ -14,135 +14,141 @@ import { DEFAULTS } from "../util/timing";
 import { SessionEndHandler } from "./sessionEnd";
 
 /**
- * Which data a play test in Studio uses: `"separate"` data of its own, the `"live"` game's data, or data in `"memory"`
- * that are gone when the test stops.
+ * The data that a Studio play test uses: a `"separate"` copy, the `"live"` game's data, or data in `"memory"` that is
+ * discarded when the test stops.
  */
 export type StudioMode = "separate" | "live" | "memory";
 
-/** A part of the data: any field may be left out, at any depth. */
+/** A deep partial of the data: any field may be omitted, at any depth. */
 export type Starter<T> = T extends
 	ReadonlyArray<unknown> | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | buffer
 	? T
 	: { readonly [K in keyof T]?: Starter<T[K]> };
 
-/** What `new DataDriver` takes. Names that are not listed here are refused. */
+/** The options of `new DataDriver`. An unknown option throws. */
 export interface DriverOptions<T extends object> {
-	/** The name of the data store, 1 to 50 bytes. A server has one driver for each name and scope. */
+	/** The name of the DataStore, 1 to 50 bytes. A server can have one driver for each name and scope. */
 	readonly name: string;
-	/** The data of a new player. A player who lacks one of these fields gets it from here, too. */
+	/** The data of a new player. Each load also adds any of these fields that an existing player lacks. */
 	readonly defaults: T;
 	/**
-	 * What only a new record gets, once, on top of `defaults`. Put here what a player can lose or give away: `defaults`
-	 * would bring it back at the next load. Players who are imported do not get it.
+	 * Data that a new player gets once, on top of `defaults`. Use it for anything that a player can lose or give away,
+	 * because `defaults` would restore it at the next load. Imported players do not get it.
 	 */
 	readonly starter?: Starter<NoInfer<T>>;
-	/** The scope of the data store, 1 to 50 bytes. Default: Roblox's `global`. */
+	/** The scope of the DataStore, 1 to 50 bytes. Default: Roblox's `global`. */
 	readonly scope?: string;
 	/**
-	 * Returns whether data are valid. Baton calls it at each load and each update, and refuses data that are not valid. You
-	 * can use a check of `@rbxts/t`. May return a reason as its second value. Must not yield.
+	 * Returns true if the data is valid, and optionally a reason as a second value. Baton calls it on every load and
+	 * update, and rejects invalid data. A `@rbxts/t` check works here. Must not yield.
 	 */
 	readonly check?: (value: unknown) => boolean;
 	/**
-	 * Functions that turn old data into today's format, the oldest first. Each runs once for each record. Add new ones at
-	 * the end, and never remove, rename or reorder one.
+	 * The steps that convert old data to the current format, oldest first. Each runs once per record. Add new ones at
+	 * the end, and never remove, rename or reorder them.
 	 */
 	readonly migrations?: ReadonlyArray<Migration>;
 	/**
-	 * Adds or mends values that `defaults` cannot reach, such as a new field of each pet. It changes a draft at every load,
-	 * after migrations and defaults and before `check`, and after each message and each step of an escrow. So it must leave
-	 * its own result alone. Nothing marks the record, so the update can be reverted. Must not yield. If it fails, a load
-	 * answers `migration_failed`.
+	 * Adds or repairs values that `defaults` cannot reach, such as a new field on each pet. It edits a draft on every
+	 * load, after migrations and defaults and before `check`, and after each message and escrow step. It must be
+	 * idempotent and must not yield. Unlike a migration, it does not lock older servers out of the record. If it
+	 * throws, the load fails with `migration_failed`.
 	 */
 	readonly fill?: (data: Draft<NoInfer<T>>) => void;
 	/**
-	 * Turns a stored value that Baton has not written into data, or returns undefined to refuse that value. A refused value
-	 * stays as it is. The function may run more than once, so it must not yield or change anything else. To move over
-	 * from another library, use `fromProfileStore`, `fromLapis`, `fromDataStore2` or a {@link LegacyFormat} of your own.
+	 * Converts a value that Baton did not write into data, or returns undefined to reject it and leave it unchanged. It
+	 * may run more than once, so it must not yield or have side effects. To import from another library, use
+	 * `fromProfileStore`, `fromLapis`, `fromDataStore2` or your own {@link LegacyFormat}.
 	 */
 	readonly importLegacy?: ImportLegacy<NoInfer<T>>;
 	/**
-	 * Which `migrations` the data of `importLegacy` still need: all (`true`), none (`false`), or the one of this name and
-	 * those after it. Default: none, with a warning at the first import if there are migrations.
+	 * The `migrations` to run on imported data: all (`true`), none (`false`), or the named one and those after it.
+	 * Default: none, with a warning at the first import if the driver has migrations.
 	 */
 	readonly migrateImports?: boolean | string;
 	/**
-	 * Keeps records in this library's format, so that its servers can run beside Baton's, and the game can go back to it.
-	 * Profiles are written at least every 300 s for `"ProfileStore"`, and every 30 s for `"ProfileService"`. Keep the
-	 * option once it is published: a driver without it answers `outdated` for these records.
+	 * Stores records in that library's format, so that its servers can run alongside Baton's and you can switch back.
+	 * Profiles are then saved at least every 300 s for `"ProfileStore"`, or every 30 s for `"ProfileService"`. Do not
+	 * remove the option after publishing, because a driver without it fails to load these records with `outdated`.
 	 */
 	readonly shareWith?: "ProfileStore" | "ProfileService";
 	/**
-	 * With `shareWith`: which `migrations` a record still needs that has had none, as when the other library wrote it. All
-	 * (`true`), none (`false`), or the one of this name and those after it. If you add a migration later, replace `false` by
-	 * its name. Default: all, with a warning at start-up if there are migrations.
+	 * With `shareWith`, the `migrations` to run on a record that has had none, such as one written by the other
+	 * library: all (`true`), none (`false`), or the named one and those after it. If you add a migration later, replace
+	 * `false` with its name. Default: all, with a warning at startup if the driver has migrations.
 	 */
 	readonly migrateShared?: boolean | string;
-	/** Where records are kept. Default: `"DataStore"`. */
+	/** Where records are stored. Default: `"DataStore"`. */
 	readonly backend?: "DataStore" | "Memory" | BackendFactory;
-	/** Which data a play test in Studio uses. Default: `"separate"`, in the scope `Studio` of the same store. */
+	/**
+	 * The data that a Studio play test uses. Default: `"separate"`, which is the scope `Studio` of the same DataStore.
+	 */
 	readonly studio?: StudioMode;
 	/**
-	 * Gives the key of a user's record, 1 to 50 bytes. Use only `UserId`: of a user who is not here, nothing else is known.
-	 * It must not yield. The key must not be `CKClock`, or begin with `CKTxn_` or `CKProbe_`. Default:
+	 * Returns the DataStore key for a user, 1 to 50 bytes. Read only `UserId`, since it is also called for offline
+	 * users. Must not yield. The key must not be `CKClock`, or start with `CKTxn_` or `CKProbe_`. Default:
 	 * `Player_<UserId>`.
 	 */
 	readonly key?: (user: Player) => string;
 	/**
-	 * Seconds between two saves of a profile that has changed. Default: about 430 while `tails` keep the changes, else 60.
-	 * Profiles with large changes may be saved sooner.
+	 * Seconds between autosaves of a changed profile. Profiles with large changes may be saved sooner. Default: about
+	 * 430 while the write-ahead log protects the changes, otherwise 60.
 	 */
 	readonly autosaveSeconds?: number;
-	/** Seconds until the updates of a lockless profile are written. Default: 30. */
+	/** Seconds between writes of a lockless profile's updates. Default: 30. */
 	readonly flushSeconds?: number;
-	/** How often Baton tries a write before your call hears that it failed. Default: 5. */
+	/** The number of attempts that a write gets before your call returns an error. Default: 5. */
 	readonly retryAttempts?: number;
-	/** Seconds between the first try and the second one. Each further pause is twice as long. Default: 1. */
+	/** Seconds before the first retry. The delay doubles with each retry. Default: 1. */
 	readonly retryBase?: number;
 	/**
-	 * Where transactions keep their decisions, in a store named `CKMarkers`. If a transaction has profiles of several
-	 * drivers, this option must be the same for all of them. `"Memory"` needs the `backend` `"Memory"`. Stocks and the
-	 * archive of escrows are kept there too, so it must not change later. Default: the driver's own `backend`.
+	 * Where transactions record their outcomes, in a store named `CKMarkers`. All drivers in one transaction must use
+	 * the same value. `"Memory"` requires the `"Memory"` backend. Stocks and the escrow archive are stored there too,
+	 * so never change it. Default: the driver's `backend`.
 	 */
 	readonly markers?: "DataStore" | "Memory" | BackendFactory;
-	/** How many seconds a join waits for another server, or for a failing store, before the player is kicked. Default: 15. */
+	/**
+	 * Seconds that a join waits for another server's lock or a failing DataStore before the player is kicked. Default:
+	 * 15.
+	 */
 	readonly lockWaitSeconds?: number;
 	/**
-	 * How many seconds a load waits while this server still loads or releases the same key. Default: `lockWaitSeconds` for
-	 * a player, and 0 for other loads.
+	 * Seconds that a load waits while this server is still loading or releasing the same key. Default:
+	 * `lockWaitSeconds` for a player, and 0 for other loads.
 	 */
 	readonly localHandoffSeconds?: number;
 	/**
-	 * After how many seconds without a write another server may take a lock. `lockSkewSeconds` are added. It is 2.5 times
-	 * as long if the lock says that its server gives signs of life. Default: 180.
+	 * Seconds without a write after which a session lock expires, not counting `lockSkewSeconds`. The total is
+	 * multiplied by 2.5 if the holder sends heartbeats. Default: 180.
 	 */
 	readonly lockTtlSeconds?: number;
-	/** Seconds that are added to `lockTtlSeconds`, because clocks differ. Default: 60. */
+	/** Seconds added to `lockTtlSeconds` to allow for differences between clocks. Default: 60. */
 	readonly lockSkewSeconds?: number;
 	/**
-	 * Whether servers ask each other for players' data. Default: on, if the driver is attached on a live server, does not
-	 * keep its records in memory, and has no `jobId`. `false` turns it off. You can also give a {@link Handoff} of your
-	 * own.
+	 * Whether a server asks the lock's holder to release a joining player's data. Pass `false` to disable it, or your
+	 * own {@link Handoff}. Default: enabled if the driver is attached on a live server, does not store records in
+	 * memory, and has no `jobId`.
 	 */
 	readonly handoff?: boolean | Handoff;
 	/**
-	 * Whether unsaved changes are written ahead every 3 s, to MemoryStore or the data store `CKTails`. With `false`, handoff
-	 * works without that, profiles are saved every minute, and a crash costs up to that minute. Default: true.
+	 * Whether to keep a write-ahead log of unsaved changes, written every 3 s to MemoryStore or the DataStore
+	 * `CKTails`. With `false`, profiles are saved every minute, and a crash loses up to a minute of progress. Default:
+	 * true.
 	 */
 	readonly tails?: boolean;
-	/** Another name for this server in place of `game.JobId`. It also turns handoff off. */
+	/** A name for this server to use instead of `game.JobId`. Setting it disables handoff. */
 	readonly jobId?: string;
-	/** Runs instead of a kick if a player can no longer play here. */
+	/** Called instead of kicking a player whose session has ended. */
 	readonly onSessionEnd?: SessionEndHandler;
-	/** Gets measured values, such as how many seconds each join took. */
+	/** Receives this driver's metrics, such as the duration of each join. */
 	readonly onMetric?: MetricHandler;
-	/** For tests: replaces Roblox's services. Default: the running server. */
+	/** Replaces Roblox's services, for tests. Default: the running server's. */
 	readonly platform?: Platform;
 }
 
 /**
- * While MemoryStore keeps a profile's changes, the profile is saved once its lock is this many times as old as a lock
- * without presence may become: 400 s. A lock whose holder beats may become 600 s old, so two tries may fail.
+ * While the log protects a profile's changes, it is saved when its lock reaches this multiple of the basic lock
+ * timeout: 400 s by default. A lock with heartbeats expires at 600 s, which leaves time for two failed attempts.
  */
 const COVERED_SHARE = 5 / 3;
 
@@ -153,7 +159,7 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	readonly studio: StudioMode;
 	readonly markers: "DataStore" | "Memory" | BackendFactory;
 	readonly autosaveSeconds: number;
-	/** As in `AutosaveOptions`; undefined if the game has set `autosaveSeconds`. */
+	/** Seconds between saves while the log protects a profile. Undefined if the game has set `autosaveSeconds`. */
 	readonly coveredSeconds?: number;
 	readonly flushSeconds: number;
 	/** As in `GateOptions`. */
@@ -162,7 +168,7 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	readonly maxDataBytes?: number;
 	/** As in `SharingParts`. */
 	readonly hasForeignApi?: boolean;
-	/** Whether only this server has the records, so that the stores beside them are in memory too. */
+	/** True if the records exist only on this server, so that the auxiliary stores are kept in memory too. */
 	readonly isLocal?: boolean;
 	/** As in `SharedBackendOptions`. */
 	readonly templateOf?: (key: string) => object | undefined;
@@ -239,7 +245,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	platform: isA("table"),
 };
 
-/** The most user ids that a data store takes with a value; it refuses every write with more. */
+/** The most user ids that a DataStore accepts on a key. It rejects a write with more. */
 const USER_IDS = 4;
 
 const userIdList: Rule = (value) => {
@@ -251,23 +257,24 @@ const userIdList: Rule = (value) => {
 	return undefined;
 };
 
-/** What `driver.load` and `driver.restoreAt` take beside the key. */
+/** The options of `driver.load` and `driver.restoreAt`. */
 export interface LoadOptions {
 	/**
-	 * At most 4 user ids that Roblox keeps with the record, for the right to erasure. Default: the user id that you have
-	 * given to `load`, otherwise those that are stored.
+	 * Up to 4 user ids to tag the key with, for right-to-erasure requests. Default: the user id passed to `load`, or
+	 * else the ids that are already stored.
 	 */
 	readonly userIds?: ReadonlyArray<number>;
 	/**
-	 * If another server has the record: whether to wait up to `lockWaitSeconds` until that server gives it up. A player who
-	 * is there is kicked (`maintenance`). Default: false, so the load answers `profile_locked` at once.
+	 * Whether to ask the server that holds the lock to release it, and wait up to `lockWaitSeconds`. A player on that
+	 * server is kicked with the reason `maintenance`. Default: false, so the load fails immediately with
+	 * `profile_locked`.
 	 */
 	readonly waitForLock?: boolean;
-	/** Seconds to wait for a load or release of the same key on this server. Default: `localHandoffSeconds`, else 0. */
+	/** Seconds to wait for a load or release of the same key on this server. Default: `localHandoffSeconds`, or 0. */
 	readonly handoffSeconds?: number;
 	/**
-	 * Only for a record that cannot be loaded because of a broken trade or transaction. Gives up that trade (its token) or
-	 * transaction (its id). The record keeps its data, and a warning says so.
+	 * The token of a trade, or the id of a transaction, that cannot be recovered and keeps the record from loading.
+	 * Baton discards that change, keeps the record's data and logs a warning.
 	 */
 	readonly abandonTransaction?: string;
 }
@@ -279,17 +286,11 @@ const LOAD_RULES: Rules<LoadOptions> = {
 	abandonTransaction: isA("string"),
 };
 
-/** What `driver.peek` takes beside the key. */
+/** The options of `driver.peek`. */
 export interface PeekOptions {
-	/**
-	 * Gives the data as they were at this time, in Unix seconds. Changes nothing. Roblox keeps the last write of every hour
-	 * for 30 days.
-	 */
+	/** Reads the data as it was at this time, in Unix seconds. Roblox keeps the last write of each hour for 30 days. */
 	readonly at?: number;
-	/**
-	 * If the player is on a server, waits up to 5 s until that server has saved the newest data.
-	 * Default: false.
-	 */
+	/** If the player is online, asks that server to save and waits up to 5 s for it. Default: false. */
 	readonly savesFirst?: boolean;
 }
 
@@ -312,7 +313,8 @@ export function readLoadOptions(what: string, options: LoadOptions): LoadOptions
 
 /** Checks the options and fills in the defaults. Throws a message that names the option. */
 export function readOptions<T extends object>(options: DriverOptions<T>): DriverSettings<T> {
-	// One more than it looks like: a class is made by two functions, `new` and its constructor.
+	// The error level is one higher than usual, because roblox-ts compiles a class to two functions: `new` and
+	// `constructor`.
 	checkOptions("DataDriver", options, RULES, 4);
 	for (const required of ["name", "defaults"]) {
 		if ((options as unknown as Record<string, unknown>)[required] === undefined) {

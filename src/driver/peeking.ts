@@ -1,6 +1,6 @@
 import { DeepReadonly } from "../data/deepReadonly";
 import { KeyMemory } from "../recovery/request";
-import { lookAt, readThrough } from "../recovery/reading";
+import { readShape, readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
 import { ONE_TRY } from "../util/retry";
 import { withinSeconds } from "../util/timeLimit";
@@ -32,7 +32,7 @@ export function haveSaved<T extends object>({ context, opener, messages }: Drive
 		withinSeconds(store.platform, HANDOFF.peek, () => open.profile.save());
 		return;
 	}
-	const shape = lookAt(store, key);
+	const shape = readShape(store, key);
 	const lock = shape?.kind === "record" ? shape.record.Lock : undefined;
 	if (lock !== undefined && lock.Tx !== true && lock.JobId !== jobId) {
 		messages.messenger.haveSaved(key, lock, HANDOFF.peek);

@@ -2,7 +2,7 @@ import { timeoutOf } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { LocklessProfiles } from "../lockless/locklessProfiles";
 import { withCommittedMessages } from "../recovery/boundMessages";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { requestsIn } from "../record/openRequests";
 import { err, ok, Result } from "../result";
 import { Acquirer } from "../session/acquirer";
@@ -22,7 +22,7 @@ import { keyError } from "./keys";
 
 /** The parts of a driver that opening a profile brings together. */
 export interface OpenerParts<T extends object> {
-	readonly context: ClearingContext<T> & SessionContext<T>;
+	readonly context: ResolverContext<T> & SessionContext<T>;
 	/** How long a load waits for another server's lock, in seconds. */
 	readonly lockWaitSeconds: number;
 	readonly acquirer: Acquirer<T>;

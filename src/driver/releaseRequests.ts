@@ -37,7 +37,7 @@ export class ReleaseRequests<T extends object> {
 	/** By key: who asked for it while it could not be given up. */
 	public readonly waiting = new Map<string, ReadonlyArray<Waiting>>();
 	/** Who asked for a lock that is being looked for on the record, by its token. */
-	private readonly clearing = new Map<string, ReadonlyArray<string>>();
+	private readonly checking = new Map<string, ReadonlyArray<string>>();
 	/** By token: how often each server has asked for it since. */
 	private readonly ended = new Map<string, Map<string, number>>();
 	private endedInOrder: Array<string> = [];
@@ -103,11 +103,11 @@ export class ReleaseRequests<T extends object> {
 		if (session.lock.giveUp()) this.answer(session.key, true);
 	}
 
-	/** Tells everyone who asked for the key that it is free. `isMarked`: given up through MemoryStore. Does not yield. */
-	private answer(key: string, isMarked = false): void {
+	/** Tells everyone who asked for the key that it is free. `isReleaseLogged`: given up through MemoryStore. Does not yield. */
+	private answer(key: string, isReleaseLogged = false): void {
 		const waiting = this.waiting.get(key) ?? [];
 		this.waiting.delete(key);
-		for (const { requester } of waiting) this.reply(key, requester, isMarked);
+		for (const { requester } of waiting) this.reply(key, requester, isReleaseLogged);
 	}
 
 	/**
@@ -126,15 +126,15 @@ export class ReleaseRequests<T extends object> {
 			const isPowerOfTwo = (count & (count - 1)) === 0;
 			if (!isPowerOfTwo) return;
 		}
-		const asking = this.clearing.get(token);
+		const asking = this.checking.get(token);
 		if (asking !== undefined) {
-			if (!asking.includes(requester)) this.clearing.set(token, [...asking, requester]);
+			if (!asking.includes(requester)) this.checking.set(token, [...asking, requester]);
 			return;
 		}
-		this.clearing.set(token, [requester]);
+		this.checking.set(token, [requester]);
 		const wasThere = this.context.clearOrphan(key, token);
-		const requesters = this.clearing.get(token) ?? [];
-		this.clearing.delete(token);
+		const requesters = this.checking.get(token) ?? [];
+		this.checking.delete(token);
 		if (hasEnded && !wasThere) return;
 		for (const each of requesters) this.reply(key, each);
 	}
@@ -146,7 +146,9 @@ export class ReleaseRequests<T extends object> {
 	}
 
 	/** A message that hangs holds up nothing. Does not yield. */
-	private reply(key: string, requester: string, isMarked = false): void {
-		this.context.platform.task.spawn(() => this.context.handoff.reply(this.context.name, key, requester, isMarked));
+	private reply(key: string, requester: string, isReleaseLogged = false): void {
+		this.context.platform.task.spawn(() =>
+			this.context.handoff.reply(this.context.name, key, requester, isReleaseLogged),
+		);
 	}
 }

@@ -4,28 +4,28 @@ import { ErrorType } from "../errors";
 export type SessionEndReason =
 	/** The player's data could not be loaded. */
 	| "load_failed"
-	/** Another server still had the player's data after the whole wait. */
+	/** Another server still held the session lock when the wait timed out. */
 	| "profile_locked"
-	/** Another server has taken the player's record, because this server seemed to have stopped. */
+	/** Another server took the session lock because this server appeared to have stopped. */
 	| "lock_lost"
-	/** Somebody has put back an earlier version of the record, for example in the Data Stores Manager. */
+	/** The record was rolled back to an earlier version, for example in the Data Stores Manager. */
 	| "restored"
-	/** Somebody has deleted the record. */
+	/** The record was deleted. */
 	| "erased"
-	/** The player has joined another server. */
+	/** The player joined another server. */
 	| "handed_over"
-	/** A tool of yours loads the record on another server, with `waitForLock`. */
+	/** One of your tools loaded the record on another server, with `waitForLock`. */
 	| "maintenance"
-	/** A trade of the player is not finished. The next load finishes it. */
+	/** A trade of this player could not finish. The next load finishes it. */
 	| "transaction_unfinished";
 
 /**
- * Runs instead of `player:Kick(message)`. The player must not play on, because nothing is saved any more. May yield.
- * With `handed_over` and `maintenance` you can still update the profile until the function yields or returns.
+ * Called instead of `player:Kick(message)`. Do not let the player continue, because nothing more is saved. May yield.
+ * With `handed_over` and `maintenance`, you can still update the profile until the function yields or returns.
  */
 export type SessionEndHandler = (player: Player, reason: SessionEndReason, message: string) => void;
 
-/** What a player reads when the session ends. */
+/** The default kick message for each reason. */
 export const SESSION_END_MESSAGES: Readonly<Record<SessionEndReason, string>> = {
 	load_failed: "Your data could not be loaded. Nothing was changed. Please rejoin in a minute.",
 	profile_locked: "Your data is still in use on another server. Nothing was changed. Please rejoin in a minute.",
@@ -37,10 +37,10 @@ export const SESSION_END_MESSAGES: Readonly<Record<SessionEndReason, string>> = 
 	transaction_unfinished: "Your trade is being finished. Please rejoin.",
 };
 
-/** Failures that a rejoin does not cure. */
+/** Load errors that rejoining does not fix. */
 const PERMANENT = new Set<ErrorType>(["invalid_record", "invalid_data", "migration_failed", "migration_mismatch"]);
 
-/** What a player reads whose load has failed. */
+/** Returns the kick message for a failed load. */
 export function loadFailedMessage(cause: ErrorType): string {
 	if (!PERMANENT.has(cause)) return SESSION_END_MESSAGES.load_failed;
 	return "Your data could not be loaded. Nothing was changed. Please tell the developers of this game.";

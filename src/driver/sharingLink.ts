@@ -125,9 +125,9 @@ export class SharingLink<T extends object> {
 	/** Listens to a lock's topic and keeps its record fresh. Yields until the lock has ended. */
 	private serve(slot: Slot<T>, token: string): void {
 		const { clock } = this.raw.platform;
-		const { ledger, queue } = slot.session!.writes;
+		const { sequence, queue } = slot.session!.writes;
 		const hasEnded = (): boolean => !this.holds(slot, token);
-		const dueAt = (since: number): number => math.max(ledger.lastWritten, since) + this.times.saveSeconds;
+		const dueAt = (since: number): number => math.max(sequence.lastWritten, since) + this.times.saveSeconds;
 		let subscription: Subscription | undefined;
 		let askedAt = -math.huge;
 		while (!hasEnded()) {

@@ -80,10 +80,10 @@ function markersFor(kind: Kind, studio: StudioMode, platform: Platform): MarkerS
 function studioScope(scope: string | undefined): string {
 	const own = scope === undefined ? STUDIO_SCOPE : `${STUDIO_SCOPE}_${scope}`;
 	if (own.size() <= SCOPE_BYTES) return own;
-	const most = SCOPE_BYTES - STUDIO_SCOPE.size() - 1;
+	const max = SCOPE_BYTES - STUDIO_SCOPE.size() - 1;
 	return error(
 		`Baton: DataDriver: option "scope" is too long for Studio, which keeps its data in scope "${own}" of ` +
-			`${own.size()} bytes; use at most ${most} bytes, or the option studio: "memory"`,
+			`${own.size()} bytes; use at most ${max} bytes, or the option studio: "memory"`,
 		5,
 	);
 }

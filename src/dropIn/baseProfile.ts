@@ -1,4 +1,4 @@
-import { gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd/entry";
+import { gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd";
 import { copyOf } from "./copy";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
@@ -7,7 +7,7 @@ import { StoreContext } from "./stores";
 
 type Table = Map<unknown, unknown>;
 
-/** A copy of a template's value. Instances and other userdata stay as they are. */
+/** Returns a deep copy of a template's value. Instances and other userdata are not copied. */
 function instantiate(value: unknown): unknown {
 	if (typeOf(value) !== "table") return typeIs(value, "buffer") ? buffer.fromstring(buffer.tostring(value)) : value;
 	const copy: Table = new Map();
@@ -24,7 +24,7 @@ function fillIn(data: unknown, template: unknown): void {
 	}
 }
 
-/** The record for a profile without a session. Yields. */
+/** Reads the record for a view, which is a profile without a session. Missing fields come from the template. Yields. */
 export function readView(
 	{ records, template, driver }: StoreContext,
 	key: string,
@@ -52,7 +52,7 @@ function isUserId({ context, key }: ProfileHost, userId: unknown): boolean {
 	return isValid;
 }
 
-/** The members that the profiles of both libraries have. */
+/** The members that ProfileStore's and ProfileService's profiles have in common. */
 export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	public readonly Key: string;
 	public Data: T;
@@ -83,7 +83,7 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	public AddUserId(userId: number): void {
 		const { library, id } = this._baton.context.driver;
 		if (!isUserId(this._baton, userId) || this.UserIds.includes(userId)) return;
-		// Studio's test players have negative ids, which Roblox refuses.
+		// Studio's test players have negative ids, which Roblox rejects.
 		if (userId >= 0 || id.isMock || library.access !== "Access") this.UserIds.push(userId);
 	}
 

@@ -11,7 +11,7 @@ import {
 	hasPost,
 	isClosed,
 	jsonBytes,
-	MOST_DATA_BYTES,
+	MAX_DATA_BYTES,
 	ok,
 	Operation,
 	pauseAfter,
@@ -23,52 +23,61 @@ import {
 	withoutPost,
 	withPost,
 	withTemplate,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
 
-/** The pauses between two looks at a marker, and between late tries to settle. */
+/** The pauses between reads of a marker, and between background retries of a settle. */
 const RETRY = doubling(2, 60);
-/** Seconds after which an undecided trade is taken for one whose server has crashed. An abort would drop a living one's edits. */
+/**
+ * Seconds after which an undecided trade is aborted as crashed. It is long, since an abort would drop a running
+ * server's edits.
+ */
 const UNDECIDED_SECONDS = 3600;
 
-/** The value of a message to one key. A sender's record may keep it, so field names are the stored format. */
+/**
+ * The messages that one trade sends to one key. A sender's record may store this value, so field names must not change.
+ */
 interface PostValue {
 	readonly Updates: ReadonlyArray<GlobalUpdate>;
-	/** A record without data gets it: the originals would drop the bound messages otherwise. */
+	/** The data for a recipient that has none yet. Without data, ProfileStore would drop the waiting messages. */
 	readonly Template: object;
 }
 
-/** A post on its way to a record. */
+/** The state of one attempt to store a trade's messages in a record. */
 interface Posting {
 	readonly key: string;
 	readonly post: BoundPost;
 	readonly template: object;
-	/** Then its sender must not keep it too (rule E11). */
+	/** True if a try may have stored the messages. The sender must then not keep a copy (rule E11). */
 	mayBeStored: boolean;
 }
 
 const isUnshared = (record: RawRecord): boolean => isClosed(record) && record.MetaData === undefined;
 
-/** Stores the messages of `TradeAsync` in one store's records, and sees to those that a crash has left there. */
+/**
+ * Stores the messages that a `TradeAsync` sends, and resolves those that a crashed server has left in a record.
+ *
+ * Invariant: such a message waits in `CKBound`, and moves to `GlobalUpdates` only once its trade's marker is committed.
+ */
 export class BoundPosts implements Carrier {
 	public readonly place: string;
 	public readonly context: Carrier["context"];
-	/** The transactions and keys that a thread looks after. */
+	/** The transactions and keys that a thread is already handling, as `<id> <key>`. */
 	private readonly served = new Set<string>();
 
 	public constructor(
 		private readonly driver: StoreDriver,
 		private readonly records: Records,
 	) {
-		// No driver has this place, so an older release leaves such a kept message alone.
+		// No driver has this store name, so older releases leave a kept message for it alone.
 		this.place = `${driver.core.parts.context.store.place}\nGlobalUpdates`;
 		this.context = driver.library;
 		if (!driver.id.isMock) carriersOf(driver.library.platform).set(this.place, this);
 		driver.watches.onBound = (key, post) => this.watch(key, post);
 	}
 
-	/** These updates as one message of a commit. Does not yield. */
+	/** Wraps global updates as one message of a commit. Does not yield. */
 	public postOf(key: string, Updates: ReadonlyArray<GlobalUpdate>, Template: object): Post {
 		const value: PostValue = { Updates, Template };
 		return { messenger: this, envelope: { key, name: "TradeAsync", value } };
@@ -106,18 +115,21 @@ export class BoundPosts implements Carrier {
 		this.served.delete(`${Id} ${key}`);
 	}
 
-	/** Makes one try. It waits for no release of the key, which may wait for this commit. Yields. */
+	/**
+	 * Makes one try to store the messages. It does not wait for the key's release, which may itself wait for this
+	 * commit. Yields.
+	 */
 	private tryBind(posting: Posting, operation: Operation): Result<undefined> {
 		const { core, library, id } = this.driver;
 		const { key, post, template } = posting;
 		const now = library.platform.time();
 		let isGivenUp = false;
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			// A late run must not store what the sender keeps for the next try's refusal.
+			// A late run must store nothing, since the sender may keep the message after the next try is rejected.
 			if (isGivenUp || isUnshared(record)) return undefined;
 			const after = withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
-			// The store's own refusal would count towards the critical state, at each try to send it on.
-			if (after !== undefined && jsonBytes(library.platform.http, after) > MOST_DATA_BYTES) return undefined;
+			// Check the size here. An error from the store would count towards the critical state on every retry.
+			if (after !== undefined && jsonBytes(library.platform.http, after) > MAX_DATA_BYTES) return undefined;
 			posting.mayBeStored = true;
 			return after;
 		};
@@ -125,7 +137,8 @@ export class BoundPosts implements Carrier {
 		isGivenUp = true;
 		if (!answer.success) return answer;
 		const { before, after = before } = answer.value;
-		// A record that refuses it has changed since any run that took it, whose write can land no more.
+		// If the record rejects the messages, it has changed since any run that accepted them, so that run's write
+		// cannot be applied.
 		posting.mayBeStored = hasPost(after, post.Tx);
 		if (posting.mayBeStored) return ok(undefined);
 		const message = `Baton: "${key}" in store "${id.name}" takes no message until it ${isUnshared(before) ? "is shared" : "has room"}`;
@@ -133,16 +146,18 @@ export class BoundPosts implements Carrier {
 		return err(new BatonError("invalid_record", message, { store: id.name, key, retryable }));
 	}
 
-	/** Makes one try. Yields. */
+	/** Makes one try to deliver or drop the messages of transaction `tx`. Yields. */
 	private trySettle(key: string, tx: string, isCommitted: boolean): Result<undefined> {
-		const most = this.records.mostWaiting();
-		const answer = this.records.write(key, "caller", (record) => withoutPost(record, tx, isCommitted, most));
+		const max = this.records.maxWaiting();
+		const answer = this.records.write(key, "caller", (record) => withoutPost(record, tx, isCommitted, max));
 		if (!answer.success) return answer;
 		if (isCommitted) this.records.tellHolder(key, answer.value.before);
 		return ok(undefined);
 	}
 
-	/** Asks a post's marker for as long as this server has the key. Does not yield. */
+	/**
+	 * Polls the marker of a waiting message and resolves it, as long as this server has the key open. Does not yield.
+	 */
 	private watch(key: string, { Tx, At }: BoundPost): void {
 		const { library, core, watches } = this.driver;
 		const { task: taskLibrary } = library.platform;
@@ -152,10 +167,10 @@ export class BoundPosts implements Carrier {
 		const isBound = (): boolean =>
 			watches.byKey.get(key)?.stored?.record.CKBound?.some((each) => each.Tx === Tx) === true;
 		taskLibrary.defer(() => {
-			for (let looks = 1; isBound() && !library.isClosing; looks++) {
+			for (let polls = 1; isBound() && !library.isClosing; polls++) {
 				const outcome = core.outcomeOf(Tx, core.now() - At > UNDECIDED_SECONDS);
 				if (outcome !== undefined && this.trySettle(key, Tx, outcome === "committed").success) break;
-				taskLibrary.wait(pauseAfter(RETRY, looks));
+				taskLibrary.wait(pauseAfter(RETRY, polls));
 			}
 			this.served.delete(name);
 		});

@@ -1,6 +1,6 @@
-import { draftOf } from "../frontEnd/entry";
+import { draftOf } from "../frontEnd";
 
-/** A writable deep copy, buffers included. */
+/** Returns a writable deep copy, including buffers. */
 export function copyOf<T>(value: T): T {
 	return typeOf(value) === "table" ? (draftOf(value as object, new Map()) as T) : value;
 }

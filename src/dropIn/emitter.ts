@@ -1,6 +1,6 @@
-import { Platform, Waiter } from "../frontEnd/entry";
+import { Platform, Waiter } from "../frontEnd";
 
-/** A signal of `ProfileStore` or `ProfileService`. The newest listener runs first, each in a thread of its own. */
+/** A signal of `ProfileStore` or `ProfileService`. Each listener runs in its own thread, newest first. */
 export interface ProfileSignal<T extends Array<unknown>> {
 	Connect(listener: (...args: T) => void): RBXScriptConnection;
 	GetListenerCount(): number;
@@ -31,6 +31,7 @@ class Listener<T extends Array<unknown>> implements RBXScriptConnection {
 
 const isAlive = (thread: thread): boolean => coroutine.status(thread) !== "dead";
 
+/** Implements {@link ProfileSignal}. It also tracks listeners that have yielded, so that a save can wait for them. */
 export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 	private readonly listeners = new Array<Listener<T>>();
 	/** The threads of the listeners that have yielded. */
@@ -71,7 +72,7 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 		this.fireWhile(() => true, ...args);
 	}
 
-	/** `hears` is asked for each listener, with the time of its connection. */
+	/** Fires only the listeners for which `hears` returns true. It receives the time at which each was connected. */
 	public fireWhile(hears: (since: number) => boolean, ...args: T): void {
 		for (const listener of table.clone(this.listeners)) {
 			if (!listener.Connected || !hears(listener.since)) continue;
@@ -80,7 +81,7 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 		}
 	}
 
-	/** Whether a listener has yielded, and is not done yet. */
+	/** Returns true if a listener has yielded and not finished yet. */
 	public isRunning(): boolean {
 		return this.running.some(isAlive);
 	}

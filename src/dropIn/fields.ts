@@ -1,15 +1,15 @@
-import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "../frontEnd/entry";
+import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "../frontEnd";
 import { copyOf } from "./copy";
 import { normalize } from "./normalize";
 import { Report } from "./report";
 
-/** Roblox refuses every write with more. */
-const MOST_USER_IDS = 4;
+/** Roblox rejects a write with more user ids or metadata than this. */
+const MAX_USER_IDS = 4;
 const METADATA_BYTES = 300;
 
 const NAMES = ["UserIds", "RobloxMetaData", "MetaTags", "Cleared", "Locked"] as const;
 
-/** What a profile has beside its data, as a record has it. */
+/** Returns a record's user ids, metadata and meta tags, with defaults for missing ones. */
 export function fieldsOf({ UserIds = [], RobloxMetaData = {}, MetaData }: RawRecord): Required<Carried> {
 	return { UserIds, RobloxMetaData, MetaTags: MetaData?.MetaTags ?? {}, Cleared: [], Locked: [] };
 }
@@ -17,14 +17,16 @@ export function fieldsOf({ UserIds = [], RobloxMetaData = {}, MetaData }: RawRec
 function problemOf(name: keyof Carried, value: object, { http }: Platform): string | undefined {
 	if (name === "UserIds") {
 		const ids = value as ReadonlyArray<defined>;
-		const isValid = ids.size() <= MOST_USER_IDS && ids.every((id) => typeIs(id, "number"));
-		return isValid ? undefined : `must be at most ${MOST_USER_IDS} numbers`;
+		const isValid = ids.size() <= MAX_USER_IDS && ids.every((id) => typeIs(id, "number"));
+		return isValid ? undefined : `must be at most ${MAX_USER_IDS} numbers`;
 	}
 	const isTooLarge = name === "RobloxMetaData" && http.JSONEncode(value).size() > METADATA_BYTES;
 	return isTooLarge ? `is larger than ${METADATA_BYTES} bytes` : undefined;
 }
 
-/** Copies of the game's fields that differ from `last`, both with markers; undefined if none does. Does not yield. */
+/**
+ * Returns escaped copies of the fields in `live` that differ from `last`, or undefined if none does. Does not yield.
+ */
 export function changedFields(live: Carried, last: Carried, platform: Platform, report: Report): Carried | undefined {
 	let changed: Carried | undefined;
 	for (const name of NAMES) {

@@ -1,4 +1,4 @@
-import { GlobalUpdates, Platform } from "../frontEnd/entry";
+import { GlobalUpdates, Platform } from "../frontEnd";
 import { Emitter } from "./emitter";
 import { copyOf } from "./copy";
 import { GlobalUpdateData, ListedUpdate, ServiceConnection, ServiceGlobalUpdates } from "./serviceTypes";
@@ -7,9 +7,13 @@ import { Session } from "./session";
 type Entry = [id: number, version: number, isLocked: boolean, data: GlobalUpdateData];
 type Listener = (id: number, data: GlobalUpdateData) => void;
 
-/** ProfileService's messages, as a session, a view or a sender has them. */
+/**
+ * Implements ProfileService's `GlobalUpdates` for a session, a view, or the handler of `GlobalUpdateProfileAsync`.
+ *
+ * Invariant: a session only records which updates to lock or clear. The next save stores that together with `Data`.
+ */
 export class Updates implements ServiceGlobalUpdates {
-	/** Ids that the session has locked and cleared. */
+	/** The ids of the updates that the session has locked, and cleared. */
 	public readonly locked = new Array<number>();
 	public readonly cleared = new Array<number>();
 	private readonly onActive: Emitter<ListedUpdate>;
@@ -73,7 +77,7 @@ export class Updates implements ServiceGlobalUpdates {
 		this.entries.remove(this.entries.indexOf(this.activeEntry(id)));
 	}
 
-	/** Whether an update is to be locked by the next save. */
+	/** Returns true if the next save will lock an update. */
 	public isLocking(): boolean {
 		return this.entries.some(([id, , isLocked]) => isLocked === false && this.locked.includes(id));
 	}
@@ -82,7 +86,7 @@ export class Updates implements ServiceGlobalUpdates {
 		return [this.lastId, this.entries];
 	}
 
-	/** Takes what a save has answered, and announces what is new in it. */
+	/** Replaces the updates with those that a save has returned, and fires the listeners for new ones. */
 	public receive([lastId, entries]: GlobalUpdates, isActive: boolean): void {
 		const known = new Map(this.entries.map((entry) => [entry[0], entry]));
 		this.lastId = lastId;
@@ -91,7 +95,7 @@ export class Updates implements ServiceGlobalUpdates {
 		for (const [id, version, isLocked, data] of this.entries) {
 			const before = known.get(id);
 			if (before?.[1] === version && before[2] === isLocked) continue;
-			// A message of ProfileStore is neither active nor locked.
+			// A message from ProfileStore's `MessageAsync` has no lock flag, so it matches neither case.
 			if (isLocked === true) this.onLocked.fireWhile(() => !this.cleared.includes(id), id, data);
 			else if (isLocked === false && !this.locked.includes(id)) this.onActive.fire(id, data);
 		}

@@ -1,28 +1,30 @@
-import { sameData, stepTo } from "../frontEnd/entry";
+import { sameData, stepTo } from "../frontEnd";
 import { Library } from "./library";
 
 type Fields = ReadonlyMap<string, unknown>;
 
-/** Which values have changed during play: `true` for all of one, else those of its fields. */
+/** The values that have changed during a session: `true` for a whole value, or a map for some of its fields. */
 type Played = true | Map<string, Played>;
 
-/** A table with more changing keys than this is a map whose keys the game makes. It counts as one value. */
-const MOST_FIELDS = 100;
-/** So many late fields of one table are named. Beyond that, the table is. */
-const MOST_NAMED = 3;
-const MOST_WARNINGS = 20;
-/** A session that outlives a leave by more scans than this has not ended for it. */
+/** A table with more changing keys than this is treated as a dictionary, and counts as one value. */
+const MAX_FIELDS = 100;
+/** A warning names up to this many fields of one table. With more, it names the table. */
+const MAX_NAMED = 3;
+const MAX_WARNINGS = 20;
+/** If a session is still active this many scans after its player left, its changes count as normal ones again. */
 const LEAVE_SCANS = 2;
 
 const hasFields = (value: unknown): value is Fields => typeIs(value, "table") && typeIs(next(value)[0], "string");
 
-/** What a game leaves behind when it takes a value out of `Data`, as it does at the join. */
+/**
+ * Returns true for nil, false, 0, "" and an empty table. Games leave those behind when they move a value out of `Data`.
+ */
 function isEmptied(value: unknown): boolean {
 	if (typeIs(value, "table")) return next(value)[0] === undefined;
 	return value === undefined || value === false || value === 0 || value === "";
 }
 
-/** `played` with what differs between two snapshots of a value. */
+/** Adds the differences between two snapshots of a value to `played`. */
 function withChanges(played: Played | undefined, before: unknown, after: unknown): Played | undefined {
 	if (played === true || before === after || isEmptied(after)) return played;
 	if (!hasFields(after)) return true;
@@ -32,10 +34,10 @@ function withChanges(played: Played | undefined, before: unknown, after: unknown
 		const inner = withChanges(fields.get(name), earlier?.get(name), value);
 		if (inner !== undefined) fields.set(name, inner);
 	}
-	return fields.size() > MOST_FIELDS ? true : fields;
+	return fields.size() > MAX_FIELDS ? true : fields;
 }
 
-/** The paths of the values that differ between two snapshots, and have never changed during play. */
+/** Returns the paths of the values that differ between two snapshots, and are not in `played`. */
 function latePaths(played: Played | undefined, before: unknown, after: unknown, path: string): Array<string> {
 	if (played === true || isEmptied(after) || sameData(before, after)) return [];
 	if (!hasFields(after) || (played === undefined && !hasFields(before))) return [path];
@@ -44,16 +46,16 @@ function latePaths(played: Played | undefined, before: unknown, after: unknown, 
 	for (const [name, value] of after)
 		for (const each of latePaths(played?.get(name), earlier?.get(name), value, path + stepTo(name)))
 			paths.push(each);
-	return paths.size() > MOST_NAMED && played === undefined ? [path] : paths;
+	return paths.size() > MAX_NAMED && played === undefined ? [path] : paths;
 }
 
 /**
- * Finds the fields that a game fills only when a session ends. It keeps their state outside `Data` until then, so a crash
- * stores the price of a house without the house. Nothing here yields.
+ * Warns about fields that a game writes to `Data` only when a session ends. The log does not have them, so after a
+ * crash a player could have paid for a house but not own it. It only warns, and never changes data. No method yields.
  */
 export class LateFields {
 	private played: Played = new Map();
-	/** The paths that have changed once at a doubtful end. */
+	/** The paths that have changed once at a session's end, where the cause was uncertain. */
 	private readonly suspects = new Set<string>();
 	private warnings = 0;
 
@@ -62,21 +64,22 @@ export class LateFields {
 		private readonly store: string,
 	) {}
 
-	/** Two snapshots of `Data` differ by play alone. */
+	/** Records the changes between two snapshots of `Data` from the middle of a session. */
 	public notePlay(before: object, after: object): void {
 		this.played = withChanges(this.played, before, after)!;
 	}
 
 	/**
-	 * The same for what the game does at a session's end. With `isDoubtful` the player's last actions may be in between, too.
-	 * The first change of a field seldom comes in those seconds twice, and a play test has only one session.
+	 * Checks the changes that the game makes at a session's end. With `isDoubtful`, they may include the player's last
+	 * actions, so a field must show up twice before it warns. Studio warns at once, since a play test has only one
+	 * session.
 	 */
 	public noteEnd(before: object, after: object, isDoubtful: boolean): void {
 		const { library, store, suspects } = this;
 		for (const path of latePaths(this.played, before, after, "").sort()) {
-			if (this.warnings >= MOST_WARNINGS) return;
+			if (this.warnings >= MAX_WARNINGS) return;
 			if (isDoubtful && !library.platform.isStudio && !suspects.has(path)) {
-				if (suspects.size() < MOST_FIELDS) suspects.add(path);
+				if (suspects.size() < MAX_FIELDS) suspects.add(path);
 				continue;
 			}
 			const isNew = library.warnOnce(
@@ -91,13 +94,16 @@ export class LateFields {
 	}
 }
 
-/** Tells {@link LateFields} which of one session's changes are the join's, which are play, and which are the end's. */
+/**
+ * Sorts one session's changes into those of the join, of normal play and of the end, and passes the last two to
+ * {@link LateFields}.
+ */
 export class SessionChanges {
 	private isJoining = true;
-	/** Scans since the end seemed to begin; undefined before that. */
+	/** The number of scans since the session seemed to be ending. Undefined before that. */
 	private scansSinceLeave?: number;
 
-	/** `seen`: the snapshot of the load. */
+	/** @param seen The snapshot of the loaded data. */
 	public constructor(
 		private readonly fields: LateFields,
 		private seen: object,
@@ -107,9 +113,10 @@ export class SessionChanges {
 		return this.scansSinceLeave !== undefined;
 	}
 
-	/** A scan of the active session. */
+	/** Call this after each scan of the active session. */
 	public scanned(snapshot: object): void {
-		// The game's handler of a leave may yield. But the session may also go on without that player.
+		// Wait a few scans, since the game's leave handler may yield. After that, assume the session continues without
+		// the player.
 		if (this.scansSinceLeave !== undefined && ++this.scansSinceLeave <= LEAVE_SCANS) return;
 		this.scansSinceLeave = undefined;
 		if (!this.isJoining) this.fields.notePlay(this.seen, snapshot);
@@ -117,14 +124,16 @@ export class SessionChanges {
 		this.seen = snapshot;
 	}
 
-	/** The end begins. `isDoubtful`: the game may have prepared for it already. */
+	/**
+	 * Call this when the session begins to end. `isDoubtful` means the game may already have written its final fields.
+	 */
 	public leaving(snapshot: object, isDoubtful: boolean): void {
 		if (isDoubtful && !this.isJoining) this.ended(snapshot, true);
 		this.scanned(snapshot);
 		this.scansSinceLeave = 0;
 	}
 
-	/** A scan after the end. */
+	/** Call this after each scan of the ended session. */
 	public ended(snapshot: object, isDoubtful: boolean): void {
 		this.fields.noteEnd(this.seen, snapshot, isDoubtful);
 		this.seen = snapshot;

@@ -1,14 +1,14 @@
-import { Platform } from "../frontEnd/entry";
+import { Platform } from "../frontEnd";
 
 /**
- * Calls `handler` when a player leaves, before the game's own handlers, and perhaps again after them. Roblox promises no order
- * of handlers, so it connects now, and anew at each call of the function that it returns: one of the two is at either end.
- * Neither yields.
+ * Calls `handler` when a player leaves, before the game's own handlers and possibly again after them. Roblox guarantees
+ * no handler order, so it keeps two connections: the one made now, and one that the returned function renews. One of
+ * them is always first. Neither yields.
  */
 export function beforeLeaves(platform: Platform, handler: (player: Player) => void): () => void {
 	const { players, task: tasks } = platform;
 	let newest: { Disconnect(): void } | undefined;
-	// Connections end with the script whose thread has made them.
+	// Connect from Baton's own thread, since a connection ends when the script that made it is destroyed.
 	tasks.spawn(() => players.PlayerRemoving.Connect(handler));
 	return () =>
 		tasks.spawn(() => {

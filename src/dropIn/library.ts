@@ -11,22 +11,30 @@ import {
 	TIMES,
 	WarningCode,
 	warnOnce,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { Emitter } from "./emitter";
 import { EFFECTS, Report } from "./report";
 import { scannerOf } from "./scanner";
 import { DataStoreState, ProfileConstant } from "./storeTypes";
 
-/** So many odd values are reported on a server, and to `OnError` for one profile, so that a bad list cannot fill the output. */
-const MOST_REPORTS = 50;
+/**
+ * The most unstorable values to report on a server, and to `OnError` for one profile, so that a bad array cannot flood
+ * the output.
+ */
+const MAX_REPORTS = 50;
 
-/** What all stores of `ProfileStore`, or of `ProfileService`, share on one server. */
+/**
+ * The state that all stores of `ProfileStore`, or of `ProfileService`, share on one server: constants, signals and
+ * status.
+ *
+ * Invariant: a shutdown waits for every write that runs through {@link track}.
+ */
 export class Library {
 	public readonly constants: Record<ProfileConstant, number>;
 	public readonly onError: Emitter<[message: string, store: string, key: string]>;
 	public readonly onOverwrite: Emitter<[store: string, key: string]>;
 	public readonly onCriticalToggle: Emitter<[isCritical: boolean]>;
-	/** A constant or one of the states below has changed. */
+	/** Fires when a constant, `access`, `isCritical` or `isClosing` changes. */
 	public readonly onChanged: Signal<[]>;
 	public access: DataStoreState = "NotReady";
 	public isCritical = false;
@@ -34,7 +42,7 @@ export class Library {
 	public readonly changes: Changes;
 	private reports = 0;
 	private writes = 0;
-	/** When the recent requests failed, the oldest first. */
+	/** The times of the recent failed requests, oldest first. */
 	private failures: ReadonlyArray<number> = [];
 	private criticalUntil = 0;
 
@@ -79,18 +87,18 @@ export class Library {
 		this.changed();
 	}
 
-	/** Whether data stores can be reached. Yields until Studio has found out. */
+	/** Returns true if DataStores are accessible. In Studio, yields until that is known. */
 	public isLive(): boolean {
 		this.changes.until(() => this.access !== "NotReady");
 		return this.access === "Access";
 	}
 
-	/** Yields for so many seconds, or until the server closes. */
+	/** Yields for `seconds`, or until the server closes. */
 	public pause(seconds: number): void {
 		this.changes.until(() => this.isClosing, this.platform.clock() + seconds);
 	}
 
-	/** Runs a write that a shutdown waits for. It must not throw. Yields. */
+	/** Runs `write`, and makes a shutdown wait for it. It must not throw. Yields. */
 	public track<R>(write: () => R): R {
 		this.writes += 1;
 		const result = write();
@@ -99,12 +107,12 @@ export class Library {
 		return result;
 	}
 
-	/** Yields until no tracked write is under way, or until `deadline` on the platform's clock. */
+	/** Yields until no tracked write is running, or until `deadline` on the platform's clock. */
 	public awaitWrites(deadline: number): void {
 		this.changes.until(() => this.writes === 0, deadline);
 	}
 
-	/** A request has failed. Does not yield. */
+	/** Reports a failed request to `OnError`, and counts it towards the critical state. Does not yield. */
 	public fail(message: string, store: string, key: string): void {
 		const { clock, task: taskLibrary } = this.platform;
 		const { CRITICAL_STATE_ERROR_COUNT, CRITICAL_STATE_ERROR_EXPIRE, CRITICAL_STATE_EXPIRE } = this.constants;
@@ -121,12 +129,15 @@ export class Library {
 		});
 	}
 
-	/** Returns whether it has warned. */
+	/** Logs a warning unless `topic` has had one. Returns true if it did. */
 	public warnOnce(code: WarningCode, text: string, subject: Subject, topic = text): boolean {
 		return warnOnce(this.platform, code, text, subject, `${this.name} ${topic}`);
 	}
 
-	/** Warns once of each odd path of a store, since the same mistake hits every player. `OnError` hears of each key. */
+	/**
+	 * Returns a function that reports unstorable values. It warns once for each path in a store, and fires `OnError`
+	 * for each key.
+	 */
 	public reporter(store: string, key: string): Report {
 		const errors = new Set<string>();
 		return (path, problem, effect, which) => {
@@ -135,13 +146,13 @@ export class Library {
 			const rest = effect !== undefined ? `. ${EFFECTS[effect]}` : keys;
 			const text = `Baton: ${path} of "${key}" in store "${store}" ${problem}${rest}`;
 			if (
-				this.reports < (effect !== undefined ? 2 : 1) * MOST_REPORTS &&
+				this.reports < (effect !== undefined ? 2 : 1) * MAX_REPORTS &&
 				this.warnOnce("value_not_storable", text, { store, key }, topic)
 			)
 				this.reports += 1;
-			if (effect === undefined || errors.has(topic) || errors.size() >= MOST_REPORTS) return;
+			if (effect === undefined || errors.has(topic) || errors.size() >= MAX_REPORTS) return;
 			errors.add(topic);
-			// A listener may change the tables that are being walked.
+			// Defer the signal, since a listener may change the tables that are being traversed.
 			this.platform.task.defer(() => this.onError.fire(text, store, key));
 		};
 	}
@@ -158,10 +169,10 @@ export class Library {
 	}
 
 	private probe(): void {
-		const [fine, problem] = pcall(() => this.platform.dataStores.GetDataStore(MARKER_STORE).GetAsync(CLOCK_KEY));
-		const text = fine ? "" : tostring(problem);
+		const [isOk, problem] = pcall(() => this.platform.dataStores.GetDataStore(MARKER_STORE).GetAsync(CLOCK_KEY));
+		const text = isOk ? "" : tostring(problem);
 		if (text.find("ConnectFail", 1, true)[0] !== undefined) this.access = "NoInternet";
-		else this.access = !fine && robloxErrorKind(text, true) === "noAccess" ? "NoAccess" : "Access";
+		else this.access = !isOk && robloxErrorKind(text, true) === "noAccess" ? "NoAccess" : "Access";
 		if (this.access !== "Access") {
 			logWarning(
 				this.platform,

@@ -14,40 +14,43 @@ import {
 	WINDOW_SECONDS,
 	withFields,
 	withoutSession,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { storedCopy } from "./normalize";
 import { Session, SessionHost } from "./session";
 import { LOCK_WAIT_SECONDS, StoreDriver } from "./storeDriver";
 import { Watch } from "./watches";
 
-/** Failures that another try may cure. */
+/** The errors that a retry may fix. */
 const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_transaction", "recovery_failed"]);
 
-/** Seconds between two tries of a failing release that a load waits for. */
+/** Seconds between retries of a failing release while a new load waits for it. */
 const RELEASE_SECONDS = 5;
-/** `START_SESSION_TIMEOUT` is for failing requests. While the store answers, a load has so many seconds more for a lock. */
+/** Extra seconds after `START_SESSION_TIMEOUT` to wait for a lock, as long as the store responds. */
 const LOCK_SECONDS = 60;
-/** The same for a large record. Its key may take one write a minute, and the release and the load need one each. */
+/**
+ * The extra seconds for a large record. Its key may accept only one write a minute, and the release and the load each
+ * need one.
+ */
 const QUOTA_SECONDS = 2 * WINDOW_SECONDS;
 
 export type Takeover = "ForceLoad" | "Steal";
 
 export interface LoadRequest<P extends SessionHost = SessionHost> {
 	readonly template: object;
-	/** What to do about another server's session. The function may yield and throw. */
+	/** What to do if another server holds the lock. The function may yield and throw. */
 	readonly onLocked: Takeover | ((holder: SessionTag) => Takeover | "Repeat" | "Cancel");
-	/** Replaces the time limit. May throw. */
+	/** Returns true to give up, and replaces the timeout. May throw. */
 	readonly cancel?: () => boolean;
 	readonly makeHost: (session: Session) => P;
 }
 
-/** One call that waits for a key. */
+/** One call of `StartSessionAsync` or `LoadProfileAsync` that is waiting for its key. */
 interface Caller extends LoadRequest {
 	onLocked: LoadRequest["onLocked"];
 	readonly deadline: number;
-	/** Whether the record is large, measured once the time is up. */
+	/** Whether the record is large. It is measured once the timeout has passed. */
 	isLarge?: boolean;
-	/** Why it has no session so far, for the metric. */
+	/** The reason why the call has no session so far, for the metric `join.seconds`. */
 	failure: ErrorType;
 	readonly thread: thread;
 	readonly answer: Waiter<() => SessionHost | undefined>;
@@ -60,13 +63,21 @@ function giveUp(caller: Caller, failure: ErrorType): void {
 	caller.answer.resolve(nothing);
 }
 
-/** Starts the sessions of one store. A key has one load at a time, which serves its newest caller. */
+/**
+ * Starts the sessions of one drop-in store.
+ *
+ * Invariant: each key has at most one running load, which serves the newest caller. Earlier callers get nil, as in
+ * ProfileStore.
+ */
 export class Loads {
 	private readonly callers = new Map<string, Caller>();
 
 	public constructor(private readonly driver: StoreDriver) {}
 
-	/** Yields. Undefined if the load is cancelled, superseded or fails. Throws if the key has a session here. */
+	/**
+	 * Loads a key. Yields. Returns undefined if the load fails, is cancelled or is superseded. Throws if the key is
+	 * already open here.
+	 */
 	public start<P extends SessionHost>(key: string, request: LoadRequest<P>): P | undefined {
 		const { library, sessions, id } = this.driver;
 		const { platform, constants } = library;
@@ -97,7 +108,8 @@ export class Loads {
 
 	private load(key: string): void {
 		const { core, watches, sessions } = this.driver;
-		// Only the record can tell whether another server has had the player since, so an earlier session never goes on.
+		// Wait for an earlier session's release instead of resuming it, since another server may have had the player in
+		// between.
 		while (sessions.has(key) && this.isWanted(key)) sessions.get(key)?.awaitRelease(RELEASE_SECONDS);
 		const watch = watches.byKey.get(key) ?? {};
 		watches.byKey.set(key, watch);
@@ -115,7 +127,7 @@ export class Loads {
 		this.unwatch(key);
 	}
 
-	/** Answers a caller who no longer wants the key. */
+	/** Returns true if a caller still wants the key. A caller that was cancelled or has timed out gets nil. */
 	private isWanted(key: string): boolean {
 		const { library } = this.driver;
 		const caller = this.callers.get(key);
@@ -124,7 +136,7 @@ export class Loads {
 		if (library.isClosing) giveUp(caller, "profile_closed");
 		else if (this.isOverdue(key, caller)) caller.answer.resolve(nothing);
 		else if (isGone || this.ask(caller, caller.cancel ?? nothing) === true) giveUp(caller, "player_left");
-		// The answered caller may have called again.
+		// Read the map again, since the resumed caller may have started a new load.
 		return this.callers.get(key)?.answer.resolved === false;
 	}
 
@@ -138,11 +150,11 @@ export class Loads {
 		return late > LOCK_SECONDS || clock() - answeredAt > LOCK_SECONDS / 4;
 	}
 
-	/** Calls a function of the game. What it throws is thrown at the caller. */
+	/** Calls one of the game's callbacks. If that throws, the error is rethrown in the caller's thread. */
 	private ask<R>(caller: Caller, callback: () => R): R | undefined {
-		const [fine, result] = pcall(callback);
-		if (!fine) caller.answer.resolve(() => error(result, 0));
-		return fine ? result : undefined;
+		const [isOk, result] = pcall(callback);
+		if (!isOk) caller.answer.resolve(() => error(result, 0));
+		return isOk ? result : undefined;
 	}
 
 	private onFailed(key: string, caller: Caller, cause: BatonError, began: number): void {
@@ -157,7 +169,7 @@ export class Loads {
 			library.onError.fire(cause.message, id.name, key);
 			caller.answer.resolve(nothing);
 		} else if (onLocked === "ForceLoad") {
-			// A wait ends early only if another server has asked since: the player has moved on.
+			// The wait ends early only if a newer load on another server wants the record, so the player has moved on.
 			if (library.platform.clock() - began < LOCK_WAIT_SECONDS - 10) caller.answer.resolve(nothing);
 		} else if (onLocked === "Steal") {
 			this.steal(key, caller);
@@ -173,14 +185,15 @@ export class Loads {
 	private steal(key: string, caller: Caller): void {
 		const { driver } = this;
 		const met = driver.watches.byKey.get(key)?.stored?.record ?? {};
-		// The holder's other players come back with their tails, so a gift needs this one's.
+		// Apply the holder's tail. Its other players are recovered with theirs, so a transfer would otherwise be half
+		// saved.
 		const viewed = met.Lock?.Presence !== undefined ? driver.core.view(key) : undefined;
 		const newest = viewed?.success === true ? viewed.value : undefined;
 		const withTail = (record: RawRecord): RawRecord =>
 			newest !== undefined && sameData(newest.record.Lock, record.Lock)
 				? withFields({ ...record, Data: newest.record.Data }, newest.carried ?? {})
 				: record;
-		// Fenced by the count, so that a late write cannot end the session that follows.
+		// Require the same `SessionLoadCount`, so that a late write cannot end a later session.
 		const stolen = driver.core.rewrite(key, (record) => {
 			const count = record.MetaData?.SessionLoadCount;
 			const isMeant = count !== undefined && count === met.MetaData?.SessionLoadCount && !hasCommit(record);

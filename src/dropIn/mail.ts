@@ -1,9 +1,9 @@
-import { GlobalUpdate, jsonBytes, LARGE_BYTES, perPlatform, Platform, Post } from "../frontEnd/entry";
+import { GlobalUpdate, jsonBytes, LARGE_BYTES, perPlatform, Platform, Post } from "../frontEnd";
 import { normalize, storedCopy } from "./normalize";
 import { StoreContext } from "./stores";
 import { TradeProblem } from "./storeTypes";
 
-/** What one function sends to one key. */
+/** The messages that a trade's function sends to one key. */
 interface Letter {
 	readonly context: StoreContext;
 	readonly key: string;
@@ -12,14 +12,21 @@ interface Letter {
 
 const running = perPlatform((): { now?: { readonly mail: Mail; readonly thread: thread } } => ({}));
 
-/** Collects the messages that the function of a `TradeAsync` sends. */
+/**
+ * Collects the messages that the function of a `TradeAsync` sends.
+ *
+ * Invariant: no message is written before the trade's commit, and a cancelled trade sends none.
+ */
 export class Mail {
-	/** Set if a message cannot be stored. The trade must not begin then: the game would go on with an outcome that fails. */
+	/**
+	 * Set if a message cannot be stored. The trade must then not begin, since the game would continue with an outcome
+	 * that fails.
+	 */
 	public problem?: TradeProblem;
 	private letters = new Array<Letter>();
 	private bytes = 0;
 
-	/** That of the trade whose function this thread runs. Does not yield. */
+	/** Returns the `Mail` of the trade whose function is running in this thread, if any. Does not yield. */
 	public static current(platform: Platform): Mail | undefined {
 		const { now } = running(platform);
 		return now?.thread === coroutine.running() ? now.mail : undefined;
@@ -27,7 +34,7 @@ export class Mail {
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** Has this thread's messages join the trade, until {@link close}. Does not yield. */
+	/** Makes this thread's messages join the trade, until {@link close}. Does not yield. */
 	public open(): void {
 		running(this.platform).now = { mail: this, thread: coroutine.running() };
 	}
@@ -36,7 +43,7 @@ export class Mail {
 		running(this.platform).now = undefined;
 	}
 
-	/** Takes updates without their ids. Returns whether they can be stored. Does not yield. */
+	/** Adds global updates, which have no ids yet. Returns true if they can be stored. Does not yield. */
 	public add(context: StoreContext, key: string, updates: ReadonlyArray<GlobalUpdate>): boolean {
 		const { library, id } = context.driver;
 		const report = library.reporter(id.name, key);
@@ -59,7 +66,7 @@ export class Mail {
 		return this.letters.isEmpty();
 	}
 
-	/** Takes out the letters to data stores, as shares of a commit. Does not yield. */
+	/** Removes the messages for real DataStores, and returns them as parts of the commit. Does not yield. */
 	public takePosts(): ReadonlyArray<Post> {
 		const durable = this.letters.filter(({ context }) => !context.driver.id.isMock);
 		this.letters = this.letters.filter((letter) => !durable.includes(letter));
@@ -68,7 +75,10 @@ export class Mail {
 		);
 	}
 
-	/** The trade is stored: sends what was no part of its commit, because one side is in memory. Yields. */
+	/**
+	 * After the trade is stored, sends the messages that could not join its commit because one side is a mock store.
+	 * Yields.
+	 */
 	public sendRest(): void {
 		for (const { context, key, updates } of this.letters) context.records.append(key, updates);
 	}

@@ -1,29 +1,36 @@
-import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../frontEnd/entry";
+import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../frontEnd";
 import { normalize } from "./normalize";
 import { Report, TOO_LARGE } from "./report";
 
-/** Checks and deep-freezes data, as `DataGate.admit`. Returns whether they passed. */
-export type Admit = (data: object, before: object) => boolean;
+/** Validates and deep-freezes data, like `DataGate.validate`. Returns true if it is valid. */
+export type Validate = (data: object, before: object) => boolean;
 
-/** Keeps a frozen snapshot of tables that the game changes in place. Nothing here yields. */
+/**
+ * Keeps a frozen snapshot of a `Data` table that the game changes in place. No method yields.
+ *
+ * Invariant: the snapshot is always storable, and stays the same table as long as nothing changes.
+ */
 export class Mirror {
-	/** Whether the last scan could store nothing. */
+	/** True if the last scan could not update the snapshot. */
 	public isStale = false;
-	/** How many values the last scan has left out. */
+	/** The number of unstorable values that the last scan left out. */
 	public losses = 0;
 	private readonly sources: Sources = new WeakMap<object, object>();
-	/** For a table with odd values: its last snapshot without any. */
+	/** For each table with unstorable or escaped values: its last snapshot without any. */
 	private readonly lastGood = new WeakMap<object, object>();
-	/** The copies that `normalize` made last. With any, the next scan looks only into odd and new tables. */
+	/**
+	 * The tables that `normalize` copied in the last scan. If there are any, the next scan normalizes only those and
+	 * new tables.
+	 */
 	private copies = new Set<object>();
 
 	public constructor(
 		private snapshot: object,
-		private readonly admit: Admit,
+		private readonly validate: Validate,
 		private readonly report: Report,
 	) {}
 
-	/** A writable copy of the snapshot, for the game. */
+	/** Returns a writable copy of the snapshot, for the game. */
 	public open(): object {
 		const plain = unescapeOdd(this.snapshot) as object;
 		const live = draftOf(plain, this.sources);
@@ -31,7 +38,10 @@ export class Mirror {
 		return live;
 	}
 
-	/** What to store of `live`: the same table as last time if nothing has changed, or nothing of it can be stored. */
+	/**
+	 * Updates the snapshot from `live`, and returns it. It stays the same if nothing has changed or nothing can be
+	 * stored.
+	 */
 	public scan(live: unknown): object {
 		this.isStale = true;
 		this.losses = 0;
@@ -48,11 +58,11 @@ export class Mirror {
 	private take(draft: object): boolean {
 		let hasRawText = false as boolean;
 		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, (text, holder) => {
-			// The gate would pass it, and it would load as a marker.
+			// A string that looks like an escape marker would pass validation, but load as another value.
 			hasRawText ||= readsAsMarker(text) && !this.copies.has(holder);
 		});
 		if (hasRawText) return false;
-		if (folded !== this.snapshot && !this.admit(folded, this.snapshot)) return false;
+		if (folded !== this.snapshot && !this.validate(folded, this.snapshot)) return false;
 		for (const [value, made] of changed) this.sources.set(value, made);
 		this.snapshot = folded;
 		this.isStale = false;
@@ -75,7 +85,7 @@ export class Mirror {
 			onCopied: (original, copy) => {
 				const last = this.lastOf(original);
 				if (last !== undefined) this.lastGood.set(original, last);
-				// It is to be looked into again at the next scan.
+				// Forget the table's snapshot, so that the next scan inspects it again.
 				this.sources.delete(original);
 				this.copies.add(copy);
 			},

@@ -1,12 +1,15 @@
-import { KeyInfo, Platform, Store, TransformReturn } from "../frontEnd/entry";
+import { KeyInfo, Platform, Store, TransformReturn } from "../frontEnd";
 import { copyOf } from "./copy";
 
-/** What sessions need of a `DataStore`. */
+/** The `DataStore` methods that sessions use. */
 export type KeyValueStore = Pick<Store, "GetAsync" | "UpdateAsync" | "RemoveAsync">;
 export type Found = LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
 export type RawTransform = (value: unknown, info: KeyInfo | undefined) => TransformReturn;
 
-/** A data store in memory. Unlike the memory backend, it gives a `KeyInfo`, and each call yields for a frame. */
+/**
+ * The in-memory DataStore behind `Mock`. Unlike the memory backend, it returns a `KeyInfo`, and each call yields for a
+ * frame.
+ */
 export class MockStore implements KeyValueStore {
 	private readonly entries = new Map<string, { readonly value: unknown; readonly info: KeyInfo }>();
 	private writes = 0;

@@ -11,7 +11,7 @@ import {
 	tooDeep,
 	unescapeOdd,
 	unstorable,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { copyOf } from "./copy";
 import { Report } from "./report";
 
@@ -22,13 +22,15 @@ type Table = Map<defined, unknown>;
 export interface NormalizeOptions {
 	readonly root: string;
 	readonly report: Report;
-	/** Tables that are not looked into. */
+	/** Tables that are known to be storable, and are skipped. */
 	readonly trusted?: ReadonlyMap<object, unknown>;
-	/** What an element of a list was before. Its place tells nothing, since the list may have shifted. */
+	/**
+	 * Returns the previous snapshot of an array element. Its index cannot tell that, since the array may have shifted.
+	 */
 	readonly lastOf?: (value: object) => object | undefined;
-	/** Hears of each value that is left out. */
+	/** Called for each value that is left out. */
 	readonly onLoss?: () => void;
-	/** Hears of each table that had to be copied. */
+	/** Called for each table that had to be copied. */
 	readonly onCopied?: (original: object, copy: object) => void;
 }
 
@@ -38,27 +40,27 @@ interface Walk extends NormalizeOptions {
 }
 
 /**
- * A game's table as Roblox would store it, with the markers of `oddValues`. Broken text is repaired. Any other field that
- * cannot be stored keeps its value in `last`; such an element becomes false.
- * Shares every table that is fine, and changes none. Does not yield.
+ * Returns a game's table as Roblox would store it, with the escape markers of `oddValues`. Invalid UTF-8 is repaired.
+ * Any other unstorable field keeps its value from `last`, and an unstorable array element becomes false. Valid tables
+ * are reused, and none is modified. Does not yield.
  */
 export function normalize(value: object, last: unknown, options: NormalizeOptions): object {
 	return normalTable(value as Table, last, { ...options, path: [], open: new Set() });
 }
 
-/** A deep copy of a profile's data that Roblox accepts, without markers. Does not yield. */
+/** Returns a deep copy of a profile's data that Roblox accepts, without escape markers. Does not yield. */
 export function storedCopy(data: object, report: Report): object {
 	return unescapeOdd(copyOf(normalize(data, undefined, { root: "Data", report }))) as object;
 }
 
-/** So many keys are named in a warning. */
-const MOST_NAMED = 5;
+/** The most keys that one warning lists. */
+const MAX_NAMED = 5;
 
 function listed(keys: ReadonlyArray<defined>): string {
 	const names = keys
-		.filter((_, index) => index < MOST_NAMED)
+		.filter((_, index) => index < MAX_NAMED)
 		.map((key) => (typeIs(key, "string") ? stepTo(key) : `[${typeIs(key, "number") ? key : typeOf(key)}]`));
-	return names.join(", ") + (keys.size() > MOST_NAMED ? ` and ${keys.size() - MOST_NAMED} more` : "");
+	return names.join(", ") + (keys.size() > MAX_NAMED ? ` and ${keys.size() - MAX_NAMED} more` : "");
 }
 
 function tell(
@@ -71,7 +73,7 @@ function tell(
 	return undefined;
 }
 
-/** Undefined if the value cannot be stored. */
+/** Returns the storable form of one field or element, or undefined if there is none. */
 function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): unknown {
 	const kind = typeOf(value);
 	if (kind === "number") return escapeNumber(value as number);
@@ -85,14 +87,16 @@ function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): u
 		result = repairedUtf8(value as string);
 	} else if (kind !== "table") tell(walk, unstorable(value), "skipped");
 	else if (open.has(value as Table)) tell(walk, "contains itself", "skipped");
-	// Meta tags lie two tables deeper in a session's data.
+	// Allow for meta tags, which are nested two tables deeper in a session's payload.
 	else if (path.size() >= MAX_DEPTH - 2) tell(walk, tooDeep(), "skipped");
 	else result = normalTable(value as Table, last, walk);
 	path.pop();
 	return result;
 }
 
-/** `others`: the table as it is to be stored, so far. */
+/**
+ * Returns the string under which a dictionary key is stored. A repaired key gets a suffix if `others` already has it.
+ */
 function nameOf(key: defined, others: Table, walk: Walk): string | undefined {
 	if (typeIs(key, "number")) return string.format("%d", key);
 	if (!typeIs(key, "string"))

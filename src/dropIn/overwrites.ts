@@ -1,22 +1,22 @@
-import { gameLine, Platform, sameData, stepTo, Subject, warnOnce } from "../frontEnd/entry";
+import { gameLine, Platform, sameData, stepTo, Subject, warnOnce } from "../frontEnd";
 import { hasOldItems, isNearer } from "./likeness";
 
 type Table = ReadonlyMap<defined, unknown>;
 
-/** So many values of earlier changes stay watched beside those of the last one. */
-const MOST_EARLIER = 200;
+/** The most values from earlier changes that stay watched, in addition to those from the latest one. */
+const MAX_EARLIER = 200;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
 
-/** A function of the game whose change Baton confirms. */
+/** A trade or escrow function of the game, whose changes must not be overwritten. */
 export interface Author {
-	/** As in `"take" of "deposit"`. */
+	/** A description for warnings, such as `"take" of "deposit"`. */
 	readonly what: string;
 	readonly by: Callback;
 	readonly cure: string;
 }
 
-/** A value that such a function has changed. Lists count as one value. */
+/** A value that a trade or escrow function has changed. An array counts as one value. */
 interface Difference {
 	readonly keys: ReadonlyArray<defined>;
 	readonly before: unknown;
@@ -25,9 +25,12 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
-	/** The value at the last look. */
+	/** The value at the last check. */
 	readonly seen: unknown;
-	/** Whether listeners of `OnSave` have left it alone. If they copy it, that copy has the change, and the rest is play. */
+	/**
+	 * True if `OnSave` listeners have run without undoing it. If they copy it from elsewhere, that copy has the change
+	 * too.
+	 */
 	readonly isSaved?: boolean;
 }
 
@@ -58,15 +61,18 @@ function valueAt(root: unknown, keys: ReadonlyArray<defined>): unknown {
 }
 
 /**
- * Warns if a game that keeps its state outside `Data` overwrites what a trade or an escrow has changed there. Play can undo a
- * change too, so it warns only if the next `OnSave` undoes it, or if the code for a leave puts back exactly the old value.
- * It compares snapshots of `Data`. Nothing here yields.
+ * Warns if a game that keeps a copy of its state outside `Data` overwrites a change by a trade or escrow. Normal play
+ * can undo a change too, so it warns only if the next `OnSave` undoes it, or the leave handler restores exactly the old
+ * value. It only compares snapshots, and never changes data. No method yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
-	/** Whether listeners have run since the last look. */
+	/** True if `OnSave` listeners have run since the last check. */
 	private isFilled = false;
-	/** Whether its player has left or its end has begun since the last change of a function, so that no other change is play. */
+	/**
+	 * True if the player has left or the session has begun to end since the last watched change. Later changes are then
+	 * not play.
+	 */
 	private hasLeft = false;
 
 	public constructor(
@@ -78,31 +84,34 @@ export class Overwrites {
 		return !this.watched.isEmpty();
 	}
 
-	/** A function has changed the data. */
+	/** Starts watching the values that `author` has changed between two snapshots. */
 	public note(author: Author, before: object, after: object): void {
 		const kept = this.watched.mapFiltered((each) => {
 			const seen = valueAt(after, each.keys);
 			return sameData(seen, each.before) ? undefined : { ...each, seen };
 		});
 		const added = differences(before, after).map((each) => ({ ...each, author, seen: each.after }));
-		this.watched = [...added, ...kept.filter((_, index) => index < MOST_EARLIER)];
+		this.watched = [...added, ...kept.filter((_, index) => index < MAX_EARLIER)];
 		this.hasLeft = false;
 	}
 
-	/** Listeners of `OnSave` are about to run, or the game's code for a leave or the session's end. */
+	/** Call this right before the `OnSave` listeners run, or the game's code for a leave or the session's end. */
 	public expect(writer: "save" | "end"): void {
 		if (writer === "save") this.isFilled = true;
 		else this.hasLeft = true;
 	}
 
-	/** Call the result when Baton has put the tables back as they are now. */
+	/** Returns a function that restores the current watches. Call it when the game's tables are rolled back. */
 	public checkpoint(): () => void {
 		const { watched } = this;
 		return () => (this.watched = watched);
 	}
 
-	/** Stops watching each value that is back, or that a listener or the code for a leave has written. */
-	public look(snapshot: object): void {
+	/**
+	 * Compares a new snapshot with the watched values, and warns of overwrites. Stops watching values that were
+	 * reverted or rewritten.
+	 */
+	public check(snapshot: object): void {
 		const { isFilled, hasLeft } = this;
 		this.isFilled = false;
 		this.watched = this.watched.mapFiltered((each) => {
@@ -111,7 +120,7 @@ export class Overwrites {
 			if (sameData(now, seen)) return isFilled ? { ...each, isSaved: true } : each;
 			const isBack = sameData(now, before);
 			if (!isFilled && !hasLeft) return isBack ? undefined : { ...each, seen: now };
-			// A save follows each commit at once, so play has had no time to move the listener's copy far.
+			// A save follows each commit at once, so normal play cannot have changed the listener's copy much.
 			const isUndone = isFilled
 				? !each.isSaved &&
 					(isBack || (seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after))
@@ -133,7 +142,7 @@ export class Overwrites {
 		);
 	}
 
-	/** The function of a trade has changed nothing, and a moment later the data are `after`. */
+	/** Warns if `Data` changed right after a trade's function that itself changed nothing. */
 	public noteLate({ what, by }: Author, before: object, after: object): void {
 		const [first] = differences(before, after);
 		if (first === undefined) return;

@@ -9,7 +9,7 @@ import {
 	withPostedSince,
 	withRequests,
 	withTemplate,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { changedFields } from "./fields";
 import { storedCopy } from "./normalize";
 import { Stored } from "./rawStore";
@@ -25,14 +25,15 @@ export interface Assignable {
 }
 
 /**
- * All that is private to a profile. Games put fields of their own on profiles, so a profile has only the original's members
- * and one for this. Without a session it is a view.
+ * Holds the private state of a drop-in profile, so that the profile has only the original's members plus `_baton`.
+ * Games add their own fields to profiles, which must not collide with Baton's. A host without a session belongs to a
+ * view.
  */
 export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
 	private readonly seen: Seen;
 	private readonly seenUpdates: GlobalUpdates;
-	/** Of a view: the requests that its data have paid for. They are stored together again. */
+	/** For a view: the open escrow requests that its data has paid for. An overwrite must store them again. */
 	private readonly requests?: OpenRequests;
 
 	public constructor(
@@ -52,7 +53,7 @@ export abstract class ProfileHost {
 		return this.profile.Data;
 	}
 
-	/** Puts back the tables that `data` and `fields` have returned. */
+	/** Restores the tables that `data` and `fields` returned earlier, in case the game has assigned others. */
 	public assign(data: unknown, { UserIds, RobloxMetaData }: Carried): void {
 		const { profile } = this;
 		profile.Data = data;
@@ -68,7 +69,10 @@ export abstract class ProfileHost {
 		if (this.session !== undefined) error(`Baton: ${method} is only for profiles without a session`, 3);
 	}
 
-	/** Stores a view. `updates` replace the record's messages, except those that were sent since its read. Yields. */
+	/**
+	 * Writes a view back to its record. `updates` replace the record's messages, except those sent since the view was
+	 * read. Yields.
+	 */
 	public overwrite(updates?: GlobalUpdates): void {
 		const { key, context } = this;
 		const { library, id } = context.driver;
@@ -86,7 +90,7 @@ export abstract class ProfileHost {
 	}
 }
 
-/** The host of a profile, also through a wrapper's `__index`; undefined for any other value. */
+/** Returns the host of a drop-in profile, even through a wrapper's `__index`. Undefined for any other value. */
 export function hostOf(profile: unknown): ProfileHost | undefined {
 	const host = typeIs(profile, "table") ? (profile as { readonly _baton?: unknown })._baton : undefined;
 	return host instanceof ProfileHost ? host : undefined;

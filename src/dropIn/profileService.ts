@@ -1,4 +1,4 @@
-import { GlobalUpdates, Platform } from "../frontEnd/entry";
+import { GlobalUpdates, Platform } from "../frontEnd";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Updates } from "./globalUpdates";
@@ -70,7 +70,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 			return updates.toStored();
 		};
 		const mail = Mail.current(platform);
-		// A trade cannot depend on a record that it does not hold, so the handler can only add.
+		// A trade cannot read a record that it has not locked, so inside one the handler sees no existing updates.
 		const posted = mail !== undefined ? change([0, []]) : records.post(key, change);
 		const added = mail && posted![1].map(([, version, isLocked, data]) => [version, isLocked, data]);
 		if (mail?.add(this._baton, key, added!) === false) return undefined;
@@ -105,7 +105,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 	}
 }
 
-/** Makes a server's `ProfileService`. Call it once. Does not yield. */
+/** Creates the `ProfileService` module for a server. Call it only once. Does not yield. */
 export function create(platform: Platform): ProfileServiceModule {
 	const library = new Library(platform, "ProfileService");
 	const open = storeOpener(library);

@@ -1,4 +1,4 @@
-import { Platform } from "../frontEnd/entry";
+import { Platform } from "../frontEnd";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Library } from "./library";
@@ -78,7 +78,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	}
 }
 
-/** Makes a server's `ProfileStore`. Call it once. Does not yield. */
+/** Creates the `ProfileStore` module for a server. Call it only once. Does not yield. */
 export function create(platform: Platform): ProfileStoreModule {
 	const library = new Library(platform, "ProfileStore");
 	const open = storeOpener(library);

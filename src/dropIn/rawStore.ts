@@ -1,25 +1,28 @@
-import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "../frontEnd/entry";
+import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "../frontEnd";
 import { Library } from "./library";
 import { Found, KeyValueStore, MockStore } from "./mockStore";
 
-/** Which data store. */
+/** Identifies a DataStore, or its in-memory mock. */
 export interface StoreId {
 	readonly name: string;
 	readonly scope?: string;
 	readonly isMock: boolean;
 }
 
-/** What the data store has answered. */
+/** A record and its key info, as a request returned them. */
 export interface Stored {
 	readonly record: RawRecord;
 	readonly info: KeyInfo;
-	/** For a view: what the record's holder has changed beside the data, and has not saved. */
+	/** For a view: the holder's unsaved changes to fields outside `Data`. */
 	readonly carried?: Carried;
 	/** For a view of the newest version: when it was read, on the platform's clock. */
 	readonly readAt?: number;
 }
 
-/** The data store of one name, or its stand-in in memory. Views read it directly, since games get its `KeyInfo`. */
+/**
+ * Opens one DataStore, or its in-memory replacement, and keeps using that. Views read it directly, since games need its
+ * `KeyInfo`.
+ */
 export class RawStore {
 	private opened?: KeyValueStore;
 
@@ -28,7 +31,7 @@ export class RawStore {
 		private readonly id: StoreId,
 	) {}
 
-	/** Roblox's data store; undefined if the records are in memory. May yield. */
+	/** Returns Roblox's DataStore, or undefined if the records are kept in memory. May yield. */
 	public live(): Store | undefined {
 		const { name, scope, isMock } = this.id;
 		return !isMock && this.library.isLive()
@@ -36,29 +39,29 @@ export class RawStore {
 			: undefined;
 	}
 
-	/** Where the records are. May yield. */
+	/** Returns the DataStore or its in-memory replacement. May yield. */
 	public open(): KeyValueStore {
 		const store = this.opened ?? this.live();
 		this.opened ??= store ?? new MockStore(this.library.platform);
 		return this.opened;
 	}
 
-	/** Undefined if nothing is stored. Yields. Throws if the request fails. */
+	/** Reads a key without the cache, or returns undefined if it is empty. Yields. Throws if the request fails. */
 	public read(key: string): Stored | undefined {
 		const [value, info] = this.request(key, (store) => store.GetAsync(key, this.library.platform.uncachedRead));
 		return info !== undefined ? { record: recordOf(value), info } : undefined;
 	}
 
-	/** Yields. Throws if the request fails. */
+	/** Removes a key. Yields. Throws if the request fails. */
 	public remove(key: string): void {
 		this.request(key, (store) => store.RemoveAsync(key));
 	}
 
 	private request(key: string, call: (store: KeyValueStore) => Found): Found {
 		const ended = cachedKeysOf(this.library.platform, this.id.name, this.id.scope).begin(key);
-		const [fine, value, info] = pcall(() => call(this.open()));
+		const [isOk, value, info] = pcall(() => call(this.open()));
 		ended();
-		if (fine) return $tuple(value, info);
+		if (isOk) return $tuple(value, info);
 		this.library.fail(tostring(value), this.id.name, key);
 		error(value, 0);
 	}

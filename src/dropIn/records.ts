@@ -24,50 +24,62 @@ import {
 	withId,
 	withoutSession,
 	withUpdates,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { copyOf } from "./copy";
 import { Stored } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
 
-/** As the originals pause. */
+/** The same retry pauses as in ProfileStore. */
 const RETRY = doubling(1, 20);
-/** A session that an overwrite finds within so many seconds of its call counts as one from before, unless its view is as new. */
+/**
+ * A session that an overwrite finds within this many seconds counts as older than the call, unless the view is just as
+ * recent.
+ */
 const PROMPT_SECONDS = 0.75;
 
-/** What a view has seen of a record's sessions. */
+/** What a view knew about its record's sessions when it was read. */
 export interface Seen extends Pick<Stored, "readAt"> {
-	/** The record's `SessionLoadCount` then. */
+	/** The record's `SessionLoadCount` at that time. */
 	readonly loads?: number;
 }
 
-/** Whether Baton has to load the record first: to finish a transaction, or to add the other libraries' fields. */
+/**
+ * Returns true if Baton must load the record before a raw write, to finish a commit or to add ProfileStore's fields.
+ */
 function needsLoad(record: RawRecord): boolean {
 	return isClosed(record) && (record.MetaData === undefined || hasCommit(record));
 }
 
-/** Reads and writes without a session. Every method yields, and comes after this server's own release of the key. */
+/**
+ * Reads and writes a drop-in store's records without a session. Methods yield unless they say otherwise.
+ *
+ * Invariant: each operation waits for this server's own release of the key, so that it sees the last save.
+ */
 export class Records {
 	public constructor(private readonly driver: StoreDriver) {}
 
-	/** Undefined if nothing is stored, or the server closes. */
+	/** Reads a record or one of its versions. Returns undefined if nothing is stored, or the server is closing. */
 	public read(key: string, version?: string): Stored | undefined {
 		const { raw, core, library } = this.driver;
 		if (library.isClosing) return undefined;
 		return this.retrying(key, () => {
 			if (!core.giveWay(() => library.isClosing)) return "again";
 			if (version !== undefined) return this.readVersion(key, version);
-			const [fine, stored] = pcall(() => raw.read(key));
-			if (!fine) return "again";
+			const [isOk, stored] = pcall(() => raw.read(key));
+			if (!isOk) return "again";
 			return stored !== undefined ? this.completed(key, stored) : undefined;
 		});
 	}
 
-	/** Changes the key's messages, and tells its holder. Undefined if the store refuses them, or the server closes. */
+	/**
+	 * Changes a key's global updates, and notifies its holder. Returns undefined if the store rejects that, or the
+	 * server closes.
+	 */
 	public post(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const { library, core } = this.driver;
 		followOutside(library.platform, "A message", "Send afterwards, or right in the function of TradeAsync");
 		if (library.isClosing) return undefined;
-		// A try whose answer is lost may have landed.
+		// Tag the write with an id, so that a retry can tell whether a failed try was applied.
 		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;
 		let isHeld = true;
@@ -94,21 +106,21 @@ export class Records {
 		});
 	}
 
-	/** As {@link post}, for new updates without their ids. Returns whether they are stored. */
+	/** Appends global updates, which have no ids yet. Returns true if they are stored. */
 	public append(key: string, updates: ReadonlyArray<GlobalUpdate>): boolean {
-		const most = this.mostWaiting();
-		return this.post(key, (stored) => withUpdates(stored, updates, most)) !== undefined;
+		const max = this.maxWaiting();
+		return this.post(key, (stored) => withUpdates(stored, updates, max)) !== undefined;
 	}
 
-	/** How many messages a record keeps. Does not yield. */
-	public mostWaiting(): number {
+	/** Returns the most messages that a record keeps. Does not yield. */
+	public maxWaiting(): number {
 		const { name, constants } = this.driver.library;
 		return name === "ProfileStore" ? constants.MAX_MESSAGE_QUEUE : math.huge;
 	}
 
 	/**
-	 * Replaces the record, and ends any session of it. Works in a shutdown too. It makes one try, as the originals do: games
-	 * take `OnError` for a failure, and edit the record once more.
+	 * Replaces a record and ends any session on it, even during a shutdown. Like ProfileStore, it makes only one try,
+	 * since games treat `OnError` as a failure and repeat the edit.
 	 */
 	public overwrite(
 		key: string,
@@ -118,7 +130,7 @@ export class Records {
 		const { library, core, id } = this.driver;
 		const { platform } = library;
 		stayOutside(platform, "An overwrite");
-		// Fenced by the count, so that a write that lands late cannot end a later session.
+		// Require the known `SessionLoadCount`, so that a late write cannot end a later session.
 		const attempt = (known: number | undefined): Result<Rewritten> =>
 			this.write(key, "forever", (record) =>
 				needsLoad(record) || (record.MetaData?.SessionLoadCount ?? 0) !== (known ?? 0)
@@ -130,7 +142,8 @@ export class Records {
 			const calledAt = platform.clock();
 			let answer = attempt(loads);
 			if (answer.success && answer.value.after === undefined) {
-				// Sessions from before the call are meant to be overwritten, as by a rollback.
+				// A session has begun since the view was read. Overwrite it only if it began before this call, as a
+				// rollback intends.
 				const { before, writtenAt = math.huge } = answer.value;
 				const seconds = platform.clock() - calledAt;
 				const isPrompt = seconds <= PROMPT_SECONDS && calledAt - readAt > PROMPT_SECONDS;
@@ -138,7 +151,7 @@ export class Records {
 				if (!needsLoad(before)) {
 					if (isEarlier) answer = attempt(before.MetaData?.SessionLoadCount);
 				} else if ((isEarlier || before.Meta!.Turn === loads) && core.settle(key)) {
-					// The load that settles a record counts as one.
+					// The load that finished the commit has raised the count by one.
 					answer = attempt(before.Meta!.Turn + 1);
 				}
 			}
@@ -151,7 +164,7 @@ export class Records {
 		});
 	}
 
-	/** Makes one try. Returns whether it has worked. */
+	/** Makes one try to remove a record and its tail. Returns true on success. */
 	public remove(key: string): boolean {
 		const { raw, core, library } = this.driver;
 		stayOutside(library.platform, "A removal");
@@ -174,8 +187,8 @@ export class Records {
 	private readVersion(key: string, version: string): Stored | undefined {
 		const live = this.driver.raw.live();
 		if (live === undefined) return undefined;
-		const [fine, value, info] = pcall(() => live.GetVersionAsync(key, version));
-		if (fine) return info !== undefined ? { record: recordOf(value), info } : undefined;
+		const [isOk, value, info] = pcall(() => live.GetVersionAsync(key, version));
+		if (isOk) return info !== undefined ? { record: recordOf(value), info } : undefined;
 		logWarning(
 			this.driver.library.platform,
 			"request_failed",
@@ -185,7 +198,10 @@ export class Records {
 		return undefined;
 	}
 
-	/** Adds what a server has not saved, and the outcome of a decided trade: an overwrite would void both. */
+	/**
+	 * Adds the holder's unsaved changes and a decided commit's outcome to a view. Overwriting the view would otherwise
+	 * drop both.
+	 */
 	private completed(key: string, stored: Stored): Stored | "again" {
 		const { record, info } = stored;
 		if (record.Lock?.Presence === undefined && !hasCommit(record)) return stored;
@@ -204,7 +220,7 @@ export class Records {
 		return viewed.value !== undefined ? { ...copyOf(viewed.value), info } : stored;
 	}
 
-	/** Makes one try. */
+	/** Makes one try to change a record, whoever holds its lock. A shutdown waits for it. */
 	public write(
 		key: string,
 		waiting: Waiting,
@@ -221,14 +237,14 @@ export class Records {
 		while (this.driver.sessions.get(key)?.awaitRelease(RETRY.longest!) === false);
 	}
 
-	/** Does not yield. */
+	/** Makes the record's holder read it again, on this server or another. Does not yield. */
 	public tellHolder(key: string, record: RawRecord): void {
 		const session = this.driver.sessions.get(key);
 		if (session?.isActive() === true) session.fetchMessages();
 		else this.driver.core.nudge(record);
 	}
 
-	/** Tries once, and again until the server closes. */
+	/** Calls `attempt` at least once, and retries while it returns `again`, until the server closes. */
 	private retrying<R>(key: string, attempt: () => R | "again"): R | undefined {
 		const { library } = this.driver;
 		const tryOnce = (): Result<R> => {

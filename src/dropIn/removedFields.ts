@@ -1,15 +1,15 @@
-import { stepTo, Subject } from "../frontEnd/entry";
+import { stepTo, Subject } from "../frontEnd";
 import { Library } from "./library";
 
 type Fields = ReadonlyMap<defined, unknown>;
 
 /**
- * Warns if a game takes a top-level field out of `Data` in `OnSave`, and `OnSave` fires again before `OnAfterSave` could put it
- * back. That happens before scans and trades. Firing `OnAfterSave` without a save is no fix, since receipts rely on it.
- * Nothing here yields.
+ * Warns if an `OnSave` listener removes a top-level field from `Data`, and `OnSave` fires again before `OnAfterSave`
+ * could restore it. That happens before scans and trades. Baton cannot fire `OnAfterSave` without a save, since receipt
+ * code relies on it. No method yields.
  */
 export class RemovedFields {
-	/** What listeners have removed since `OnAfterSave` last fired. */
+	/** The fields that listeners have removed since `OnAfterSave` last fired. */
 	private removed: ReadonlyArray<defined> = [];
 
 	public constructor(
@@ -26,7 +26,7 @@ export class RemovedFields {
 		this.removed = before.filter((field) => !fields().has(field));
 	}
 
-	/** `OnAfterSave` fires. */
+	/** Call this when `OnAfterSave` fires. */
 	public forget(): void {
 		this.removed = [];
 	}

@@ -1,32 +1,34 @@
-import { Platform, Worker } from "../frontEnd/entry";
+import { Platform, Worker } from "../frontEnd";
 
-/** Seconds for which later saves hold back the signal of an earlier one. */
+/** The most seconds that `OnAfterSave` for one save is delayed by later saves. */
 const HOLD_SECONDS = 5;
 
-/** What {@link Saves} do with their session. */
+/** What {@link Saves} needs from its session. */
 export interface Saver {
 	/**
-	 * Stores the game's tables. `heardAt`: the game may rely on this very save, and has asked for it then, on the platform's
-	 * clock. Yields. Returns whether they are stored.
+	 * Saves the game's tables, and returns true on success. `heardAt` is the time of the request, on the platform's
+	 * clock, if the game may be waiting for this particular save. Yields.
 	 */
 	readonly write: (heardAt: number | undefined) => boolean;
 	/**
-	 * Tells the game that one save is stored. Listeners that came after `connectedBy`, on the platform's clock, may wait for a
-	 * later one, and are left out. Does not yield.
+	 * Fires the after-save signals for one save. Listeners that connected after `connectedBy` are skipped, since they
+	 * may be waiting for a later save. Does not yield.
 	 */
 	readonly tell: (connectedBy?: number) => void;
 	readonly isActive: () => boolean;
 }
 
 /**
- * The saves of one session. Those that are asked for during a write share the next one. A game cannot tell which save a signal
- * is for, and confirms purchases by it. So none fires while a later save is due.
+ * Runs the saves of one drop-in session. Saves that are requested during a write share the next one.
+ *
+ * Invariant: no after-save signal fires while a later save is due, for up to 5 s. A game cannot tell which save a
+ * signal belongs to, and uses it to confirm purchases.
  */
 export class Saves {
 	private asked = 0;
 	private told = 0;
 	private heardAt?: number;
-	/** The write under way stores what the game has changed for the saves that it had asked for by then. */
+	/** The running write includes the changes of all saves that were requested up to this time. */
 	private coversUntil = 0;
 	private readonly worker: Worker;
 
@@ -40,19 +42,22 @@ export class Saves {
 		});
 	}
 
-	/** Does not yield. */
+	/** Requests a save. Set `isHeard` if the game may be waiting for its signal. Does not yield. */
 	public ask(isHeard: boolean): void {
 		this.asked += 1;
 		if (isHeard) this.heardAt = this.platform.clock();
 		this.worker.start();
 	}
 
-	/** The write under way has got the game's tables anew, for the saves that were asked for by `at`. Does not yield. */
+	/** Records that the running write includes the changes of all saves that were requested by `at`. Does not yield. */
 	public cover(at: number): void {
 		this.coversUntil = math.max(this.coversUntil, at);
 	}
 
-	/** The session is over, and its last save has answered all the others. Does not yield. */
+	/**
+	 * Fires the signals of all outstanding saves, after the session's last save has stored their changes. Does not
+	 * yield.
+	 */
 	public tellAll(): void {
 		for (; this.told < this.asked; this.told++) this.saver.tell();
 	}
@@ -61,7 +66,7 @@ export class Saves {
 		const { platform, saver } = this;
 		let heldSince: number | undefined;
 		for (let written = this.told; written < this.asked;) {
-			// Games change `Data` right after `Save`, and the originals store that.
+			// Wait a frame, since games change `Data` right after `Save` and ProfileStore stores those changes.
 			platform.task.wait();
 			if (!saver.isActive()) return;
 			const { heardAt } = this;
@@ -72,7 +77,7 @@ export class Saves {
 			const { coversUntil } = this;
 			heldSince ??= platform.clock();
 			const isOverdue = platform.clock() - heldSince >= HOLD_SECONDS;
-			// A listener may save again, and wait for that.
+			// Check again after each signal, since a listener may request another save and wait for it.
 			while (this.told < written && saver.isActive() && (this.asked === written || isOverdue)) {
 				this.told += 1;
 				saver.tell(this.asked > written ? coversUntil : undefined);
@@ -83,8 +88,8 @@ export class Saves {
 	}
 
 	/**
-	 * The next write may fail for long. A signal that is held back then fires after all, as the original's has long since,
-	 * unless a save is asked for meanwhile: only this signal could be taken for that one's. Does not yield.
+	 * Fires a delayed signal after 5 s, in case the next write keeps failing. It does not if another save is requested
+	 * meanwhile, since the game could mistake the signal for that save's. Does not yield.
 	 */
 	private tellLater(written: number, coversUntil: number): void {
 		const { platform, saver, asked } = this;

@@ -1,51 +1,53 @@
-import {
-	Changes,
-	collectsOf,
-	HEARTBEAT,
-	logWarning,
-	perPlatform,
-	Platform,
-	useScanner,
-	warnOnce,
-} from "../frontEnd/entry";
+import { Changes, collectsOf, HEARTBEAT, logWarning, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd";
 
-/** The share of the server's time that passes may take. Tails get more, so that a save's pass costs no heartbeat its own. */
+/**
+ * The share of the server's time that passes may use. Those for the log get more, so that a save's pass does not
+ * displace one.
+ */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
-/** Seconds between passes on a server without heartbeats, and the longest pause: old servers steal after 45 s. */
+/**
+ * Seconds between passes without heartbeats, and the longest pause. It must stay well below ProfileStore's steal time
+ * of 45 s.
+ */
 const IDLE_SECONDS = 10;
-/** Heartbeats are answered at uneven intervals. */
+/** How much earlier a long pass starts, since heartbeats return at uneven intervals. */
 const MARGIN_SECONDS = 0.1;
 const FRAME_SECONDS = 1 / 60;
-/** Each commit compares closed sessions too, so many and for so long. Held weakly, its answer would depend on the collector. */
-const REMOVED = { most: 20, seconds: 300 };
+/**
+ * Commits also check this many recently closed sessions, for this long. With weak references, the result would depend
+ * on garbage collection.
+ */
+const REMOVED = { max: 20, seconds: 300 };
 
-/** A session, as the scanner sees it. Neither method yields. */
+/** The interface through which the scanner reads one session. Neither method yields. */
 export interface Scanned {
-	/** Takes a snapshot of the game's tables, and holds it back. */
+	/** Takes a snapshot of the game's tables, without passing it to the session yet. */
 	scan(pass: number): void;
-	/** Hands that snapshot to the session. */
+	/** Passes that snapshot to the session. */
 	commit(): void;
 }
 
-/** A pass under way. */
+/** The state of a running pass. */
 interface Pass {
 	readonly sessions: ReadonlyArray<Scanned>;
 	readonly at: number;
-	/** How many sessions are scanned, in how many CPU seconds and frames. */
+	/** The number of sessions scanned so far, and the CPU seconds and frames that this took. */
 	done: number;
 	cost: number;
 	frames: number;
 }
 
 /**
- * Scans all profiles of a server in passes. Sessions get new data only at the end of a whole pass, so whatever tails and
- * saves pick from them is of one instant: a gift is in both profiles or in neither.
+ * Finds the changes that the game has made in place to drop-in profiles. A *pass* scans all profiles of the server.
+ *
+ * Invariant: sessions get their snapshots only at the end of a whole pass. If that fits one frame, a transfer is
+ * therefore in both profiles or in neither.
  */
 export class Scanner {
-	/** A pass that would take more seconds goes on in the next frame. */
+	/** The CPU seconds that a pass may use in one frame before it continues in the next. */
 	public frameSeconds = 0.025;
 	public sessions: ReadonlyArray<Scanned> = [];
-	/** Newest first, with times on the platform's clock. */
+	/** The recently closed sessions, newest first, with times on the platform's clock. */
 	private removed: ReadonlyArray<{ readonly session: Scanned; readonly at: number }> = [];
 	private readonly changes: Changes;
 	private started = 0;
@@ -75,7 +77,7 @@ export class Scanner {
 		this.forgetRemoved();
 	}
 
-	/** The sessions that were removed lately. */
+	/** Returns the recently closed sessions. */
 	public lastRemoved(): ReadonlyArray<Scanned> {
 		this.forgetRemoved();
 		return this.removed.map(({ session }) => session);
@@ -83,15 +85,15 @@ export class Scanner {
 
 	private forgetRemoved(): void {
 		const since = this.platform.clock() - REMOVED.seconds;
-		this.removed = this.removed.filter(({ at }, index) => index < REMOVED.most && at >= since);
+		this.removed = this.removed.filter(({ at }, index) => index < REMOVED.max && at >= since);
 	}
 
-	/** The number of the first pass that sees everything up to now. */
+	/** Returns the number of the first pass that will see all changes made so far. */
 	public nextPass(): number {
 		return this.started + 1;
 	}
 
-	/** Yields until that pass is committed. All who wait share it. */
+	/** Yields until pass number `pass` has finished, and runs it if needed. Concurrent callers share it. */
 	public awaitPass(pass: number): void {
 		while (this.finished < pass) {
 			const pause = this.pause(TIME_SHARE.saves);
@@ -100,17 +102,17 @@ export class Scanner {
 		}
 	}
 
-	/** Yields until a pass has seen everything up to now. */
+	/** Yields until a pass has seen all changes made so far. */
 	public awaitScan(): void {
 		if (this.sessions.isEmpty()) return;
 		const pass = this.nextPass();
-		// All who ask in this frame share it.
+		// Wait until the end of the frame, so that all callers in it share one pass.
 		this.platform.task.defer(coroutine.running());
 		coroutine.yield();
 		this.awaitPass(pass);
 	}
 
-	/** The next pass begins without a pause. Does not yield. */
+	/** Lets the next pass begin without the usual pause. Does not yield. */
 	public hurry(): void {
 		this.isHurried = true;
 	}
@@ -122,13 +124,13 @@ export class Scanner {
 		this.advance(math.huge);
 	}
 
-	/** The tails are about to be collected. Does not yield. */
+	/** Scans before the log collects a generation, as far as the time budget allows. Does not yield. */
 	public onCollect(): void {
 		const { task: taskLibrary, clock } = this.platform;
 		const nextBeat = clock() + HEARTBEAT.period;
 		const fitsFrame = this.last.cost <= this.frameSeconds;
 		if (fitsFrame && this.pause(TIME_SHARE.tails) <= 0) this.begin();
-		// One long frame is better than tails that lack the last 3 s.
+		// Finish the running pass in this frame. One long frame is better than a log that lacks the last 3 s.
 		this.advance(math.huge);
 		const { cost } = this.last;
 		if (cost <= this.frameSeconds) return;
@@ -139,13 +141,13 @@ export class Scanner {
 		});
 	}
 
-	/** Frames no longer matter. Does not yield. */
+	/** Removes all time limits for passes, because the server is closing. Does not yield. */
 	public close(): void {
 		this.isClosing = true;
 		this.changes.tell();
 	}
 
-	/** Seconds until a pass may start. */
+	/** Returns the seconds until a pass may start without exceeding `share` of the server's time. */
 	private pause(share: number): number {
 		if (this.pass !== undefined) return math.huge;
 		const { at, cost } = this.last;
@@ -179,11 +181,14 @@ export class Scanner {
 		}
 	}
 
-	/** Goes on with the pass under way for about `seconds`, one session at least, and commits it if it is whole. Does not yield. */
+	/**
+	 * Continues the running pass for about `seconds`, and at least one session. Commits the pass once it is complete.
+	 * Does not yield.
+	 */
 	private advance(seconds: number): void {
 		const { pass, costs } = this;
 		const { clock } = this.platform;
-		// A scan runs the game's listeners, which may lead back here.
+		// A scan runs the game's listeners, which may call back into this method.
 		if (pass === undefined || this.isScanning) return;
 		const { sessions, done: first } = pass;
 		const frameAt = clock();
@@ -192,8 +197,8 @@ export class Scanner {
 			const session = sessions[pass.done];
 			const at = clock();
 			if (pass.done > first && at - frameAt + (costs.get(session) ?? 0) > seconds) break;
-			const [fine, problem] = pcall(() => session.scan(this.started));
-			if (!fine)
+			const [isOk, problem] = pcall(() => session.scan(this.started));
+			if (!isOk)
 				logWarning(
 					this.platform,
 					"background_error",
@@ -232,7 +237,7 @@ export const scannerOf = perPlatform((platform) => {
 	const scanner = new Scanner(platform);
 	useScanner(platform, scanner);
 	collectsOf(platform).connect((hasOthers) => {
-		// A gift may have its other half in a driver's profile.
+		// Scan at once if a driver's profile has changed, since that may be the other half of a transfer.
 		if (hasOthers) scanner.runNow();
 		scanner.onCollect();
 	});

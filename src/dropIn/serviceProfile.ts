@@ -1,4 +1,4 @@
-import { Carried, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "../frontEnd/entry";
+import { Carried, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "../frontEnd";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
@@ -79,7 +79,7 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 	}
 }
 
-/** A profile of `ProfileService`, with its signals. */
+/** Connects a `ProfileService` profile to its session, and fires its signals. */
 export class ServiceHost<T extends object, M> extends ProfileHost implements SessionHost {
 	public readonly profile: Profile<T, M>;
 	public readonly onRelease: Emitter<[placeId?: number, jobId?: string]>;
@@ -117,16 +117,16 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 
 	public awaitsSave(): boolean {
 		const { MetaData, GlobalUpdates } = this.profile;
-		const [fine, isSame] = pcall(() => sameData(escapeOdd(MetaData.MetaTags), escapeOdd(MetaData.MetaTagsLatest)));
-		return !fine || !isSame || GlobalUpdates.isLocking();
+		const [isOk, isSame] = pcall(() => sameData(escapeOdd(MetaData.MetaTags), escapeOdd(MetaData.MetaTagsLatest)));
+		return !isOk || !isSame || GlobalUpdates.isLocking();
 	}
 
 	public beforeSave(): void {
-		// ProfileService has no signal for it.
+		// ProfileService has no signal before a save.
 	}
 
 	public beforeLastSave(): void {
-		// Nor for this.
+		// ProfileService has no signal before the last save.
 	}
 
 	public onEnded(lostTo?: Stored): void {

@@ -12,7 +12,7 @@ import {
 	valueOf,
 	Waiter,
 	withWholeLists,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { Emitter } from "./emitter";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
@@ -36,33 +36,38 @@ const ESCROW_WARNING =
 
 const ESCROW_CURE = "Take Data over into that copy in the store's OnEscrow, or keep the field in Data alone";
 
-/** Seconds after its call in which a game's changes are in a save for certain: the quickest read of a record in Studio. */
+/**
+ * Changes made this many seconds after `Save` are always included. It is the fastest read in Studio, after which
+ * ProfileStore reads `Data`.
+ */
 const LATE_SECONDS = 0.075;
-/** Less than any frame. */
+/** A wait that is shorter than any frame. */
 const POLL_SECONDS = 0.001;
-/** Seconds that a save waits for listeners that yield. The originals commonly read `Data` after as long. */
+/**
+ * Seconds that a save waits for `OnSave` listeners that yield. ProfileStore usually reads `Data` after about as long.
+ */
 const LISTENER_SECONDS = 0.2;
-/** The same for a trade, which must not begin on half of what they write. */
+/** Seconds that a trade waits for those listeners, since it must not begin with half of their changes. */
 const TRADE_LISTENER_SECONDS = 2;
 
-/** The profile that the game holds, as its session sees it. No method yields. */
+/** The game's profile object, as its session uses it. No method yields. */
 export interface SessionHost extends Tables {
 	readonly profile: object;
-	/** Whether the game listens to what comes before each save, or after each. */
+	/** Returns true if the game has listeners that run before each save, or after each save. */
 	listens(when: "before" | "after"): boolean;
-	/** Puts back the tables that `data` and `fields` have returned. */
+	/** Restores the tables that `data` and `fields` returned earlier. */
 	assign(data: unknown, fields: Carried): void;
-	/** Whether a listener of `beforeSave` or `beforeLastSave` has yielded and is not done. */
+	/** Returns true if a listener of `beforeSave` or `beforeLastSave` has yielded and not finished yet. */
 	isFilling(): boolean;
-	/** Whether the game may be waiting for the next autosave. */
+	/** Returns true if the game may be waiting for the next autosave, for example to confirm a purchase. */
 	awaitsSave(): boolean;
 	beforeSave(): void;
 	beforeLastSave(reason: LastSaveReason): void;
-	/** `lostTo`: the record, if the session has lost it. */
+	/** Fires the signal for the session's end. `lostTo` is the stored record if the lock was lost. */
 	onEnded(lostTo?: Stored): void;
-	/** A write was answered with this record. */
+	/** Updates the profile's fields from the record that a write has returned. */
 	refresh(stored: Stored, isLast: boolean): void;
-	/** As `Saver.tell`. */
+	/** See `Saver.tell`. */
 	afterSave(connectedBy?: number): void;
 }
 
@@ -77,14 +82,23 @@ export interface SessionContext {
 }
 
 /**
- * `dismissed`: ended by a function that may yet be undone. `parting`: the listeners of the last save run. `ended`: over for
- * the game, with the last scan to come. `releasing`: the core gives the lock up.
+ * The phases of a drop-in session:
+ *
+ * - `dismissed`: it was ended inside a commit's function, which may still be rolled back.
+ * - `parting`: the listeners of the last save are running.
+ * - `ended`: the game sees it as ended, but the last scan is still to come.
+ * - `releasing`: the core is releasing the lock.
  */
 type Phase = "active" | "dismissed" | "parting" | "ended" | "releasing" | "closed";
 
-/** Joins tables that the game changes in place to a driver's session. */
+/**
+ * Connects a drop-in profile, whose tables the game changes in place, to a core session. It scans the tables, runs the
+ * saves, and fires the game's signals in the same order as the original library.
+ *
+ * Invariant: the core session gets only complete snapshots, and none after a trade that could not finish (rule E12).
+ */
 export class Session implements Scanned {
-	/** The record as of the load, with the tables for the game as `Data`. */
+	/** The record as of the load, with the game's writable tables as `Data`. */
 	public readonly loaded: Stored;
 	public readonly core: FrontSession;
 	private phase: Phase = "active";
@@ -98,14 +112,14 @@ export class Session implements Scanned {
 	private readonly closed: Waiter<true>;
 	private host!: SessionHost;
 	private connections: ReadonlyArray<SignalConnection> = [];
-	/** The last pass that a save waits for. */
+	/** The number of the last pass that a save has requested. */
 	private savePass = 0;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
 		const { library, core, watch, store } = context;
 		const { platform } = library;
-		// The data come from the snapshots.
+		// Omit `Data`, which comes from the snapshots.
 		const record = withWholeLists({ ...watch.stored!.record, Data: undefined });
 		this.core = core;
 		this.closed = new Waiter(platform);
@@ -129,13 +143,14 @@ export class Session implements Scanned {
 			take: () => {
 				const askedBy = platform.clock() - LATE_SECONDS;
 				this.awaitScan();
-				// A commit's write answers saves too, and lacks what is scanned after it began.
+				// Only outside a commit. A commit's write also completes saves, but lacks what is scanned after it
+				// began.
 				if (core.isOpen()) this.saves.cover(askedBy);
 			},
 		};
 	}
 
-	/** What the data store has last answered. */
+	/** Returns the record from the most recent response. */
 	public stored(): Stored {
 		return this.context.watch.stored!;
 	}
@@ -149,7 +164,7 @@ export class Session implements Scanned {
 			profile.onLockLost.connect(() => this.close()),
 		];
 		this.scanner.add(this);
-		// Players who arrive together are not saved together.
+		// Randomize the first autosave, so that players who join together are not saved together.
 		this.planSave(1 - this.context.library.platform.random() / 2);
 	}
 
@@ -157,29 +172,30 @@ export class Session implements Scanned {
 		return this.phase === "active" || this.phase === "parting";
 	}
 
-	/** Whether the game's listeners have yet to hear of its end. */
+	/** Returns true if the signal for the session's end has not fired yet. */
 	private owesEnd(): boolean {
 		return this.isActive() || this.phase === "dismissed";
 	}
 
-	/** Starts a save. Its answer brings new messages. `isAsked`: by the game. Does not yield. */
+	/** Starts a save, which also fetches new messages. Set `isAsked` if the game requested it. Does not yield. */
 	public save(isAsked = false): void {
 		if (this.phase !== "active" && this.phase !== "dismissed") return;
 		this.planSave(1);
 		this.fill();
-		// The originals make a try for each save, however often the last ones have failed.
+		// ProfileStore makes a new try for each save, even after failures, so cut any retry pause short.
 		if (this.isActive()) this.core.retrySoon(this.late);
 		this.saves.ask(isAsked || this.host.listens("after") || this.isScannedAtSaves());
 	}
 
-	/** The record has a new message. Does not yield. */
+	/** Call this when the record has a new message. Does not yield. */
 	public fetchMessages(): void {
 		const { name, constants } = this.context.library;
-		// ProfileService finds it at its next autosave, and a game without scans relies on those moments.
+		// ProfileService finds messages at its next autosave. Without scans, an extra save would change when the game's
+		// data is stored.
 		if (name === "ProfileStore" || constants.SCAN_BETWEEN_SAVES !== 0) this.save();
 	}
 
-	/** A player leaves, and the game has not heard of it yet. Does not yield. */
+	/** Call this when any player leaves, before the game's own handlers run. Does not yield. */
 	public beforeLeave({ UserId }: Player): void {
 		const { host } = this;
 		const isInKey = this.core.profile.key.match(`%f[%d]${math.abs(UserId)}%f[%D]`)[0] !== undefined;
@@ -200,7 +216,7 @@ export class Session implements Scanned {
 		const { platform } = this.context.library;
 		const { clock, task: taskLibrary } = platform;
 		if (decidingOf(platform).now !== undefined) {
-			// An undo must take back what the function has done, and nothing that the listeners of the end do.
+			// Fire the end's listeners after the commit's function, so that a rollback does not undo their changes.
 			this.phase = "dismissed";
 			taskLibrary.defer(() => {
 				if (this.phase !== "dismissed") return;
@@ -209,9 +225,9 @@ export class Session implements Scanned {
 			});
 			return;
 		}
-		// The game may have filled `Data` for its own call.
+		// If the game ends the session itself, it may already have written its final fields to `Data`.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
-		// No pass scans it while a listener yields, and one that comes then must not take half of a gift.
+		// Scan now. Passes skip this profile while a listener yields, and could otherwise store half of a transfer.
 		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
 			this.snapshots.take(this.host);
 		this.phase = "parting";
@@ -221,7 +237,7 @@ export class Session implements Scanned {
 		this.phase = "ended";
 		this.host.onEnded();
 		const endedAt = clock();
-		// Games change `Data` right after `EndSession`, and the originals store that.
+		// Wait a frame, since games change `Data` right after `EndSession` and ProfileStore stores those changes.
 		taskLibrary.delay(0, () => {
 			this.awaitScan();
 			if (this.phase !== "ended") return;
@@ -234,7 +250,9 @@ export class Session implements Scanned {
 		});
 	}
 
-	/** Ends the session without a last scan: the game's tables show a trade that is not stored. Does not yield. */
+	/**
+	 * Ends the session without a last scan, because the game's tables show a trade that was not stored. Does not yield.
+	 */
 	public abandon(): void {
 		const owesEnd = this.owesEnd();
 		if (this.phase === "closed") return;
@@ -245,12 +263,12 @@ export class Session implements Scanned {
 
 	/** Yields until an ended session has begun its release. */
 	public awaitReleasing(): void {
-		// Not `wait()`: on a platform without frames that takes no time, and the late changes' time would never be over.
+		// Pass a duration. On a platform without frames, `wait()` takes no time and this loop would never end.
 		while (this.phase === "dismissed" || this.phase === "ended")
 			this.context.library.platform.task.wait(POLL_SECONDS);
 	}
 
-	/** Yields until an ended session's release is stored, `seconds` at most. Returns false if it is not. */
+	/** Yields until an ended session's release is stored, for up to `seconds`. Returns false after a timeout. */
 	public awaitRelease(seconds: number): boolean {
 		this.awaitReleasing();
 		if (this.phase !== "releasing") return true;
@@ -272,10 +290,10 @@ export class Session implements Scanned {
 			if (host.isFilling()) return;
 		}
 		snapshots.take(host);
-		this.lookForOverwrites(snapshots.data);
+		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;
 		if (this.isActive()) this.changes.scanned(snapshots.data);
-		// A listener of each save copies the last actions only now.
+		// With an `OnSave` listener, this scan may also include the player's last actions, so the finding is uncertain.
 		else if (this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
 	}
 
@@ -283,35 +301,42 @@ export class Session implements Scanned {
 		this.core.commit();
 	}
 
-	/** A trade is a save, so a game that completes `Data` for each save does so now. Yields only if its listener does. */
+	/** Fires `OnSave` before a trade, since a trade is also a save. Yields only if a listener does. */
 	public completeData(): void {
 		if (!this.host.listens("before")) return;
 		if (!this.host.isFilling()) this.save(true);
 		this.awaitListeners(TRADE_LISTENER_SECONDS);
 	}
 
-	/** Has the next pass scan it as for a save. Returns false if `Data` is not complete. */
+	/** Makes the next pass scan this session as for a save. Returns false if an `OnSave` listener is still running. */
 	public joinTrade(): boolean {
 		if (this.host.isFilling()) return false;
 		this.savePass = this.scanner.nextPass();
 		return true;
 	}
 
-	/** Stages the outcome of a trade. Returns false if it is too large. `before` is the snapshot from before it. */
+	/**
+	 * Scans and stages a trade's outcome. `before` is the snapshot from before the trade. Returns false if the data is
+	 * too large.
+	 */
 	public scanOutcome(author: Author, before: object): boolean {
 		const { host, snapshots } = this;
 		snapshots.take(host);
 		this.overwrites.note(author, before, snapshots.data);
 		if (host.listens("before")) {
-			// The trade may have changed what the listener copies. One that yields is too late for it.
+			// Fire `OnSave` again, since the trade may have changed what its listener copies. A listener that yields is
+			// too late.
 			this.save(true);
 			if (!host.isFilling()) snapshots.take(host);
-			this.lookForOverwrites(snapshots.data);
+			this.checkOverwrites(snapshots.data);
 		}
 		return !snapshots.isRefused();
 	}
 
-	/** The function of a trade has changed nothing. It may have told a store of the game, which writes `Data` later. */
+	/**
+	 * Watches for a change right after a trade that changed nothing. The game may use a state library that writes
+	 * `Data` later.
+	 */
 	public expectNoChange(author: Author): void {
 		const { snapshots, host } = this;
 		const before = snapshots.data;
@@ -320,7 +345,9 @@ export class Session implements Scanned {
 		});
 	}
 
-	/** Notes the game's tables as they are now. The game may also assign other ones. */
+	/**
+	 * Records the game's tables, so that changes can be detected and rolled back. That includes assigning other tables.
+	 */
 	public checkpoint(): { readonly changed: () => ReadonlyArray<object>; readonly restore: () => void } {
 		const { host } = this;
 		const [data, fields] = [host.data(), host.fields()];
@@ -337,43 +364,44 @@ export class Session implements Scanned {
 		};
 	}
 
-	/** Of `Data`. It stays the same table while they do not change. */
+	/** Returns the last snapshot of `Data`. It stays the same table as long as the data does not change. */
 	public lastSnapshot(): object {
 		return this.snapshots.data;
 	}
 
-	/** Of `Data` right after a pass, also if that has left this session out. */
+	/** Returns a current snapshot of `Data` right after a pass, even if that pass skipped this session. */
 	public currentSnapshot(): object {
 		if (!this.isScannedAtSaves()) return this.snapshots.data;
 		const snapshot = this.snapshots.peek(this.host);
-		this.lookForOverwrites(snapshot);
+		this.checkOverwrites(snapshot);
 		return snapshot;
 	}
 
-	/** The game's `Data`. */
+	/** Returns the game's `Data` table. */
 	public data(): unknown {
 		return this.host.data();
 	}
 
-	/** As `Snapshots.losses`. */
+	/** See `Snapshots.losses`. */
 	public losses(): number {
 		return this.snapshots.losses();
 	}
 
-	/** The game's tables are as before {@link scanOutcome}. */
+	/** Discards the result of {@link scanOutcome}, after the game's tables were rolled back. */
 	public dropOutcome(): void {
 		this.core.unstage();
 		this.snapshots.forget();
 	}
 
-	/** The open escrow requests that go with the game's tables. */
+	/** Returns the open escrow requests that belong to the current `Data`. */
 	public requests(): OpenRequests | undefined {
 		return this.snapshots.requests();
 	}
 
 	/**
-	 * Lets `change` alter `Data` in place, and return the requests that go with it from then on. If it returns none, or throws,
-	 * `Data` is as before. `by` is the game's function in it. Does not yield. Throws what it throws.
+	 * Runs an escrow step. `change` edits `Data` in place, and returns the new set of open requests. If it returns
+	 * undefined or throws, `Data` is rolled back. `by` is the game's function, for warnings. Does not yield. Rethrows
+	 * the errors of `change`.
 	 */
 	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined, by: Callback): void {
 		const { host, snapshots } = this;
@@ -384,7 +412,7 @@ export class Session implements Scanned {
 		const data = host.data();
 		if (!typeIs(data, "table")) error(`Baton: ${what}: Data of "${this.core.profile.key}" must be a table`, 0);
 		const before = snapshots.peek(host);
-		this.lookForOverwrites(before);
+		this.checkOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
 		const decision = { isUndone: false };
 		const ran = decide(platform, decision, () => change(data));
@@ -398,7 +426,7 @@ export class Session implements Scanned {
 		valueOf(ran, `the function given to ${what}`, 0);
 	}
 
-	/** Fires the listeners that complete `Data`. */
+	/** Fires `OnSave`, whose listeners may copy the game's state into `Data`. */
 	private fill(): void {
 		const { host } = this;
 		if (host.listens("before")) this.expectWriter("save");
@@ -409,16 +437,16 @@ export class Session implements Scanned {
 		);
 	}
 
-	/** What has changed until now is not of that writer. */
+	/** Checks for overwrites now, so that only later changes are attributed to `writer`. */
 	private expectWriter(writer: "save" | "end"): void {
 		if (!this.overwrites.isWatching()) return;
-		this.lookForOverwrites(this.snapshots.peek(this.host));
+		this.checkOverwrites(this.snapshots.peek(this.host));
 		this.overwrites.expect(writer);
 	}
 
-	private lookForOverwrites(snapshot: object): void {
-		// The last save does not wait for a slow listener.
-		if (!this.host.isFilling() || !this.isActive()) this.overwrites.look(snapshot);
+	private checkOverwrites(snapshot: object): void {
+		// Wait for a yielding listener to finish, except in the last save, which does not wait for it either.
+		if (!this.host.isFilling() || !this.isActive()) this.overwrites.check(snapshot);
 	}
 
 	private isScannedAtSaves(): boolean {
@@ -432,22 +460,22 @@ export class Session implements Scanned {
 		while (this.host.isFilling() && clock() < deadline) taskLibrary.wait();
 	}
 
-	/** Yields until the game has had its time since a call, on the platform's clock. */
+	/** Yields until `LATE_SECONDS` after `calledAt`, so that changes right after the game's call are included. */
 	private awaitLateChanges(calledAt: number): void {
 		const { clock, task: taskLibrary } = this.context.library.platform;
 		const left = calledAt + LATE_SECONDS - clock();
 		if (left > 0) taskLibrary.wait(left);
 	}
 
-	/** Yields until the core has the game's tables as they are now, or later. */
+	/** Yields until the core session has all changes that the game has made so far. */
 	private awaitScan(): void {
 		const { task: taskLibrary } = this.context.library.platform;
 		this.awaitListeners(LISTENER_SECONDS);
 		const pass = this.scanner.nextPass();
 		this.savePass = pass;
-		// Games clear the tables of a player who has left, so the last scan must not be late.
+		// Hurry the last scan, since games clear the tables of a player who has left.
 		if (!this.isActive()) this.scanner.hurry();
-		// All saves of this frame share the pass.
+		// Wait until the end of the frame, so that all saves in it share one pass.
 		taskLibrary.defer(coroutine.running());
 		coroutine.yield();
 		this.scanner.awaitPass(pass);
@@ -456,7 +484,7 @@ export class Session implements Scanned {
 	private write(heardAt: number | undefined): boolean {
 		if (heardAt !== undefined) this.awaitLateChanges(heardAt);
 		this.awaitScan();
-		// Otherwise the last save stands for this one.
+		// If the session has ended meanwhile, its last save replaces this one.
 		if (!this.isActive()) return true;
 		this.core.save(heardAt !== undefined ? this.late : undefined);
 		if (this.phase === "closed") return true;
@@ -465,7 +493,10 @@ export class Session implements Scanned {
 		return isStored;
 	}
 
-	/** Whether a save has had the game's tables. If not, the game hears of a failed save, as with the originals. */
+	/**
+	 * Returns true if the save included the game's tables. Otherwise reports a failed save, as the original library
+	 * would.
+	 */
 	private isStored(): boolean {
 		const isDropped = this.core.hasDropped();
 		if (!isDropped && !this.snapshots.isRefused()) return true;
@@ -476,24 +507,25 @@ export class Session implements Scanned {
 		return false;
 	}
 
-	/** The next autosave comes after this share of the period, or never. */
+	/** Schedules the next autosave after `share` of the autosave period. Undefined cancels it. */
 	private planSave(share: number | undefined): void {
 		const { platform, constants, name } = this.context.library;
 		if (this.timer !== undefined) platform.task.cancel(this.timer);
 		this.timer = undefined;
 		if (share === undefined) return;
 		const dueAt = platform.clock() + share * constants.AUTO_SAVE_PERIOD;
-		// Receipts of ProfileService wait for an autosave, which a longer period must not delay.
+		// ProfileService's receipt code waits for an autosave, so check at its original pace even if the period is
+		// longer.
 		const step = name === "ProfileService" ? TIMES.ProfileService.saveSeconds / 2 : math.huge;
-		const look = (): void => {
+		const poll = (): void => {
 			const left = dueAt - platform.clock();
 			this.timer = platform.task.delay(math.min(left, step), () => {
 				this.timer = undefined;
 				if (left <= step || this.host.awaitsSave()) this.save();
-				else look();
+				else poll();
 			});
 		};
-		look();
+		poll();
 	}
 
 	private close(): void {

@@ -1,4 +1,4 @@
-import { Carried, escapeOdd, FrontSession, OpenRequests, Platform, RawRecord, unescapeOdd } from "../frontEnd/entry";
+import { Carried, escapeOdd, FrontSession, OpenRequests, Platform, RawRecord, unescapeOdd } from "../frontEnd";
 import { changedFields, fieldsOf } from "./fields";
 import { Mirror } from "./mirror";
 import { Report, TOO_LARGE } from "./report";
@@ -11,20 +11,24 @@ export interface Tables {
 
 const isEmpty = (value: unknown): boolean => typeIs(value, "table") && next(value)[0] === undefined;
 
-/** Turns a profile's tables into snapshots for the core's session. Nothing here yields. */
+/**
+ * Turns a drop-in profile's tables into snapshots for its core session. No method yields.
+ *
+ * Invariant: `Data`, the other fields and the open escrow requests are staged together or not at all.
+ */
 export class Snapshots {
-	/** The last snapshots: of the data, of all other fields, and of those fields that this session has changed. */
+	/** The last snapshots: of `Data`, of the other fields, and of those other fields that this session has changed. */
 	public data: object;
 	private fields: Carried;
 	private carried?: Carried;
-	/** Those that go with the game's tables as they are now, escaped. */
+	/** The escaped open escrow requests that belong to the current `Data`. */
 	private pending?: OpenRequests;
 	private readonly mirror: Mirror;
 	private isTooLarge = false;
 	private isPeeking = false;
-	/** Whether the core lacks the last snapshot, or the requests have changed since. */
+	/** True if the core session lacks the last snapshot, or the requests have changed since. */
 	private isOutdated = false;
-	/** Set by {@link seal}. */
+	/** The result of {@link isRefused} at the time of {@link seal}. */
 	private wasRefused?: boolean;
 
 	public constructor(
@@ -45,7 +49,7 @@ export class Snapshots {
 		);
 	}
 
-	/** A writable copy of the data, for the game. */
+	/** Returns a writable copy of the data, for the game. */
 	public open(): object {
 		return this.mirror.open();
 	}
@@ -54,7 +58,7 @@ export class Snapshots {
 		return unescapeOdd(this.pending) as OpenRequests | undefined;
 	}
 
-	/** The next snapshot has these open requests. */
+	/** Sets the open requests for the next snapshot. */
 	public setRequests(requests: OpenRequests): void {
 		this.pending = escapeOdd(requests) as OpenRequests;
 		this.isOutdated = true;
@@ -77,17 +81,23 @@ export class Snapshots {
 		if (this.isTooLarge) this.report("Data", TOO_LARGE, "skipped");
 	}
 
-	/** The last save has its scan. From now on only late changes count, and not what the game does to tidy up. */
+	/** Call this after the scan for the last save. Later scans then ignore a game that clears its tables. */
 	public seal(): void {
 		this.wasRefused = this.isRefused();
 	}
 
-	/** The core has not kept the last snapshot. */
+	/**
+	 * Makes the next {@link take} stage a snapshot even without changes, because the core session discarded the last
+	 * one.
+	 */
 	public forget(): void {
 		this.isOutdated = true;
 	}
 
-	/** The snapshot of `Data` that {@link take} would make now. It warns of nothing: a listener may yet tidy up. */
+	/**
+	 * Returns the snapshot of `Data` that {@link take} would make now. It does not warn, since a listener may still fix
+	 * a bad value.
+	 */
 	public peek(tables: Tables): object {
 		this.isPeeking = true;
 		const data = this.mirror.scan(tables.data());
@@ -95,7 +105,7 @@ export class Snapshots {
 		return data;
 	}
 
-	/** Whether {@link take} would find anything. */
+	/** Returns true if {@link take} would stage a new snapshot. */
 	public isBehind(tables: Tables): boolean {
 		const data = this.mirror.scan(tables.data());
 		if (this.mirror.isStale || this.isTornDown(data)) return false;
@@ -106,17 +116,20 @@ export class Snapshots {
 		);
 	}
 
-	/** Whether the tables could not be stored at the last look. */
+	/** Returns true if the tables could not be stored at the last scan. */
 	public isRefused(): boolean {
 		return this.wasRefused ?? (this.mirror.isStale || this.isTooLarge);
 	}
 
-	/** How many values of `Data` the last snapshot lacks. */
+	/** Returns the number of unstorable values in `Data` that the last snapshot left out. */
 	public losses(): number {
 		return this.mirror.losses;
 	}
 
-	/** A look may come later than the original's read, so it must not store tables that the game has cleared since. */
+	/**
+	 * Returns true if a top-level field was emptied after the session ended. Games clear `Data` on leave, and the final
+	 * scan can run later than ProfileStore's.
+	 */
 	private isTornDown(data: object): boolean {
 		if (this.wasRefused === undefined || data === this.data) return false;
 		for (const [name, before] of this.data as Map<unknown, unknown>) {

@@ -1,4 +1,4 @@
-import { checkKey, FrontStore, Store, tableWatchOf } from "../frontEnd/entry";
+import { checkKey, FrontStore, Store, tableWatchOf } from "../frontEnd";
 import { Emitter } from "./emitter";
 import { LateFields } from "./lateFields";
 import { beforeLeaves } from "./leaves";
@@ -8,22 +8,28 @@ import { Session } from "./session";
 import { watchUnlisted } from "./unlisted";
 import { Watches } from "./watches";
 
-/** How long one load of the core waits for a lock, in seconds. */
+/** Seconds that one load by the core waits for a lock. */
 export const LOCK_WAIT_SECONDS = 120;
-/** The core's own periodic write comes so many seconds after an autosave would, so only when that fails to. */
+/**
+ * The core's periodic save is due this many seconds after the drop-in's autosave, so it runs only if that is missing.
+ */
 const SAVE_SLACK_SECONDS = 5;
 
-/** What is behind all `ProfileStore`s of one name: the core's store, and its sessions. */
+/**
+ * The state behind all store objects with the same name and scope: the core's store, and the open sessions.
+ *
+ * Invariant: each key has at most one session, from its load until its release is stored.
+ */
 export class StoreDriver {
 	public readonly core: FrontStore;
 	public readonly raw: RawStore;
 	public readonly watches: Watches;
 	public readonly lateFields: LateFields;
-	/** Gets the profile. */
+	/** Fires with a profile after an escrow has changed its `Data`. */
 	public readonly onEscrow: Emitter<[unknown]>;
-	/** To be called when a session begins. */
+	/** Renews the `PlayerRemoving` connection of `beforeLeaves`. Call this when a session begins. */
 	public readonly hearLeavesFirst: () => void;
-	/** From the load until the release is stored. */
+	/** The sessions by key, from their load until their release is stored. */
 	public readonly sessions = new Map<string, Session>();
 
 	/** Throws if the name or scope is invalid, or a `DataDriver` has the store. Does not yield. */
@@ -45,7 +51,7 @@ export class StoreDriver {
 			library: library.name,
 			isLocal: isMock,
 			lockWaitSeconds: LOCK_WAIT_SECONDS,
-			// Sessions neither list keys nor read versions.
+			// The cast is safe, since sessions neither list keys nor read versions.
 			open: () => this.raw.open() as Store,
 			templateOf: (key) => this.watches.templateOf(key),
 			onUpdated: (key, answer) => this.watches.note(key, answer),
@@ -62,7 +68,7 @@ export class StoreDriver {
 		this.core.start();
 	}
 
-	/** Throws at the caller of the method that calls this. */
+	/** Throws if the key is invalid. The error points to the game's line that called the store's method. */
 	public checkKey(key: string): void {
 		const problem = checkKey(this.id.name, key);
 		if (problem !== undefined) error(`Baton: ${this.library.name}: ${problem}`, 3);

@@ -1,4 +1,4 @@
-import { Carried, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd/entry";
+import { Carried, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
@@ -55,7 +55,11 @@ class Profile<T extends object, M> extends BaseProfile<T, M, StoreHost<T, M>> im
 	}
 }
 
-/** A profile of `ProfileStore`, with its messages and signals. */
+/**
+ * Connects a `ProfileStore` profile to its session, fires its signals, and passes messages to its handlers.
+ *
+ * Invariant: a processed message is removed by the same write that stores `Data`.
+ */
 export class StoreHost<T extends object, M> extends ProfileHost implements SessionHost {
 	public readonly profile: Profile<T, M>;
 	private messages: ReadonlyArray<GlobalUpdate>;
@@ -71,7 +75,7 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 	) {
 		super(context, key, stored, session);
 		this.messages = updatesOf(stored.record)[1];
-		// A view's data have the effect of what its crashed holder has processed.
+		// A view's data already includes the messages that a crashed holder processed, so do not offer them again.
 		this.processed = [...(stored.carried?.Cleared ?? [])];
 		this.profile = new Profile(this, store, stored);
 	}

@@ -3,7 +3,7 @@ import { ProfileSignal } from "./emitter";
 export type LastSaveReason = "Manual" | "External" | "Shutdown";
 export type DataStoreState = "NotReady" | "NoInternet" | "NoAccess" | "Access";
 
-/** ProfileStore's constants, and three of Baton's. Times are in seconds. */
+/** The names for `SetConstant`: those of ProfileStore, and three of Baton's own. Times are in seconds. */
 export type ProfileConstant =
 	| "AUTO_SAVE_PERIOD"
 	| "LOAD_REPEAT_PERIOD"
@@ -19,86 +19,100 @@ export type ProfileConstant =
 	| "SCAN_BETWEEN_SAVES"
 	| "ON_SAVE_BEFORE_SCAN";
 
-/** A profile of either library. */
+/** A profile of `ProfileStore` or `ProfileService`. */
 export interface Trader {
-	/** No method's type: in Luau its `self` would fit no profile. */
+	/** This is not typed as a method, since in Luau its `self` parameter would match neither kind of profile. */
 	readonly IsActive: unknown;
 }
 
 /**
- * Why `TradeAsync` has not stored its change. Only after `unfinished` do the tables have it: a lock was lost, or the server has
- * closed. The sessions of the changed profiles have ended then, and their next loads find all of the change or none.
+ * The reason why `TradeAsync` did not store its change. The tables are rolled back, except after `unfinished`, which
+ * means that a lock was lost or the server closed. The changed profiles' sessions have then ended, and their next loads
+ * find all of the change or none.
  */
 export type TradeProblem = "cancelled" | "busy" | "ended" | "too_large" | "unstorable" | "unfinished";
 
 /** A profile of `ProfileStore`. Only `SetAsync` yields. */
 export interface StoreProfile<T extends object, Metadata = object> {
-	/** A plain table: change it in place, or assign another. */
+	/** The player's data. Change it in place, or assign a new table. */
 	Data: T;
-	/** A copy of what the data store had at the load, or at the last `OnAfterSave`. */
+	/** A copy of the stored data, as of the load or the last `OnAfterSave`. */
 	readonly LastSavedData: T;
-	/** Unix seconds. */
+	/** When the profile was created, in Unix seconds. */
 	readonly FirstSessionTime: number;
 	readonly SessionLoadCount: number;
-	/** The server that had the profile when it was read. */
+	/** The server that held the session lock when the profile was read. */
 	readonly Session: { PlaceId: number; JobId: string } | undefined;
 	RobloxMetaData: Metadata;
 	readonly UserIds: Array<number>;
 	readonly KeyInfo: DataStoreKeyInfo;
-	/** Fires before a save. While it has a listener, `Data` is scanned only then, unless `ON_SAVE_BEFORE_SCAN` is 1. */
+	/**
+	 * Fires before each save. While it has a listener, changes between saves are not logged, unless
+	 * `ON_SAVE_BEFORE_SCAN` is 1.
+	 */
 	readonly OnSave: ProfileSignal<[]>;
 	readonly OnLastSave: ProfileSignal<[reason: LastSaveReason]>;
-	/** Nothing is saved after this. Baton kicks nobody. */
+	/** Fires when the session ends. Later changes are not saved. Baton does not kick the player. */
 	readonly OnSessionEnd: ProfileSignal<[]>;
 	readonly OnAfterSave: ProfileSignal<[lastSavedData: T]>;
 	readonly ProfileStore: StoreOfProfiles<T, Metadata>;
 	readonly Key: string;
 	IsActive(): boolean;
-	/** Copies the template's named fields that `Data` lacks, at any depth. */
+	/** Adds the template's string-keyed fields that are missing from `Data`, at any depth. */
 	Reconcile(): void;
 	EndSession(): void;
 	AddUserId(userId: number): void;
 	RemoveUserId(userId: number): void;
-	/** `handler` gets each waiting and new message. Call `processed` and change `Data` without a yield between. */
+	/**
+	 * Calls `handler` for each waiting and new message. It must call `processed` and change `Data` without yielding in
+	 * between.
+	 */
 	MessageHandler<Payload = unknown>(handler: (message: Payload, processed: () => void) => void): void;
-	/** Starts a save. Throws without a session. */
+	/** Starts a save. Throws for a profile from `GetAsync` or `VersionQuery`. */
 	Save(): void;
-	/** Stores a profile of `GetAsync` or `VersionQuery`, and ends any session of its key. Throws for other profiles. */
+	/**
+	 * Saves a profile from `GetAsync` or `VersionQuery`, and ends any session on its key. Throws for other profiles.
+	 */
 	SetAsync(): void;
 }
 
 export interface StoreVersionQuery<T extends object, Metadata = object> {
-	/** Undefined after the last version. Yields. */
+	/** Returns the next version, or undefined after the last one. Yields. */
 	NextAsync(): StoreProfile<T, Metadata> | undefined;
 }
 
 export interface StartSessionParams {
-	/** Returns true to give up. Replaces `START_SESSION_TIMEOUT`. Must not yield. */
+	/** Return true from this function to cancel the load. It replaces `START_SESSION_TIMEOUT`, and must not yield. */
 	readonly Cancel?: () => boolean;
-	/** Takes the profile at once. What its holder has not saved is lost. */
+	/** Takes the session lock at once. The holder's latest changes can be lost. */
 	readonly Steal?: boolean;
 }
 
-/** May be undefined. `@rbxts/profile-store` does not say so, and its games must compile. */
+/**
+ * A value that may be undefined. The type hides that, because `@rbxts/profile-store` does and its games must compile.
+ */
 export type Unchecked<P> = P;
 
-/** What `ProfileStore.New` gives. All methods but `VersionQuery` yield, and all throw for an invalid key. */
+/** The result of `ProfileStore.New`. All methods except `VersionQuery` yield, and all throw for an invalid key. */
 export interface StoreOfProfiles<T extends object, Metadata = object> {
-	/** The same in this server's memory. */
+	/** A store with the same API that keeps its records in this server's memory. */
 	readonly Mock: StoreOfProfiles<T, Metadata>;
 	readonly Name: string;
 	/** Fires right after an escrow or stock has changed a profile's `Data`. The original has no such signal. */
 	readonly OnEscrow: ProfileSignal<[profile: StoreProfile<T, Metadata>]>;
-	/** Undefined if the load fails, is cancelled, or a newer call takes over. Throws if the key has a session here. */
+	/**
+	 * Loads a profile. Returns undefined if the load fails, is cancelled or is superseded. Throws if the key is already
+	 * open here.
+	 */
 	StartSessionAsync(key: string, params?: StartSessionParams): Unchecked<StoreProfile<T, Metadata>>;
 	/**
-	 * Sends a table to the key's `MessageHandler`. False if it cannot be stored, or the server closes. In the function of
-	 * `TradeAsync` it does not yield, and the message counts only with that trade.
+	 * Sends a table to the key's `MessageHandler`. Returns false if it cannot be stored, or the server closes. Inside
+	 * the function of `TradeAsync` it does not yield, and the message is delivered only if the trade commits.
 	 */
 	MessageAsync(key: string, message: defined): boolean;
-	/** The saved profile, without a session. */
+	/** Reads a profile without locking it. */
 	GetAsync(key: string, version?: string): StoreProfile<T, Metadata> | undefined;
-	/** Numbers are Unix milliseconds. */
+	/** Lists the past versions of a key. Dates that are numbers are Unix milliseconds. */
 	VersionQuery(
 		key: string,
 		direction?: Enum.SortDirection,
@@ -107,10 +121,12 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	): StoreVersionQuery<T, Metadata>;
 	RemoveAsync(key: string): boolean;
 	/**
-	 * Runs `change`, which changes the `Data` of these profiles in place, and stores all of it or none, even if the server crashes.
-	 * The profiles may be of any stores. `change` must not yield, and has to check everything itself: it may run a moment later.
-	 * If it throws or returns false, the tables are as before. Yields until the change is stored, also throughout an outage.
-	 * Returns true then; otherwise false, and why.
+	 * Runs `change`, which edits the `Data` of these profiles in place, and saves all of its changes atomically, even
+	 * if the server crashes. The profiles may belong to different stores.
+	 *
+	 * `change` must not yield. It may run a moment after the call, so it must check every condition itself. If it
+	 * throws or returns false, the tables are rolled back. Yields until the trade is stored, even through an outage.
+	 * Returns true on success, and otherwise false and the reason.
 	 */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,
@@ -122,12 +138,12 @@ export interface ProfileStoreModule {
 	readonly IsClosing: boolean;
 	readonly IsCriticalState: boolean;
 	readonly DataStoreState: DataStoreState;
-	/** A request has failed, or a value cannot be stored. */
+	/** Fires when a request fails, or a value cannot be stored. */
 	readonly OnError: ProfileSignal<[message: string, storeName: string, key: string]>;
-	/** A key held something other than a profile. That value is kept in the record's field `Overwritten`. */
+	/** Fires when a key held something other than a profile. That value is kept in the record's field `Overwritten`. */
 	readonly OnOverwrite: ProfileSignal<[storeName: string, key: string]>;
 	readonly OnCriticalToggle: ProfileSignal<[isCritical: boolean]>;
-	/** Does not yield. Throws if the name is invalid, or a `DataDriver` of this server has it. */
+	/** Opens a store. Does not yield. Throws if the name is invalid, or a `DataDriver` on this server uses it. */
 	readonly New: <T extends object, Metadata = object>(
 		storeName: string,
 		template?: T,

@@ -1,4 +1,4 @@
-import { checkName, DEFAULT_SCOPE } from "../frontEnd/entry";
+import { checkName, DEFAULT_SCOPE } from "../frontEnd";
 import { BoundPosts } from "./boundPosts";
 import { Library } from "./library";
 import { Loads } from "./loads";
@@ -6,7 +6,7 @@ import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
 import { StoreId } from "./rawStore";
 
-/** What a game's store object, and each of its profiles, works with. */
+/** The objects that one of the game's store objects and its profiles use. */
 export interface StoreContext {
 	readonly driver: StoreDriver;
 	readonly loads: Loads;
@@ -15,7 +15,10 @@ export interface StoreContext {
 	readonly template: object;
 }
 
-/** Returns a function that opens a library's stores. Those of one name share their sessions, but not their template. */
+/**
+ * Returns a function that opens a library's stores. Stores with the same name share their sessions, but not their
+ * template.
+ */
 export function storeOpener(library: Library): (id: StoreId, template: object) => StoreContext {
 	const opened = new Map<string, Omit<StoreContext, "template">>();
 	return (id, template) => {

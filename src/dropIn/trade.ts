@@ -9,7 +9,7 @@ import {
 	tradeTables,
 	valueOf,
 	warnOfEarlyReturn,
-} from "../frontEnd/entry";
+} from "../frontEnd";
 import { Library } from "./library";
 import { Mail } from "./mail";
 import { Author, COMMIT_CURE } from "./overwrites";
@@ -36,9 +36,13 @@ function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost>
 	return hosts;
 }
 
-/** One call of `TradeAsync`, as far as it concerns the game's tables. */
+/**
+ * Runs the function of one `TradeAsync` call on the game's tables, and stages the result.
+ *
+ * Invariant (rule E12): if the trade cannot begin, the tables are rolled back before any other game code runs.
+ */
 class Trade implements TableChange {
-	/** Why `run` has returned false. */
+	/** The reason why `run` returned false. */
 	public problem: TradeProblem = "cancelled";
 	private restore?: () => void;
 
@@ -53,7 +57,7 @@ class Trade implements TableChange {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		if (!hosts.every(({ session }) => session!.joinTrade())) return this.stop("busy");
-		// Everything before the trade is stored before it, gifts to and from others included.
+		// Scan all profiles first, so that earlier transfers are stored whole and before this trade.
 		scannerOf(platform).runNow();
 		if (!hosts.every((host) => host.isActive())) return this.stop("ended");
 		const losses = this.losses();
@@ -88,7 +92,7 @@ class Trade implements TableChange {
 				2,
 			);
 		}
-		// A pet that is put where Roblox does not store it would be in neither record.
+		// An item that was moved to an unstorable place would end up in neither record.
 		if (this.losses() > losses) return this.stop("unstorable");
 		const refused = extras.collect();
 		if (refused !== undefined) return this.stop(problems.get(refused)!);
@@ -117,7 +121,7 @@ class Trade implements TableChange {
 	}
 }
 
-/** As `TradeAsync` of both libraries. */
+/** Implements `TradeAsync` for both libraries. */
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
 	followOutside(library.platform, "TradeAsync", NESTED_CURE);
@@ -139,7 +143,7 @@ function runTrade(
 	for (const { session } of hosts) session!.completeData();
 	const mail = new Mail(library.platform);
 	const tables = new Trade(library, hosts, change, mail);
-	// Records in memory end with their server, all at once.
+	// Mock records need no commit, since a crash loses all of them together.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
 		const extras = new Extras(library.platform, undefined);

@@ -1,4 +1,4 @@
-import { BatonError, Extras, Platform } from "../frontEnd/entry";
+import { BatonError, Extras, Platform } from "../frontEnd";
 import { Author, COMMIT_CURE } from "./overwrites";
 import { scannerOf } from "./scanner";
 import { Session } from "./session";
@@ -9,7 +9,7 @@ const CAUSES = {
 	unstorable: "and added a value that cannot be stored. Leave out the value that the warning names",
 };
 
-/** What `TradeAsync` answers for each refusal of this file. */
+/** Maps each error from this file to the `TradeProblem` that `TradeAsync` returns for it. */
 export const problems = new WeakMap<BatonError, keyof typeof CAUSES>();
 
 function refusal(session: Session, what: string, problem: keyof typeof CAUSES): BatonError {
@@ -29,7 +29,10 @@ function addTables(found: Set<object>, value: unknown): Set<object> {
 	return found;
 }
 
-/** Whether the game has handed all `changed` tables of an ended session on to open ones, which store the changes. */
+/**
+ * Returns true if all `changed` tables of an ended session are also part of an open session, which will store the
+ * changes.
+ */
 function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): boolean {
 	const inUse = addTables(
 		new Set(),
@@ -38,7 +41,7 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): 
 	return changed.every((each) => inUse.has(each));
 }
 
-/** A `TableWatch`: a profile of the drop-in that a commit's function changes takes part in that commit. Does not yield. */
+/** A `TableWatch` that adds each drop-in profile to a commit if the commit's function changes it. Does not yield. */
 export function watchUnlisted(
 	platform: Platform,
 	extras: Extras,
@@ -70,7 +73,7 @@ export function watchUnlisted(
 					return refusal(session, what, "too_large");
 				if (session.losses() > losses) return refusal(session, what, "unstorable");
 				const side = session.core.commits();
-				const data = extras.admits(side) ? session.core.unstage() : undefined;
+				const data = extras.accepts(side) ? session.core.unstage() : undefined;
 				if (data !== undefined) extras.stage(side, data);
 			});
 		}

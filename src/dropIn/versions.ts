@@ -1,4 +1,4 @@
-import { Changes, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd/entry";
+import { Changes, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -14,7 +14,10 @@ function millisOf(date: DateTime | number | undefined): number | undefined {
 		: error("Baton: a date must be a DateTime or a number", 5);
 }
 
-/** Goes through the stored versions of a key. A store in memory has none. */
+/**
+ * Implements `VersionQuery`: iterates over the stored versions of a key, one page at a time. A mock store has no
+ * versions.
+ */
 export class Versions<P> {
 	private readonly list: () => VersionPages | undefined;
 	private readonly changes: Changes;
@@ -49,20 +52,20 @@ export class Versions<P> {
 	private turnPage(): void {
 		const { platform } = this.driver.library;
 		this.state = "listing";
-		const [fine, problem] = pcall(() => {
+		const [isOk, problem] = pcall(() => {
 			this.pages?.AdvanceToNextPageAsync();
 			this.pages ??= this.list();
 			this.unread = table.clone(this.pages?.GetCurrentPage() ?? []);
 		});
-		if (!fine)
+		if (!isOk)
 			logWarning(
 				platform,
 				"request_failed",
 				`Baton: the versions of "${this.key}" could not be listed: ${problem}`,
 				{ store: this.driver.id.name, key: this.key },
 			);
-		this.state = fine && this.pages?.IsFinished === false ? "idle" : "finished";
-		// The caller who has turned the page takes the first version.
+		this.state = isOk && this.pages?.IsFinished === false ? "idle" : "finished";
+		// Wake other callers later in the frame, so that the caller that loaded the page gets its first version.
 		platform.task.defer(() => this.changes.tell());
 	}
 }

@@ -1,24 +1,30 @@
-import { BoundPost, isForeign, logWarning, RawRecord, recordOf, UpdateAnswer } from "../frontEnd/entry";
+import { BoundPost, isForeign, logWarning, RawRecord, recordOf, UpdateAnswer } from "../frontEnd";
 import { Library } from "./library";
 import { Stored } from "./rawStore";
 
-/** What a load or session knows of its key. */
+/** What the drop-in has learned about one key from the DataStore's responses. */
 export interface Watch {
-	/** While a load runs: the data of a new profile. */
+	/** The initial data for a new profile. Set only while a load runs. */
 	template?: object;
-	/** The newest answer. */
+	/** The record and `KeyInfo` from the most recent response. */
 	stored?: Stored;
-	/** When the store has last answered, on the platform's clock. */
+	/** The time of the most recent response, on the platform's clock. */
 	answeredAt?: number;
 }
 
-/** Follows the records that one store loads or has open: games see their stored fields and `KeyInfo`. Nothing here yields. */
+/**
+ * Keeps the latest record of each key that a store is loading or has open, because ProfileStore's API exposes stored
+ * fields and `KeyInfo` to the game. No method yields.
+ */
 export class Watches {
 	public readonly byKey = new Map<string, Watch>();
-	/** By key, the templates of failed loads: giving the lock back makes the record, so that a late try finds it. */
+	/**
+	 * The templates of failed loads, by key. Such a load still creates the record when it releases its lock, so that a
+	 * delayed attempt to lock finds the record and cancels.
+	 */
 	public readonly abandoned = new Map<string, object>();
 
-	/** Hears of the bound messages in each such record. */
+	/** Called for each message in a watched record that still waits for its transaction's outcome. */
 	public onBound?: (key: string, post: BoundPost) => void;
 
 	public constructor(
@@ -30,12 +36,14 @@ export class Watches {
 		return this.byKey.get(key)?.template ?? this.abandoned.get(key);
 	}
 
-	/** An update of the key was answered. */
+	/**
+	 * Records the response to an update of `key`, and reports if the update replaced a value that was not a profile.
+	 */
 	public note(key: string, { found, written }: UpdateAnswer): void {
 		const { library, store } = this;
 		const watch = this.byKey.get(key);
 		if (watch !== undefined) watch.answeredAt = library.platform.clock();
-		// An update that writes nothing may have found its own earlier try.
+		// A cancelled update also returns the current record, which may be the result of its own earlier attempt.
 		const { value, info } = written ?? found;
 		if (recordOf(value).Data !== undefined) this.abandoned.delete(key);
 		if (watch !== undefined && (info?.UpdatedTime ?? -1) >= (watch.stored?.info.UpdatedTime ?? 0)) {

@@ -7,7 +7,7 @@ import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
-import { Clerk } from "./clerk";
+import { EscrowCoordinator } from "./coordinator";
 import { otherRealm, Realm } from "./escrowErrors";
 import { guardedSteps } from "./guardedSteps";
 import { keyKind } from "./keyKind";
@@ -18,16 +18,16 @@ import { keysOf, perDriver, shardsBeside, STOCK_STORE } from "./sharedKeys";
 import { StockKind } from "./stockKind";
 import { Escrow, EscrowDefinition, EscrowOutcome, EscrowPlayers, Stock, StockDefinition } from "./types";
 
-const MOST_SHARDS = 500;
+const MAX_SHARDS = 500;
 
 const STEP = isA("function");
 const STEPS = { take: STEP, give: STEP, refund: STEP };
 const SHARDS = isNumber(
-	`a whole number from 1 to ${MOST_SHARDS}`,
-	(value) => value >= 1 && value <= MOST_SHARDS && value % 1 === 0,
+	`a whole number from 1 to ${MAX_SHARDS}`,
+	(value) => value >= 1 && value <= MAX_SHARDS && value % 1 === 0,
 );
 
-const clerksOf = perDriver((): { clerk?: Clerk } => ({}));
+const coordinatorsOf = perDriver((): { coordinator?: EscrowCoordinator } => ({}));
 
 /** Checks what both kinds of definitions have. Throws at the caller of the public function `what`. */
 function checked(what: string, players: unknown, name: string, definition: object, needs: Array<string>): Payers {
@@ -42,10 +42,10 @@ function checked(what: string, players: unknown, name: string, definition: objec
 }
 
 /** Throws at the caller of the public function if the name is taken. */
-function define(payers: Payers, kind: Kind): Clerk {
-	const clerk = (clerksOf(payers.parts).clerk ??= new Clerk(payers));
-	if (!clerk.define(kind)) error(`Baton: an escrow or stock "${kind.name}" is defined already`, 3);
-	return clerk;
+function define(payers: Payers, kind: Kind): EscrowCoordinator {
+	const coordinator = (coordinatorsOf(payers.parts).coordinator ??= new EscrowCoordinator(payers));
+	if (!coordinator.define(kind)) error(`Baton: an escrow or stock "${kind.name}" is defined already`, 3);
+	return coordinator;
 }
 
 function realmOf({ context, settings }: DriverParts<object>): Realm {
@@ -55,7 +55,7 @@ function realmOf({ context, settings }: DriverParts<object>): Realm {
 }
 
 /** Throws at the caller of `run`. */
-function payerOf({ payers }: Clerk, { name }: Kind, profile: unknown): Payer {
+function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown): Payer {
 	const { store } = payers.parts.context;
 	return (
 		payers.ofProfile(profile) ??
@@ -74,15 +74,15 @@ function checkReceiver(receiver: unknown, method: string): void {
 
 class OpenEscrow implements Escrow<object, unknown, defined> {
 	public constructor(
-		private readonly clerk: Clerk,
+		private readonly coordinator: EscrowCoordinator,
 		private readonly kind: Kind,
 		private readonly shared: DriverParts<object>,
 	) {}
 
 	public run(profile: unknown, key: string, input: unknown): Result<EscrowOutcome<defined>> {
 		checkReceiver(this, "run");
-		const { clerk, kind, shared } = this;
-		const payer = payerOf(clerk, kind, profile);
+		const { coordinator, kind, shared } = this;
+		const payer = payerOf(coordinator, kind, profile);
 		// A group's id, or an input whose key was left out, would be taken for a user id.
 		if (!typeIs(key, "string"))
 			error(`Baton: run of "${kind.name}" needs the shared key as a string, not ${typeOf(key)}`, 2);
@@ -92,27 +92,27 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 		if (shared.context.isClosing)
 			return err(new BatonError("profile_closed", `Baton: driver "${store}" is closing`, { store, key }));
 		if (shared.slots.get(named.value) !== undefined) return err(shared.opener.takenError(named.value)!);
-		return clerk.run(kind, payer, { Key: named.value }, input);
+		return coordinator.run(kind, payer, { Key: named.value }, input);
 	}
 }
 
 class OpenStock implements Stock<object, unknown> {
 	public constructor(
-		private readonly clerk: Clerk,
+		private readonly coordinator: EscrowCoordinator,
 		private readonly kind: StockKind,
 	) {}
 
 	public run(profile: unknown, input: unknown): Result<EscrowOutcome<number>> {
 		checkReceiver(this, "run");
-		const { clerk, kind } = this;
+		const { coordinator, kind } = this;
 		const { name, shards, size } = kind;
-		const payer = payerOf(clerk, kind, profile);
+		const payer = payerOf(coordinator, kind, profile);
 		if (shards.mismatch !== undefined) return err(shards.mismatch);
 		if (shards.open().isEmpty()) return ok({ status: "refused" });
 		// While the payment is saved.
 		kind.keys.context.store.platform.task.defer(() => shards.check());
 		const target = { Key: name, Shards: size.shards, Count: size.count };
-		return clerk.run(kind, payer, target, input) as Result<EscrowOutcome<number>>;
+		return coordinator.run(kind, payer, target, input) as Result<EscrowOutcome<number>>;
 	}
 
 	public left(): Result<number> {
@@ -123,10 +123,12 @@ class OpenStock implements Stock<object, unknown> {
 }
 
 /**
- * Defines an exchange between a player and a key of the driver `shared`, which any number of servers may use at once. The
- * player pays first, one write of the key decides, and the goods or the refund come exactly once, even after a crash. Define it
- * on every server before players load, and never change what `name` means. Does not yield. Throws if an argument is wrong, or
- * these players have the name already.
+ * Defines an exchange between a player and a key of the driver `shared`, which any number of servers can use at once.
+ * The player pays first, one write to the shared key decides the request, and the player gets the goods or a refund
+ * exactly once, even after a crash.
+ *
+ * Define it on every server before players load, and never change what an existing `name` does. Does not yield. Throws
+ * if an argument is invalid or `name` is already defined for `players`.
  */
 export function escrow<T extends object, Shared extends object, Input, Order, Answer>(
 	players: EscrowPlayers<T>,
@@ -142,10 +144,10 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	const decide = definition.decide as (shared: object, order: unknown) => unknown;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
-	// An heir would ask another key than the origin has.
+	// A successor would ask another key than the origin has.
 	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
 	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
-	const clerk = define(payers, kind);
+	const coordinator = define(payers, kind);
 	if (steps.give === undefined && steps.refund === undefined) {
 		logWarning(
 			parts.context.store.platform,
@@ -154,12 +156,12 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 				`nobody. Add "give", or an empty one if players get nothing`,
 		);
 	}
-	return new OpenEscrow(clerk, kind, parts) as Escrow<T, Input, Answer>;
+	return new OpenEscrow(coordinator, kind, parts) as Escrow<T, Input, Answer>;
 }
 
 /**
- * Defines a limited item: `count` units, each with its own serial, which are never oversold. The rest is as with
- * {@link escrow}. `name` has at most 46 bytes.
+ * Defines a limited item with `count` serial numbers, which is never oversold. It follows the rules of {@link escrow}.
+ * `name` can be up to 46 bytes.
  */
 export function stock<T extends object, Input, Order>(
 	players: EscrowPlayers<T>,
@@ -168,13 +170,13 @@ export function stock<T extends object, Input, Order>(
 ): Stock<T, Input> {
 	const payers = checked("stock", players, name, definition, ["count", "take"]);
 	checkOptions(`stock "${name}"`, definition, { ...STEPS, count: positiveInteger, shards: SHARDS }, 2);
-	const most = KEY_BYTES - shardKey("", MOST_SHARDS).size();
-	const problem = name.size() > most ? `it has over ${most} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
+	const max = KEY_BYTES - shardKey("", MAX_SHARDS).size();
+	const problem = name.size() > max ? `it has over ${max} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
 	if (problem !== undefined) error(`Baton: stock: the name "${name}" cannot be used: ${problem}`, 2);
 	const { count, shards = 1 } = definition;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
-	const clerk = define(payers, kind);
+	const coordinator = define(payers, kind);
 	if (steps.give === undefined) {
 		logWarning(
 			payers.parts.context.store.platform,
@@ -183,5 +185,5 @@ export function stock<T extends object, Input, Order>(
 				`nothing. Add "give"`,
 		);
 	}
-	return new OpenStock(clerk, kind);
+	return new OpenStock(coordinator, kind);
 }

@@ -28,8 +28,8 @@ export function otherRealm(name: string, players: Realm, keys: Realm): BatonErro
 	return new BatonError("unsupported", message, { store: keys.store });
 }
 
-export function tooManyRequests(player: Where, most: number): BatonError {
-	const message = `Baton: ${named(player)} has ${most} open requests. Nothing was taken. Try again when some are settled.`;
+export function tooManyRequests(player: Where, max: number): BatonError {
+	const message = `Baton: ${named(player)} has ${max} open requests. Nothing was taken. Try again when some are settled.`;
 	return new BatonError("busy", message, { ...player, retryable: true });
 }
 

@@ -1,13 +1,13 @@
 import { RecordInfo, Transform } from "../backend/backend";
 import { jsonBytes, storedSize } from "../backend/throughput";
 import { BatonError } from "../errors";
-import { Entered, entryOf, Obstacle } from "../record/entry";
+import { Admitted, admissionOf, Obstacle } from "../record/admission";
 import { asTransform } from "../record/shape";
 import { secondsUntilSpare } from "../record/traffic";
 import { StoredRecord } from "../record/types";
-import { Clearing } from "../recovery/clearing";
+import { ConflictResolver } from "../recovery/conflictResolver";
 import { KeyMemory, Known, Tried } from "../recovery/request";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { ok, Result } from "../result";
 import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";
@@ -22,12 +22,12 @@ export interface TrackedAsk extends Ask {
 /** What one call carries. */
 export interface Batch<A extends TrackedAsk> extends Pick<TurnRequest<A>, "asks" | "settled" | "archived"> {
 	/** After so many runs that want to write it cancels: each is a lost race, and slows the others. */
-	readonly mostRuns: number;
+	readonly maxRuns: number;
 }
 
 /** What a {@link KeyCall} needs. Nothing here yields. */
 export interface CallParts<A extends TrackedAsk> {
-	readonly context: ClearingContext<object>;
+	readonly context: ResolverContext<object>;
 	readonly key: string;
 	/** Whether this server loads the key, or has it open. */
 	readonly isLoadedHere: () => boolean;
@@ -47,7 +47,7 @@ export interface Setback {
 interface Run<A extends Ask> {
 	readonly write?: StoredRecord;
 	readonly done?: Turn<A>;
-	readonly entry?: Entered | Obstacle;
+	readonly admission?: Admitted | Obstacle;
 	readonly isCancelled?: boolean;
 	/** Of a cancelled run: until the key's quota has room for its write. */
 	readonly seconds?: number;
@@ -65,7 +65,7 @@ export class KeyCall<A extends TrackedAsk> {
 	public run(): Setback | undefined {
 		const { context, key } = this.parts;
 		let setback = undefined as Setback | undefined;
-		const clearing: Clearing<object> = new Clearing(context, {
+		const resolver: ConflictResolver<object> = new ConflictResolver(context, {
 			key,
 			purpose: "flush",
 			memory: this.memory,
@@ -80,13 +80,13 @@ export class KeyCall<A extends TrackedAsk> {
 				return why;
 			},
 		});
-		const result = clearing.run((known) => this.attempt(clearing, known));
+		const result = resolver.run((known) => this.attempt(resolver, known));
 		return result.success
 			? undefined
 			: (setback ?? { cause: result.error, isFinal: result.error.retryable !== true });
 	}
 
-	private attempt(clearing: Clearing<object>, known: Known): Result<Tried<true>> {
+	private attempt(resolver: ConflictResolver<object>, known: Known): Result<Tried<true>> {
 		const { context, key, nextBatch, onAnswer, onNoRoom, isLoadedHere } = this.parts;
 		const { store } = context;
 		const batch = nextBatch();
@@ -103,7 +103,7 @@ export class KeyCall<A extends TrackedAsk> {
 			const { write, done } = change.report;
 			if (write === undefined) return change;
 			const seconds = secondsUntilSpare(write, now);
-			if (seconds > 0 || ++runs > batch.mostRuns) return { report: { done, isCancelled: true, seconds } };
+			if (seconds > 0 || ++runs > batch.maxRuns) return { report: { done, isCancelled: true, seconds } };
 			for (const ask of done!.granted) ask.grantedOn = math.max(ask.grantedOn ?? 0, done!.found.Seq);
 			return change;
 		};
@@ -112,16 +112,16 @@ export class KeyCall<A extends TrackedAsk> {
 			store.update(key, "caller", transform, operation),
 		);
 		if (!answer.success) return answer;
-		const { write, done, entry, isCancelled = false, seconds = 0 } = answer.value.report;
+		const { write, done, admission, isCancelled = false, seconds = 0 } = answer.value.report;
 		if (seconds > 0) onNoRoom(seconds);
-		if (write !== undefined && entry!.keep === undefined) {
-			clearing.reportEntered(entry!);
+		if (write !== undefined && admission!.keep === undefined) {
+			resolver.reportAdmitted(admission!);
 			this.memory.decisions.seenClean(known.decided ?? []);
 			if (!done!.granted.isEmpty()) context.saved(key, write.Data as object);
 		}
 		if (done !== undefined) onAnswer(batch, done, !isCancelled);
 		const isBlocked = done === undefined || batch.asks.some((ask) => !done.verdicts.has(ask));
-		return ok(entry?.keep !== undefined && isBlocked ? { obstacle: entry } : { through: true });
+		return ok(admission?.keep !== undefined && isBlocked ? { obstacle: admission } : { through: true });
 	}
 
 	/** Whatever is in the way of the key's data, answers can be read, fenced and forgotten. Pure. */
@@ -134,22 +134,22 @@ export class KeyCall<A extends TrackedAsk> {
 	): Run<A> {
 		const { context, key } = this.parts;
 		const { gate, messages, store } = context;
-		const entry = entryOf(value, heldTime, gate.rules, known);
-		invariant(entry.keep !== "mine" && entry.keep !== "released", "an escrow has no lock");
-		if (entry.keep === "invalid") return { entry, done: turnWithoutRecord(batch.asks, now) };
-		if (entry.record === undefined) return { entry };
-		const isFree = entry.keep === undefined;
+		const admission = admissionOf(value, heldTime, gate.rules, known);
+		invariant(admission.keep !== "mine" && admission.keep !== "released", "an escrow has no lock");
+		if (admission.keep === "invalid") return { admission, done: turnWithoutRecord(batch.asks, now) };
+		if (admission.record === undefined) return { admission };
+		const isFree = admission.keep === undefined;
 		const record = isFree
-			? { ...entry.record, Lock: undefined, Meta: { ...entry.record.Meta, ReleasedToken: undefined } }
-			: entry.record;
+			? { ...admission.record, Lock: undefined, Meta: { ...admission.record.Meta, ReleasedToken: undefined } }
+			: admission.record;
 		const done = turn(record, {
 			...batch,
 			now,
 			open: isFree ? () => messages.dataOf(key, record) : undefined,
 			migrations: gate.migrationNames,
-			isDirty: isFree && (entry.isSettled || entry.took !== undefined),
+			isDirty: isFree && (admission.isSettled || admission.took !== undefined),
 			bytesOf: (each) => storedSize(store.platform.http, [each]),
 		});
-		return { write: done.write, done, entry };
+		return { write: done.write, done, admission };
 	}
 }

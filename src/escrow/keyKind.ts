@@ -5,7 +5,7 @@ import { edited } from "../session/editing";
 import { noYield } from "../util/noYield";
 import { failedDecide } from "./escrowErrors";
 import { warnOfBareDecline } from "./guardedSteps";
-import { admitValue, Kind, Steps } from "./kind";
+import { validateValue, Kind, Steps } from "./kind";
 import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./turn";
 
@@ -27,11 +27,11 @@ export function keyKind(
 		if (!ran.ok) return err(failedDecide(at, name, ran.message));
 		if (ran.value === shown) warnOfIgnoredData(platform, decide, returned, shown);
 		else if (returned === undefined) warnOfBareDecline(platform, name, "decide", decide);
-		const answer = admitValue(platform, at, [name, "answer"], returned);
+		const answer = validateValue(platform, at, [name, "answer"], returned);
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);
 		const filled = gate.filled(ran.value);
-		const data = filled.success ? gate.admit(key, filled.value, before, undefined, decide) : filled;
+		const data = filled.success ? gate.validate(key, filled.value, before, undefined, decide) : filled;
 		return data.success
 			? ok({ data: data.value, answer: answer.value })
 			: err(failedDecide(at, name, data.error.message));

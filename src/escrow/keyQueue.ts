@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { Changes } from "../util/changes";
 import { BackOff, doubling, pauseAfter } from "../util/retry";
 import { Waiter } from "../util/waiter";
@@ -17,8 +17,8 @@ const REMOVAL_SECONDS = 60;
 /** How often removals alone are tried. Then they are left to the sweep. */
 const REMOVAL_TRIES = 5;
 /** A call cancels after so many runs, and is more stubborn for a request that has waited so long. */
-const RUNS = { most: 3, stubborn: 10, afterSeconds: 20 };
-/** The longest pause after a turn that has left requests: it doubles from the first to the last. Heirs have the slow one. */
+const RUNS = { max: 3, stubborn: 10, afterSeconds: 20 };
+/** The longest pause after a turn that has left requests: it doubles from the first to the last. Successors have the slow one. */
 const PAUSE = { first: 1, last: 4, slow: 60 };
 
 /** One request to one key. */
@@ -45,7 +45,7 @@ interface Asked extends TrackedAsk, Omit<Question, "decide"> {
 
 /** What a queue needs of its store. Nothing here yields. */
 export interface QueueParts {
-	readonly context: ClearingContext<object>;
+	readonly context: ResolverContext<object>;
 	readonly archive: Archive;
 	readonly isLoadedHere: (key: string) => boolean;
 	/** Yields while payments are being saved, until `deadline` at most. */
@@ -210,8 +210,8 @@ export class KeyQueue {
 	private nextBatch(): Batch<Asked> {
 		const { asks } = this;
 		const waited = asks.isEmpty() ? 0 : this.parts.context.store.platform.clock() - asks[0].since;
-		const mostRuns = waited > RUNS.afterSeconds ? RUNS.stubborn : RUNS.most;
-		return { asks, settled: [...this.settled], archived: [...this.archived], mostRuns };
+		const maxRuns = waited > RUNS.afterSeconds ? RUNS.stubborn : RUNS.max;
+		return { asks, settled: [...this.settled], archived: [...this.archived], maxRuns };
 	}
 
 	private onAnswer(batch: Batch<Asked>, done: Turn<Asked>, isDone: boolean): void {

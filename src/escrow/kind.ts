@@ -1,5 +1,5 @@
 import { storedSize } from "../backend/throughput";
-import { Admission } from "../data/check/storable";
+import { Validator } from "../data/check/storable";
 import { detached } from "../data/copies";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
@@ -40,16 +40,16 @@ export interface Kind {
 	readonly fits: (request: StoredRequest) => boolean;
 	/** For the origin, which decides until `deadline` on the platform's clock. Yields. Undefined once it is not wanted. */
 	readonly decide: (request: StoredRequest, asker: Asker, deadline: number) => Found | undefined;
-	/** For an heir: takes the answer, or makes sure that none comes. Yields. Undefined once it is not wanted. */
+	/** For a successor: takes the answer, or makes sure that none comes. Yields. Undefined once it is not wanted. */
 	readonly resolve: (request: StoredRequest, asker: Asker) => FinalVerdict | undefined;
 }
 
-const admissionOf = perPlatform(({ http }) => new Admission(VALUE_BYTES, (value) => storedSize(http, value)));
+const validatorOf = perPlatform(({ http }) => new Validator(VALUE_BYTES, (value) => storedSize(http, value)));
 
 /**
  * A frozen copy of what `take` or `decide` has returned; undefined if that declines. Errors: `invalid_data`. Does not yield.
  */
-export function admitValue(
+export function validateValue(
 	platform: Platform,
 	at: Where,
 	[name, root]: readonly [name: string, root: "order" | "answer"],
@@ -57,6 +57,6 @@ export function admitValue(
 ): Result<defined | undefined> {
 	if (value === undefined || value === false) return ok(undefined);
 	const copy = detached(value) as defined;
-	const admitted = admissionOf(platform).admit(copy, root);
-	return admitted.ok ? ok(copy) : err(unfitValue(at, name, admitted.path, admitted.reason));
+	const validated = validatorOf(platform).validate(copy, root);
+	return validated.ok ? ok(copy) : err(unfitValue(at, name, validated.path, validated.reason));
 }

@@ -1,6 +1,6 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
-import { driverOf, DropInDriver, DropInSession, sessionOf } from "../dropIn/escrowEntry";
+import { driverOf, DropInDriver, DropInSession, sessionOf } from "../dropIn/forEscrows";
 import { BatonError } from "../errors";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { edited } from "../session/editing";

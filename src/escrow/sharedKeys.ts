@@ -2,7 +2,7 @@ import { DriverParts } from "../driver/driverParts";
 import { storeBeside } from "../driver/storePlace";
 import { DataGate } from "../record/dataGate";
 import { MessageRules } from "../record/inbox/messageRules";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { Changes } from "../util/changes";
 import { logWarning } from "../util/warnings";
 import { Archive, ARCHIVE_STORE } from "./archive";
@@ -27,7 +27,7 @@ export class SharedKeys {
 	private advised = 0;
 
 	public constructor(
-		public readonly context: ClearingContext<object>,
+		public readonly context: ResolverContext<object>,
 		private readonly archive: Archive,
 		private readonly isLoadedHere: (key: string) => boolean,
 	) {

@@ -53,8 +53,8 @@ export class StockKind implements Kind {
 	public readonly resolve = ({ Shards: shards, Count }: StoredRequest, asker: Asker): FinalVerdict | undefined => {
 		const size: StockSize = { count: Count!, shards: shards! };
 		// Most often one shard has the answer, and the others need no write.
-		const looked = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
-		return looked?.kind === "granted" ? looked : this.askAll(size, asker, true);
+		const firstRound = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
+		return firstRound?.kind === "granted" ? firstRound : this.askAll(size, asker, true);
 	};
 
 	/** The shard to ask next; undefined once all were seen empty. Yields when the last one has become empty. */

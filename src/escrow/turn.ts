@@ -12,7 +12,7 @@ const FRAME_BYTES = 22;
 /** About what a record takes beside its data and answers. */
 const META_BYTES = 1000;
 /** Answers are archived at this age, by one server in so many seconds, and so many at once. */
-const SWEEP = { ageSeconds: 180, periodSeconds: 10, most: 50 };
+const SWEEP = { ageSeconds: 180, periodSeconds: 10, max: 50 };
 /** A turn lasts `seconds`, or as long as the key's quota needs for the record. None is booked further ahead. */
 const PACE = { seconds: 0.3, bytesPerSecond: 55_000, aheadSeconds: 45 };
 
@@ -29,7 +29,7 @@ export interface Ask {
 	readonly id: string;
 	/** Of the origin, until it gives up. Undefined from it is a refusal. */
 	readonly decide?: (data: object) => Result<Grant | undefined>;
-	/** Of an heir: whether the origin could still be granted on these data. */
+	/** Of a successor: whether the origin could still be granted on these data. */
 	readonly needsFence?: (data: unknown) => boolean;
 	/** The highest `Seq` on which a run has granted it. That run may yet land. */
 	readonly grantedOn?: number;
@@ -141,7 +141,7 @@ function oldAnswers(answers: ReadonlyMap<string, defined>, now: number): Map<str
 	for (const [id, answer] of answers) {
 		if (timeOf(id) >= now - SWEEP.ageSeconds) continue;
 		old.set(id, answer);
-		if (++count === SWEEP.most) break;
+		if (++count === SWEEP.max) break;
 	}
 	return count > 0 ? old : undefined;
 }

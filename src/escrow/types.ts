@@ -5,44 +5,51 @@ import { Result } from "../result";
 import { Draft } from "../session/editing";
 import { Profile } from "../session/profile";
 
-// In another order, Luau's new checker infers `T | nil` for a store of ProfileService.
-/** Where the players' data are: a driver, or a store of `ProfileStore` or `ProfileService`. */
+// Keep this order: otherwise Luau's new type solver infers `T | nil` for a ProfileService store.
+/** The source of the players' profiles: a driver, or a `ProfileStore` or `ProfileService` store. */
 export type EscrowPlayers<T extends object> = DataDriver<T> | ServiceStore<T> | StoreOfProfiles<T, unknown>;
 
-/** A player's open profile, of those. */
+/** An open profile from a driver, or from a `ProfileStore` or `ProfileService` store. */
 export type EscrowProfile<T extends object> = Profile<T> | StoreProfile<T, unknown> | ServiceProfile<T>;
 
 /**
- * How a request has ended:
+ * The outcome of an escrow request:
  *
- * - `committed`: the goods are given, now or at the player's next load. `answer` is what `decide` has returned, or the serial.
- * - `refused`: `decide` has declined, or the stock is sold out. Any payment is refunded.
- * - `cancelled`: `take` has declined. Nothing was changed.
+ * - `committed`: the player receives the goods, now or at the next load. `answer` is the value that `decide` returned,
+ *   or a stock's serial number.
+ * - `refused`: `decide` declined, or the stock is sold out. Any payment is refunded.
+ * - `cancelled`: `take` declined. Nothing changed.
  */
 export type EscrowOutcome<Answer> =
 	| { readonly status: "committed"; readonly answer: Answer }
 	| { readonly status: "refused" | "cancelled"; readonly answer?: undefined };
 
 /**
- * The steps of a request. Each changes its first argument in place, must not yield, and must use nothing but its arguments:
- * it may run again, or on another server. An order and an answer each hold up to 4 KB of storable data.
+ * The steps of an escrow request. Each edits its first argument in place. A step may run again or on another server, so
+ * it must not yield or use anything except its arguments. An order and an answer can each hold up to 4 KB of storable
+ * data.
  */
 export interface EscrowDefinition<T, Shared, Input, Order, Answer> {
-	/** Takes the payment, and returns the order. If it returns nothing or false, nothing is changed. */
+	/** Takes the payment and returns the order. Return nothing or false to cancel without changes. */
 	readonly take: (data: Draft<T>, input: Input) => Order | false | undefined;
-	/** Serves the order from the shared key, and returns the answer. If it returns nothing or false, nothing is changed. */
+	/**
+	 * Fills the order from the shared key and returns the answer. Return nothing or false to decline without changes.
+	 */
 	readonly decide: (shared: Draft<Shared>, order: Order) => Answer | false | undefined;
-	/** Gives the goods. It cannot refuse. */
+	/** Gives the player the goods. It cannot decline. */
 	readonly give?: (data: Draft<T>, order: Order, answer: Answer) => void;
-	/** Undoes `take`, and is needed if that changes the data. It cannot refuse. */
+	/** Undoes `take`. Required if `take` changes the data. It cannot decline. */
 	readonly refund?: (data: Draft<T>, order: Order) => void;
 }
 
-/** A limited number of numbered units. The functions are as in {@link EscrowDefinition}. */
+/** A limited item with serial numbers. The functions follow the rules of {@link EscrowDefinition}. */
 export interface StockDefinition<T, Input, Order> {
-	/** How many units there are. Their serials are 1 to `count`. */
+	/** The number of units. Their serial numbers run from 1 to `count`. */
 	readonly count: number;
-	/** Over how many keys they are spread: one for every 30 servers, 500 at most. It can never change. Default: 1. */
+	/**
+	 * The number of keys to spread the units over. Use one for every 30 servers, up to 500, and never change it.
+	 * Default: 1.
+	 */
 	readonly shards?: number;
 	readonly take: (data: Draft<T>, input: Input) => Order | false | undefined;
 	readonly give?: (data: Draft<T>, order: Order, serial: number) => void;
@@ -59,26 +66,31 @@ export interface Escrow<T extends object, Input, Answer> {
 		input?: undefined,
 	): Result<EscrowOutcome<Answer>>;
 	/**
-	 * Takes the payment at once, has `key` decide, and gives the goods or the refund. Yields for 90 s at most. Throws what
-	 * `take` throws, if that takes something and there is no `refund`, and if `profile` is none of these players'.
+	 * Takes the payment immediately, runs `decide` on `key`, then gives the goods or a refund. Yields for up to 90 s.
+	 * Rethrows errors from `take`. Throws if `take` changes the data but there is no `refund`, or if `profile` is from
+	 * another store.
 	 *
-	 * Errors: `aborted` if the payment is refunded for the `cause`. `undecided` if nobody knows yet; Baton finds out by itself.
-	 * With nothing taken: `busy` at 50 open requests, `invalid_data`, `invalid_key`, `already_loaded`, `released`,
-	 * `profile_closed`, `unsupported` if only the players or only the keys are live, and the other errors of `profile.edit`.
+	 * Errors: `aborted` if the payment was refunded because of `cause`, and `undecided` if the outcome is not yet
+	 * known, which Baton resolves automatically. Nothing was taken after `busy` (50 requests are open), `invalid_data`,
+	 * `invalid_key`, `already_loaded`, `released`, `profile_closed`, `unsupported` (one store is live and the other is
+	 * not), or another error of `profile.edit`.
 	 */
 	run(profile: EscrowProfile<T>, key: string, input: Input): Result<EscrowOutcome<Answer>>;
 }
 
-/** Sells each serial once, over all servers. */
+/** Sells each serial number exactly once across all servers. */
 export interface Stock<T extends object, Input> {
 	/** Runs a request whose `take` needs no input. */
 	run(this: Stock<T, undefined>, profile: EscrowProfile<T>, input?: undefined): Result<EscrowOutcome<number>>;
-	/** As `Escrow.run`. The answer is the serial. Once this server has seen the stock sold out, it refuses at once. */
+	/**
+	 * Like `Escrow.run`; `answer` is the serial number. Returns `refused` immediately once this server knows that the
+	 * stock is sold out.
+	 */
 	run(profile: EscrowProfile<T>, input: Input): Result<EscrowOutcome<number>>;
 	/**
-	 * How many units are unsold. Reads each shard that is not known to be empty, so it yields. All stocks of a server share
-	 * one read a second, or one for every six players. Beyond that, or while requests are short, it answers with what this
-	 * server has last seen.
+	 * Returns the number of unsold units. Yields to read each shard that is not known to be empty. A server's stocks
+	 * share one read per second, or one for every six players if that is more. Beyond that, or while the request budget
+	 * is low, it returns the last known count.
 	 *
 	 * Errors: `roblox`, `invalid_record`, and `invalid_data` if `shards` has changed.
 	 */

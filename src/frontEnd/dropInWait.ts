@@ -2,28 +2,32 @@ import { Evidence } from "../handoff/evidence";
 import { internalsOf } from "../handoff/handoff";
 import { Silence } from "../handoff/lifeWatch";
 import { StoredLock, StoredRecord } from "../record/types";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { LockWaiter } from "../session/lockWait";
 import { ForeignContext, ForeignWait } from "../sharing/foreignWait";
 import { isShared } from "../sharing/translate";
 import { PROOF } from "../util/timing";
 
 /**
- * One load's wait by the rules of the original: the newest load wins, and no player stays out for longer than there. So
- * where heartbeats tell nothing, as between Studio and live servers, it takes a lock of Baton as the original would.
+ * Decides how a drop-in load waits for a lock. It follows ProfileStore's rules: the newest load wins, and a player
+ * waits no longer than with ProfileStore. If heartbeats cannot show whether the holder is alive, as between Studio and
+ * live servers, the load takes the lock after ProfileStore's timeout.
+ *
+ * Invariant: a lock is never taken while its holder's heartbeat was seen within the last `PROOF.whole` seconds.
  */
 export class DropInWait implements LockWaiter {
 	public readonly order: ForeignWait;
-	/** When this load takes even a recently written lock, on the platform's clock. */
+	/** The time, on the platform's clock, after which this load takes even a recently written lock. */
 	private readonly overdueAt: number;
+	/** The lock that this load is waiting for, and the time at which it first saw that lock. */
 	private met?: { readonly token: string; readonly at: number };
 	private overdue?: Evidence;
 	private silence?: Silence;
-	/** When a heartbeat was last seen. */
+	/** The time at which this load last saw the holder's heartbeat. */
 	private aliveAt = -math.huge;
 
 	public constructor(
-		private readonly context: Pick<ClearingContext<object>, "handoff" | "observer">,
+		private readonly context: Pick<ResolverContext<object>, "handoff" | "observer">,
 		private readonly foreign: ForeignContext,
 		key: string,
 	) {
@@ -72,17 +76,21 @@ export class DropInWait implements LockWaiter {
 			}
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
-				// It lives, so it keeps its lock, but no message seems to reach it. An older release reads only the record.
+				// The holder is alive and keeps its lock, but it has not reacted to our messages. Write the request
+				// into the record, which is the only place where older releases check for it.
 				order.ask(record!, at, () => {});
 				return 0;
 			}
 		}
-		// One read that fails must not cost a living server its lock.
+		// Require a full period without heartbeats, so that one failed read cannot cost a live server its lock.
 		const isSilent = now - this.aliveAt >= PROOF.whole;
 		return order.ask(record!, at, () => (this.overdue = isSilent ? this.readEvidence(lock) : undefined));
 	}
 
-	/** Only reads: the holder may well be alive, and its other players need its entry and its spill. Yields. */
+	/**
+	 * Reads the holder's logs without closing them, because the holder may be alive and still need them for its other
+	 * players. Yields.
+	 */
 	private readEvidence(lock: StoredLock): Evidence | undefined {
 		const { JobId, Presence } = lock;
 		if (Presence === undefined)

@@ -5,17 +5,23 @@ import { perPlatform } from "../util/perPlatform";
 import { Signal } from "../util/signal";
 
 /**
- * Fires before each generation of tails: a front end hands over its changes now, if that one is to have them. `hasOthers`: it has
- * new data of a driver's profiles.
+ * Fires before each generation of the log, so that the drop-in can scan the game's tables and include their changes.
+ * `hasOthers` is true if the generation already has new changes of a driver's profiles.
  */
 export const collectsOf = perPlatform((platform) => new Signal<[hasOthers: boolean]>(platform.task));
 
-/** Lets commits and messages have a front end hand over its changes first. Does not yield. */
+/**
+ * Registers the scanner that commits and messages call first, so that they start from the game's latest data. Does not
+ * yield.
+ */
 export function useScanner(platform: Platform, scanner: ChangeScanner): void {
 	backlogOf(platform).scanner = scanner;
 }
 
-/** Calls `handler` when the server closes, before any store does; at once if it is closing already. Must not yield. */
+/**
+ * Calls `handler` at the start of the shutdown, before any store closes, or immediately if the shutdown has begun.
+ * `handler` must not yield.
+ */
 export function onServerClosing(platform: Platform, handler: () => void): void {
 	const server = serverState(platform);
 	server.onClosing(handler);

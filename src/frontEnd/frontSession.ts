@@ -2,7 +2,7 @@ import { DataGate } from "../record/dataGate";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { Attachments } from "../record/payload";
 import { CommitSide } from "../session/commitSide";
-import { LateChanges } from "../session/lastLook";
+import { LateChanges } from "../session/finalScan";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { Session } from "../session/session";
@@ -10,108 +10,119 @@ import { Session } from "../session/session";
 const RETRY_SECONDS = 0.5;
 
 /**
- * A session, for a front end that keeps the game's tables itself and hands over snapshots. Their odd values are escaped
- * (`data/oddValues`). A method yields only if it says so.
+ * The drop-in's view of one session. Games that use ProfileStore's API change their own tables, so the drop-in passes
+ * snapshots of those tables to this class. Values that JSON cannot hold are escaped in a snapshot (`data/oddValues`).
+ *
+ * A snapshot is first staged and then committed. This lets a scan validate each profile and then publish all of them in
+ * the same frame. Methods do not yield unless their comment says so.
  */
 export class FrontSession {
 	public readonly profile: Pick<Profile<object>, "key" | "onReleaseRequested" | "onReleased" | "onLockLost">;
 	private staged?: object;
 
 	public constructor(
-		/** Only for escrows. */
+		/** The underlying session. The drop-in uses it only to join escrows. */
 		public readonly session: Session<object>,
 		private readonly gate: DataGate<object>,
 	) {
 		this.profile = session.profile;
 	}
 
-	/** The latest snapshot. */
+	/** Returns the most recent snapshot. */
 	public latest(): object {
 		return this.gate.forGame(this.session.live.latest);
 	}
 
-	/** The open requests that go with it. */
+	/** Returns the open escrow requests that are stored with the most recent snapshot. */
 	public requests(): OpenRequests | undefined {
 		return requestsIn(this.session.live.latest);
 	}
 
-	/** Checks and deep-freezes a snapshot that shares most with `before`. Returns whether it can be stored. */
+	/**
+	 * Validates and deep-freezes `data`, skipping the tables that it shares with `before`. Returns true if it can be
+	 * stored.
+	 */
 	public accepts(data: object, before: object): boolean {
-		return this.gate.admit(this.session.key, data, before).success;
+		return this.gate.validate(this.session.key, data, before).success;
 	}
 
-	/** Holds a snapshot ready for {@link commit}. Returns false if it is too large with its attachments. */
+	/** Keeps a snapshot for the next {@link commit}. Returns false if it is too large together with its attachments. */
 	public stage(data: object, attached: Attachments): boolean {
 		const { key, live } = this.session;
-		const admitted = this.gate.admit(key, data, live.latest, attached);
-		if (admitted.success) this.staged = admitted.value;
-		return admitted.success;
+		const validated = this.gate.validate(key, data, live.latest, attached);
+		if (validated.success) this.staged = validated.value;
+		return validated.success;
 	}
 
-	/** Returns the staged snapshot, which is staged no more. */
+	/** Removes the staged snapshot and returns it. */
 	public unstage(): object | undefined {
 		const { staged } = this;
 		this.staged = undefined;
 		return staged;
 	}
 
-	/** Tails and saves get the staged snapshot from now on, unless the session takes no more changes. */
+	/** Makes the staged snapshot the data that is logged and saved. Discards it if {@link takesChanges} is false. */
 	public commit(): void {
 		const staged = this.unstage();
 		if (staged !== undefined && this.takesChanges()) this.session.live.change(staged);
 	}
 
-	/** False once its release has its last data. Also once a trade has failed: the game's tables still show that trade. */
+	/**
+	 * Returns false once the release has taken its final snapshot, or a trade has failed. After a failed trade the
+	 * game's tables still contain the trade, so they must not be saved.
+	 */
 	public takesChanges(): boolean {
 		const { session } = this;
 		if (session.hasDroppedEdits() || session.hasEnded()) return false;
-		// The tables have the changes of a commit that is yet to begin.
+		// While a commit's function runs, the tables contain changes that the commit may still undo.
 		if (OpenProfile.isInFunction(session.profile)) return false;
-		return session.profile.active || session.writes.lastLook.isPending();
+		return session.profile.active || session.writes.finalScan.isPending();
 	}
 
-	/** Whether it plays on with no commit under way. */
+	/** Returns true if the session is active and takes part in no commit. */
 	public isOpen(): boolean {
 		return this.session.state.kind === "open";
 	}
 
-	/** Whether changes were dropped with a trade that could not finish. */
+	/** Returns true if edits were dropped because a trade could not finish. */
 	public hasDropped(): boolean {
 		return this.session.hasDroppedEdits();
 	}
 
-	/** The session, for `frontTrade.ts`. */
+	/** Returns the interface through which a trade uses this session. */
 	public commits(): CommitSide<object> {
 		return OpenProfile.commitsOf(this.session.profile)!;
 	}
 
-	/** Writes the record, also if nothing has changed. Yields until that is stored or the session has ended. */
+	/** Writes the record even if nothing has changed. Yields until the write succeeds or the session ends. */
 	public save(late?: LateChanges): void {
 		const { session } = this;
 		const { writes } = session;
-		// The answer of a write that is under way may be older than a message.
+		// Wait for the write in flight and then write again, because its response may lack a message that was just
+		// sent.
 		if (writes.queue.isWorking()) writes.awaitQuiet("patient");
 		if (!session.profile.active) return;
-		if (late !== undefined) writes.lastLook.plan(late);
-		// The originals wait for any answer. A second try costs a slow store's first answer, and a large record's quota.
+		if (late !== undefined) writes.finalScan.plan(late);
+		// Wait for a slow response, as ProfileStore does. A retry would discard that response and use up a large
+		// record's quota.
 		writes.saveUntilStored("patient");
 	}
 
-	/** If its saves fail, the next try comes soon, and looks for late changes. */
+	/** If the session is waiting to retry a failed save, retries within 0.5 s and scans for changes first. */
 	public retrySoon(late: LateChanges): void {
-		const { queue, lastLook } = this.session.writes;
-		if (queue.retryIn(RETRY_SECONDS) && !lastLook.isPending()) lastLook.plan(late);
+		const { queue, finalScan } = this.session.writes;
+		if (queue.retryIn(RETRY_SECONDS) && !finalScan.isPending()) finalScan.plan(late);
 	}
 
-	/** Begins to give the lock up. */
+	/** Starts the release of the lock. `late` supplies changes that the game makes before the write is sent. */
 	public release(late?: LateChanges): void {
 		const { session } = this;
 		if (session.hasEnded()) return;
-		if (late !== undefined && session.profile.active) session.writes.lastLook.plan(late, true);
+		if (late !== undefined && session.profile.active) session.writes.finalScan.plan(late, true);
 		this.commits().context.store.platform.task.spawn(() => session.profile.release());
 	}
 
-	/** Has a release that fails tried again at once. */
+	/** Retries a failed release immediately. */
 	public hurry(): void {
 		if (this.session.state.kind === "leaving") this.session.writes.queue.hurry();
 	}

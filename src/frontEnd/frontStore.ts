@@ -25,65 +25,78 @@ import { DropInWait } from "./dropInWait";
 import { collectsOf } from "./frontServer";
 import { FrontSession } from "./frontSession";
 
-/** Which store a front end opens, and what it hears of it. */
+/** The store that the drop-in opens, and the callbacks through which it follows the store's sessions. */
 export interface FrontStoreOptions extends Required<DataStoreHooks> {
 	readonly name: string;
 	readonly scope?: string;
-	/** Whose servers share the records. */
+	/** The library whose servers use the same records: ProfileStore or ProfileService. */
 	readonly library: keyof typeof TIMES;
-	/** Whether only this server has the records. Such a store may have the name of a real one. */
+	/**
+	 * True if the records exist only in this server's memory, as in a mock. A local store may have a real store's name.
+	 */
 	readonly isLocal: boolean;
 	/** How long a load waits for a lock, in seconds. */
 	readonly lockWaitSeconds: number;
-	/** The data for a key whose record has none yet; undefined if no load wants it. Does not yield. */
+	/**
+	 * Returns the initial data for a key without data, or undefined if no load of that key is running. Must not yield.
+	 */
 	readonly templateOf: (key: string) => object | undefined;
-	/** A commit of this key's session could not finish, and the session has to end. Does not yield. */
+	/** Called when a commit of this key's session could not finish, so the session must end. Must not yield. */
 	readonly onUnfinished: (key: string) => void;
-	/** The server closes: sessions hand over their last changes, and then the store is closed. May yield. */
+	/** Called at shutdown before the store closes, so that sessions can submit their last changes. May yield. */
 	readonly beforeClose: () => void;
-	/** The store is closed. May yield until `deadline` on the platform's clock. */
+	/** Called at shutdown after the store has closed. May yield until `deadline` on the platform's clock. */
 	readonly afterClose: (deadline: number) => void;
 }
 
-/** What a {@link FrontStore.rewrite} has found, and written. */
+/** The record before and after a {@link FrontStore.rewrite}. `after` is undefined if nothing was written. */
 export interface Rewritten {
 	readonly before: RawRecord;
 	readonly after?: RawRecord;
-	/** If nothing was written: when the record last was, in Unix seconds on the store's clock. */
+	/** Set if nothing was written: the time of the record's last write, in Unix seconds on the store's clock. */
 	readonly writtenAt?: number;
 }
 
 /** A record as a load would find it. */
 export interface Viewed {
 	readonly record: RawRecord;
-	/** What its holder has changed beside the data. The record has that already. */
+	/** The holder's unsaved changes to fields other than `Data`, such as `UserIds`. `record` already includes them. */
 	readonly carried?: Carried;
 }
 
-/** The originals keep no room for ids or an inbox, and what they have stored has to be saved again. */
-export const MOST_DATA_BYTES = VALUE_BYTES - 1024;
+/**
+ * The largest data that the drop-in saves. It is higher than a driver's limit, because anything that ProfileStore has
+ * stored must be saved again, and ProfileStore reserves no space for ids or an inbox.
+ */
+export const MAX_DATA_BYTES = VALUE_BYTES - 1024;
 
-/** The originals pause for 20 s at most, and a receipt must not wait longer for the end of an outage. */
+/** Limits the pause between retries to ProfileStore's 20 s, so that a purchase is granted as soon after an outage. */
 const RETRY: Retry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
 
-/** An overwrite may bring open requests back, or end them. */
+/** Raises the record's fence for escrow requests, because an overwrite may restore or remove open requests. */
 function fenced(record: RawRecord): RawRecord {
 	return record.Meta !== undefined ? withRequestFence(record as SharedRecord) : record;
 }
 
 const ignore = (): void => {};
 
-/** A store of shared records, with Baton's locks and tails, for a front end that has another API. */
+/**
+ * A DataStore whose records are shared with ProfileStore or ProfileService servers. It gives the drop-in Baton's
+ * session locks and write-ahead log without `DataDriver`'s API.
+ *
+ * Invariant: a server opens each real store once, either through this class or through a driver. Otherwise two sessions
+ * of one server could compete for a key.
+ */
 export class FrontStore {
-	/** How servers of the other library are dealt with. May be changed at any time. */
+	/** The timeouts for locks held by servers of the other library. The game may change them at any time. */
 	public readonly times: SharingTimes;
-	/** The record of an open session has new `GlobalUpdates`. */
+	/** Fires when the record of an open session has new `GlobalUpdates`. */
 	public readonly onNudge: Subscribable<[key: string]>;
-	/** Only for escrows and the messages of trades. */
+	/** The store's internals. The drop-in uses them only for escrows and for messages sent by trades. */
 	public readonly parts: DriverParts<object>;
 	private readonly sharing: SharingLink<object>;
 
-	/** Throws if the name or scope is invalid, or this server has the store already. Does not yield. */
+	/** Throws if the name or scope is invalid, or if this server has already opened the store. Does not yield. */
 	public constructor(
 		private readonly platform: Platform,
 		private readonly options: FrontStoreOptions,
@@ -101,17 +114,18 @@ export class FrontStore {
 			studio: "live",
 			handoff: !isLocal,
 			lockWaitSeconds: options.lockWaitSeconds,
-			// A play test has no tails, and each further autosave would be one more chance to part a gift.
+			// Studio has no write-ahead log, so every extra autosave could store one half of a transfer without the
+			// other.
 			autosaveSeconds: platform.isStudio ? DAY_SECONDS : undefined,
 		});
-		// All play tests are one server, so that a hard Stop locks nobody out.
+		// All play tests use the same JobId, so a lock left by pressing Stop does not block the next test.
 		const jobId = platform.isStudio ? "Studio" : server.jobId;
 		this.parts = new DriverParts(
 			{
 				...settings,
 				retry: RETRY,
 				codec: FIELD_CODEC,
-				maxDataBytes: MOST_DATA_BYTES,
+				maxDataBytes: MAX_DATA_BYTES,
 				hasForeignApi: true,
 				isLocal,
 				templateOf,
@@ -130,7 +144,8 @@ export class FrontStore {
 		this.sharing = this.parts.sharing!;
 		const { context } = this.parts;
 		context.waiterOf = (key) => new DropInWait(context, this.sharing.foreign, key);
-		// The originals wait for any answer, so tries that are given up would make a load slower than theirs.
+		// Wait for slow responses, as ProfileStore does. Timing out and retrying would make loads slower than with
+		// ProfileStore.
 		context.loadsWait = "patient";
 		this.times = this.sharing.times;
 		this.onNudge = this.sharing.onNudge;
@@ -144,12 +159,13 @@ export class FrontStore {
 		if (!isLocal) this.parts.messages.start();
 	}
 
-	/** Starts heartbeats, tails and periodic writes, unless the store is local or the server closes. Does not yield. */
+	/** Starts heartbeats, the log and autosaves, unless the store is local or the server is closing. Does not yield. */
 	public start(): void {
 		const { platform, parts } = this;
 		const server = serverState(platform);
 		if (this.options.isLocal || server.isClosing()) return;
-		// Connections end with the script whose thread has made them.
+		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
+		// destroyed.
 		platform.task.spawn(() => {
 			const { scheduler } = server.sharedKernel();
 			parts.link.enter();
@@ -164,8 +180,8 @@ export class FrontStore {
 	}
 
 	/**
-	 * Takes the lock of a key, as long as `isWanted`. This server's last session of it must have ended. Yields.
-	 * Errors: those of `driver.load`.
+	 * Takes the lock of `key` and opens a session. Gives up when `isWanted` returns false. This server's previous
+	 * session of the key must have ended. Yields. Returns the same errors as `driver.load`.
 	 */
 	public load(key: string, waitsForLock: boolean, isWanted: () => boolean): Result<FrontSession> {
 		const { opener, context } = this.parts;
@@ -173,34 +189,43 @@ export class FrontStore {
 		return opened.success ? ok(new FrontSession(opened.value, context.gate)) : opened;
 	}
 
-	/** Whether a failed load may still write its record, to give the lock back. Does not yield. */
+	/** Returns true while a failed load is still trying to release a lock that it may have taken. Does not yield. */
 	public isGivingBack(): boolean {
 		return this.parts.acquirer.isGivingBack();
 	}
 
-	/** Tells the developer of a load that is given up. Does not yield. */
+	/** Logs a warning that the load of `key` has failed. Does not yield. */
 	public warnOfLoad(key: string, cause: BatonError): void {
 		this.parts.context.gate.hints.loadFailed(key, cause);
 	}
 
-	/** Loads and releases a key, which finishes its commit and shares its record. Yields. Returns whether that has worked. */
+	/**
+	 * Loads and releases `key`, which finishes an interrupted commit and converts the record to the shared format.
+	 * Yields. Returns true on success.
+	 */
 	public settle(key: string): boolean {
 		const opened = this.parts.opener.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true });
 		if (!opened.success) this.warnOfLoad(key, opened.error);
 		return opened.success && opened.value.profile.release().success;
 	}
 
-	/** Yields while joins, saves and sales need the server's last reads, unless it `isCancelled`. Returns false if they still do. */
+	/**
+	 * Yields while the server's remaining read budget is needed for joins, saves and purchases. Returns false if the
+	 * wait ends while the budget is still low.
+	 */
 	public giveWay(isCancelled: () => boolean): boolean {
 		return this.parts.context.store.budget?.giveWayToAll(isCancelled) ?? true;
 	}
 
-	/** Yields until the server has a request for a message. */
+	/** Yields until the server's request budget allows another message to be sent. */
 	public awaitMessageTurn(isClosing: () => boolean): void {
 		this.parts.messages.messenger.outbox.awaitTurn(isClosing);
 	}
 
-	/** One try to read a record with its holder's tail, and with the outcome of a decided commit. Writes nothing. Yields. */
+	/**
+	 * Reads a record as a load would find it, including the holder's unsaved changes and the outcome of a decided
+	 * commit. Tries once and writes nothing. Yields.
+	 */
 	public view(key: string): Result<Viewed | undefined> {
 		const { context } = this.parts;
 		const memory = new KeyMemory(context);
@@ -213,12 +238,18 @@ export class FrontStore {
 		return ok({ record: withFields({ ...record, Data: data }, carried ?? {}), carried });
 	}
 
-	/** Unix seconds on the store's clock, or on this server's while that is not known. Does not yield. */
+	/**
+	 * Returns Unix seconds on the DataStore's clock, or on this server's clock until the former is known. Does not
+	 * yield.
+	 */
 	public now(): number {
 		return this.sharing.raw.now() ?? this.platform.time();
 	}
 
-	/** One try to change a record whoever holds it. `change` is pure, and returns undefined to write nothing. Yields. */
+	/**
+	 * Updates a record regardless of its lock. Tries once. `change` must be pure, and returns undefined to cancel the
+	 * write. Yields.
+	 */
 	public rewrite(
 		key: string,
 		change: (record: RawRecord) => RawRecord | undefined,
@@ -241,7 +272,10 @@ export class FrontStore {
 		return answer.success ? ok(answer.value.report) : answer;
 	}
 
-	/** The same for a commit's step on anybody's key. It counts as throttled if it would take the reads that its owner needs. */
+	/**
+	 * Like {@link rewrite}, for a commit that writes to another player's key. Fails as throttled if the request would
+	 * use up the read quota that the key's owner needs.
+	 */
 	public rewriteAsStep(
 		key: string,
 		change: (record: RawRecord) => RawRecord | undefined,
@@ -256,19 +290,22 @@ export class FrontStore {
 		});
 	}
 
-	/** One try to learn how a transaction has ended. With `aborts`, an undecided one is aborted. Yields. */
+	/**
+	 * Returns the outcome of transaction `tx`, or undefined if it is undecided or the request fails. With `aborts`,
+	 * aborts an undecided transaction. Tries once. Yields.
+	 */
 	public outcomeOf(tx: string, aborts: boolean): Outcome | undefined {
 		const { markers } = this.parts.context;
 		const found = aborts ? markers.decide(tx, "aborted", ONE_TRY) : markers.read(tx);
 		return found.success ? found.value : undefined;
 	}
 
-	/** Has the holder of a record look at it again. Does not yield. */
+	/** Asks the server that holds `record` to read it again, so that it finds new messages. Does not yield. */
 	public nudge(record: RawRecord): void {
 		this.sharing.nudge(record);
 	}
 
-	/** Erases a record's unsaved changes from its holder's log. Yields. Errors: `roblox`. */
+	/** Removes a key's unsaved changes from the log of the server that holds its lock. Yields. Errors: `roblox`. */
 	public eraseTail(key: string, { Lock }: RawRecord): Result<undefined> {
 		const { observer, store } = this.parts.context;
 		if (Lock?.Presence === undefined) return ok(undefined);

@@ -11,25 +11,29 @@ import { behindStuck, busy, keptProblem } from "../transaction/txErrors";
 import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
 import { FrontSession } from "./frontSession";
 
-/** A change of the game's own tables. No function yields. */
+/** The drop-in's side of a trade that changes the game's own tables. None of the functions may yield. */
 export interface TableChange {
-	/** Makes it, and stages each participant's outcome. Returns false if nothing has changed. May throw. */
+	/** Runs the game's function and stages each participant's new data. Returns false if nothing changed. May throw. */
 	readonly run: (extras: Extras) => boolean;
-	/** The messages that it has sent. */
+	/** Returns the messages that the game's function has sent. */
 	readonly takePosts: () => ReadonlyArray<Post>;
-	/** Takes it back, before any other code of the game has run. */
+	/** Restores the tables. Called before any other game code has run. */
 	readonly undo: () => void;
 }
 
-/** `unfinished`: the game's tables have the change, and the records may not. Its sessions take no more changes. */
+/**
+ * The result of {@link tradeTables}. `stopped`: `run` returned false. `unfinished`: the game's tables have the change
+ * but the records may not, so the sessions accept no more changes.
+ */
 export type FrontOutcome =
 	{ readonly kind: "committed" | "stopped" } | { readonly kind: "unfinished"; readonly cause: BatonError };
 
 /**
- * Stores a change of several sessions in one transaction. The game goes on with its tables at once, so the commit counts as
- * having edits on top from the start: it has no time limit, and is never undone later. Yields. Throws what `run` throws.
+ * Stores a change to several sessions in one transaction. The game keeps using its tables while the commit runs, so the
+ * commit is treated as having later edits from the start: it has no time limit and is never undone. Yields. Rethrows
+ * what `change.run` throws.
  *
- * Errors, with nothing changed: `busy`, `inbox_full`, `invalid_data`, why a session is closed.
+ * Errors, after which nothing has changed: `busy`, `inbox_full`, `invalid_data`, or the error of a closed session.
  */
 export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: TableChange): Result<FrontOutcome> {
 	const sides = sessions.map((session) => session.commits());

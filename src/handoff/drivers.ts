@@ -1,44 +1,47 @@
 import { Metric } from "../util/metrics";
 
-/** A driver, as handoff knows it. */
+/** The callbacks through which {@link Handoff} passes requests and events to one driver. */
 export interface HandoffDriver {
 	/** The store's name, with `/` and its scope if it has one. */
 	readonly name: string;
-	/** If there is a scope: the store's name alone, which older servers send and expect. */
+	/** For a store with a scope: its name without the scope, which servers of 0.1 use in their messages. */
 	readonly unscopedName?: string;
 	/**
-	 * Another server asks for a key; `token` is that of the lock it saw. `isForNobody`: no player has joined there. May
-	 * yield.
+	 * Called when server `requester` asks for the lock of `key`. `token` identifies the lock that it saw. `isForNobody`
+	 * is true if no player has joined there. May yield.
 	 */
 	readonly onRequest: (key: string, requester: string, token: string | undefined, isForNobody: boolean) => void;
-	/** Another server says that it no longer holds a key. */
+	/** Called when another server reports that it has released `key`. */
 	readonly onReply: (key: string) => void;
-	/** The record of a key has new messages for the session with this lock. `requester` waits for them. May yield. */
+	/**
+	 * Called when the inbox of `key` has new messages for the session with `token`. `requester` waits for a reply. May
+	 * yield.
+	 */
 	readonly onMessages?: (key: string, token: string, requester: string | undefined) => void;
-	/** This server cannot beat: its locks must no longer say that it does. */
+	/** Called when this server's heartbeats have failed for 6 s. Its locks must then drop their `Presence` flag. */
 	readonly onSilent: () => void;
-	/** This server beats again, and its locks may say so. */
+	/** Called when heartbeats work again, so that locks may set `Presence`. */
 	readonly onBack?: () => void;
-	/** The tails of its profiles are about to be collected. Does not yield. */
+	/** Called right before the unsaved changes of all profiles are collected for the log. Must not yield. */
 	readonly onCollect?: () => void;
-	/** Another server took this one for dead, so every lock has to be written anew. */
+	/** Called when another server has taken this one for dead. Every lock must then be renewed. */
 	readonly onTakenForDead?: () => void;
-	/** Gets the figures that concern the whole server. Does not yield. */
+	/** Receives the metrics that concern the whole server. Must not yield. */
 	readonly metric?: Metric;
 }
 
-/** The drivers that have registered with a server's handoff. Nothing here yields. */
+/** The drivers that are registered with a server's `Handoff`, at most one for each store. No method yields. */
 export class Drivers {
-	/** Replaced and never changed, so a driver may register while they are walked. */
+	/** The array is replaced instead of changed, so a driver can register while it is being iterated. */
 	public all: ReadonlyArray<HandoffDriver> = [];
 
-	/** Replaces the driver of the same name. */
+	/** Adds a driver, and replaces any with the same name. */
 	public add(driver: HandoffDriver): void {
 		this.all = [...this.all.filter((other) => other.name !== driver.name), driver];
 	}
 
 	public named(name: string): HandoffDriver | undefined {
-		// The wrong scope's driver can do no harm: a request ends only the lock whose token it names.
+		// Matching the wrong scope is harmless, since a request ends only the lock whose token it names.
 		const { all } = this;
 		return all.find((driver) => driver.name === name) ?? all.find((driver) => driver.unscopedName === name);
 	}

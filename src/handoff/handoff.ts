@@ -17,16 +17,18 @@ import { HandoffOptions, ServerParts } from "./serverParts";
 const sharedHandoffs = perPlatform(() => new Map<string, Handoff>());
 
 /**
- * Asks other servers for the records of players, answers such requests, and shows that this server runs. A server has one
- * for all its drivers. Messages are hints: what they cause is decided by the record alone.
+ * Hands session locks over between servers. It sends and receives release requests, and writes this server's heartbeat
+ * and log. Attached drivers share one instance, so most games never use this class.
+ *
+ * Messages between servers only shorten waits. The stored record alone decides who holds a lock (invariant I15).
  */
 export class Handoff {
-	/** Seconds between two beats of presence. */
+	/** Seconds between two heartbeats. */
 	public static readonly beatSeconds = HEARTBEAT.period;
-	/** Seconds after which a beat expires. */
+	/** Seconds after which a heartbeat expires. */
 	public static readonly presenceTtlSeconds = HEARTBEAT.lifetime;
 
-	/** The one handoff of a server that attached drivers use. Does not yield. */
+	/** Returns the instance that a server's attached drivers share. Does not yield. */
 	public static shared(platform: Platform, jobId: string): Handoff {
 		const handoffs = sharedHandoffs(platform);
 		let handoff = handoffs.get(jobId);
@@ -37,7 +39,7 @@ export class Handoff {
 		return handoff;
 	}
 
-	/** This server, as others name it. */
+	/** The JobId under which other servers know this one. */
 	public readonly jobId: string;
 	/** @deprecated Use {@link isAlive}, {@link flag} and {@link reachesMemory}. */
 	public readonly presence: ReleasedPresence;
@@ -51,7 +53,7 @@ export class Handoff {
 	public readonly requestBox: ReleasedRequestBox;
 	/** @deprecated Attached drivers sweep automatically. */
 	public readonly finishers: ReleasedSweep["finishers"];
-	/** Whether the first beat is under way. */
+	/** True while the first heartbeat is in flight. */
 	public isStarting = false;
 	private readonly parts: ServerParts;
 
@@ -69,49 +71,51 @@ export class Handoff {
 	}
 
 	/**
-	 * Routes messages for `driver.name` to that driver; subscribes at first use, in the background: a subscription that
-	 * fails or hangs warns, and joins poll instead. Does not yield.
+	 * Passes messages for `driver.name` to that driver. The first call subscribes to MessagingService in the
+	 * background. If that fails, Baton warns and joins poll instead. Does not yield.
 	 */
 	public register(driver: HandoffDriver): void {
 		this.parts.drivers.add(driver);
 		this.parts.requests.listen();
 	}
 
-	/** Beats presence now and every 3 s on `scheduler`, without jitter. Does not yield; calling it again does nothing. */
+	/** Sends a heartbeat now, and then every 3 s on `scheduler`. Does not yield. Further calls do nothing. */
 	public start(scheduler: SchedulerLike, priority: JobPriority = "Background"): void {
 		this.parts.heartbeat.start(scheduler, priority);
 	}
 
-	/** Yields until the first beat has ended, `seconds` at most, so that a server's first locks can say that it beats. */
+	/**
+	 * Yields until the first heartbeat has finished, for up to `seconds`, so that the first locks can set `Presence`.
+	 */
 	public awaitFirstBeat(seconds: number): void {
 		this.parts.heartbeat.awaitFirst(seconds);
 	}
 
-	/** Writes one beat, and right after it what is not saved yet. Yields. Warns of the first failure in a row. */
+	/** Sends one heartbeat, and then logs unsaved changes. Yields. Warns on the first of a series of failures. */
 	public beat(): void {
 		this.parts.heartbeat.beat();
 	}
 
 	/**
-	 * Whether a server beats: true for a beat within 10 s, always for this one, and for everyone in the 30 s after the map
-	 * of beats was seen to be lost; false when a read found none; undefined when the read failed. One read proves nothing.
-	 * Yields.
+	 * Reads another server's heartbeat. Returns true if it is under 10 s old, false if there is none, and undefined if
+	 * the read fails. Always returns true for this server, and for 30 s after MemoryStore has lost its data. A single
+	 * false does not prove a crash. Yields.
 	 */
 	public isAlive(jobId: string): boolean | undefined {
 		return this.parts.lives.isAlive(jobId);
 	}
 
-	/** @deprecated Use {@link isAlive}. One read towards a proof that a server has stopped. Yields. */
+	/** @deprecated Use {@link isAlive}. Reads a server's heartbeat once. Yields. */
 	public read(jobId: string): PresenceReading {
 		return this.parts.lives.read(jobId);
 	}
 
-	/** @deprecated Changes whenever earlier answers `stopped` of {@link read} cease to count. */
+	/** @deprecated Returns a number that changes whenever earlier `stopped` results of {@link read} become invalid. */
 	public epoch(): number {
 		return this.presence.epoch;
 	}
 
-	/** @deprecated Seconds between two answers `stopped` of {@link read} that prove a stop. */
+	/** @deprecated Returns how many seconds apart two `stopped` results of {@link read} must be to prove a crash. */
 	public silenceSeconds(): number {
 		return this.presence.silenceSeconds();
 	}
@@ -121,19 +125,22 @@ export class Handoff {
 		return this.parts.lives.watchOf(jobId);
 	}
 
-	/** Whether MemoryStore has answered this server's last beat and its last tails. Does not yield. */
+	/** Returns true if this server's last heartbeat and log write reached MemoryStore. Does not yield. */
 	public reachesMemory(): boolean {
 		return !this.presence.isFailing && !this.tails.isFailing();
 	}
 
-	/** What a lock that is written now may say about this server. Does not yield. */
+	/**
+	 * Returns the `Presence` flag for a lock written now: true while this server's heartbeats are reliable. Does not
+	 * yield.
+	 */
 	public flag(): boolean {
 		return this.presence.flag();
 	}
 
 	/**
-	 * Asks `holder` to release `key`; `token` is that of the lock seen. `isForNobody`: the key's player has not joined this
-	 * server. Yields until that is sent or has failed.
+	 * Asks server `holder` to release `key`. `token` identifies the lock that was seen. Set `isForNobody` if the key's
+	 * player has not joined this server. Yields until the message is sent or has failed.
 	 */
 	public request(driverName: string, key: string, holder: string, token?: string, isForNobody = false): void {
 		this.parts.requests.request(driverName, key, holder, token, isForNobody);
@@ -145,32 +152,33 @@ export class Handoff {
 	}
 
 	/**
-	 * Tells `holder` that the record of `key` has new messages. `token` is that of the lock seen. With `isAwaited` it saves
-	 * them at once, and replies. Otherwise a lost hint is repeated. Yields until it is sent or has failed.
+	 * Tells server `holder` that the inbox of `key` has new messages. `token` identifies the lock that was seen. With
+	 * `isAwaited`, the holder saves at once and replies. Otherwise the hint is repeated until it is acknowledged.
+	 * Yields until it is sent or has failed.
 	 */
 	public hint(driverName: string, key: string, holder: string, token: string, isAwaited: boolean): void {
 		this.parts.requests.hint(driverName, key, holder, token, isAwaited);
 	}
 
 	/**
-	 * Tells `requester` that `key` is free. `isMarked`: this server's entry of tails gives it up. Yields until the
-	 * message is sent or has failed. If it is lost, the requester finds out at its next try.
+	 * Tells server `requester` that `key` is released. Set `isMarked` if the release is only in this server's log.
+	 * Yields until the message is sent or has failed. If it is lost, the requester finds out with its next try.
 	 */
 	public reply(driverName: string, key: string, requester: string, isMarked = false): void {
 		this.parts.requests.reply(driverName, key, requester, isMarked);
 	}
 
 	/**
-	 * Stops the beat, disconnects the subscription, has every lock withdraw its presence and forgets the drivers. Does not
-	 * yield.
+	 * Stops the heartbeat, unsubscribes, makes all locks drop their `Presence` flag, and unregisters the drivers. Does
+	 * not yield.
 	 */
 	public destroy(): void {
 		this.parts.destroy();
 	}
 
 	/**
-	 * The last act of a server's shutdown: stops the beat and, where `nothingCanLand`, removes the presence key and the
-	 * tails. Otherwise they stay, as after a crash. Yields.
+	 * Stops the heartbeat as the last step of a shutdown. Set `nothingCanLand` if no write can still be applied, which
+	 * also removes the heartbeat and the log. Otherwise they stay, as after a crash. Yields.
 	 */
 	public close(nothingCanLand: boolean): void {
 		this.parts.close(nothingCanLand);

@@ -5,9 +5,13 @@ import { HEARTBEAT } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { Presence } from "./presence";
 
-/** A server's pulse: every 3 s it writes its presence, and then its tails. `Handoff` documents the calls. */
+/**
+ * Every 3 s, writes the server's heartbeat and then starts a round of its log. `Handoff` documents the methods.
+ *
+ * Invariant (rule 3.4): the heartbeat is removed only at shutdown, and only if no write can still be applied.
+ */
 export class Heartbeat {
-	/** Hears when the first beat begins, and when any has ended. Must not yield. */
+	/** Called with true when the first heartbeat begins, and with false after each one. Must not yield. */
 	public onStarting?: (isStarting: boolean) => void;
 	private readonly first: Waiter<true>;
 	private job?: Job;
@@ -39,16 +43,16 @@ export class Heartbeat {
 		this.first.resolve(true);
 		if (this.presence.isFailing) this.tails.skip();
 		if (answer === undefined || this.isStopped) return;
-		// MemoryStore may have lost the beat before this one. Then it may have lost the tails, too.
+		// If the previous heartbeat was missing, MemoryStore may have lost the primary log too.
 		if (answer !== "replaced") this.tails.forget();
-		// In a thread of its own: a slow answer must not delay the next beat.
+		// Write the log in its own thread, so that a slow response cannot delay the next heartbeat.
 		this.platform.task.spawn(() => {
 			this.tails.write(true);
 			if (this.tails.isFailing()) this.presence.stayWithdrawn();
 		});
 	}
 
-	/** No beat or generation starts after this. Does not yield. */
+	/** Prevents further heartbeats and generations. Does not yield. */
 	public stop(): void {
 		this.isStopped = true;
 		this.job?.cancel();
@@ -56,9 +60,11 @@ export class Heartbeat {
 		this.tails.stop();
 	}
 
-	/** After {@link stop}: awaits the last beat, and removes what shows that this server has run if `nothingCanLand`. Yields. */
+	/**
+	 * After {@link stop}, waits for the last heartbeat. If `nothingCanLand`, removes the heartbeat and the log. Yields.
+	 */
 	public withdraw(nothingCanLand: boolean): void {
-		// A beat under way could put the key back.
+		// Wait first, since a heartbeat in flight could recreate the key.
 		if (this.presence.settle() && nothingCanLand) this.presence.remove();
 		if (nothingCanLand) this.tails.remove();
 	}

@@ -1,12 +1,17 @@
 import { Platform } from "../platform/platform";
 import { HintMessage } from "./wire";
 
-/** Seconds before each repetition of a hint that nobody has acknowledged. */
+/** Seconds before each repetition of a hint that has not been acknowledged. */
 const PAUSES = [3, 7, 20, 60];
 
-/** Repeats hints until they are acknowledged. After a lost one, its holder would hear only at its next save. */
+/**
+ * Repeats hints, which tell a lock's holder about new inbox messages, until they are acknowledged. After a lost hint,
+ * the holder would find the messages only with its next save.
+ *
+ * Invariant: only the newest hint for each lock is repeated.
+ */
 export class HintSender {
-	/** By lock token: the number of its newest hint, while that is not acknowledged. */
+	/** The number of the newest unacknowledged hint, by lock token. */
 	private readonly pending = new Map<string, number>();
 	private count = 0;
 
@@ -16,8 +21,8 @@ export class HintSender {
 	) {}
 
 	/**
-	 * Sends a hint. `replyTo` is this server, if it can hear an acknowledgement; otherwise the hint is repeated once. Yields
-	 * until the first one is sent or has failed.
+	 * Sends a hint. `replyTo` is this server's JobId if it can receive an acknowledgement. Without it, the hint is
+	 * repeated once. Yields until the first message is sent or has failed.
 	 */
 	public send(holder: string, hint: HintMessage, replyTo: string | undefined): void {
 		const { pending, platform } = this;
@@ -35,7 +40,7 @@ export class HintSender {
 		});
 	}
 
-	/** This hint needs no repetition. A newer one for the same lock still does. Does not yield. */
+	/** Stops repeating hint `number`. A newer hint for the same lock is not affected. Does not yield. */
 	public settle(token: string, number: number): void {
 		if (this.pending.get(token) === number) this.pending.delete(token);
 	}

@@ -1,7 +1,7 @@
 import { requestBudgetOf } from "../backend/requestBudget";
 import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
-import { isMarkOf } from "../record/tail";
+import { isLoggedReleaseOf } from "../record/tail";
 import { StoredLock } from "../record/types";
 import { Evidence } from "./evidence";
 import { Handoff, internalsOf } from "./handoff";
@@ -12,34 +12,39 @@ import { HANDOFF, PROOF } from "../util/timing";
 import { reserveHttpPoll } from "./httpPolls";
 
 /**
- * A holder that is asked commonly releases in this span of seconds after the first try, and its reply takes longer than a
- * try. So tries then start at this period, or right after one another.
+ * A holder usually releases `from` to `to` seconds after the request, and its reply takes longer than a try. So during
+ * that time the load polls every `period` seconds.
  */
 const BRISK = { from: 1.5, to: 4, period: 0.5 };
 
-/** Which load waits. */
+/** Identifies the load that a {@link HolderWatch} serves. */
 export interface WatchRequest {
 	readonly key: string;
-	/** Whether the load is for no player, as a support tool's is. */
+	/** True if no player has joined for the load, as with a support tool. */
 	readonly isForNobody?: boolean;
 	readonly operation: Operation;
 }
 
-/** One load's wait by Baton's handoff: it asks the holder for its lock, and watches whether the holder lives. */
+/**
+ * Asks a lock's holder to release it on behalf of one load, and watches that holder for evidence that it has stopped.
+ *
+ * Invariant (rule 3.3): evidence refers to the exact version of the lock that the last try found, since any later write
+ * shows that the holder is alive.
+ */
 export class HolderWatch {
 	private readonly platform: Platform;
-	/** When it began to ask, and when the load's last pause ended, on the platform's clock. */
+	/** When this watch began, and when the load's last pause ended, on the platform's clock. */
 	private readonly since: number;
 	private triedAt = 0;
 	private lock?: StoredLock;
-	/** When this very lock was first met. */
+	/** When this version of the lock was first seen. */
 	private metAt = 0;
 	private life?: LifeWatch;
 	private stopWaiting?: () => void;
 	private repeat?: thread;
-	/** No request for the lock is sent after this, on the platform's clock. */
+	/** No release request is sent after this time, on the platform's clock. */
 	private asksUntil = math.huge;
-	/** When the request for this lock was last left in MemoryStore. */
+	/** When the request for this lock was last written to the `RequestBox`. */
 	private boxedAt = -math.huge;
 	private stopped = false;
 
@@ -52,7 +57,10 @@ export class HolderWatch {
 		this.since = store.platform.clock();
 	}
 
-	/** The last attempt met this lock: asks for it, every 4 s, and watches over its holder's life. Does not yield. */
+	/**
+	 * Call this when a try finds `lock`. Requests its release every 4 s, and watches its holder's heartbeat. Does not
+	 * yield.
+	 */
 	public meet(lock: StoredLock): void {
 		const { lock: before, platform } = this;
 		const { operation } = this.request;
@@ -60,7 +68,8 @@ export class HolderWatch {
 		this.lock = lock;
 		if (before?.JobId !== lock.JobId || before.Token !== lock.Token) {
 			this.stopAsking();
-			// Later, a new holder would send its player away for a load that has given up by then, and nobody would play.
+			// Near the deadline, do not ask a new holder. It would kick its player for a load that has given up, and
+			// nobody would play.
 			this.asksUntil = before === undefined ? math.huge : operation.deadline - HANDOFF.handover;
 			this.boxedAt = -math.huge;
 			this.ask(lock);
@@ -75,36 +84,39 @@ export class HolderWatch {
 		this.stopWaiting = life?.wait(() => operation.wake());
 	}
 
-	/** The load waits no more: nothing is asked for from now on. Does not yield. */
+	/** Stops the requests and the watch. Does not yield. */
 	public stop(): void {
 		this.stopped = true;
 		this.stopAsking();
 		this.stopWaiting?.();
 	}
 
-	/** What lets the next try take the lock; undefined while nothing does. Does not yield. */
+	/** Returns evidence that lets the next try take the lock, if there is any. Does not yield. */
 	public evidence(): Evidence | undefined {
 		const { lock, life } = this;
 		if (lock === undefined) return undefined;
 		const profile = { driver: this.store.place, key: this.request.key };
 		const { entry } = internalsOf(this.handoff).lives.watchOf(lock.JobId);
-		// Rule T4a.3: a mark is final.
-		if (isMarkOf(tailIn(entry, profile), lock.Token))
+		// A logged release is final, so this evidence never lapses (rule T4a.3).
+		if (isLoggedReleaseOf(tailIn(entry, profile), lock.Token))
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
-		// Without an entry, only the silence since this very lock was met counts: a write shows that the holder lives.
+		// Without a primary log, only silence since this version of the lock counts. Its write showed that the holder
+		// was alive.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
 		return evidenceOf(life, death, lock);
 	}
 
-	/** The pause in seconds after a try that has met the lock, in place of the `usual` one. Does not yield. */
+	/**
+	 * Returns the seconds to pause after a try that found the lock held. `usual` is the default pause. Does not yield.
+	 */
 	public pauseSeconds(usual: number): number {
 		const { platform, since } = this;
-		// The holder's reply or the proof of its stop ends the pause, so a crowd need not poll.
+		// Limit polls over HTTP. The holder's reply or a proof of its stop ends the pause anyway.
 		if (this.store.traits.usesHttp)
 			return math.max(usual, this.evidence() === undefined ? reserveHttpPoll(platform) : 0);
-		// A lock that claims no heartbeat is of a server that hears no request, or is in trouble.
+		// Without `Presence`, the holder either receives no requests or is in trouble, so quick polls would be wasted.
 		const mayAnswer = this.lock?.Presence === true && !this.isSilent();
 		const now = platform.clock();
 		if (!mayAnswer || now > since + BRISK.to || !requestBudgetOf(platform).hasPlenty()) return usual;
@@ -112,7 +124,10 @@ export class HolderWatch {
 		return this.triedAt - now;
 	}
 
-	/** The load's time is up. Yields until a proof that began in time is finished. Returns whether a try follows with it. */
+	/**
+	 * Call this after the load's deadline. Yields until a running proof has finished. Returns true if it produced
+	 * evidence.
+	 */
 	public awaitProof(): boolean {
 		const { operation } = this.request;
 		while (this.isSilent() && this.evidence() === undefined && operation.left() > -this.life!.graceSeconds()) {
@@ -125,7 +140,10 @@ export class HolderWatch {
 		return this.life?.isSilent() === true;
 	}
 
-	/** Asks now and every 4 s, on its own time: neither a slow store nor a slow message keeps the other waiting. */
+	/**
+	 * Sends the release request now and every 4 s, in separate threads, so that slow loads and slow messages do not
+	 * delay each other.
+	 */
 	private ask(lock: StoredLock, isRepeat = false): void {
 		const { request } = this;
 		if (this.stopped || lock.Tx === true || request.operation.isCancelled()) return;
@@ -134,7 +152,7 @@ export class HolderWatch {
 		this.repeat = taskLibrary.delay(HANDOFF.request, () => this.ask(lock, true));
 		const [driverName, { key, isForNobody }] = [this.store.place, request];
 		taskLibrary.spawn(() => this.handoff.request(driverName, key, lock.JobId, lock.Token, isForNobody));
-		// Only when the first request had no effect, so that a usual handoff costs no MemoryStore write.
+		// Use MemoryStore only for a repeated request, so that a normal handoff costs no MemoryStore write.
 		if (!isRepeat) return;
 		// MessagingService may be down, and a lost message causes no error.
 		if (lock.Presence === undefined || clock() - this.boxedAt < HANDOFF.box / 3) return;

@@ -2,11 +2,11 @@ import { Platform } from "../platform/platform";
 import { perPlatform } from "../util/perPlatform";
 import { HANDOFF } from "../util/timing";
 
-/** Of a server's 500 web requests a minute, loads that wait for a lock may poll with so many at once, then with this rate. */
+/** Loads that wait for a lock may use this burst and this rate of the server's 500 HTTP requests a minute. */
 const BURST = 100;
 const POLLS_A_SECOND = 1;
 
-/** A token bucket for each server: when it was, or will be, empty. */
+/** Each server's token bucket, stored as the time at which it is empty. */
 const bucketOf = perPlatform(() => ({ emptyAt: -math.huge }));
 
 /** Reserves one poll of a locked record over HTTP, and returns the seconds until it may be sent. Does not yield. */

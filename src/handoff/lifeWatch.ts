@@ -4,7 +4,7 @@ import { Presence } from "./presence";
 import { BatonError } from "../errors";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
-import { EntryRead } from "../tails/entry";
+import { PrimaryRead } from "../tails/primaryLog";
 import { FoundTails, Generation } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
 import { Operation } from "../util/operation";
@@ -12,32 +12,35 @@ import { servedAt } from "../util/pace";
 import { MOMENT_SECONDS, PROOF } from "../util/timing";
 import { Worker } from "../util/worker";
 
-/** So many looks span more than the longest silence that a proof needs. */
-const MOST_LOOKS = 64;
+/** The number of poll times to remember. They span more than the longest silence that a proof needs. */
+const MAX_POLLS = 64;
 
-/** The calls that a proof takes, one after another. */
+/** The number of sequential MemoryStore calls in a proof. */
 const PROOF_READS = 7;
 
-/** The calls that a look waits for: two reads, and this server's own heartbeat if that is under way. */
-const LOOK_CALLS = 3;
+/** The calls that one poll can wait for: two reads, and this server's own heartbeat if that is in flight. */
+const POLL_CALLS = 3;
 
 /** The proof that a server has stopped. */
 export interface Death extends Omit<FoundTails, "entry"> {
-	/** Its closed entry, with what it had not saved; undefined if it has none. Then the proof is weaker. */
+	/** The server's closed primary log. Undefined if it had none, which makes the proof weaker (rule T4.6). */
 	readonly tails?: Generation;
-	/** On the platform's clock: when its silence was first seen, and when it was last confirmed. */
+	/** When the silence was first seen, and when it was last confirmed, on the platform's clock. */
 	readonly since: number;
 	readonly at: number;
-	/** As `Pace.lag`, at that time. */
+	/** The value of `Pace.lag` at the last confirmation. */
 	readonly lag?: number;
 }
 
-/** Whether a proof still counts. A slow look dates it by its start, and the next renews it at its end. Pure. */
+/**
+ * Returns true if a proof is recent enough to use (rule 3.3). The limit grows by two slow polls while MemoryStore lags.
+ * Pure.
+ */
 export function isFresh(death: Death | undefined, now: number): death is Death {
-	return death !== undefined && now - death.at <= PROOF.fresh + 2 * LOOK_CALLS * (death.lag ?? 0);
+	return death !== undefined && now - death.at <= PROOF.fresh + 2 * POLL_CALLS * (death.lag ?? 0);
 }
 
-/** The closed tails of a server that has stopped. Pure. */
+/** Returns the closed log of the stopped server. Pure. */
 export function tailsOf({ tails, spill, gap }: Death): FoundTails {
 	return { entry: tails, spill, gap };
 }
@@ -47,46 +50,57 @@ export function evidenceOf(watch: LifeWatch, death: Death, lock: StoredLock): Ev
 	return { kind: "stopped", lock, tails: tailsOf(death), holds: watch.confirms(death) };
 }
 
-/** What the looks so far have found. */
+/** What the polls so far have found. */
 interface Findings {
-	/** Its last beat: the number, and when that was read first and last. `isNew`: an earlier one was read before it. */
+	/**
+	 * The last heartbeat's number, and when it was first and last read. `isNew` means an earlier number was read before
+	 * it.
+	 */
 	readonly beat?: { readonly number: number; readonly first: number; readonly last: number; readonly isNew: boolean };
-	/** When its beat was first found gone, and what its entry was then. */
+	/** When the heartbeat was first found missing, and the primary log at that time. */
 	readonly gone?: { readonly at: number; readonly entry: Generation | "none"; readonly epoch: number };
 }
 
-/** A watch over a silent server. Neither function yields. */
+/** Watches a server that has no heartbeat. Neither function yields. */
 export interface Silence {
-	/** Whether neither the poll before the watch nor a later one has found a heartbeat. False after `stop`. */
+	/** Returns true until a poll finds a heartbeat, or `stop` is called. */
 	readonly holds: () => boolean;
 	readonly stop: () => void;
 }
 
 /**
- * Watches whether another server lives. All loads that wait for locks of that server share one watch, which looks only
- * while somebody waits. It reads that server's beat and its entry of tails. If the beat is gone and the entry is still
- * there, the beat has expired, and MemoryStore has not lost it. So a server that has just started can judge, too.
+ * Polls another server's heartbeat, and proves that the server has stopped. All loads that wait for its locks share one
+ * watch, which polls only while one of them waits.
+ *
+ * Invariants (rules T4.1 and T4.6): a failed or outdated read never counts as silence. A missing heartbeat counts only
+ * if MemoryStore cannot simply have lost it, for example because the server's primary log is still there.
  */
 export class LifeWatch {
 	public death?: Death;
-	/** Its entry as last read. It tells which locks that server has given up, and those stay given up. */
+	/**
+	 * The server's primary log as last read. The logged releases in it are final, so an old copy is still valid for
+	 * them.
+	 */
 	public entry?: Generation;
-	/** Why its spill could not be closed. Until it can, there is no proof. */
+	/** The error from closing the server's spill. There is no proof until that succeeds. */
 	public failure?: BatonError;
 	private findings: Findings = {};
-	/** When the last looks of this silence were served. */
-	private emptyLooks = new Array<number>();
-	/** Whether the last answered read found no beat, trusted or not. */
+	/** The times of the recent polls that found no heartbeat. */
+	private emptyPolls = new Array<number>();
+	/** True if the last successful read found no heartbeat, even if that read could not be trusted. */
 	private isEmpty = false;
-	/** Whether the last look without a beat was left out. */
+	/** True if the last poll was ignored, because MemoryStore returned a slightly outdated copy. */
 	private isSkipped = false;
-	/** Whether the looks of this silence rest on probes, in place of this server's own beat (rule T4.7). */
+	/**
+	 * True if empty reads are confirmed by probes, because this server has no heartbeat of its own to check (rule
+	 * T4.7).
+	 */
 	private isProbing = false;
 	private waiting: ReadonlyArray<() => void> = [];
-	/** Whether the last poll has left a fresh proof. */
+	/** True if the proof was fresh after the last poll. */
 	private wasFresh = false;
 	private readonly worker: Worker;
-	/** How many polls have found a heartbeat. */
+	/** The number of polls that have found a heartbeat. */
 	private beatsSeen = 0;
 
 	public constructor(
@@ -98,12 +112,15 @@ export class LifeWatch {
 		this.worker = new Worker(platform, () => this.turn());
 	}
 
-	/** Whether somebody waits for it. */
+	/** Returns true while the watch is polling. */
 	public isLooking(): boolean {
 		return this.worker.isRunning;
 	}
 
-	/** Calls `onDeath` when the server is known to have stopped, until the returned function is called. Does not yield. */
+	/**
+	 * Keeps the watch polling until the returned function is called. Calls `onDeath` when there is a proof. Does not
+	 * yield.
+	 */
 	public wait(onDeath: () => void): () => void {
 		this.waiting = [...this.waiting, onDeath];
 		this.worker.start();
@@ -113,8 +130,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Whether the server beats. Yields until that is known, `seconds` at most, or until `operation` is cancelled. Undefined if
-	 * this server cannot tell, and has found no beat in that time.
+	 * Yields until the server is known to be alive or stopped, for up to `seconds` or until `operation` is cancelled.
+	 * Returns undefined if there is neither a heartbeat nor a proof by then.
 	 */
 	public verdict(seconds = PROOF.verdict, operation?: Operation): Death | "alive" | undefined {
 		const { clock, task: taskLibrary } = this.platform;
@@ -128,32 +145,37 @@ export class LifeWatch {
 		return this.isBeating() ? "alive" : this.death;
 	}
 
-	/** Seconds beyond its deadline for which a load waits for a proof. One by probes may start over once. Does not yield. */
+	/**
+	 * Returns how long a load may exceed its deadline for a running proof. A proof by probes may restart once. Does not
+	 * yield.
+	 */
 	public graceSeconds(): number {
 		return this.stretch(PROOF.whole + (this.isProbing ? PROOF.untold : 0));
 	}
 
-	/** How long a proof takes now that commonly takes `seconds`: more while MemoryStore is slow. Does not yield. */
+	/** Extends `seconds` by the extra time that a proof takes while MemoryStore is slow. Does not yield. */
 	public stretch(seconds: number): number {
 		return seconds + PROOF_READS * this.presence.pace.lag();
 	}
 
 	/**
-	 * For a lock that is stale by age: whether the server beats after all, or else its closed tails. Yields. While
-	 * MemoryStore fails it tries until `deadline`, and then goes by the spill alone. Errors: `roblox` if the spill fails.
+	 * Checks the holder of an expired lock. Returns `alive` if it has a heartbeat, and otherwise closes and returns its
+	 * log. While MemoryStore fails, it retries until `deadline` and then uses only the spill. Yields. Errors: `roblox`
+	 * if the spill fails.
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const life = this.verdict(seconds, operation);
 			if (life !== undefined) return ok(life === "alive" || this.isBack(life.at) ? "alive" : tailsOf(life));
-			// A watch that was cut short must close nothing.
+			// A cancelled watch has not seen enough silence to close the log.
 			if (operation?.isCancelled() === true) return ok("cancelled");
 			const entry = this.readEntry();
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");
 			const silentAt = platform.clock();
-			// Others take a closed entry for a proof, so it stays open unless the beat is known to be gone.
+			// Other servers treat a closed primary log as a proof, so close it only if the heartbeat is known to be
+			// gone.
 			const closed = typeIs(entry, "table") && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
 			if (entry !== "none" && closed === undefined && platform.clock() < deadline) continue;
 			const tails = peers.closeSpill(jobId, closed ?? entry);
@@ -162,8 +184,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Whether a server that was silent at that moment beats again; undefined if that cannot be read. Yields for a read if a
-	 * proof of then had lapsed.
+	 * Returns true if a server that was silent at `silentAt` has a heartbeat again, or undefined if the read fails.
+	 * Reads and yields only if that was over 3 s ago.
 	 */
 	public isBack(silentAt: number): boolean | undefined {
 		if (this.platform.clock() - silentAt <= PROOF.fresh) return false;
@@ -171,7 +193,10 @@ export class LifeWatch {
 		return beat === "failed" ? undefined : beat !== "none";
 	}
 
-	/** Returns whether this very proof still counts, whenever that is asked. It lapses once nobody waits. No yield. */
+	/**
+	 * Returns a function that tells whether this proof is still valid. The proof lapses once nobody waits. Does not
+	 * yield.
+	 */
 	public confirms({ since }: Death): () => boolean {
 		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
 	}
@@ -179,10 +204,10 @@ export class LifeWatch {
 	/** Watches a server whose lock is about to be taken without a proof (rule 2.3). Does not yield. */
 	public watchSilence(): Silence {
 		const { task: tasks } = this.platform;
-		// From now, since other loads may be watching already.
+		// Count only later heartbeats, since other loads may have been using this watch already.
 		const { beatsSeen } = this;
 		let isOver = this.isBeating();
-		// Commonly the write has landed before the polls would begin.
+		// Delay the polling, since the write that takes the lock has usually finished by then.
 		const timer = tasks.delay(PROOF.withdrawn, () => (stopPolls = this.wait(() => {})));
 		let stopPolls = (): void => tasks.cancel(timer);
 		return {
@@ -194,8 +219,8 @@ export class LifeWatch {
 		};
 	}
 
-	/** Reads its entry of tails. Yields. */
-	public readEntry(): EntryRead {
+	/** Reads the server's primary log. Yields. */
+	public readEntry(): PrimaryRead {
 		const entry = this.peers.readEntry(this.jobId);
 		if (entry !== "none" && entry !== "failed") this.entry = entry;
 		return entry;
@@ -205,32 +230,38 @@ export class LifeWatch {
 		return this.findings.beat !== undefined && this.findings.gone === undefined;
 	}
 
-	/** Whether a proof may be near: no beat was found at the last look, or slow looks or probes miss one. No yield. */
+	/**
+	 * Returns true if a proof may come soon: the last poll found no heartbeat, or a slow poll saw one missed. Does not
+	 * yield.
+	 */
 	public isSilent(): boolean {
 		if (this.findings.gone !== undefined) return true;
 		return (this.presence.pace.lag() > 0 || this.isProbing) && (this.isEmpty || this.hasStalled());
 	}
 
-	/** Whether its beat has kept one number for longer than a living server's does. */
+	/** Returns true if the heartbeat's number has not changed for longer than a running server would allow. */
 	private hasStalled(): boolean {
 		const { beat } = this.findings;
 		return beat !== undefined && beat.last - beat.first >= this.missedSeconds();
 	}
 
-	/** Its beats may be as late as this server's calls. */
+	/** Returns the silence that counts as a missed heartbeat. The other server's calls may be as slow as this one's. */
 	private missedSeconds(): number {
 		return PROOF.missed + this.presence.pace.lag();
 	}
 
-	/** Whether the looks since that moment alone make a silence as long as a proof without an entry needs. Does not yield. */
+	/**
+	 * Returns true if the polls since `moment` alone show enough silence for a proof without a primary log. Does not
+	 * yield.
+	 */
 	public isSilentSince(moment: number): boolean {
-		const first = this.emptyLooks.find((at) => at >= moment + this.presence.pace.lag());
+		const first = this.emptyPolls.find((at) => at >= moment + this.presence.pace.lag());
 		return (
 			first !== undefined && this.death !== undefined && this.death.at - first >= this.presence.silenceSeconds()
 		);
 	}
 
-	/** Forgets what was found: the looks begin anew. Does not yield. */
+	/** Discards all findings, so that the proof starts over. Does not yield. */
 	public doubt(): void {
 		this.death = undefined;
 		this.failure = undefined;
@@ -244,8 +275,9 @@ export class LifeWatch {
 			this.doubt();
 			return false;
 		}
-		this.look();
-		// A proof may have lapsed while a slow spill was closed. The next look confirms it.
+		this.poll();
+		// A proof may have lapsed while a slow spill was being closed. Notify the waiters when a later poll confirms
+		// it.
 		const isNow = isFresh(this.death, this.platform.clock());
 		if (isNow && !this.wasFresh) for (const tell of this.waiting) tell();
 		this.wasFresh = isNow;
@@ -253,24 +285,24 @@ export class LifeWatch {
 		return true;
 	}
 
-	/** Seconds until the next look. */
+	/** Returns the seconds until the next poll. */
 	private pauseSeconds(): number {
 		const { beat, gone } = this.findings;
-		// A new beat lives for 10 s. The next look has to tell only whether the server has missed one.
+		// A new heartbeat lasts 10 s, so the next poll only has to find out whether the server has missed one.
 		if (gone === undefined) return beat?.isNew === true && beat.first === beat.last ? PROOF.missed : PROOF.poll;
-		// The beat was not there at the first of two looks. Nothing is proved before the second one.
-		// A slow look that comes too early for a proof holds up the one that would make it.
+		// A proof needs a second empty read. While MemoryStore is slow, a poll that comes too early would delay the one
+		// that completes it.
 		const needsSilence = this.death === undefined && this.presence.pace.lag() > 0 && !this.hasStalled();
 		const span = needsSilence ? this.missedSeconds() + PROOF.jitter : PROOF.withdrawn;
 		const left = gone.at + span - this.platform.clock();
 		return left > 0 ? left + MOMENT_SECONDS : PROOF.poll;
 	}
 
-	private look(): void {
+	private poll(): void {
 		const { findings, presence } = this;
 		const at = this.platform.clock();
 		const beat = presence.numberOf(this.jobId);
-		// A span of time begins when a slow read was answered, and ends when one was sent.
+		// Measure silence conservatively: it starts when a slow read returns, and ends when a later read is sent.
 		const seenAt = servedAt(at, this.platform.clock());
 		if (beat !== "failed") this.isEmpty = beat === "none";
 		if (typeIs(beat, "number")) {
@@ -287,14 +319,15 @@ export class LifeWatch {
 			return;
 		}
 		const own = beat === "failed" ? "doubtful" : this.checkRead();
-		// Reads may lag a moment behind this server's own beat, again and again. One such look is left out.
+		// Reads can lag slightly behind this server's own heartbeat. Ignore one such poll instead of restarting the
+		// proof.
 		this.isSkipped = own === "behind" && !this.isSkipped;
 		if (this.isSkipped) return;
-		// A read that fails, or a copy of the map that stays old, proves nothing: everything begins anew.
+		// A failed read or an outdated copy of the map proves nothing, so start over.
 		if (own !== "current") return this.doubt();
 		const { death } = this;
-		if (findings.gone === undefined) this.emptyLooks = [];
-		if (this.emptyLooks.push(seenAt) > MOST_LOOKS) this.emptyLooks.shift();
+		if (findings.gone === undefined) this.emptyPolls = [];
+		if (this.emptyPolls.push(seenAt) > MAX_POLLS) this.emptyPolls.shift();
 		if (death !== undefined) {
 			if (death.tails === undefined && !this.isProbing && !presence.canJudge()) this.doubt();
 			else this.death = { ...death, at, lag: presence.pace.lag() };
@@ -305,23 +338,26 @@ export class LifeWatch {
 		this.death = this.judge(at, gone);
 	}
 
-	/** Whether a read that has found no beat is current. Yields. */
+	/** Checks whether a read that found no heartbeat was up to date. Yields. */
 	private checkRead(): "current" | "behind" | "doubtful" {
 		const { presence, isProbing: wasProbing } = this;
 		this.isProbing = presence.isShutOut();
-		// The two proofs need different silences.
+		// A proof by probes needs a longer silence, so switching between the two methods starts over.
 		if (this.isProbing !== wasProbing && this.findings.gone !== undefined) return "doubtful";
 		if (!this.isProbing) return presence.readItself();
 		return presence.probe(this.jobId) && presence.isShutOut() ? "current" : "doubtful";
 	}
 
-	/** The beat is gone. If the entry is there, the beat has expired, and was not lost. */
+	/**
+	 * Handles the first poll without a heartbeat. If the primary log still exists, the heartbeat expired and was not
+	 * lost.
+	 */
 	private begin(at: number): void {
 		const { epoch } = this.presence;
 		const entry = this.readEntry();
 		if (entry === "failed") return this.doubt();
 		this.findings = { ...this.findings, gone: { at, entry, epoch } };
-		// Another server has proved already that this one stopped.
+		// A closed primary log means that another server has already proved the stop.
 		if (entry !== "none" && entry.X !== undefined) this.death = this.proved(entry, at, at);
 	}
 
@@ -329,22 +365,24 @@ export class LifeWatch {
 		const { presence, peers } = this;
 		const { beat } = this.findings;
 		const silent = at - since;
-		// Nothing tells a server without a beat that the map was lost. So it outwaits the flags of a holder that lives.
+		// Without its own heartbeat, this server cannot detect a lost map. So wait until a live holder would have
+		// dropped `Presence`.
 		if (this.isProbing && silent < presence.silenceSeconds()) return undefined;
 		if (entry === "none") {
-			// MemoryStore may have lost the map. Any other server can judge only if it would have noticed that.
+			// With no primary log, MemoryStore may have lost its data. Accept the silence only if this server would
+			// have noticed that.
 			const canJudge = this.isProbing || (presence.canJudge() && presence.epoch === epoch);
 			return canJudge && silent >= presence.silenceSeconds() ? this.proved(entry, since, at) : undefined;
 		}
 		const hasMissed = silent >= this.missedSeconds() || this.hasStalled();
 		if (silent < PROOF.withdrawn || !hasMissed) return undefined;
 		const closed = peers.closeEntry(this.jobId, entry);
-		// That server's last write may have landed only now: look for one more second.
+		// If closing failed, the server's last write may have just arrived. Poll for one more second.
 		if (closed === undefined) this.findings = { beat };
 		return closed !== undefined ? this.proved(closed, since, at) : undefined;
 	}
 
-	/** The last step of a proof: no late generation may land in the spill either. */
+	/** Completes a proof by closing the spill, so that no late generation can be stored there either. */
 	private proved(entry: Generation | "none", since: number, at: number): Death | undefined {
 		const closed = this.peers.closeSpill(this.jobId, entry);
 		this.failure = closed.success ? undefined : closed.error;

@@ -3,7 +3,7 @@ import { PeerTails } from "../tails/peerTails";
 import { LifeWatch } from "./lifeWatch";
 import { Presence, PresenceReading } from "./presence";
 
-/** What a server finds out about the life of others. `Handoff` documents the calls. */
+/** Reads the heartbeats of other servers, and keeps one `LifeWatch` for each. `Handoff` documents the methods. */
 export class Lives {
 	private readonly watches = new Map<string, LifeWatch>();
 
@@ -31,7 +31,7 @@ export class Lives {
 	public watchOf(jobId: string): LifeWatch {
 		const known = this.watches.get(jobId);
 		if (known !== undefined) return known;
-		// A server meets many others in its life.
+		// Drop idle watches, since a long-running server meets many others.
 		for (const [other, watch] of this.watches) if (!watch.isLooking()) this.watches.delete(other);
 		const watch = new LifeWatch(this.platform, this.presence, this.peers, jobId);
 		this.watches.set(jobId, watch);

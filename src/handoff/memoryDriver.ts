@@ -5,14 +5,14 @@ import { err, ok, Result } from "../result";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { Attempted, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
 
-/** What came of one run of an update's function. */
+/** The result of one run of an update's transform. */
 interface TransformRun<T> {
 	readonly written?: T;
 	readonly thrown?: { readonly value: unknown };
 	readonly refused?: string;
 }
 
-/** Errors of MemoryStoreService that no repetition mends (its table of response codes). */
+/** The MemoryStoreService error codes that a retry cannot fix, from Roblox's table of response codes. */
 const FINAL_CODES = [
 	"UnpublishedPlace",
 	"You must publish this place",
@@ -24,7 +24,7 @@ const FINAL_CODES = [
 	"ItemValueSizeTooLarge",
 ];
 
-/** Whether a failed MemoryStore call may work when tried again, by the text it threw. An unknown text may. */
+/** Returns true if a MemoryStore call that threw `reason` may succeed on a retry. Unknown errors count as retryable. */
 function isRetryableMemoryError(reason: string): boolean {
 	for (const code of FINAL_CODES) {
 		const [found] = string.find(reason, code, 1, true);
@@ -33,38 +33,38 @@ function isRetryableMemoryError(reason: string): boolean {
 	return true;
 }
 
-/** A key is at most 128 characters, a value 32 KB as JSON, an entry lives 45 days (MemoryStore docs). */
+/** MemoryStore's documented limits: 128 characters for a key, 32 KB of JSON for a value, and a lifetime of 45 days. */
 const MAX_KEY_BYTES = 128;
 const MAX_VALUE_BYTES = 32768;
 const MAX_TTL_SECONDS = 3888000;
 
-/** How a {@link MemoryDriver} behaves. */
+/** The options of a {@link MemoryDriver}. */
 export interface MemoryDriverOptions {
-	/** After how many seconds an entry expires, if the call does not say. Default: 60. */
+	/** Seconds after which a value expires, unless the call passes its own. Default: 60. */
 	readonly ttlSeconds?: number;
-	/** How often a failed call is tried again. Default: 3. */
+	/** How many times a failed call is retried. Default: 3. */
 	readonly retries?: number;
-	/** Seconds between the first try and the second one. Each further pause is twice as long. Default: 0.5. */
+	/** Seconds before the first retry. Each further pause is twice as long. Default: 0.5. */
 	readonly retrySeconds?: number;
-	/** After how many seconds without an answer a try has failed. Default: 10. */
+	/** Seconds after which a try times out. Default: 10. */
 	readonly timeoutSeconds?: number;
 }
 
-/** What a read found. After `failed` the entry may exist or not. */
+/** The result of {@link MemoryDriver.get}. After `failed`, it is unknown whether the key exists. */
 export type MemoryRead<T> =
 	| { readonly status: "found"; readonly value: T }
 	| { readonly status: "empty" }
 	| { readonly status: "failed"; readonly error: BatonError };
 
 /**
- * Whether the key was new (`created`) or had a value (`replaced`). `unsure`: it had a value, but an earlier try of the
- * same call may have written that value.
+ * The result of {@link MemoryDriver.set}: the key was new (`created`), or had a value (`replaced`). `unsure` means it
+ * had a value that an earlier try of the same call may have written.
  */
 export type MemorySet = "created" | "replaced" | "unsure";
 
 /**
- * One hash map of `MemoryStoreService`. All servers of the experience share it. Studio has its own. Roblox may lose its
- * entries at any time.
+ * Wraps one `MemoryStoreService` hash map with retries, timeouts and size checks. All servers of the experience share
+ * the map, and Studio has its own. Roblox may lose its values at any time.
  */
 export class MemoryDriver<T extends defined> {
 	private readonly retry: RetryOptions;
@@ -76,7 +76,7 @@ export class MemoryDriver<T extends defined> {
 		/** The hash map's name. */
 		public readonly name: string,
 		options: MemoryDriverOptions = {},
-		/** For Baton's own maps. */
+		/** For Baton's own maps: makes the timeouts adapt to MemoryStore's latency. */
 		private readonly patience?: Patience,
 	) {
 		this.ttlSeconds = options.ttlSeconds ?? 60;
@@ -87,7 +87,7 @@ export class MemoryDriver<T extends defined> {
 		};
 	}
 
-	/** Reads an entry. Yields. */
+	/** Reads a key. Yields. */
 	public get(key: string): MemoryRead<T> {
 		const problem = keyProblem(key);
 		if (problem !== undefined) return { status: "failed", error: this.refusal("read", key, problem) };
@@ -97,23 +97,23 @@ export class MemoryDriver<T extends defined> {
 	}
 
 	/**
-	 * Writes an entry, which expires after `ttlSeconds`. Yields. Errors: `invalid_data` (nothing was written), `roblox`
-	 * (the entry may be written all the same, also later).
+	 * Writes a value that expires after `ttlSeconds`. Yields. Errors: `invalid_data` (nothing was written), `roblox`
+	 * (the write may still be applied).
 	 */
 	public set(key: string, value: T, ttlSeconds: number = this.ttlSeconds): Result<MemorySet> {
 		const problem = keyProblem(key) ?? ttlProblem(ttlSeconds) ?? this.valueProblem(value);
 		if (problem !== undefined) return err(this.refusal("write", key, problem));
 		const answer = this.call((map) => map.SetAsync(key, value, ttlSeconds));
 		if (!answer.success) return err(this.failure("write", key, answer));
-		// True means that a value was overwritten.
+		// `SetAsync` returns true if it overwrote a value.
 		if (!answer.value) return ok("created");
 		return ok(answer.attempts === 1 ? "replaced" : "unsure");
 	}
 
 	/**
-	 * Changes an entry. `transform` gets the value, or undefined if there is none. It returns the new value, or undefined
-	 * to change nothing. It may run several times, even after its value was written. It must not yield. If it throws,
-	 * `update` throws the same error. Yields. Returns what was written. Errors: as `set`.
+	 * Updates a key. `transform` receives the current value or undefined, and returns the new value, or undefined to
+	 * cancel. It may run several times, even after its result was written, and must not yield. If it throws, `update`
+	 * throws the same error. Yields. Returns the written value. Errors: as `set`.
 	 */
 	public update(
 		key: string,
@@ -146,7 +146,7 @@ export class MemoryDriver<T extends defined> {
 		return answer.success ? ok(written) : err(this.failure("update", key, answer));
 	}
 
-	/** Removes an entry, if there is one. Yields. Errors: as `set`. */
+	/** Removes a key, if it exists. Yields. Errors: as `set`. */
 	public remove(key: string): Result<undefined> {
 		const problem = keyProblem(key);
 		if (problem !== undefined) return err(this.refusal("removal", key, problem));
@@ -156,7 +156,8 @@ export class MemoryDriver<T extends defined> {
 
 	private call<R>(body: (map: HashMap) => R): Attempted<R> {
 		const { platform, retry, patience } = this;
-		// Baton's own calls act on a lack of room, which a second try's timeout must not hide. A game's try again.
+		// Baton's own calls are not retried if MemoryStore is full, since a later timeout would hide that error. A
+		// game's calls are.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
 		// Only heartbeats and the log have `patience`. Other reads still succeed in a full MemoryStore, and would hide it.
@@ -164,7 +165,7 @@ export class MemoryDriver<T extends defined> {
 		return answer;
 	}
 
-	/** At first use, since `GetHashMap` throws in an unpublished place. */
+	/** Opens the map at first use, since `GetHashMap` throws in an unpublished place. */
 	private open(): HashMap {
 		this.map ??= this.platform.memoryStores.GetHashMap(this.name);
 		return this.map;

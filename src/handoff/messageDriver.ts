@@ -8,33 +8,35 @@ import { callService, RetryOptions } from "./serviceCall";
 
 /** A topic is at most 80 characters (MessagingService docs). */
 const MAX_TOPIC_BYTES = 80;
-/** A message is at most 1,024 bytes. What Roblox wraps around it seems to count, too (Open Cloud docs). */
+/**
+ * Roblox allows 1,024 bytes for a message. Its own envelope seems to count too (Open Cloud docs), so leave a margin.
+ */
 const MAX_MESSAGE_BYTES = 900;
 
-/** How a {@link MessageDriver} behaves. */
+/** The options of a {@link MessageDriver}. */
 export interface MessageDriverOptions {
-	/** How often a failed call is tried again. Default: 3. */
+	/** How many times a failed call is retried. Default: 3. */
 	readonly retries?: number;
-	/** Seconds between the first try and the second one. Each further pause is twice as long. Default: 1. */
+	/** Seconds before the first retry. Each further pause is twice as long. Default: 1. */
 	readonly retrySeconds?: number;
-	/** After how many seconds without an answer a try has failed. Default: 10. */
+	/** Seconds after which a try times out. Default: 10. */
 	readonly timeoutSeconds?: number;
-	/** How many seconds a message may wait because of Roblox's limit. Beyond that it is refused. Default: 30. */
+	/** The most seconds that a message may wait for Roblox's rate limit before it fails. Default: 30. */
 	readonly queueSeconds?: number;
 }
 
 /** One subscription of a {@link MessageDriver}. */
 export interface Subscription {
 	readonly topic: string;
-	/** Whether messages can still reach the callback. */
+	/** True until the subscription is disconnected. */
 	readonly active: boolean;
 	/** Ends the subscription: the callback is not called any more. Does not yield. */
 	disconnect(): void;
 }
 
 /**
- * Sends messages between servers with `MessagingService`. A message can be lost, late or doubled, or overtake another
- * one. A server also gets its own messages.
+ * Wraps `MessagingService` with retries, timeouts and rate limiting. Messages can be lost, delayed, duplicated or
+ * reordered, and a server also receives its own.
  */
 export class MessageDriver {
 	private readonly retry: RetryOptions;
@@ -54,8 +56,8 @@ export class MessageDriver {
 	}
 
 	/**
-	 * Sends `message` to all servers that subscribe to `topic`. It has at most 900 bytes as JSON. Yields until Roblox has
-	 * the message, not until servers get it.
+	 * Sends `message`, at most 900 bytes as JSON, to all servers that subscribe to `topic`. Yields until Roblox has
+	 * accepted it, not until it is delivered.
 	 *
 	 * Errors: `invalid_data` (nothing was sent), `roblox` (the message may still arrive).
 	 */
@@ -91,7 +93,7 @@ export class MessageDriver {
 
 	private open(topic: string, callback: (data: unknown, sent: number) => void): Result<Subscription> {
 		const subscription = new OpenSubscription(topic, (message) => this.deliver(topic, callback, message));
-		// An attempt that was given up can still subscribe, so each hands over its connection.
+		// A try that timed out can still succeed later, so every try passes its connection to the subscription.
 		const answer = callService(this.platform, this.retry, () =>
 			subscription.adopt(
 				this.platform.messaging.SubscribeAsync(topic, (message) => subscription.receive(message)),
@@ -133,6 +135,7 @@ export class MessageDriver {
 	}
 }
 
+/** One subscription, which keeps at most one connection to Roblox however many tries succeed. */
 class OpenSubscription implements Subscription {
 	public active = true;
 	private connection?: Connection;
@@ -146,7 +149,7 @@ class OpenSubscription implements Subscription {
 		if (this.active) this.deliver(message);
 	}
 
-	/** Keeps one connection; another, or one that comes when all is over, is ended. */
+	/** Keeps the first connection. Disconnects any further one, and one that arrives after {@link disconnect}. */
 	public adopt(connection: Connection): void {
 		if (this.active && this.connection === undefined) this.connection = connection;
 		else connection.Disconnect();

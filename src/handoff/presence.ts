@@ -9,13 +9,16 @@ import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
-/** The map of all servers' presence keys. */
+/** The name of the MemoryStore map that holds every server's heartbeat. */
 export const PRESENCE_MAP = "CKPresence";
 
-/** Beats count from here, so that none takes more of a full MemoryStore than the last. Older releases count from 1. */
+/**
+ * The first heartbeat number. All later ones have as many digits, since a full MemoryStore rejects a value that grows.
+ * Releases up to 0.2.0 count from 1.
+ */
 const FIRST_NUMBER = 100_000_000;
 
-/** The map, as far as presence needs it. */
+/** The MemoryStore map for heartbeats. A `MemoryDriver` implements it. */
 export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove"> & {
 	update?(
 		key: string,
@@ -24,49 +27,57 @@ export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove">
 	): Result<number | undefined>;
 };
 
-/** @deprecated The answer of `Handoff.read`. `untrusted` is an empty read that proves nothing. */
+/**
+ * @deprecated The result of `Handoff.read`. `untrusted` means that no heartbeat was found, but the read may be
+ * outdated.
+ */
 export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
 
 /**
- * What this server's locks may say of its heartbeat:
+ * Whether this server's locks may set `Presence`:
  *
- * - `untold`: that it beats, while it does. Its drivers have not heard of that yet.
- * - `told`: the same, and they have.
- * - `withdrawn`: nothing, until it has beaten for long enough again.
- * - `stopped`: nothing, for good.
+ * - `untold`: yes, while heartbeats succeed, but the drivers have not been notified yet.
+ * - `told`: yes, and the drivers have been notified.
+ * - `withdrawn`: no, until heartbeats have succeeded for 13 s again.
+ * - `stopped`: no, permanently.
  */
 type Claim = "untold" | "told" | "withdrawn" | "stopped";
 
 /**
- * This server's proof of life, and its reading of others'. A server that cannot beat knows it, says so in its locks
- * (`flag`) and judges nobody, unless it only lacks the room.
+ * Writes this server's heartbeat, reads those of others, and tracks whether those reads can be trusted.
+ *
+ * Invariants: {@link flag} is true only while the last successful heartbeat is under 6 s old, so locks drop `Presence`
+ * before it expires (rule 3.1). After MemoryStore has lost its data, a missing heartbeat alone proves nothing for 30 s
+ * (rule 3.2).
  */
 export class Presence {
-	/** Changes whenever an earlier empty read stops counting. */
+	/** Changes whenever earlier reads that found no heartbeat become invalid. */
 	public epoch = 0;
-	/** When the last answered beat was sent; it cannot expire before that plus its lifetime. */
+	/** When the last successful heartbeat was sent. It cannot expire before this time plus its lifetime. */
 	private beatAt?: number;
-	/** The last moment at which something was wrong with this server's own beats. */
+	/** The last time at which this server's own heartbeat failed or went missing. */
 	private badAt: number;
 	private lostUntil = -math.huge;
-	/** Whether the map is known to tell that it made a key anew, as it has to for a server's first beat. */
+	/**
+	 * True once `SetAsync` has reported a new key. Only then can its results reveal that MemoryStore has lost its data.
+	 */
 	private tellsCreation = false;
-	/** Resolved when the beat under way is answered or has failed. */
+	/** Resolves when the heartbeat in flight has succeeded or failed. */
 	private beating?: Waiter<true>;
 	private claim: Claim = "untold";
-	/** Whether the last beat was not answered, and so may still land. */
+	/** True if the last heartbeat failed. It may still be applied. */
 	public isFailing = false;
-	/** Whether it was refused for lack of memory. */
+	/** True if the last heartbeat was rejected because MemoryStore is full. */
 	private isRefused = false;
-	/** The number of the last beat, and of the last answered one. */
+	/** The numbers of the last heartbeat that was sent, and of the last one that succeeded. */
 	private sentNumber = FIRST_NUMBER;
 	private answeredNumber = math.huge;
 	private lastAnswer?: MemorySet;
 	private watchdog?: thread;
 
 	/**
-	 * @param onSilent Called when this server has not beaten for so long that its locks must not say it does.
-	 * @param onBack Called when they may say it again.
+	 * @param onSilent Called when heartbeats have failed for so long that locks must drop `Presence`.
+	 * @param onBack Called when locks may set `Presence` again.
 	 */
 	public constructor(
 		private readonly platform: Platform,
@@ -74,15 +85,15 @@ export class Presence {
 		private readonly store: PresenceStore,
 		private readonly onSilent: () => void,
 		private readonly onBack: () => void,
-		/** How quickly MemoryStore answers this server. */
+		/** Tracks MemoryStore's latency for this server. */
 		public readonly pace: Pace = new Pace(),
 	) {
 		this.badAt = platform.clock();
 	}
 
 	/**
-	 * Writes one beat, or waits for the one under way. Yields. Warns of the first failure in a row. Returns what
-	 * the map did with this beat; undefined if that is not known.
+	 * Sends one heartbeat, or waits for the one in flight. Yields. Warns on the first of a series of failures. Returns
+	 * whether the key was created or replaced, or undefined if the write failed.
 	 */
 	public beat(): MemorySet | undefined {
 		if (this.isStopped()) return undefined;
@@ -95,26 +106,31 @@ export class Presence {
 		const sent = this.platform.clock();
 		this.sentNumber += 1;
 		const number = this.sentNumber;
-		const [fine, answer] = pcall(() => this.store.set(this.jobId, number, HEARTBEAT.lifetime));
+		const [isOk, answer] = pcall(() => this.store.set(this.jobId, number, HEARTBEAT.lifetime));
 		this.beating = undefined;
-		const isAnswered = fine && answer.success;
+		const isAnswered = isOk && answer.success;
 		if (isAnswered) this.answeredNumber = number;
 		if (this.isStopped()) this.isFailing = !isAnswered;
-		else this.answered(sent, fine ? answer : err(new BatonError("roblox", tostring(answer))));
-		const told = fine && answer.success ? answer.value : undefined;
+		else this.answered(sent, isOk ? answer : err(new BatonError("roblox", tostring(answer))));
+		const told = isOk && answer.success ? answer.value : undefined;
 		this.lastAnswer = told;
 		if (told !== undefined && this.pace.lag() > 0) this.followUp(sent, number);
 		beating.resolve(true);
 		return told;
 	}
 
-	/** Yields until no beat is under way; whether none can land any more. */
+	/**
+	 * Yields until no heartbeat is in flight. Returns true if the last one succeeded, so that none can arrive later.
+	 */
 	public settle(): boolean {
 		this.beating?.wait();
 		return !this.isFailing;
 	}
 
-	/** A slow heartbeat can swallow the next one. Send an extra one before the locks must drop `Presence`. */
+	/**
+	 * A slow heartbeat can make the scheduler skip the next one. Send an extra one before the locks must drop
+	 * `Presence`.
+	 */
 	private followUp(sent: number, number: number): void {
 		const { task: taskLibrary, clock } = this.platform;
 		taskLibrary.delay(math.max(0, sent + HEARTBEAT.period + HEARTBEAT.follow - clock()), () => {
@@ -133,18 +149,20 @@ export class Presence {
 				logWarning(this.platform, "heartbeat_failing", signed(`${what}: ${answer.error.message}`));
 			}
 			this.isFailing = true;
-			// The next regular beat is answered a moment after the flag has lapsed, and that would cost a write of every lock.
+			// Retry early. The next regular heartbeat would arrive just after the flag lapses, and every lock would
+			// need a write.
 			if (this.isBeating()) this.platform.task.delay(HEARTBEAT.retry, () => this.beat());
 			return;
 		}
 		this.isFailing = false;
-		// A key that was there moments ago and had to be made anew was not expired: the map lost it, and others' keys too.
+		// If a key that should not have expired had to be created again, MemoryStore has lost it, and other servers'
+		// keys too.
 		if (answer.value === "created") {
 			this.tellsCreation = true;
 			if (this.beatAt !== undefined && sent - this.beatAt < HEARTBEAT.lifetime) this.markLost();
 			else this.markBad();
 		} else if (answer.value === "unsure") {
-			// It may have made its key anew, so nothing may be concluded for a while.
+			// An earlier try may have recreated a lost key, so distrust empty reads for a while.
 			this.markBad();
 		}
 		this.beatAt = sent;
@@ -155,14 +173,14 @@ export class Presence {
 	}
 
 	/**
-	 * This server's entry of tails could not be written after a silence, and may still be closed. So flags that were
-	 * withdrawn stay so for now. Does not yield.
+	 * Keeps withdrawn `Presence` flags off for longer. Call this if the primary log cannot be rewritten after a
+	 * silence, since it may still be closed (rule T4.5). Does not yield.
 	 */
 	public stayWithdrawn(): void {
 		if (this.claim === "withdrawn") this.badAt = this.platform.clock();
 	}
 
-	/** What a lock that is written now may say about this server. Does not yield. */
+	/** Returns the `Presence` flag for a lock that is written now. Does not yield. */
 	public flag(): boolean {
 		if (this.isStopped() || !this.isBeating()) return false;
 		if (this.claim === "withdrawn" && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.claim = "untold";
@@ -174,7 +192,7 @@ export class Presence {
 		return this.isFailing && this.platform.clock() - (this.beatAt ?? -math.huge) < HEARTBEAT.trust;
 	}
 
-	/** The number of a server's last beat; `none` once that has expired. Yields. */
+	/** Returns the number of a server's last heartbeat, or `none` if it has expired. Yields. */
 	public numberOf(jobId: string): number | "none" | "failed" {
 		const found = this.store.get(jobId);
 		if (found.status === "found") return found.value;
@@ -182,34 +200,37 @@ export class Presence {
 	}
 
 	/**
-	 * Whether this server's own last answered beat is in the map. If not, the map was emptied, or this is an old copy
-	 * of it: then it says nothing about other servers. Yields.
+	 * Returns true if MemoryStore returns this server's own last heartbeat. If not, it has lost data or served an
+	 * outdated copy, and a missing heartbeat of another server proves nothing. Yields.
 	 */
 	public findsItself(): boolean {
 		return this.readItself() === "current";
 	}
 
-	/** The same, but tells a copy that is `behind`, and has an earlier beat of this server, from any other doubt. Yields. */
+	/**
+	 * Like {@link findsItself}, but returns `behind` if MemoryStore has an earlier heartbeat of this server. Yields.
+	 */
 	public readItself(): "current" | "behind" | "doubtful" {
 		const { epoch, answeredNumber } = this;
 		if (!this.isBeating()) return "doubtful";
 		const own = this.numberOf(this.jobId);
-		// A beat under way may have put it there just now; its answer tells.
+		// A heartbeat in flight may have just recreated the key, so wait for its result.
 		if (own !== answeredNumber) this.settle();
-		// Beats are answered and their key is gone: lost, whatever the next beat is told.
+		// Heartbeats succeed but the key is missing, so MemoryStore has lost it.
 		if (own === "none" && this.isBeating() && this.epoch === epoch) this.markLost();
 		if (!typeIs(own, "number") || this.epoch !== epoch) return "doubtful";
 		return own >= answeredNumber ? "current" : "behind";
 	}
 
-	/** Whether a full MemoryStore has no room for this server's beat, so that it cannot find itself. Does not yield. */
+	/** Returns true if this server has no heartbeat because MemoryStore is full. Does not yield. */
 	public isShutOut(): boolean {
 		return this.isRefused && !this.isBeating();
 	}
 
 	/**
-	 * Whether MemoryStore itself, and no old copy, lacks a server's beat (rule T4.7). This tries to create that key for no time
-	 * at all. A full store refuses only what makes it grow, so the refusal tells as much as the write would. Yields.
+	 * Confirms that a server has no heartbeat, with a write that cannot see an outdated copy (rule T4.7). It tries to
+	 * create the key with a lifetime of 0 s. A full MemoryStore rejects only growth, so that error confirms the key's
+	 * absence too. Yields.
 	 */
 	public probe(jobId: string): boolean {
 		const { store } = this;
@@ -223,36 +244,41 @@ export class Presence {
 		return runs.found === 0 && runs.empty > 0 && (answer.success || isMemoryFull(answer.error.message));
 	}
 
-	/** Whether a copy of an older release beats under this server's name as well. It may be missed. Yields. */
+	/**
+	 * Returns true if a copy of Baton 0.2.0 or earlier sends heartbeats under the same JobId. It can miss one. Yields.
+	 */
 	public findsRival(): boolean {
-		const isRivals = (): boolean => {
+		const isFromOlderCopy = (): boolean => {
 			const own = this.numberOf(this.jobId);
 			return typeIs(own, "number") && own < FIRST_NUMBER;
 		};
-		if (isRivals()) return true;
+		if (isFromOlderCopy()) return true;
 		this.platform.task.wait(HEARTBEAT.period / 2);
-		return !this.isStopped() && isRivals();
+		return !this.isStopped() && isFromOlderCopy();
 	}
 
-	/** Whether this server would have noticed that the map was lost. Does not yield. */
+	/**
+	 * Returns true if this server's heartbeats have worked long enough that it would have noticed a data loss. Does not
+	 * yield.
+	 */
 	public canJudge(): boolean {
 		return this.isBeating() && this.platform.clock() - this.badAt >= HEARTBEAT.trust && !this.isLost();
 	}
 
-	/** Seconds between two empty reads that prove a stop. */
+	/** Returns how many seconds apart two reads without a heartbeat must be to prove that a server has stopped. */
 	public silenceSeconds(): number {
 		if (this.isShutOut()) return PROOF.untold + this.pace.lag();
 		return this.tellsCreation ? PROOF.missed + this.pace.lag() : PROOF.untold;
 	}
 
-	/** No beat starts after this, and no lock says that this server beats. Does not yield. */
+	/** Prevents further heartbeats, and makes {@link flag} false from now on. Does not yield. */
 	public stop(): void {
 		this.claim = "stopped";
 		if (this.watchdog !== undefined) this.platform.task.cancel(this.watchdog);
 		this.watchdog = undefined;
 	}
 
-	/** Removes this server's key. Yields. */
+	/** Removes this server's heartbeat from MemoryStore. Yields. */
 	public remove(): void {
 		this.store.remove(this.jobId);
 	}
@@ -265,7 +291,10 @@ export class Presence {
 		return this.beatAt !== undefined && this.platform.clock() - this.beatAt < HEARTBEAT.flag;
 	}
 
-	/** Whether the map was lost a short time ago, so that it says nothing about anybody yet. Does not yield. */
+	/**
+	 * Returns true if MemoryStore lost its data in the last 30 s, so that missing heartbeats prove nothing. Does not
+	 * yield.
+	 */
 	public isLost(): boolean {
 		return this.platform.clock() < this.lostUntil;
 	}

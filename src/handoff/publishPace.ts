@@ -5,21 +5,26 @@ import { WINDOW_SECONDS } from "../util/timing";
 /** `PublishAsync` calls a server may make in a minute: 600, and 240 for each of its players (MessagingService docs). */
 const BASE_PER_MINUTE = 600;
 const PLAYER_PER_MINUTE = 240;
-/** What the rest of the game may publish is unknown, and so is where Roblox's minute begins. */
+/** The share of that limit that Baton uses. The game's own messages and the start of Roblox's minute are unknown. */
 const SHARE = 0.8;
 
-/** The times of a server's publications, those still to come included: a queue without the queue. */
+/**
+ * Schedules a server's `PublishAsync` calls. Invariant: the times are in order, and no minute has more than `limit` of
+ * them.
+ */
 class PublishPace {
-	/** Monotonic seconds, ascending; the first `gone` ones are older than the window. */
+	/** The past and reserved call times in ascending order. The first `gone` of them are over a minute old. */
 	private times: Array<number> = [];
 	private gone = 0;
 
-	/** Takes the next free place and tells when it is, on the monotonic clock; undefined if that is after `latest`. */
+	/**
+	 * Reserves the next free time on the platform's clock, and returns it. Returns undefined if that is after `latest`.
+	 */
 	public reserve(now: number, latest: number, limit: number): number | undefined {
 		this.forget(now - WINDOW_SECONDS);
 		const count = this.times.size();
 		const full = count - this.gone >= limit;
-		// One may go once the one `limit` places before it has left the window, and never before the last in the queue.
+		// A call may go once the call `limit` places earlier is a minute old, and never before the last reserved one.
 		const free = full ? math.max(now, this.times[count - limit] + WINDOW_SECONDS) : now;
 		const place = count > this.gone ? math.max(free, this.times[count - 1]) : free;
 		if (place > latest) return undefined;
@@ -39,8 +44,8 @@ class PublishPace {
 const paceOf = perPlatform(() => new PublishPace());
 
 /**
- * Waits for this server's turn to publish, so that all its drivers together stay under MessagingService's limit.
- * Yields. False, at once, when the queue is longer than `maxSeconds`.
+ * Yields until this server may publish, so that all its drivers together stay under MessagingService's limit. Returns
+ * false at once if that would take longer than `maxSeconds`.
  */
 export function awaitPublishTurn(platform: Platform, maxSeconds: number): boolean {
 	const perMinute = BASE_PER_MINUTE + PLAYER_PER_MINUTE * platform.players.GetPlayers().size();

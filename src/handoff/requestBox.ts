@@ -3,19 +3,23 @@ import { HANDOFF } from "../util/timing";
 import { MemoryDriver } from "./memoryDriver";
 import { isRequest, RequestMessage } from "./wire";
 
-/** The MemoryStore map of requests. Keys are the holders' JobIds. */
+/** The name of the MemoryStore map for release requests. Its keys are the JobIds of the holders. */
 export const REQUESTS_MAP = "CKRequests";
-/** The newest so many requests stay in a box: about 10 KB. */
-const MOST_REQUESTS = 50;
+/** A box keeps this many of the newest requests, about 10 KB. */
+const MAX_REQUESTS = 50;
 
 const idOf = ({ R, L }: RequestMessage): string => `${R} ${L}`;
 
-/** Carries requests for locks through MemoryStore, for when MessagingService does not deliver them. */
+/**
+ * Delivers release requests through MemoryStore, in case MessagingService is down. Each server has one key, its box.
+ *
+ * Invariant: a request names a lock token, so delivering it twice or late is harmless (rule 4.5).
+ */
 export class RequestBox {
 	private readonly boxes: MemoryDriver<ReadonlyArray<RequestMessage>>;
-	/** A box is looked at while one of these says that it holds locks. */
+	/** One function for each driver, which returns true while it holds locks. The box is polled only then. */
 	private readonly holders = new Array<() => boolean>();
-	/** By holder: the requests that wait for the write under way. Separate writes of one key would conflict. */
+	/** The requests that wait for a running write, by holder. Concurrent writes of one key would conflict. */
 	private readonly queued = new Map<string, Array<RequestMessage>>();
 	private isStopped = false;
 
@@ -31,7 +35,7 @@ export class RequestBox {
 		});
 	}
 
-	/** Leaves a request for `holder`, in the background. One that fails is left again by its load. Does not yield. */
+	/** Adds a request to the box of `holder`, in the background. If that fails, the load repeats it. Does not yield. */
 	public leave(holder: string, request: Omit<RequestMessage, "T" | "R">): void {
 		const message: RequestMessage = { ...request, T: "Q", R: this.jobId };
 		const queue = this.queued.get(holder);
@@ -39,9 +43,9 @@ export class RequestBox {
 		else this.platform.task.spawn(() => this.write(holder, [message]));
 	}
 
-	/** Looks at this server's box from now on, while `holdsLocks`. Does not yield. */
+	/** Polls this server's box from now on, whenever `holdsLocks` returns true. Does not yield. */
 	public listen(holdsLocks: () => boolean): void {
-		if (this.holders.push(holdsLocks) === 1) this.platform.task.spawn(() => this.keepLooking());
+		if (this.holders.push(holdsLocks) === 1) this.platform.task.spawn(() => this.keepPolling());
 	}
 
 	public stop(): void {
@@ -55,13 +59,13 @@ export class RequestBox {
 		const ids = new Set(requests.map(idOf));
 		this.boxes.update(holder, (box) => {
 			const all = [...requestsIn(box).filter((other) => !ids.has(idOf(other))), ...requests];
-			return all.filter((_, index) => index >= all.size() - MOST_REQUESTS);
+			return all.filter((_, index) => index >= all.size() - MAX_REQUESTS);
 		});
 		this.queued.delete(holder);
 		if (!queue.isEmpty()) this.write(holder, queue);
 	}
 
-	private keepLooking(): void {
+	private keepPolling(): void {
 		let seen = new Set<string>();
 		for (;;) {
 			this.platform.task.wait(HANDOFF.boxPoll);

@@ -19,25 +19,30 @@ import {
 } from "./wire";
 import { RequestBox } from "./requestBox";
 
-/** Sends a server's requests, replies and hints, and routes those of others to its drivers. `Handoff` documents the calls. */
+/**
+ * Sends a server's release requests, replies and hints, and passes incoming ones to its drivers. `Handoff` documents
+ * the methods.
+ *
+ * Invariant: a lost, late or duplicated message changes only how long a load waits (invariant I15).
+ */
 export class Requests {
 	public readonly box: RequestBox;
 	private readonly hints: HintSender;
-	/** `<requester> <key>` of unanswered requests that came by an unscoped name. */
+	/** The open requests that named a store without its scope, as `<requester> <key>`. Their reply must do the same. */
 	private readonly unscopedRequests = new Set<string>();
 	private subscription?: Subscription;
 	private isSubscribing = false;
 	private isStopped = false;
-	/** Whether the last message could not be sent. */
+	/** True if the last message could not be sent. */
 	private isUnheard = false;
 
-	/** @param onMarked Reads the entry of a server that has given up a lock there. May yield. */
+	/** @param onReleaseLogged Reads the primary log of a server that has logged a release. May yield. */
 	public constructor(
 		private readonly platform: Platform,
 		private readonly jobId: string,
 		private readonly messages: Pick<MessageDriver, "publish" | "subscribe">,
 		private readonly drivers: Drivers,
-		private readonly onMarked: (jobId: string) => void,
+		private readonly onReleaseLogged: (jobId: string) => void,
 	) {
 		this.box = new RequestBox(platform, jobId, (request) => this.receive(request));
 		this.hints = new HintSender(platform, (holder, hint) => this.send(topicOf(holder), hint));
@@ -50,7 +55,7 @@ export class Requests {
 		this.platform.task.spawn(() => this.keepSubscribing());
 	}
 
-	/** Does not yield. */
+	/** Unsubscribes, and stops all repetitions and polls. Does not yield. */
 	public stop(): void {
 		this.isStopped = true;
 		this.hints.stop();
@@ -81,8 +86,8 @@ export class Requests {
 		else this.hints.send(holder, message, this.subscription !== undefined ? this.jobId : undefined);
 	}
 
-	public reply(driverName: string, key: string, requester: string, isMarked = false): void {
-		const message: ReplyMessage = { T: "R", D: driverName, K: key, E: isMarked ? this.jobId : undefined };
+	public reply(driverName: string, key: string, requester: string, isReleaseLogged = false): void {
+		const message: ReplyMessage = { T: "R", D: driverName, K: key, E: isReleaseLogged ? this.jobId : undefined };
 		this.send(topicOf(requester), message);
 		const D = this.drivers.named(driverName)?.unscopedName;
 		if (D !== undefined && this.unscopedRequests.delete(`${requester} ${key}`)) {
@@ -100,7 +105,10 @@ export class Requests {
 		this.isUnheard = !sent.success;
 	}
 
-	/** Tried on at a slow rate: without it, every player who leaves for another server waits out a poll there. */
+	/**
+	 * Subscribes, and retries slowly until that works. Without a subscription, every player who changes servers waits
+	 * longer.
+	 */
 	private keepSubscribing(): void {
 		while (!this.isStopped) {
 			const subscribed = this.messages.subscribe(topicOf(this.jobId), (message) => this.receive(message));
@@ -132,8 +140,8 @@ export class Requests {
 			if (driver?.unscopedName === message.D) this.unscopedRequests.add(`${message.R} ${message.K}`);
 			driver?.onRequest(message.K, message.R, message.L, message.M === true);
 		} else if (isReply(message)) {
-			// First read what was given up: the load tries again at once.
-			if (message.E !== undefined) this.onMarked(message.E);
+			// Read the logged release first, since the reply makes the load retry at once.
+			if (message.E !== undefined) this.onReleaseLogged(message.E);
 			this.drivers.named(message.D)?.onReply(message.K);
 		} else if (isAck(message)) {
 			this.hints.settle(message.L, message.N);
@@ -145,9 +153,9 @@ export class Requests {
 		}
 	}
 
-	/** A message from outside of Roblox: Open Cloud sends only texts. */
+	/** Decodes a message from Open Cloud, which can send only strings. */
 	private decoded(text: string): unknown {
-		const [fine, message] = pcall(() => this.platform.http.JSONDecode(text));
-		return fine ? message : undefined;
+		const [isOk, message] = pcall(() => this.platform.http.JSONDecode(text));
+		return isOk ? message : undefined;
 	}
 }

@@ -2,7 +2,7 @@ import { dataStoreBackend } from "../backend/dataStore";
 import { Store, StoreClock } from "../backend/store";
 import { Platform } from "../platform/platform";
 import { HandoffTails } from "../tails/deprecated";
-import { TailStore } from "../tails/entry";
+import { TailStore } from "../tails/primaryLog";
 import { Generation, TAILS_NAME } from "../tails/generation";
 import { PeerTails } from "../tails/peerTails";
 import { Roster } from "../tails/roster";
@@ -19,9 +19,9 @@ import { MessageDriver } from "./messageDriver";
 import { Presence, PRESENCE_MAP, PresenceStore } from "./presence";
 import { Requests } from "./requests";
 
-/** How a `Handoff` reaches other servers; the defaults are Roblox's services. */
+/** The options of a `Handoff`. By default it uses Roblox's services. */
 export interface HandoffOptions {
-	/** This server, as others name it. */
+	/** The JobId under which other servers know this one. */
 	readonly jobId: string;
 	/** Default: a `MessageDriver` with one retry after 0.5 s. */
 	readonly messages?: Pick<MessageDriver, "publish" | "subscribe">;
@@ -34,7 +34,7 @@ export interface HandoffOptions {
 const MESSAGE_RETRY = { retries: 1, retrySeconds: 0.5 };
 const MEMORY_RETRY: MemoryDriverOptions = { retries: 1, retrySeconds: 0.25, timeoutSeconds: 1.2 };
 
-/** What all drivers of a server share to reach other servers, wired together, and how it ends. */
+/** Creates and connects the internal objects behind one `Handoff`. They stop together, and only once. */
 export class ServerParts {
 	public readonly drivers = new Drivers();
 	public readonly requests: Requests;
@@ -57,11 +57,11 @@ export class ServerParts {
 				platform,
 				PRESENCE_MAP,
 				{ ...MEMORY_RETRY, ttlSeconds: HEARTBEAT.lifetime },
-				{ pace, mostSeconds: HEARTBEAT.call },
+				{ pace, maxSeconds: HEARTBEAT.call },
 			);
-		const entries =
+		const primaryLogs =
 			options.tails ??
-			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, mostSeconds: TAILS.entryCall });
+			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, maxSeconds: TAILS.primaryCall });
 		const backend = dataStoreBackend({ platform, store: TAILS_NAME });
 		const spills = new Store(TAILS_NAME, platform, backend, new StoreClock(platform.clock));
 		const roster = new Roster(spills, jobId);
@@ -75,7 +75,7 @@ export class ServerParts {
 		);
 		const context: TailsContext = {
 			jobId,
-			entries,
+			primaryLogs,
 			spills,
 			roster,
 			lag: () => pace.lag(),
@@ -93,7 +93,7 @@ export class ServerParts {
 			onClosed: () => drivers.tell("onTakenForDead"),
 		};
 		this.presence = presence;
-		this.peers = new PeerTails(jobId, entries, spills);
+		this.peers = new PeerTails(jobId, primaryLogs, spills);
 		this.tails = new HandoffTails(platform, context, this.peers);
 		this.heartbeat = new Heartbeat(platform, presence, this.tails);
 		const lives = new Lives(platform, jobId, presence, this.peers);
@@ -112,19 +112,19 @@ export class ServerParts {
 		});
 	}
 
-	/** As `Handoff.destroy`. */
+	/** See `Handoff.destroy`. */
 	public destroy(): void {
 		if (!this.stop()) return;
 		this.drivers.tell("onSilent");
 		this.drivers.all = [];
 	}
 
-	/** As `Handoff.close`. */
+	/** See `Handoff.close`. */
 	public close(nothingCanLand: boolean): void {
 		if (this.stop()) this.heartbeat.withdraw(nothingCanLand);
 	}
 
-	/** Returns false if the parts were stopped before. */
+	/** Stops all parts. Returns false if they were already stopped. */
 	private stop(): boolean {
 		if (this.isStopped) return false;
 		this.isStopped = true;

@@ -7,42 +7,47 @@ import { inOwnThread } from "../util/ownThread";
 import { Pace } from "../util/pace";
 import { USUAL_SECONDS } from "../util/timing";
 
-/** How often a service is called, as the options of `MemoryDriver` and `MessageDriver` say it. */
+/** The retry options of `MemoryDriver` and `MessageDriver`. */
 export interface RetryOptions {
-	/** Further attempts after the first. */
+	/** The number of attempts after the first. */
 	readonly retries: number;
-	/** The pause before the first further attempt, in seconds; it doubles with each. */
+	/** Seconds before the first retry. Each further pause is twice as long. */
 	readonly retrySeconds: number;
-	/** A call without an answer for this many seconds counts as failed. It may still have worked, or work later. */
+	/** Seconds after which an attempt counts as failed. It may still have been applied, or be applied later. */
 	readonly timeoutSeconds: number;
 }
 
-/** For a service that may be slow: a try gets as long as that has lately needed. */
+/** Makes the timeout of an attempt grow with the service's recent latency. */
 export interface Patience {
 	readonly pace: Pace;
-	/** The seconds that a call takes at most, with all its tries. */
-	readonly mostSeconds: number;
+	/** The most seconds for a call, including all attempts. */
+	readonly maxSeconds: number;
 }
 
-/** Steers the attempts of one call. */
+/** Customizes the attempts of {@link callService}. */
 export interface CallHooks {
-	/** Runs before each attempt, outside its timeout; may yield. A reason that it returns ends the attempts. */
+	/**
+	 * Runs before each attempt, outside its timeout, and may yield. If it returns a reason, the call fails with that.
+	 */
 	readonly before?: () => string | undefined;
-	/** Whether another attempt can help; by default always. */
+	/** Returns true if a retry can fix this error. By default, every error is retried. */
 	readonly isRetryable?: (reason: string) => boolean;
-	/** Whether an error is the answer of a service that works. It ends the call, and counts for the service's latency. */
+	/**
+	 * Returns true if the error comes from a working service, such as a full one. It is not retried, and counts as a
+	 * latency sample.
+	 */
 	readonly isRefusal?: (reason: string) => boolean;
 	readonly patience?: Patience;
 }
 
 type Answer<T> = { readonly success: true; readonly value: T } | { readonly success: false; readonly reason: string };
 
-/** What became of the attempts. `reason` is the service's own text. */
+/** The result of {@link callService}. `reason` is the service's error message. */
 export type Attempted<T> = Answer<T> & { readonly attempts: number };
 
 /**
- * Calls MemoryStore or MessagingService until it answers or the attempts are used up. An answer counts also after the next
- * attempt has begun. Yields; never throws.
+ * Calls MemoryStore or MessagingService until it succeeds or the attempts are used up. A late response to an earlier
+ * attempt also counts. Yields, and never throws.
  */
 export function callService<T>(
 	platform: Pick<Platform, "task" | "clock">,
@@ -51,7 +56,7 @@ export function callService<T>(
 	{ before, isRetryable, isRefusal, patience }: CallHooks = {},
 ): Attempted<T> {
 	const { clock } = platform;
-	const deadline = clock() + (patience?.mostSeconds ?? math.huge);
+	const deadline = clock() + (patience?.maxSeconds ?? math.huge);
 	const changes = new Changes(platform);
 	const heard: { answer?: Answer<T>; reason: string } = { reason: "" };
 	let [attempts, failures] = [0, 0];
@@ -65,15 +70,15 @@ export function callService<T>(
 		const sent: { readonly at: number; reason?: string } = { at: clock() };
 		attempts += 1;
 		platform.task.spawn(() => {
-			const [fine, value] = pcall(call);
-			if (fine || isRefusal?.(tostring(value)) === true) {
+			const [isOk, value] = pcall(call);
+			if (isOk || isRefusal?.(tostring(value)) === true) {
 				patience?.pace.note(clock() - sent.at);
-				heard.answer ??= fine ? { success: true, value } : { success: false, reason: tostring(value) };
+				heard.answer ??= isOk ? { success: true, value } : { success: false, reason: tostring(value) };
 			} else [sent.reason, failures] = [tostring(value), failures + 1];
 			changes.tell();
 		});
-		// The first try may hang, and leaves time for another.
-		const stretched = patience && math.min(patience.pace.safeLimit(), patience.mostSeconds - USUAL_SECONDS - 0.1);
+		// Cap the timeout, so that a first attempt that hangs leaves time for a second.
+		const stretched = patience && math.min(patience.pace.safeLimit(), patience.maxSeconds - USUAL_SECONDS - 0.1);
 		const seconds = math.min(math.max(timeoutSeconds, stretched ?? 0), deadline - clock());
 		const hasFailed = (): boolean => sent.reason !== undefined && (patience === undefined || failures === attempts);
 		changes.until(() => heard.answer !== undefined || hasFailed(), clock() + seconds);

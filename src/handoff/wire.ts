@@ -1,28 +1,30 @@
 import { t } from "@rbxts/t";
 
 /**
- * Asks the holder to release a key. Field names are the wire format and never change. A message that older builds must not
- * read gets a field `V`: they pass over it.
+ * Asks the holder to release a key. The field names are the wire format and must not change. To hide a future message
+ * from older servers, give it a field `V`, which makes them ignore it.
  */
 export interface RequestMessage {
 	readonly T: "Q";
 	/** The store's name, with `/` and its scope if it has one. */
 	readonly D: string;
 	readonly K: string;
-	/** JobId of the asking server, for the reply. */
+	/** The JobId of the requesting server, which receives the reply. */
 	readonly R: string;
-	/** Token of the lock that the asking server saw; what makes a late request harmless. */
+	/** The token of the lock that the requester saw. A delayed request therefore cannot end a newer session. */
 	readonly L?: string;
-	/** Whether the key is wanted for no player, as by a support tool. Then its player has not joined another server. */
+	/** Set if a tool, not a joining player, wants the key. The holder then must not assume that its player has left. */
 	readonly M?: true;
 }
 
-/** Tells that the sender no longer holds a key. */
+/** Tells a requester that the sender has released the key `K` of the store `D`. */
 export interface ReplyMessage {
 	readonly T: "R";
 	readonly D: string;
 	readonly K: string;
-	/** If the key is given up through MemoryStore only: the key of the entry of tails that says so. */
+	/**
+	 * Set if the release is only logged and not yet in the record: the MemoryStore key of the primary log that has it.
+	 */
 	readonly E?: string;
 }
 
@@ -33,9 +35,13 @@ export interface HintMessage {
 	readonly K: string;
 	/** Token of the lock that the sender saw. */
 	readonly L: string;
-	/** JobId of a server that waits until the messages are stored. It hears of that by a {@link ReplyMessage}. */
+	/**
+	 * The JobId of a server that waits until the messages are applied and saved. It gets a {@link ReplyMessage} then.
+	 */
 	readonly R?: string;
-	/** JobId of a server that repeats this hint until it gets an {@link AckMessage}, and the hint's number. */
+	/**
+	 * `A` is the JobId of a server that repeats this hint until it gets an {@link AckMessage}. `N` identifies the hint.
+	 */
 	readonly A?: string;
 	readonly N?: number;
 }
@@ -78,7 +84,7 @@ export const isHint: t.check<HintMessage> = t.interface({
 
 export const isAck: t.check<AckMessage> = t.interface({ V: t.none, T: t.literal("A"), L: t.string, N: t.number });
 
-/** The topic that a server listens to. */
+/** Returns the MessagingService topic to which the server `jobId` subscribes. */
 export function topicOf(jobId: string): string {
 	return `CKHandoff_${jobId}`;
 }

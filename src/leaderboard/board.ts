@@ -37,9 +37,9 @@ export class Board {
 		const { platform, store } = this;
 		let isAwaited = true;
 		const answer = withinSeconds(platform, CALL_SECONDS, () => {
-			const [fine, why] = pcall(() => store.write(userId, entry));
+			const [isOk, why] = pcall(() => store.write(userId, entry));
 			if (!isAwaited) onLate();
-			return fine ? true : tostring(why);
+			return isOk ? true : tostring(why);
 		});
 		isAwaited = false;
 		const wasFailing = this.isFailing;

@@ -19,7 +19,7 @@ export function endOfWeek(week: number): number {
 }
 
 /** The most places that one request can read (`GetSortedAsync`). */
-export const MOST_PLACES = 100;
+export const MAX_PLACES = 100;
 /** How long a call of an ordered store may go unanswered, in seconds. */
 export const CALL_SECONDS = 30;
 
@@ -92,13 +92,13 @@ export class BoardStore {
 		store.UpdateAsync(key, (stored) => (stored !== undefined && stored >= zero + UNRANKED ? value : undefined));
 	}
 
-	/** The best {@link MOST_PLACES} of a week. Yields and throws. */
+	/** The best {@link MAX_PLACES} of a week. Yields and throws. */
 	public top(week: number): ReadonlyArray<RankedUser> {
 		const { isWeekly, isAscending } = this;
 		const zero = week * WEEK_FACTOR;
 		const pages = isWeekly
-			? this.open(week).GetSortedAsync(isAscending, MOST_PLACES, zero + UNRANKED + 1, zero + HIGHEST)
-			: this.open(week).GetSortedAsync(isAscending, MOST_PLACES);
+			? this.open(week).GetSortedAsync(isAscending, MAX_PLACES, zero + UNRANKED + 1, zero + HIGHEST)
+			: this.open(week).GetSortedAsync(isAscending, MAX_PLACES);
 		return pages.GetCurrentPage().mapFiltered(({ key, value }) => {
 			const userId = tonumber(key.match("^Player_(%-?%d+)$")[0]);
 			if (userId !== undefined) return { userId, value: decodeScore(isWeekly ? WEEKLY : ALL_TIME, value - zero) };

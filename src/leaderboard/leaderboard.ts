@@ -6,40 +6,45 @@ import { ok, Result } from "../result";
 import { isA, optionProblems } from "../util/options";
 import { logWarning } from "../util/warnings";
 import { Board } from "./board";
-import { BoardStore, MOST_PLACES, RankedUser } from "./boardStore";
+import { BoardStore, MAX_PLACES, RankedUser } from "./boardStore";
 import { Publisher } from "./publisher";
 import { TopCache } from "./topCache";
 
-/** What {@link leaderboard} takes beside the name. */
+/** The options of {@link leaderboard}. */
 export interface LeaderboardOptions {
-	/** Whether the list begins again every Monday, 00:00 UTC. Default: false. */
+	/** Whether the leaderboard resets every Monday at 00:00 UTC. Default: false. */
 	readonly weekly?: boolean;
-	/** Whether the lowest number is the best, as with times. Default: false. */
+	/** Whether the lowest value ranks first, as with lap times. Default: false. */
 	readonly ascending?: boolean;
 }
 
-/** Players ranked by a number of their data. */
+/** A ranking of players by a number in their data. */
 export interface Leaderboard {
 	/**
-	 * Gives the best `count` players, the best first. `count` is 100 at most. The list may be a minute old, or older while
-	 * Roblox refuses reads. With a weekly leaderboard, `weeksAgo` 1 gives last week's list. May yield. Throws if an argument
-	 * is wrong.
+	 * Returns the top `count` players (up to 100), best first. The list is cached for a minute, or longer while reads
+	 * fail. For a weekly leaderboard, pass 1 as `weeksAgo` to get last week's list. May yield. Throws if an argument is
+	 * invalid.
 	 *
-	 * Errors: `roblox`, if this server has not been able to read the list yet.
+	 * Errors: `roblox`, if this server has not yet been able to read the list.
 	 */
 	top(count: number, weeksAgo?: 0 | 1): Result<ReadonlyArray<RankedUser>>;
-	/** What to fill in on the Creator Hub, so that Roblox removes a user from the list. See `driver.erasureTemplate`. */
+	/**
+	 * Returns the values to enter on the Creator Hub so that Roblox removes an erased user. See
+	 * `driver.erasureTemplate`.
+	 */
 	erasureTemplates(): ReadonlyArray<ErasureTemplate>;
 }
 
 /**
- * Ranks players by a number in their stored data, also those who are offline. `value` gets the data and returns the number,
- * which is rounded down, or undefined for a player who should not be on the list. It must not yield. The list is in the
- * ordered data store `name`, or in memory if the driver's records are. Make each leaderboard on every server, before
- * `driver.attach`. Does not yield. Throws if the name is wrong. Warns of an option that is unknown or no boolean.
+ * Ranks players, online or offline, by a number in their saved data. `value` receives the data and returns the score,
+ * which is rounded down, or undefined to leave the player out. It must not yield. Scores are stored in the
+ * OrderedDataStore `name`, or in memory if the driver's records are.
  *
- * A weekly leaderboard has the players who have played this week, with all that they have now. To rank only what they have
- * earned this week, count that in a field of its own.
+ * Create each leaderboard on every server, before `driver.attach`. Does not yield. Throws if the name is invalid, and
+ * warns about an invalid option.
+ *
+ * A weekly leaderboard lists the players who played this week, with their current score. To rank only this week's
+ * earnings, count them in a separate field.
  */
 export function leaderboard<T extends object>(
 	driver: DataDriver<T>,
@@ -80,8 +85,8 @@ class OpenLeaderboard implements Leaderboard {
 	) {}
 
 	public top(count: number, weeksAgo: 0 | 1 = 0): Result<ReadonlyArray<RankedUser>> {
-		const isCount = typeIs(count, "number") && count >= 1 && count <= MOST_PLACES && count % 1 === 0;
-		if (!isCount) error(`Baton: leaderboard.top needs a count from 1 to ${MOST_PLACES}`, 2);
+		const isCount = typeIs(count, "number") && count >= 1 && count <= MAX_PLACES && count % 1 === 0;
+		if (!isCount) error(`Baton: leaderboard.top needs a count from 1 to ${MAX_PLACES}`, 2);
 		if (weeksAgo !== 0 && !(this.store.isWeekly && weeksAgo === 1)) {
 			error("Baton: leaderboard.top: weeksAgo must be 0; 1 works only with a weekly leaderboard", 2);
 		}

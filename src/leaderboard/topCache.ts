@@ -45,13 +45,13 @@ export class TopCache {
 
 	private read(week: number): Places {
 		const { platform, store } = this;
-		const [fine, places] = pcall(() => withinSeconds(platform, CALL_SECONDS, () => store.top(week)));
-		if (fine && places !== undefined) {
+		const [isOk, places] = pcall(() => withinSeconds(platform, CALL_SECONDS, () => store.top(week)));
+		if (isOk && places !== undefined) {
 			this.isStale = false;
 			this.lists.set(week, places);
 			return ok(places);
 		}
-		const why = fine ? `not answered within ${CALL_SECONDS} s` : places;
+		const why = isOk ? `not answered within ${CALL_SECONDS} s` : places;
 		const message = `Baton: the leaderboard "${store.name}" cannot be read: ${why}`;
 		const older = this.lists.get(week);
 		if (older === undefined) return err(new BatonError("roblox", message, { store: store.name, retryable: true }));

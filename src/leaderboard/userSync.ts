@@ -115,12 +115,12 @@ export class UserSync {
 		this.dueAt = math.huge;
 		this.lastAt = this.context.platform.clock();
 		this.isRunning = true;
-		const [fine, hasWorked] = pcall(
+		const [isOk, hasWorked] = pcall(
 			() => (this.isCurrent || this.read()) && this.write() && (this.isVerified || this.read()),
 		);
-		if (!fine) reportBug(this.context.platform, hasWorked);
+		if (!isOk) reportBug(this.context.platform, hasWorked);
 		this.isRunning = false;
-		if (fine && hasWorked) this.afterSuccess();
+		if (isOk && hasWorked) this.afterSuccess();
 		else this.afterFailure();
 		this.arm();
 		if (this.isIdle()) this.context.onIdle();

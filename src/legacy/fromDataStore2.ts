@@ -41,21 +41,22 @@ function newestBackup(place: string, dataStores: DataStoreService): Save | undef
 /** The newest value under the old key, by either of the two ways in which DataStore2 saves. Yields; may throw. */
 function newest(mainKey: string, scope: string | undefined, userId: number, dataStores: DataStoreService): unknown {
 	const backup = newestBackup(`${mainKey}/${userId}`, dataStores);
-	const [fine, standard] = pcall(() => saveIn(dataStores.GetDataStore(mainKey, scope), `${userId}`));
-	if (fine) return (standard === undefined || (backup?.time ?? 0) > standard.time ? backup : standard)?.value;
+	const [isOk, standard] = pcall(() => saveIn(dataStores.GetDataStore(mainKey, scope), `${userId}`));
+	if (isOk) return (standard === undefined || (backup?.time ?? 0) > standard.time ? backup : standard)?.value;
 	// A game with backups may have deleted the store of the other method.
 	return tostring(standard).find("DatastoreDeleted")[0] !== undefined ? backup?.value : error(standard, 0);
 }
 
 /**
- * Brings players' data over from DataStore2, for the option `importLegacy`. It does not matter which saving method the
- * game has used. The old data stay as they are.
+ * Imports data from DataStore2, with either saving method. Pass the result as the `importLegacy` option. The old data
+ * is not modified.
  *
- * Shut down all servers with DataStore2 first: it has no locks, and what such a server saves later does not come over.
+ * Shut down all DataStore2 servers first. DataStore2 has no session locks, so anything that it saves after the import
+ * is lost.
  *
- * `mainKey` is the first argument of `DataStore2.Combine`. If your game does not call `Combine`, it is the first argument
- * of `DataStore2`. `convert` gets the value that DataStore2 has saved under that key, and returns the data, or undefined
- * to refuse the value. It may run more than once, and must not yield or change anything else.
+ * `mainKey` is the first argument of `DataStore2.Combine`, or of `DataStore2` if you do not combine keys. `convert`
+ * receives the value saved under that key and returns the data, or undefined to reject it. It may run more than once,
+ * so it must not yield or have side effects.
  */
 export function fromDataStore2<T>(
 	mainKey: string,

@@ -18,16 +18,15 @@ const NEVER = 1e9;
 export const KEEPS_OUT_LAPIS = { migrationVersion: NEVER, lastCompatibleVersion: NEVER };
 
 /**
- * Takes over the records of Lapis, for the option `importLegacy`, while servers on Lapis still run.
+ * Imports records from Lapis, even while Lapis servers are still running. Pass the result as the `importLegacy` option.
  *
- * Baton takes over a record when no server has its lock, or when its last write is over 30 minutes old
- * (`deadAfterSeconds`). Until then a load answers `profile_locked`. After that, servers with Lapis refuse the record,
- * as saved by a newer version. They also refuse the records of new players. Do not call `collection:remove` on them any
- * more: it removes records without looking at locks.
+ * A record is imported once it is unlocked, or its last write is over 30 minutes old (`deadAfterSeconds`). Until then a
+ * load fails with `profile_locked`. Lapis servers reject imported records, and those of new players, as saved by a
+ * newer version. Stop calling `collection:remove` on those servers, because it ignores locks.
  *
- * `convert` gets the data of the document, how many of Lapis's migrations have changed them, and the key's user ids and
- * metadata. It returns the data, or undefined to refuse the record. It may run more than once, and
- * must not yield or change anything else.
+ * `convert` receives the document's data, the number of Lapis migrations that it has had, and the key's user ids and
+ * metadata. It returns the data, or undefined to reject the record. It may run more than once, so it must not yield or
+ * have side effects.
  */
 export function fromLapis<T>(
 	convert: (data: unknown, migrationVersion: number, key: LegacyKeyInfo) => T | undefined,

@@ -19,7 +19,7 @@ interface Stored {
 	readonly RobloxMetaData?: unknown;
 }
 
-/** What ProfileStore and ProfileService keep for a game beside `Data`. All of it also stays in the record. */
+/** The fields that ProfileStore and ProfileService store next to `Data`. They also remain in the imported record. */
 export interface ProfileExtras {
 	/** ProfileService's `MetaData.MetaTags`. */
 	readonly metaTags: Readonly<Record<string, unknown>>;
@@ -53,17 +53,16 @@ function lockOf(session: unknown, deadAfterSeconds: number): LegacyLock | undefi
 }
 
 /**
- * Takes over the records of ProfileStore, for the option `importLegacy`, while servers on ProfileStore still run.
+ * Imports records from ProfileStore, even while ProfileStore servers are still running. Pass the result as the
+ * `importLegacy` option.
  *
- * Baton takes over a record when no session has it, or when the session's last write is over 630 s old
- * (`deadAfterSeconds`). Until then a load answers `profile_locked`. After that, `StartSessionAsync` gives nil on
- * servers with ProfileStore. It also does so for new players. Do not call `profile:SetAsync` and `RemoveAsync` on these
- * servers any more: they write without looking at locks.
+ * A record is imported once it has no session, or its last write is over 630 s old (`deadAfterSeconds`). Until then a
+ * load fails with `profile_locked`. On ProfileStore servers, `StartSessionAsync` returns nil for imported records and
+ * for new players. Stop calling `profile:SetAsync` and `RemoveAsync` on those servers, because they ignore locks.
  *
- * `convert` gets the `Data` of the profile, the messages that wait for the player, and {@link ProfileExtras}. Nobody
- * else will handle these messages.
- * `Data` is undefined for a player who has messages, but has never played. `convert` returns the data, or
- * undefined to refuse the record. It may run more than once, and must not yield or change anything else.
+ * `convert` receives the profile's `Data`, its undelivered messages and its {@link ProfileExtras}. Handle the messages
+ * there, because nothing else will. `Data` is undefined for a player who has messages but has never played. Return the
+ * data, or undefined to reject the record. `convert` may run more than once, so it must not yield or have side effects.
  */
 export function fromProfileStore<T>(
 	convert: (data: unknown, messages: ReadonlyArray<unknown>, extras: ProfileExtras) => T | undefined,

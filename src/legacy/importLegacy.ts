@@ -1,52 +1,55 @@
 import { deepClone } from "../util/deepClone";
 import { noYield } from "../util/noYield";
 
-/** The lock of another library on a record that one of its servers has open. */
+/** A session lock that another library holds on a record. */
 export interface LegacyLock {
-	/** The name of that server, for messages. */
+	/** The name of the server that holds the lock, for error messages. */
 	readonly holder: string;
-	/** How many seconds after the record's last write Baton takes the record from that server. */
+	/** Seconds after the record's last write at which Baton takes the lock. */
 	readonly deadAfterSeconds: number;
 }
 
-/** What the store keeps with a key besides its value. Both are empty for what `find` has found. */
+/** A key's user ids and metadata. Both are empty for a value that `find` returned. */
 export interface LegacyKeyInfo {
 	readonly userIds: ReadonlyArray<number>;
 	readonly metadata: object;
 }
 
-/** What {@link LegacyFormat.read} has found in a stored value. */
+/** The result of {@link LegacyFormat.read}. */
 export interface LegacyRecord<T> {
-	/** The game's data, in today's format unless the driver has `migrateImports`. */
+	/** The player's data. It must be in the current format, unless the driver sets `migrateImports`. */
 	readonly data: T;
-	/** The `PurchaseId`s that were granted, the newest last. `receipts` does not grant the last 200 again. */
+	/** The `PurchaseId`s that were already granted, newest last. `receipts` does not grant the last 200 again. */
 	readonly purchaseIds?: ReadonlyArray<string>;
-	/** The user has never played, so the driver's `starter` fills what `data` lack. */
+	/** True if the user has never played. The driver's `starter` then fills the fields that `data` lacks. */
 	readonly isNew?: boolean;
-	/** Leave it out if no server has the record open. It does not count for what `find` has found. */
+	/** The other library's lock, if the record has one. Ignored for a value that `find` returned. */
 	readonly lock?: LegacyLock;
-	/** Fields that Baton writes into this record. They replace those of the same name in `keepOut`. */
+	/** Fields that Baton writes to this record. They override fields of the same name in `keepOut`. */
 	readonly keeps?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * Tells Baton how to take over the records of another library. `fromProfileStore`, `fromLapis` and `fromDataStore2` make
- * one. Write your own for any other library.
+ * Describes how to import another library's records. `fromProfileStore`, `fromLapis` and `fromDataStore2` return one.
+ * Write your own for any other library.
  */
 export interface LegacyFormat<T> {
-	/** The name of the library, for messages. */
+	/** The name of the library, for error messages. */
 	readonly library: string;
-	/** Reads a value; undefined if it is not in this format. Baton always gives `key`. Must not yield or change anything. */
+	/**
+	 * Parses a stored value, or returns undefined if it is not in this format. Baton always passes `key`. Must not
+	 * yield or have side effects.
+	 */
 	readonly read: (value: unknown, key?: LegacyKeyInfo) => LegacyRecord<T> | undefined;
 	/**
-	 * Fields that Baton adds to every record, so that the other library refuses the record and does not overwrite it. None
-	 * may be named `Data`, `Lock`, `Pending` or `Meta`. Without `keepOut`, shut down the old servers first.
+	 * Fields that Baton adds to every record so that the other library rejects it instead of overwriting it. They
+	 * cannot be named `Data`, `Lock`, `Pending` or `Meta`. Without `keepOut`, shut down the old servers first.
 	 */
 	readonly keepOut?: Readonly<Record<string, unknown>>;
 	/**
-	 * Only if the old data are in another data store or under other keys: reads them. Baton calls this function for a user
-	 * who has no record yet, and gives what it returns to `read`. Return undefined for a new user. The function may yield.
-	 * If it throws, Baton makes no record and tries again.
+	 * Reads the old data, if it is in another DataStore or under another key. Baton calls it for a user who has no
+	 * record yet, and passes the result to `read`. Return undefined for a new user. May yield. If it throws, Baton
+	 * creates no record and retries.
 	 */
 	readonly find?: (userId: number, dataStores: DataStoreService) => unknown;
 }
@@ -59,7 +62,9 @@ export interface FoundElsewhere {
 	readonly value?: unknown;
 }
 
-/** How to read records that Baton has not written: a function that turns a value into data, or a format with locks. */
+/**
+ * How to import values that Baton did not write: a function that converts a value to data, or a {@link LegacyFormat}.
+ */
 export type ImportLegacy<T> = ((value: unknown, key?: LegacyKeyInfo) => T | undefined) | LegacyFormat<T>;
 
 /** How a driver takes in what is no Baton record. All are pure. */

@@ -7,14 +7,15 @@ import { checkedIds } from "./importLegacy";
 /** Options of `fromProfileStore`, `fromLapis` and `fromDataStore2`. */
 export interface LegacyOptions {
 	/**
-	 * How many seconds after a record's last write Baton takes the record from a server with the old library. Default: 630
-	 * with ProfileStore, 1800 with Lapis. Use more than the longest time between two saves, which is 450 s with ProfileStore
-	 * and 300 s with Lapis. Otherwise a server that still runs may lose what it has not saved.
+	 * Seconds after a record's last write at which Baton takes the old library's lock. It must exceed the longest time
+	 * between that library's saves (450 s for ProfileStore, 300 s for Lapis), or a running server may lose unsaved
+	 * changes. Default: 630 for ProfileStore, 1800 for Lapis.
 	 */
 	readonly deadAfterSeconds?: number;
 	/**
-	 * Gets the old data and the whole stored value, and returns the `PurchaseId`s that the game has noted there as granted, the newest last. `receipts`
-	 * does not grant them again. `fromProfileStore` finds `PurchaseIdCache` and the meta tag `ProfilePurchaseIds` itself.
+	 * Receives the old data and the whole stored value, and returns the `PurchaseId`s that your game has already
+	 * granted, newest last. `receipts` does not grant them again. `fromProfileStore` finds `PurchaseIdCache` and the
+	 * meta tag `ProfilePurchaseIds` automatically.
 	 */
 	readonly purchaseIds?: (data: unknown, record: unknown) => ReadonlyArray<string> | undefined;
 }

@@ -6,9 +6,9 @@ import { flush, FlushDecision } from "../record/flush";
 import { DeepReadonly } from "../data/deepReadonly";
 import { COPIES, secondsUntilFlush, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
-import { Clearing } from "../recovery/clearing";
+import { ConflictResolver } from "../recovery/conflictResolver";
 import { KeyMemory, Known, NextTry, Tried } from "../recovery/request";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { KeyTraffic, storedBytes } from "../session/keyTraffic";
 import { WriteQueue } from "../session/queue";
@@ -46,7 +46,7 @@ export interface FlushAnswer<T extends object> {
 
 /** What a flusher needs of its profile. */
 export interface FlusherParts<T extends object> {
-	readonly context: ClearingContext<T>;
+	readonly context: ResolverContext<T>;
 	readonly key: string;
 	/** Names this opening in the records that it writes. */
 	readonly writer: string;
@@ -83,7 +83,7 @@ export class Flusher<T extends object> {
 			return err(unknownStoreTime(store.name, key));
 		}
 		const pauses = { lock: new BackOff(POLLS.lock), pending: new BackOff(POLLS.pending) };
-		const clearing: Clearing<T> = new Clearing(context, {
+		const resolver: ConflictResolver<T> = new ConflictResolver(context, {
 			key,
 			userIds,
 			purpose: "flush",
@@ -95,7 +95,7 @@ export class Flusher<T extends object> {
 		const isBehind = request.lock !== undefined && this.queues(request) && turnstile.hasWaiters();
 		const mayTry = !isBehind || (request.waits && this.standInLine(request));
 		const answer = mayTry
-			? clearing.run((known) => this.attempt(request, clearing, known, userIds))
+			? resolver.run((known) => this.attempt(request, resolver, known, userIds))
 			: err(keptBusy(store.name, key));
 		// Now, not after the commit: the next server's first look takes about as long as that.
 		turnstile.leave();
@@ -163,7 +163,7 @@ export class Flusher<T extends object> {
 
 	private attempt(
 		request: FlushOrder,
-		clearing: Clearing<T>,
+		resolver: ConflictResolver<T>,
 		known: Known,
 		userIds: ReadonlyArray<number> | undefined,
 	): Result<Tried<FlushAnswer<T>>> {
@@ -218,7 +218,7 @@ export class Flusher<T extends object> {
 			const hasWaited = request.waits && report < request.operation.left() && this.sleep(request, report);
 			const isLastChance = request.lock === undefined && context.isClosing && !request.operation.isCancelled();
 			return hasWaited || isLastChance
-				? this.attempt(request, clearing, known, userIds)
+				? this.attempt(request, resolver, known, userIds)
 				: ok({ failed: keptBusy(store.name, key) });
 		}
 		if (report.write !== undefined) context.metric("flush.seconds", platform.clock() - started);
@@ -227,7 +227,7 @@ export class Flusher<T extends object> {
 		if (record !== undefined) onSeen(record);
 		updates.answered(sent);
 		if (report.write !== undefined || report.keep === "clean" || report.keep === "mine") {
-			if (report.write !== undefined) clearing.reportEntered(report.entered);
+			if (report.write !== undefined) resolver.reportAdmitted(report.admitted);
 			updates.settle();
 			memory.decisions.seenClean(known.decided ?? []);
 			const data = report.data as DeepReadonly<T>;
@@ -240,7 +240,7 @@ export class Flusher<T extends object> {
 				return ok({ failed: report.problem });
 			case "renumber":
 				updates.renumber(report.floor);
-				return this.attempt(request, clearing, known, userIds);
+				return this.attempt(request, resolver, known, userIds);
 			case "held":
 			case "legacy":
 			case "elsewhere":

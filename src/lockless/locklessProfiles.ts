@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Autosave } from "../session/autosave";
@@ -15,7 +15,7 @@ export class LocklessProfiles<T extends object> {
 	private readonly ended: Changes;
 
 	public constructor(
-		private readonly context: ClearingContext<T>,
+		private readonly context: ResolverContext<T>,
 		private readonly autosave: Autosave,
 	) {
 		this.ended = new Changes(context.store.platform);

@@ -5,7 +5,7 @@ import { unresolvedTransaction } from "../record/recordErrors";
 import { asTransform, Decided } from "../record/shape";
 import { StoredMeta, StoredRecord } from "../record/types";
 import { KeyMemory } from "../recovery/request";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { readThrough } from "../recovery/reading";
 import { txTokens } from "../recovery/txLock";
 import { err, ok, Result } from "../result";
@@ -27,9 +27,9 @@ import { isCut, LocklessEvent, LocklessState, transition } from "./state";
 import { Change } from "./updateQueue";
 
 /** How often a fetch reads anew since a flush was answered meanwhile. */
-const LOOKS = 5;
+const MAX_READS = 5;
 /** How often the store may refuse what is queued before it is given up. */
-const MOST_REFUSALS = 2;
+const MAX_REFUSALS = 2;
 
 /** What the `LocklessProfile`s of one record share, with the side that the driver and transactions see. */
 export class OpenLockless<T extends object> extends SharedData<T> implements QueueHost {
@@ -37,7 +37,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	public active = true;
 	public readonly queue: WriteQueue;
 	/** No lock of it wants renewing. */
-	public readonly ledger = { lastWritten: 0 };
+	public readonly sequence = { lastWritten: 0 };
 	/** What the record held when {@link lock} took it, exactly. */
 	public snapshot!: DeepReadonly<T>;
 	/** What the record told of itself then. */
@@ -55,7 +55,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	private readonly fetches: SharedCall<Result<DeepReadonly<T>>>;
 
 	public constructor(
-		context: ClearingContext<T>,
+		context: ResolverContext<T>,
 		key: string,
 		/** User ids for every write; undefined keeps the stored ones. */
 		public userIds: ReadonlyArray<number> | undefined,
@@ -294,7 +294,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	public due(isWanted: boolean): WriteKind | undefined {
 		if (this.state.kind === "ended" || this.state.kind === "reserved") return undefined;
 		if (!this.active && !this.held.isEmpty()) return undefined;
-		if (!this.active) return this.refusals < MOST_REFUSALS ? "release" : "releaseOnly";
+		if (!this.active) return this.refusals < MAX_REFUSALS ? "release" : "releaseOnly";
 		return isWanted ? "save" : undefined;
 	}
 
@@ -415,7 +415,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			this.changes.until(() => this.commit === undefined && !this.isUndecided, operation.deadline);
 		const pause = (why: BatonError): BatonError | undefined =>
 			operation.left() > 0 && operation.pause(polls.next()) && awaitOwnCommit() ? undefined : why;
-		for (let look = 0; look < LOOKS; look++) {
+		for (let read = 0; read < MAX_READS; read++) {
 			if (!awaitOwnCommit()) return err(unresolvedTransaction(context.store.name, key));
 			const before = this.bases;
 			const found = readThrough(context, key, { purpose: "fetch", memory, retry: context.retry, pause });

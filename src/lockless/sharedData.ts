@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { StoredRecord } from "../record/types";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
@@ -47,7 +47,7 @@ export class SharedData<T extends object> implements CommitView {
 	private told?: DeepReadonly<T>;
 
 	public constructor(
-		public readonly context: ClearingContext<T>,
+		public readonly context: ResolverContext<T>,
 		public readonly key: string,
 	) {
 		this.writer = context.store.platform.http.GenerateGUID(false);
@@ -101,13 +101,13 @@ export class SharedData<T extends object> implements CommitView {
 		const closed = closedError();
 		const { gate } = this.context;
 		if (closed !== undefined) return err(gate.refusals.report(closed));
-		const admitted = gate.admit(this.key, changed, before, undefined, change);
-		if (!admitted.success) return err(gate.refusals.report(admitted.error));
-		gate.noteUpdate(admitted.value, before);
+		const validated = gate.validate(this.key, changed, before, undefined, change);
+		if (!validated.success) return err(gate.refusals.report(validated.error));
+		gate.noteUpdate(validated.value, before);
 		// Also where it changed nothing: on a newer base it may.
 		this.push(change);
 		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
-		this.setData(admitted.value);
+		this.setData(validated.value);
 		this.announce();
 		return ok(undefined);
 	}
@@ -169,7 +169,7 @@ export class SharedData<T extends object> implements CommitView {
 		this.isUpdating = true;
 		const ran = noYield(() => change(gate.forGame(data)), store.platform.task.cancel, true);
 		this.isUpdating = outer;
-		if (ran.ok) return ran.value === data ? ok(data) : gate.admit(this.key, ran.value, data, undefined, change);
+		if (ran.ok) return ran.value === data ? ok(data) : gate.validate(this.key, ran.value, data, undefined, change);
 		const what = ran.yielded ? "its function yielded, which it may not" : `its function threw: ${ran.message}`;
 		return err(new BatonError("invalid_data", what, { store: store.name, key: this.key }));
 	}

@@ -11,11 +11,11 @@ const MAP_KEY_BYTES = 128;
 /** How long a line outlives its last change, in seconds. */
 const LIFE_SECONDS = 30;
 /** More servers than this get no turn before their deadlines. It bounds a line to 1.1 KB. */
-const MOST_TICKETS = 100;
+const MAX_TICKETS = 100;
 /** A ticket that is first for this many seconds is dropped: its server may have crashed. */
 const STALL_SECONDS = 5;
 /** Seconds between two looks at the line: for each ticket ahead, and at most. */
-const [LOOK_SECONDS, LONGEST_LOOK_SECONDS] = [0.4, 10];
+const [POLL_INTERVAL, MAX_POLL_SECONDS] = [0.4, 10];
 /** For how many seconds a key counts as contended, or a lock as following the one before. */
 const RECENT_SECONDS = 5;
 /** After so many locks in a row a server looks whether others wait. */
@@ -85,7 +85,7 @@ export class Turnstile {
 		this.ticket = ticket;
 		const head = new Sighting(this.platform);
 		const join = (line: Line): Line | undefined =>
-			line.includes(ticket) || line.size() >= MOST_TICKETS ? undefined : [...line, ticket];
+			line.includes(ticket) || line.size() >= MAX_TICKETS ? undefined : [...line, ticket];
 		let line = this.update(join);
 		// Transactions leave no writer's entry in the record, so they are counted here, with the lock's holder.
 		if (line.size() + 1 >= MANY_WRITERS)
@@ -97,7 +97,7 @@ export class Turnstile {
 				`line of ${this.name}`,
 			);
 		for (let ahead = line.indexOf(ticket); ahead > 0; ahead = line.indexOf(ticket)) {
-			if (!pause(math.min(ahead * LOOK_SECONDS, LONGEST_LOOK_SECONDS))) return false;
+			if (!pause(math.min(ahead * POLL_INTERVAL, MAX_POLL_SECONDS))) return false;
 			line = this.read();
 			const [first] = line;
 			if (first !== undefined && head.secondsOf(first) >= STALL_SECONDS) line = this.remove(first);

@@ -1,6 +1,6 @@
 import { StoredMessage, StoredRecord } from "../record/types";
-import { ClearingContext } from "../recovery/context";
-import { lookAt } from "../recovery/reading";
+import { ResolverContext } from "../recovery/context";
+import { readShape } from "../recovery/reading";
 import { runAll } from "../util/parallel";
 import { COMMIT, MESSAGES } from "../util/timing";
 import { keepWorking } from "../util/worker";
@@ -20,7 +20,7 @@ export interface Findings {
 
 interface Watched {
 	readonly message: StoredMessage;
-	looks: number;
+	polls: number;
 	/** Rounds until its next look. */
 	left: number;
 }
@@ -38,7 +38,7 @@ export class BoundWatch<T extends object> {
 	private readonly byKey = new Map<string, Set<Watched>>();
 
 	public constructor(
-		private readonly context: ClearingContext<T>,
+		private readonly context: ResolverContext<T>,
 		private readonly findings: Findings,
 	) {}
 
@@ -47,10 +47,10 @@ export class BoundWatch<T extends object> {
 		const running = this.byKey.get(key);
 		// The round that is under way may be nearly over.
 		if (running !== undefined) {
-			running.add({ message, looks: 0, left: ROUNDS[0] + 1 });
+			running.add({ message, polls: 0, left: ROUNDS[0] + 1 });
 			return;
 		}
-		const all = new Set<Watched>([{ message, looks: 0, left: ROUNDS[0] }]);
+		const all = new Set<Watched>([{ message, polls: 0, left: ROUNDS[0] }]);
 		this.byKey.set(key, all);
 		const { platform } = this.context.store;
 		platform.task.spawn(() => {
@@ -67,19 +67,19 @@ export class BoundWatch<T extends object> {
 		const due = new Array<Watched>();
 		for (const watched of all) if (--watched.left <= 0) due.push(watched);
 		if (due.isEmpty()) return;
-		const settled = this.look(key, due);
+		const settled = this.poll(key, due);
 		for (const watched of due) {
-			if (settled.has(watched) || ++watched.looks === ROUNDS.size()) {
+			if (settled.has(watched) || ++watched.polls === ROUNDS.size()) {
 				all.delete(watched);
 				this.findings.forget(watched.message.Id);
-			} else watched.left = ROUNDS[watched.looks];
+			} else watched.left = ROUNDS[watched.polls];
 		}
 	}
 
 	/** Returns those that wait for their transactions no more. Yields. */
-	private look(key: string, due: ReadonlyArray<Watched>): Set<Watched> {
+	private poll(key: string, due: ReadonlyArray<Watched>): Set<Watched> {
 		const { store, markers } = this.context;
-		const shape = lookAt(store, key);
+		const shape = readShape(store, key);
 		if (shape === undefined) return new Set();
 		if (shape.kind !== "record") return new Set(due);
 		const settled = new Set(due.filter(({ message }) => !isWaiting(shape.record, message.Id, message.Tx)));
@@ -90,7 +90,7 @@ export class BoundWatch<T extends object> {
 			if (!settled.has(watched)) byTx.set(tx, [...(byTx.get(tx) ?? []), watched]);
 		}
 		const jobs = [...byTx].map(([tx, bound]) => () => {
-			const isLast = bound.some(({ looks }) => looks === ROUNDS.size() - 1);
+			const isLast = bound.some(({ polls }) => polls === ROUNDS.size() - 1);
 			const outcome = isLast ? markers.decide(tx, "aborted") : markers.read(tx);
 			if (!outcome.success || outcome.value === undefined) return;
 			for (const watched of bound) {

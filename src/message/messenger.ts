@@ -3,8 +3,8 @@ import { idOrKey, UserLike } from "../platform/user";
 import { messageId } from "../record/inbox/messageIds";
 import { withdraw } from "../record/inbox/sendTo";
 import { StoredLock, StoredMessage, StoredRecord } from "../record/types";
-import { ClearingContext } from "../recovery/context";
-import { lookAt } from "../recovery/reading";
+import { ResolverContext } from "../recovery/context";
+import { readShape } from "../recovery/reading";
 import { err, ok, Result } from "../result";
 import { pauseAfter } from "../util/retry";
 import { withinSeconds } from "../util/timeLimit";
@@ -27,7 +27,7 @@ export interface Reach {
 	/** Yields until a crash would keep this server's changes so far. Callers go on in their order. */
 	awaitEarlier(): void;
 	/** Has the session that is open here read its record. Yields. */
-	look(key: string): void;
+	poll(key: string): void;
 	/** Saves the profile that is open here. Returns whether the record then has the effect of message `id`. Yields. */
 	save(key: string, id: string): boolean;
 }
@@ -59,7 +59,7 @@ export class Messenger<T extends object> {
 	private readonly boundWatch: BoundWatch<T>;
 
 	public constructor(
-		public readonly context: ClearingContext<T>,
+		public readonly context: ResolverContext<T>,
 		private readonly reach: Reach,
 	) {
 		this.place = context.store.place;
@@ -81,10 +81,10 @@ export class Messenger<T extends object> {
 		const { context, reach } = this;
 		const key = reach.keyOf(to);
 		if (!key.success) return key;
-		const admitted = context.messages.admit(key.value, context.store.name, value);
-		if (!admitted.success) return admitted;
+		const validated = context.messages.validate(key.value, context.store.name, value);
+		if (!validated.success) return validated;
 		const who = idOrKey(to);
-		return ok({ key: key.value, userId: typeIs(who, "number") ? who : undefined, name, value: admitted.value });
+		return ok({ key: key.value, userId: typeIs(who, "number") ? who : undefined, name, value: validated.value });
 	}
 
 	/** As `Message.send`. `id` is the game's. */
@@ -168,7 +168,7 @@ export class Messenger<T extends object> {
 	}
 
 	/** What sends hints to a lock's holder. One whose lock tells of its presence listens, whether this driver does or not. */
-	private handoffTo({ Presence }: StoredLock): ClearingContext<T>["handoff"] {
+	private handoffTo({ Presence }: StoredLock): ResolverContext<T>["handoff"] {
 		return this.context.handoff ?? (Presence !== undefined ? this.context.observer : undefined);
 	}
 
@@ -191,7 +191,7 @@ export class Messenger<T extends object> {
 		const { Lock } = record;
 		if (Lock === undefined || Lock.Tx === true) return;
 		store.platform.task.spawn(() => {
-			if (Lock.JobId === jobId) this.reach.look(key);
+			if (Lock.JobId === jobId) this.reach.poll(key);
 			else this.handoffTo(Lock)?.hint(store.place, key, Lock.JobId, Lock.Token, false);
 		});
 	}
@@ -213,10 +213,10 @@ export class Messenger<T extends object> {
 			return "queued";
 		}
 		const deadline = platform.clock() + waitSeconds;
-		for (let looks = 1; ; looks++) {
-			const pause = pauseAfter({ base: 1 }, looks);
+		for (let polls = 1; ; polls++) {
+			const pause = pauseAfter({ base: 1 }, polls);
 			this.haveSaved(key, Lock, deadline - platform.clock());
-			const shape = lookAt(store, key);
+			const shape = readShape(store, key);
 			if (shape?.kind === "record" && !isWaiting(shape.record, id)) return "applied";
 			// The holder may have saved before it heard of the message, or may not know what the message means.
 			if (platform.clock() + pause >= deadline) break;

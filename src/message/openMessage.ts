@@ -9,11 +9,11 @@ import { Messenger } from "./messenger";
 /** Longest id that a game gives to a message, in bytes. */
 const ID_BYTES = 50;
 /** The most seconds that a send waits for another server. */
-const MOST_SECONDS = 60;
+const MAX_SECONDS = 60;
 
 const RULES: Rules<SendOptions> = {
 	id: textUpTo(ID_BYTES),
-	waitSeconds: isNumber(`a number of seconds, 0 to ${MOST_SECONDS}`, (value) => value >= 0 && value <= MOST_SECONDS),
+	waitSeconds: isNumber(`a number of seconds, 0 to ${MAX_SECONDS}`, (value) => value >= 0 && value <= MAX_SECONDS),
 };
 
 /** A {@link Message}, with what transactions need of it. */

@@ -7,7 +7,7 @@ import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
 import { SendDecision, SendOutcome, SentMessage, sendTo } from "../record/inbox/sendTo";
 import { recordIn } from "../record/shape";
 import { StoredMessage, StoredRecord } from "../record/types";
-import { claimOf, ClearingContext } from "../recovery/context";
+import { claimOf, ResolverContext } from "../recovery/context";
 import { findElsewhere } from "../recovery/elsewhere";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
@@ -18,7 +18,7 @@ import { logWarning } from "../util/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
-const [LINE_SECONDS, LOOK_SECONDS] = [2, 0.25];
+const [LINE_SECONDS, POLL_INTERVAL] = [2, 0.25];
 
 /** A message that was answered as stored. */
 export interface Sent {
@@ -84,7 +84,7 @@ export class Outbox<T extends object> {
 	 * @param awaitEarlier As `Reach.awaitEarlier`.
 	 */
 	public constructor(
-		private readonly context: ClearingContext<T>,
+		private readonly context: ResolverContext<T>,
 		private readonly takeOver: (key: string) => boolean,
 		private readonly awaitEarlier: () => void,
 	) {
@@ -128,7 +128,7 @@ export class Outbox<T extends object> {
 			if (line === undefined) this.work(key);
 		});
 		if (step?.canKeep === undefined) return sending.reply.wait()!;
-		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = LOOK_SECONDS) {
+		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = POLL_INTERVAL) {
 			if (sending.isTried !== true && step.doubts === 0 && step.canKeep())
 				sending.reply.resolve(err(this.slow(key)));
 		}
@@ -146,8 +146,8 @@ export class Outbox<T extends object> {
 			const line = this.lines.get(key)!;
 			if (line.isEmpty()) break;
 			this.lines.set(key, []);
-			const [fine, problem] = pcall(() => this.sendAll(key, line));
-			if (fine) continue;
+			const [isOk, problem] = pcall(() => this.sendAll(key, line));
+			if (isOk) continue;
 			// The line has to go on. Whoever has an answer already keeps that.
 			const cause = new BatonError("roblox", `Baton: it threw: ${problem}`);
 			for (const { reply } of line) reply.resolve(err(this.unanswered(key, cause)));

@@ -18,15 +18,15 @@ export function ownedTasks(engine: TaskLibrary): TaskLibrary {
 		let made: thread | undefined;
 		for (;;) {
 			const [make] = coroutine.yield(made) as LuaTuple<[() => thread]>;
-			const [fine, thread] = pcall(make);
-			made = fine ? thread : undefined;
+			const [isOk, thread] = pcall(make);
+			made = isOk ? thread : undefined;
 		}
 	});
 	const park = (): thread => engine.spawn(parked);
 	function owned(make: () => thread): thread {
-		const [fine, made] = coroutine.resume(owner, make);
+		const [isOk, made] = coroutine.resume(owner, make);
 		// A call that the engine refuses is repeated here, so that the caller gets the error.
-		return fine && made !== undefined ? (made as thread) : make();
+		return isOk && made !== undefined ? (made as thread) : make();
 	}
 	return {
 		spawn: (target, ...args) =>

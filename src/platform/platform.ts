@@ -1,7 +1,6 @@
 /**
- * Everything of Roblox that Baton uses: services, clocks and threads. Tests give a driver another one than that of the
- * running server. What belongs to one server, such as its drivers, is kept with the platform. So several servers can run
- * in one test.
+ * The Roblox services, clocks and threads that Baton uses. Tests pass a driver an emulated platform. Per-server state,
+ * such as the list of drivers, is stored on the platform, so one test can run several servers.
  */
 export interface Platform extends MayLack<OptionalMembers> {
 	/** `game.JobId`: unique per server, `""` in Studio. */
@@ -13,15 +12,15 @@ export interface Platform extends MayLack<OptionalMembers> {
 	readonly memoryStores: MemoryStoresService;
 	readonly http: HttpsService;
 	readonly players: PlayersService;
-	/** Where Baton keeps what belongs to this server. Empty at first. */
+	/** Holds Baton's per-server state. It starts empty. */
 	readonly shared: Map<unknown, object>;
 	/** The threads of `robloxPlatform().task` outlive the script that starts them. Those of the global `task` do not. */
 	readonly task: TaskLibrary;
-	/** The `DataStoreGetOptions` of a read without the cache of 4 s. */
+	/** The `DataStoreGetOptions` for a read that bypasses the 4 s cache. */
 	readonly uncachedRead: ReadOptions;
-	/** Seconds since any moment (`os.clock`), to measure times on this server. */
+	/** Returns monotonic seconds (`os.clock`), for measuring durations on this server. */
 	readonly clock: () => number;
-	/** Unix seconds with decimals, by this server's clock. It may be wrong or jump. */
+	/** Returns fractional Unix seconds by this server's clock, which may be wrong or jump. */
 	readonly time: () => number;
 	/** A random number from 0 to 1. */
 	readonly random: () => number;

@@ -1,4 +1,6 @@
-/** Roblox's `User`, such as `player.User`. It has to be one of this experience. Older `@rbxts/types` lack that type. */
+/**
+ * A Roblox `User` of this experience, such as `player.User`. Declared here because older `@rbxts/types` lack the type.
+ */
 export interface UserLike {
 	readonly Id: number;
 	readonly DomainType: unknown;

@@ -73,8 +73,8 @@ function grantReserved<T extends object>(
 	const after = whileDeciding(extras, [participant], { what, by: change }, () =>
 		change(gate.forGame(profile.live.latest)),
 	);
-	const admitted = participant.admit(after, change);
-	if (!admitted.success) return admitted;
+	const validated = participant.validate(after, change);
+	if (!validated.success) return validated;
 	const refused = extras.collect();
 	if (refused !== undefined) return err(refused);
 	if (extras.guests.size() > MAX_QUIET_GUESTS) {
@@ -88,7 +88,7 @@ function grantReserved<T extends object>(
 	if (blocker !== undefined) return ok(() => blocker.awaitFree());
 	if (taken !== undefined) return err(busy(taken));
 	// Stamped also where the data are the same: what this purchase gives has been decided.
-	const share = { participant, data: admitted.value, isStamped: true };
+	const share = { participant, data: validated.value, isStamped: true };
 	// A marker's key is fresh for each attempt.
 	const coordinator = !extras.needsMarker()
 		? new Coordinator(platform, { id, retry }, [share], extras)

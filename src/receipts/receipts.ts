@@ -15,9 +15,9 @@ import { logWarning } from "../util/warnings";
 import { grant } from "./grant";
 
 /**
- * Gets the buyer's data and returns the new data, with what the buyer has paid for. Must not yield. It may edit other
- * profiles, but nothing else, because it may run again for the same purchase. To refuse the purchase, it throws. A
- * product that gives nothing, such as a donation, is `editing(() => true)`.
+ * Grants a product: receives the buyer's data and returns the new data. Throw to decline the purchase. It may run again
+ * for the same purchase, so it must not yield or have side effects, except for editing other profiles. For a product
+ * that grants nothing, such as a donation, use `editing(() => true)`.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
@@ -25,15 +25,15 @@ export type ReceiptHandler<T extends object> = (
 	// Otherwise a function of `editing` would make `T` read-only, and the driver would no longer fit.
 ) => NoInfer<DeepReadonly<T> | T>;
 
-/** A function for each product, by the id of the product. */
+/** The handler of each developer product, by product id. */
 export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptHandler<T>>>;
 
-/** What {@link receipts} and {@link boundReceipts} take beside the products. */
+/** The options of {@link receipts} and {@link boundReceipts}. */
 export interface ReceiptOptions {
 	/**
-	 * Runs at most once for each purchase, in its own thread, when the purchase is known to be stored. May yield. Use it for
-	 * announcements and server-wide bonuses. A crash can skip it, so give the buyer's own goods in the product's function.
-	 * The buyer may have left by then.
+	 * Called at most once per purchase, in a new thread, after the purchase is saved. May yield. Use it for
+	 * announcements and server-wide bonuses. A crash can skip it and the buyer may have left, so grant the buyer's own
+	 * items in the product's handler.
 	 */
 	readonly onGranted?: (player: Player, receipt: ReceiptInfo) => void;
 }
@@ -42,15 +42,15 @@ export interface ReceiptOptions {
 type OnStored = (player: Player, receipt: ReceiptInfo) => void;
 
 /**
- * Makes the function for `MarketplaceService.ProcessReceipt`. Each purchase is granted exactly once, even if a server
- * crashes. The new data and the id of the purchase are stored in one write. Roblox hears `PurchaseGranted` when they are
- * stored. Otherwise Roblox hears `NotProcessedYet`, and asks again.
+ * Returns a callback for `MarketplaceService.ProcessReceipt` that grants each purchase exactly once, even if a server
+ * crashes. The new data and the purchase id are saved in one write. The callback returns `PurchaseGranted` after that
+ * write, or else `NotProcessedYet`, so that Roblox tries again later.
  *
- * Set `ProcessReceipt` on every server when it starts, after `driver.attach`. A game can have only one such function, so
- * `handlers` must have all products.
+ * Set `ProcessReceipt` on every server at startup, after `driver.attach`. A game has only one such callback, so
+ * `handlers` must cover every product.
  *
- * `receipts` itself does not yield. It throws if `handlers` is not a table with a function for each product id, or
- * if an option is wrong.
+ * `receipts` itself does not yield. It throws if `handlers` does not map product ids to functions, or if an option is
+ * invalid.
  */
 export function receipts<T extends object>(
 	driver: DataDriver<T>,
@@ -65,9 +65,9 @@ export function receipts<T extends object>(
 }
 
 /**
- * As {@link receipts}, but makes the function for `MarketplaceService.BindReceiptHandler`. A game can bind several, each
- * for its own products, so several drivers can sell. For Robux transfers, which have no product, give one function in
- * place of the table.
+ * Like {@link receipts}, but returns a callback for `MarketplaceService.BindReceiptHandler`. A game can bind several
+ * callbacks for different products, so several drivers can sell. For Robux transfers, which have no product id, pass
+ * one function instead of a table.
  */
 export function boundReceipts<T extends object>(
 	driver: DataDriver<T>,
@@ -94,8 +94,8 @@ function announcer<T extends object>(what: string, driver: DataDriver<T>, option
 		if (onGranted === undefined || announced.has(receipt.PurchaseId)) return;
 		announced.add(receipt.PurchaseId);
 		driver.platform.task.spawn(() => {
-			const [fine, problem] = pcall(onGranted, player, receipt);
-			if (fine) return;
+			const [isOk, problem] = pcall(onGranted, player, receipt);
+			if (isOk) return;
 			const text = `Baton: onGranted threw for purchase ${receipt.PurchaseId}, which is granted all the same: ${problem}`;
 			logWarning(driver.platform, "callback_failed", text, { store: driver.name });
 		});
@@ -110,11 +110,11 @@ function isGranted<T extends object>(
 	onStored: OnStored,
 ): boolean {
 	const began = driver.platform.clock();
-	const [fine, result] = pcall(() => inOwnThread(driver.platform, () => process(driver, handler, receipt, onStored)));
-	const outcome = !fine ? "threw" : result.success ? "granted" : result.error.type;
+	const [isOk, result] = pcall(() => inOwnThread(driver.platform, () => process(driver, handler, receipt, onStored)));
+	const outcome = !isOk ? "threw" : result.success ? "granted" : result.error.type;
 	partsOf(driver).context.metric("purchase.seconds", driver.platform.clock() - began, { outcome });
-	if (fine && result.success) return true;
-	const why = fine && !result.success ? result.error : result;
+	if (isOk && result.success) return true;
+	const why = isOk && !result.success ? result.error : result;
 	// That players leave is nothing that anybody has to look into.
 	if (!(why instanceof BatonError) || why.type !== "player_left") {
 		const what = `purchase ${receipt.PurchaseId} of ${productOf(receipt)} by user ${receipt.PlayerId}`;

@@ -5,7 +5,7 @@ function hasTwoCommits(record: StoredRecord | undefined): boolean {
 	return record?.Pending !== undefined && record.Meta.PendingTransaction !== undefined;
 }
 
-/** Throws if `after` breaks a rule that the stored record has kept, so that nothing is written. Pure. */
+/** Throws if writing `after` over `before` would break an invariant of records, so that nothing is written. Pure. */
 export function checkWrite(before: StoredRecord | undefined, after: StoredRecord): void {
 	const [was, lock] = [before?.Lock, after.Lock];
 	invariant(!hasTwoCommits(after) || hasTwoCommits(before), "a record has one commit at most (rule 0.1)");

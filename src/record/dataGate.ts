@@ -7,7 +7,7 @@ import { deepClone } from "../util/deepClone";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { DeepReadonly } from "../data/deepReadonly";
-import { LoadProblem, RecordRules } from "./entry";
+import { LoadProblem, RecordRules } from "./admission";
 import { Fill, filled } from "../data/fill";
 import { withFiniteNumbers } from "../data/finite";
 import { Hints } from "../data/hints";
@@ -26,71 +26,73 @@ import {
 	runMigrations,
 	SHARED,
 } from "../data/migrations";
-import { Admission } from "../data/check/storable";
+import { Validator } from "../data/check/storable";
 import { warnOnce } from "../util/warnings";
 import { Attachments, Codec } from "./payload";
 import { Payloads } from "./payloads";
 import { StoredRecord } from "./types";
 
-/** The part of a driver's options that decides about data. */
+/** The driver options that affect the format and validation of data. */
 export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly name: string;
 	readonly defaults: object;
 	readonly starter?: unknown;
-	/** Left out if records have the game's data and nothing else. */
+	/** Encodes the data with its attachments. Undefined if records hold only the game's data. */
 	readonly codec?: Codec;
-	/** In bytes of JSON. Default: what leaves room for ids and waiting messages. */
+	/** The size limit in bytes of JSON. The default leaves room in the record for ids and inbox messages. */
 	readonly maxDataBytes?: number;
 	readonly migrateImports?: boolean | string;
 	readonly shareWith?: string;
 	readonly migrateShared?: boolean | string;
-	/** Whether the game uses a drop-in, which has no migrations. */
+	/** True for a drop-in, which has no migrations. */
 	readonly hasForeignApi?: boolean;
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
 }
 
-/** Two of these fit into a record, as trades and transactions need it. So it does not matter how rough a size up to it is. */
+/** Data up to this size needs no exact measurement, since even two copies fit into a record, as commits require. */
 const ROUGH_BYTES = (VALUE_BYTES - 2 * ENVELOPE_BYTES) / 2;
 
-/** Data that passed. */
+/** Data that has been migrated and validated. */
 export interface GatedData<T extends object> {
 	readonly data: DeepReadonly<T>;
-	/** The data that the record holds, without new defaults. Undefined if they are in an older format, or invalid. */
+	/** The data as the record holds it, without new defaults. Undefined if that is in an older format, or invalid. */
 	readonly stored?: object;
 }
 
-/** What is wrong with data, and where. */
+/** A validation error, and the path of the value that caused it. */
 interface Problem extends LoadProblem {
 	readonly path?: string;
 }
 
 /**
- * The one way by which data enter a profile: migrated, filled from the defaults, storable, frozen, checked. What it lets in
- * is a payload (`payload.ts`), and the game's code gets only what {@link forGame} makes of that.
+ * Migrates, completes, validates and freezes a driver's data. Its results are payloads (see `payload.ts`).
+ *
+ * Invariants: all data enters a profile through this class, and game code sees only the result of {@link forGame},
+ * never an attachment.
  */
 export class DataGate<T extends object> {
 	public readonly defaults: DeepReadonly<T>;
 	public readonly migrationNames: ReadonlyArray<string>;
-	/** What this driver makes of stored values. */
+	/** The driver's rules for turning stored values into records, for `admissionOf`. */
 	public readonly rules: RecordRules;
-	/** What the developer is told of updates. */
+	/** Warns the developer about likely mistakes in edits and options. */
 	public readonly hints: Hints;
 	public readonly refusals: Refusals;
-	private readonly admission: Admission;
+	private readonly validator: Validator;
 	private readonly payloads: Payloads;
 	private readonly watch: MigrationWatch;
 
-	/** Throws where defaults, their check or the migrations' names are no good. Freezes the defaults. */
+	/** Freezes the defaults. Throws if they cannot be stored or fail `check`, or if a migration's name is invalid. */
 	public constructor(
 		public readonly options: GateOptions,
 		private readonly platform: Platform,
 	) {
-		this.admission = new Admission(options.maxDataBytes, (value) =>
+		this.validator = new Validator(options.maxDataBytes, (value) =>
 			storedSize(platform.http, options.codec !== undefined ? unescapeOdd(value) : value),
 		);
-		this.payloads = new Payloads(this.admission, options.codec);
+		this.payloads = new Payloads(this.validator, options.codec);
 		this.hints = new Hints(options, platform);
 		this.watch = {
 			defaults: options.defaults,
@@ -103,7 +105,7 @@ export class DataGate<T extends object> {
 		if (problem !== undefined) error(`Baton: DataDriver option "migrations": ${problem}`, 7);
 		const reason = this.problemWith(options.defaults, "defaults");
 		if (reason !== undefined) error(`Baton: DataDriver option "defaults": ${reason.text}`, 7);
-		this.defaults = this.admission.copy(options.defaults) as DeepReadonly<T>;
+		this.defaults = this.validator.copy(options.defaults) as DeepReadonly<T>;
 		const initial = options.starter !== undefined ? reconcile(options.starter, this.defaults) : undefined;
 		const unfit = initial !== undefined ? this.problemWith(initial, "starter") : undefined;
 		if (unfit !== undefined) error(`Baton: DataDriver option "starter": ${unfit.text}`, 7);
@@ -116,7 +118,7 @@ export class DataGate<T extends object> {
 			this.hints.sharedMigrations(options.shareWith);
 		warnOfUnknownOptions(platform, options.importLegacy);
 		this.hints.probeCheck();
-		const fresh = initial !== undefined ? (this.admission.copy(initial) as object) : this.defaults;
+		const fresh = initial !== undefined ? (this.validator.copy(initial) as object) : this.defaults;
 		this.rules = {
 			defaults: this.payloads.packed(fresh),
 			migrations: this.migrationNames,
@@ -126,7 +128,7 @@ export class DataGate<T extends object> {
 			checkImported: (data, value) => {
 				const whole = this.completed(data);
 				return whole.success
-					? this.problemWith(this.mended(whole.value, value, []), "data")?.text
+					? this.problemWith(this.withFinite(whole.value, value, []), "data")?.text
 					: whole.error.message;
 			},
 			problemOf: (record) => this.problemOf(record),
@@ -134,12 +136,12 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Checks and deep-freezes data that somebody has made of those in the payload `before`, which share most with them.
-	 * Returns their payload, with the attachments of `before` unless `attached` replaces them. It has copies of their buffers,
-	 * since the game can still write to its own. Warnings name the game's function `by`, or else its call in this thread.
-	 * Errors: `invalid_data`. Does not yield.
+	 * Validates and deep-freezes `data`, which was derived from the payload `before`, and returns its payload. Tables
+	 * shared with `before` are skipped. It keeps the attachments of `before` unless `attached` is given, and copies
+	 * buffers, since the game can still write to its own. Warnings name the game's function `by`, or else the calling
+	 * line. Errors: `invalid_data`. Does not yield.
 	 */
-	public admit(
+	public validate(
 		key: string,
 		data: unknown,
 		before: unknown,
@@ -150,32 +152,38 @@ export class DataGate<T extends object> {
 		const own = this.letIn(key, data, was);
 		if (!own.success) return own;
 		this.hints.removed(own.value, was, by);
-		// Where buffers were copied, the data are new tables, even if nothing has changed.
+		// Copying buffers creates new tables even if nothing has changed, so compare by content.
 		const isSame = own.value !== data && sameData(own.value, was);
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
 	}
 
 	/**
-	 * Deep-freezes a draft's data so far, for `profile.data`. `check` does not see them, since they are not final. `before` is
-	 * what the game's draft was made of. Errors: `invalid_data`. Does not yield.
+	 * Deep-freezes the current state of a draft, for `profile.data`. It skips `check`, since the draft is not final.
+	 * `before` is the data that the draft was copied from. Errors: `invalid_data`. Does not yield.
 	 */
 	public preview(key: string, data: object, before: object): Result<object> {
-		const admitted = this.admission.admit(data, "data", before);
-		if (admitted.ok) return ok(this.admission.copy(data));
-		return this.refusal(key, { text: `${admitted.path} ${admitted.reason}`, path: admitted.path });
+		const validated = this.validator.validate(data, "data", before);
+		if (validated.ok) return ok(this.validator.copy(data));
+		return this.refusal(key, { text: `${validated.path} ${validated.reason}`, path: validated.path });
 	}
 
-	/** As `Admission.withSum`, for a payload that is the game's data and has no check to pass. Does not yield. */
+	/**
+	 * The fast path of `increment`: see `Validator.withSum`. Returns undefined if there is a codec, `check` or
+	 * attachment. Does not yield.
+	 */
 	public withSum(payload: DeepReadonly<T>, field: string, amount: number): DeepReadonly<T> | undefined {
 		const { codec, check } = this.options;
 		if (codec !== undefined || check !== undefined || this.payloads.dataOf(payload) !== payload) return undefined;
-		return this.admission.withSum(payload, field, amount) as DeepReadonly<T> | undefined;
+		return this.validator.withSum(payload, field, amount) as DeepReadonly<T> | undefined;
 	}
 
-	/** Checks and deep-freezes data. Never returns `like`, their model: it may be stored data that nobody has checked. */
+	/**
+	 * Validates and deep-freezes `data`. `like` is similar data that speeds this up. It is never returned, since it may
+	 * be unvalidated.
+	 */
 	private letIn(key: string, data: unknown, like: unknown): Result<DeepReadonly<T>> {
 		const reason = this.problemWith(data, "data", like);
-		return reason === undefined ? ok(this.admission.copy(data) as DeepReadonly<T>) : this.refusal(key, reason);
+		return reason === undefined ? ok(this.validator.copy(data) as DeepReadonly<T>) : this.refusal(key, reason);
 	}
 
 	private packed(
@@ -190,62 +198,66 @@ export class DataGate<T extends object> {
 		return this.refusal(key, { text: `${closed.path} ${closed.reason}`, path: closed.path });
 	}
 
-	/** The error `invalid_data`. */
+	/** Returns the `invalid_data` error for a problem. */
 	public refusal(key: string, { text, path }: Problem): Err {
 		const store = this.options.name;
 		const message = `Baton: data refused for "${key}" in store "${store}": ${text}. Nothing was changed.`;
 		return err(new BatonError("invalid_data", message, { store, key, path }));
 	}
 
-	/** The game's data in a payload, with copies of their buffers: what the game writes to them changes no profile. */
+	/**
+	 * Returns the game's data from a payload. Buffers are copied, so that the game's writes to them change no profile.
+	 */
 	public forGame<D extends object>(payload: D): D {
-		return this.admission.copy(this.payloads.dataOf(payload));
+		return this.validator.copy(this.payloads.dataOf(payload));
 	}
 
-	/** What is attached to a payload that was let in. */
+	/** Returns the attachments of a validated payload. */
 	public attachedTo(payload: object): Attachments {
 		return this.payloads.attachedTo(payload);
 	}
 
-	/** Whether all data that it has let in are plain JSON that nobody can change: without buffers, gaps or odd numbers. */
+	/** Returns true if all data so far is immutable, plain JSON: no buffers, array gaps, NaN or infinity. */
 	public isPlain(): boolean {
-		return this.options.codec === undefined && !this.admission.hasBuffers;
+		return this.options.codec === undefined && !this.validator.hasBuffers;
 	}
 
-	/** An update has made `payload` of `before`: Studio may have a hint. Does not yield. */
+	/**
+	 * Call this when an edit has turned `before` into `payload`, so that Studio can warn about mistakes. Does not
+	 * yield.
+	 */
 	public noteUpdate(payload: object, before: object): void {
 		this.hints.changed(this.payloads.dataOf(payload), this.payloads.dataOf(before));
 	}
 
-	/** The JSON size of data that were let in, in bytes. Up to half a record, it may be an upper bound. */
+	/** Returns the JSON size of validated data, in bytes. Up to half a record, the result may be an upper bound. */
 	public bytesOf(data: unknown): number {
-		return this.admission.bytesOf(data, ROUGH_BYTES);
+		return this.validator.bytesOf(data, ROUGH_BYTES);
 	}
 
-	/** The same without a walk over the data. It may be several times too high. */
+	/** Returns a cheap upper bound for {@link bytesOf}, which may be several times too high. */
 	public roughBytesOf(data: unknown): number {
-		return this.admission.bytesOf(data, math.huge);
+		return this.validator.bytesOf(data, math.huge);
 	}
 
 	/**
-	 * Does the long part of {@link fromRecord} beforehand. Calls `pause` now and then, which may yield. Nobody else may
-	 * have the record.
+	 * Validates a record's data ahead of {@link fromRecord}, which is then quick. Calls `pause` regularly, which may
+	 * yield. No other code may hold a reference to the record.
 	 */
 	public receive({ Data, Meta }: StoredRecord, pause?: () => void): void {
-		// Migrations work on a copy, so the walk would be in vain.
-		if (compareMigrations(Meta.Migrations, this.migrationNames) === "same") this.admission.receive(Data, pause);
+		// Skip data that needs a migration, since that works on a copy.
+		if (compareMigrations(Meta.Migrations, this.migrationNames) === "same") this.validator.receive(Data, pause);
 	}
 
 	/**
-	 * Migrates, checks and deep-freezes the data of a record. Numbers that are not finite are replaced, with a warning:
-	 * otherwise no load of that player would ever work. `mend` gets data that are refused or that `fill` fails on, and may
-	 * return what `admit` makes of better ones.
-	 * Errors: `migration_failed`, `invalid_data`. Does not yield.
+	 * Migrates, validates and deep-freezes a record's data. NaN and infinity are replaced with a warning, since the
+	 * player could otherwise never load. If the data is invalid or `fill` fails, `repair` may pass better data to
+	 * `validate` and return the result. Errors: `migration_failed`, `invalid_data`. Does not yield.
 	 */
 	public fromRecord(
 		key: string,
 		record: StoredRecord,
-		mend?: (data: unknown, admit: (data: unknown) => Result<DeepReadonly<T>>) => DeepReadonly<T> | undefined,
+		repair?: (data: unknown, validate: (data: unknown) => Result<DeepReadonly<T>>) => DeepReadonly<T> | undefined,
 	): Result<GatedData<T>> {
 		const payload = this.payloads.open(record.Data);
 		const found = this.payloads.dataOf(payload);
@@ -256,8 +268,8 @@ export class DataGate<T extends object> {
 			const text = `Baton: "${key}" in store "${store}" was left as stored: ${cause.message}`;
 			return err(new BatonError(cause.type, text, { store, key, cause }));
 		};
-		const mendedOr = (failure: Err, refused: unknown): Result<GatedData<T>> => {
-			const data = mend?.(refused, (better) => {
+		const repairedOr = (failure: Err, refused: unknown): Result<GatedData<T>> => {
+			const data = repair?.(refused, (better) => {
 				const made = this.filled(better);
 				return made.success
 					? this.packed(key, this.letIn(key, made.value, undefined), undefined, attached)
@@ -269,15 +281,15 @@ export class DataGate<T extends object> {
 		if (!migrated.success) return leftAsStored(migrated.error);
 		const completed = this.completed(migrated.value);
 		if (!completed.success)
-			return mendedOr(leftAsStored(completed.error), reconcile(migrated.value, this.defaults));
+			return repairedOr(leftAsStored(completed.error), reconcile(migrated.value, this.defaults));
 		this.receive({ Data: found, Meta: record.Meta });
 		let whole = completed.value;
-		let admitted = this.letIn(key, whole, found);
-		if (!admitted.success) {
+		let validated = this.letIn(key, whole, found);
+		if (!validated.success) {
 			const notes = new Array<string>();
-			whole = this.mended(whole, found, notes);
-			if (!notes.isEmpty()) admitted = this.letIn(key, whole, found);
-			if (!admitted.success) return mendedOr(admitted, whole);
+			whole = this.withFinite(whole, found, notes);
+			if (!notes.isEmpty()) validated = this.letIn(key, whole, found);
+			if (!validated.success) return repairedOr(validated, whole);
 			const warning =
 				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
 				`From now on ${notes.join(", ")}. ` +
@@ -288,41 +300,42 @@ export class DataGate<T extends object> {
 		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);
 		// Migrated data share no table with the stored payload.
 		const packed = isSameFormat
-			? this.packed(key, admitted, payload)
-			: this.packed(key, admitted, undefined, attached);
+			? this.packed(key, validated, payload)
+			: this.packed(key, validated, undefined, attached);
 		if (!packed.success) return packed;
-		// Data with buffers were copied, and nothing has changed by that.
+		// If nothing was added, use the validated payload. It differs from the stored one only by its copied buffers.
 		const stored = whole === found ? packed.value : (payload as object);
 		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
 	}
 
 	/**
-	 * `data` after the option `fill`. An older version of the game may have made them, or what a message or an escrow has just
-	 * put into them. Errors: `migration_failed`. Does not yield.
+	 * Applies the option `fill` to `data`, which may come from an older version of the game, a message or an escrow.
+	 * Errors: `migration_failed`. Does not yield.
 	 */
 	public filled(data: unknown): Result<unknown> {
 		const { fill, codec } = this.options;
 		if (fill === undefined || !typeIs(data, "table")) return ok(data);
 		const made = filled(fill, data, this.platform);
-		if (made.success && made.value !== data && codec !== undefined) this.admission.allowGaps(made.value, data);
+		if (made.success && made.value !== data && codec !== undefined) this.validator.allowGaps(made.value, data);
 		return made;
 	}
 
-	/** `data` with the defaults that they lack, and filled. */
+	/** Adds the missing defaults to `data`, and applies `fill`. */
 	private completed(data: unknown): Result<unknown> {
 		return this.filled(reconcile(data, this.defaults));
 	}
 
 	/**
-	 * The game's data of `record` after the migrations that they lack. Those get a copy, since they may change it in place,
-	 * and the record may be opened again, or be written as it is if one fails.
+	 * Runs the migrations that the record's data lacks. They get a copy, since they may change it in place, and the
+	 * record must stay intact if one fails.
 	 */
 	private migrated(found: unknown, { Data, Meta }: StoredRecord): Result<unknown> {
 		if (compareMigrations(Meta.Migrations, this.migrationNames) !== "behind") return ok(found);
 		const copy = writableCopy(found);
-		if (found !== Data && this.options.codec !== undefined) this.admission.allowGaps(copy);
+		if (found !== Data && this.options.codec !== undefined) this.validator.allowGaps(copy);
 		const { migrations, migrateShared = true } = this.options;
-		// Only here does an old record count as having had some: its stored list stays empty until the migrated data is saved.
+		// A record from the old library starts at `migrateShared`. Its stored list stays empty until the migrated data
+		// is saved.
 		const isOld =
 			(Meta as { readonly KeepsOut?: string }).KeepsOut === SHARED && ownMigrations(Meta.Migrations).isEmpty();
 		return isOld
@@ -337,7 +350,10 @@ export class DataGate<T extends object> {
 		return migrations.filter((_, index) => index >= this.migrationNames.indexOf(first));
 	}
 
-	/** Imported data after the migrations that they still need. `fresh` fills those of a new user. Throws if one fails. */
+	/**
+	 * Runs the migrations selected by `migrateImports` on imported data. `fresh` completes a new user's data. Throws if
+	 * one fails.
+	 */
 	private upgraded(data: defined, fresh: object | undefined): defined {
 		const { migrateImports } = this.options;
 		if (fresh !== undefined && sameData(data, {})) return fresh;
@@ -349,7 +365,10 @@ export class DataGate<T extends object> {
 		return (fresh !== undefined ? reconcile(migrated.value, fresh) : migrated.value) as defined;
 	}
 
-	/** Why {@link fromRecord} would fail; undefined if it would not, or if another version of the game has to tell. */
+	/**
+	 * Returns why {@link fromRecord} would fail. Undefined if it would not, or if the record is from another version of
+	 * the game.
+	 */
 	private problemOf(record: StoredRecord): LoadProblem | undefined {
 		const { Meta } = record;
 		const format = compareMigrations(Meta.Migrations, this.migrationNames);
@@ -359,28 +378,28 @@ export class DataGate<T extends object> {
 		if (!migrated.success) return { text: migrated.error.message };
 		const whole = this.completed(migrated.value);
 		if (!whole.success) return { text: whole.error.message, isUnsure: true };
-		return this.problemWith(this.mended(whole.value, Data, []), "data", Data);
+		return this.problemWith(this.withFinite(whole.value, Data, []), "data", Data);
 	}
 
 	/**
-	 * `data` with finite numbers, if `stored` held others. If it did not, a function of the game has made them, and `data`
-	 * stay as they are: they will be refused.
+	 * Replaces NaN and infinity in `data`, but only if `stored` already had some. Otherwise game code has just produced
+	 * them, and the data should be rejected.
 	 */
-	private mended(data: unknown, stored: unknown, notes: Array<string>): unknown {
+	private withFinite(data: unknown, stored: unknown, notes: Array<string>): unknown {
 		const found = new Array<string>();
 		withFiniteNumbers(stored, undefined, found);
 		if (found.isEmpty()) return data;
 		const copies = new Map<object, object>();
 		const finite = withFiniteNumbers(data, this.defaults, notes, "data", copies);
-		for (const [original, copy] of copies) this.admission.inheritGaps(original, copy);
+		for (const [original, copy] of copies) this.validator.inheritGaps(original, copy);
 		return finite;
 	}
 
 	private problemWith(data: unknown, root: string, before?: unknown): Problem | undefined {
 		if (data === undefined) return { text: `no ${root} were returned; is a "return" missing?`, path: root };
 		if (!typeIs(data, "table")) return { text: `${root} must be a table, not ${typeOf(data)}`, path: root };
-		const admitted = this.admission.admit(data, root, before);
-		if (!admitted.ok) return { text: `${admitted.path} ${admitted.reason}`, path: admitted.path };
+		const validated = this.validator.validate(data, root, before);
+		if (!validated.ok) return { text: `${validated.path} ${validated.reason}`, path: validated.path };
 		const { check } = this.options;
 		if (check === undefined) return undefined;
 		const ran = noYield(() => {

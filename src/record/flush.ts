@@ -1,73 +1,78 @@
 import { BatonError } from "../errors";
 import { Result } from "../result";
-import { Entered, Entry, entryOf, Knowledge, RecordRules } from "./entry";
+import { Admitted, Admission, admissionOf, Knowledge, RecordRules } from "./admission";
 import { Delivered, withDelivered, withInbox } from "./inbox/inbox";
 import { laneOf, lanesAfter } from "./lanes";
 import { Claim } from "./ownership";
 import { StoredLock, StoredRecord } from "./types";
 
-/** One queued update. */
+/** One queued update of a lockless profile. */
 export interface NumberedUpdate {
-	/** Number of the first flush that carried it; those that began together share it. */
+	/** The number of the first flush that included it. Updates that were first sent together have the same number. */
 	readonly number: number;
-	/** The next data, checked and frozen, or why there are none. Pure; does not yield. */
+	/** Returns the validated and frozen data after this update, or an error. Pure. */
 	readonly apply: (data: unknown) => Result<unknown>;
 }
 
-/** Everything one write of a lockless profile goes by: a flush, the removal of its entry, or a transaction's lock. */
+/** The input of {@link flush}. */
 export interface FlushRequest extends Knowledge, RecordRules {
-	/** Who asks; `token` is that of the lock to take, or empty where none is. */
+	/** The caller. `token` is that of the transaction lock to take, or empty if there is none. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** One opening of a lockless profile; never reused. */
+	/** The id of this lockless writer. Each opening of a lockless profile gets a new one. */
 	readonly writer: string;
-	/** This attempt's own number: higher than every one that this writer has used before. */
+	/** The number of this attempt, which is higher than any that this writer has used before. */
 	readonly stamp: number;
-	/** All that are unanswered, in the order of their making. */
+	/** All updates that are not acknowledged yet, oldest first. */
 	readonly updates: ReadonlyArray<NumberedUpdate>;
-	/** A record's data in this server's format, checked and frozen, with the effect of waiting messages. Pure. */
+	/** Returns a record's migrated and validated data, with its inbox messages applied. Pure. */
 	readonly deliver: (record: StoredRecord) => Result<Delivered>;
-	/** Takes the transaction lock; `expires` in seconds where it is not the usual time. */
+	/** If set, the write also takes a transaction lock. `expires` overrides its lifetime, in seconds. */
 	readonly lock?: { readonly expires?: number };
-	/** Removes the writer's entry: nothing it sent is unanswered, and it will write no more. */
+	/**
+	 * If true, removes the writer from `Meta.Flushed`. All its writes must be acknowledged, and it must send no more.
+	 */
 	readonly closes?: boolean;
 }
 
-/** An update that the stored data refused: it is dropped, and no other with it. */
+/** An update that failed on the stored data. Only this update is dropped. */
 export interface RefusedUpdate {
-	/** Its place in the request. */
+	/** Its index in `FlushRequest.updates`. */
 	readonly index: number;
 	readonly problem: BatonError;
 }
 
-/** The record was written. */
+/** The result of {@link flush} if it writes. */
 export interface Flushed {
 	readonly write: StoredRecord;
-	/** Its data in this server's format, checked and frozen. */
+	/** The written data, validated and frozen. */
 	readonly data: unknown;
 	readonly refused: ReadonlyArray<RefusedUpdate>;
-	/** The writer's entry that was found. */
+	/** The writer's number in `Meta.Flushed` before this write. */
 	readonly before?: number;
-	readonly entered: Entered;
+	readonly admitted: Admitted;
 }
 
-/** The record was left as it is. `record` is what is stored, where something is. */
+/** The result of {@link flush} if it writes nothing. `record` is the stored record, if there is one. */
 export type NotFlushed = { readonly write?: undefined; readonly record?: StoredRecord } & (
-	| Exclude<Entry, Entered | { readonly keep: "mine" }>
+	| Exclude<Admission, Admitted | { readonly keep: "mine" }>
 	/** There is nothing to apply, clear or lock. */
 	| { readonly keep: "clean"; readonly data: unknown }
-	/** An earlier run has landed: the lock is the asker's. */
+	/** An earlier run was already stored, so the caller holds the lock. */
 	| { readonly keep: "mine"; readonly data: unknown }
-	/** The lane was closed under the writer's feet, or never began: nothing of it has landed, nor will. Number anew. */
+	/**
+	 * The writer's first number is not above `Meta.FlushFloor`. None of its updates was applied, so renumber them above
+	 * `floor`.
+	 */
 	| { readonly keep: "renumber"; readonly floor: number }
-	/** The stored data do not pass. */
+	/** The stored data is invalid. */
 	| { readonly keep: "refused"; readonly problem: BatonError }
 );
 
 export type FlushDecision = Flushed | NotFlushed;
 
-/** The updates that the record does not hold yet, applied to its data one by one. */
+/** Applies the updates with numbers higher than `above`, which the record does not include yet. */
 function applied(data: unknown, above: number, updates: ReadonlyArray<NumberedUpdate>) {
 	let current = data;
 	let count = 0;
@@ -88,37 +93,35 @@ function lockFor({ claim, time, lock }: FlushRequest, turn: number): StoredLock 
 }
 
 /**
- * Applies a lockless profile's queued updates to what is stored, clears what decided transactions and stopped sessions
- * left there, and takes a transaction's lock if that is asked for: one write, so that the lock's holder has read
- * exactly what it locked.
+ * Applies a lockless profile's queued updates, resolves decided transactions, removes a stopped session's lock, and
+ * optionally takes a transaction lock. It is one write, so a transaction has read exactly the data that it locked.
  *
- * Harmless when it crashes, runs again or lands late: it passes over no live lock and nothing undecided, and an update
- * that has landed, or whose lane was closed since, is at or below the entry or the floor. With a lock it finds its own
- * token there, or released; landing later than that it takes a lock that nobody uses and that expires.
+ * Safe to repeat or apply late: it never writes over a valid lock or an undecided commit, and it skips updates at or
+ * below the writer's stored number (rule 6.6). A transaction lock that arrives late is unused, and expires.
  */
 export function flush(value: unknown, updatedTime: number | undefined, request: FlushRequest): FlushDecision {
-	const entry = entryOf(value, updatedTime, request, request);
-	if (entry.keep === "mine") {
-		const { record } = entry;
-		// Messages that came since wait until the lock is given back.
+	const admission = admissionOf(value, updatedTime, request, request);
+	if (admission.keep === "mine") {
+		const { record } = admission;
+		// Messages that arrived after the lock was taken wait until it is released.
 		const own = request.deliver(withInbox(record, []));
 		return own.success
 			? { keep: "mine", data: own.value.data, record }
 			: { keep: "refused", problem: own.error, record };
 	}
-	if (entry.keep !== undefined) return entry;
-	const decision = onRecord(entry, request);
+	if (admission.keep !== undefined) return admission;
+	const decision = onRecord(admission, request);
 	if (decision.write !== undefined) return decision;
-	return { ...decision, record: entry.from === "record" ? entry.record : undefined };
+	return { ...decision, record: admission.from === "record" ? admission.record : undefined };
 }
 
-function onRecord(entered: Entered, request: FlushRequest): FlushDecision {
+function onRecord(admitted: Admitted, request: FlushRequest): FlushDecision {
 	const { claim, updates, writer, lock, migrations } = request;
-	const { isSettled, took } = entered;
-	const { Meta: meta } = entered.record;
+	const { isSettled, took } = admitted;
+	const { Meta: meta } = admitted.record;
 	const lane = laneOf(meta, writer, updates[0]?.number);
 	if ("floor" in lane) return { keep: "renumber", floor: lane.floor };
-	const delivered = request.deliver(entered.record);
+	const delivered = request.deliver(admitted.record);
 	if (!delivered.success) return { keep: "refused", problem: delivered.error };
 	const { data, taken } = delivered.value;
 	const after = applied(data, lane.above, updates);
@@ -133,7 +136,7 @@ function onRecord(entered: Entered, request: FlushRequest): FlushDecision {
 		closes,
 		now: claim.storeNow !== undefined ? claim.storeNow * 1000 : undefined,
 	});
-	const record = withDelivered(entered.record, { data: after.data, taken });
+	const record = withDelivered(admitted.record, { data: after.data, taken });
 	const written: StoredRecord = {
 		...record,
 		Lock: lock !== undefined ? lockFor(request, turn) : undefined,
@@ -146,5 +149,5 @@ function onRecord(entered: Entered, request: FlushRequest): FlushDecision {
 			FlushFloor: lanes.FlushFloor,
 		},
 	};
-	return { write: written, data: after.data, refused: after.refused, before, entered };
+	return { write: written, data: after.data, refused: after.refused, before, admitted };
 }

@@ -1,38 +1,38 @@
-import { entryOf, Knowledge, RecordRules } from "./entry";
+import { admissionOf, Knowledge, RecordRules } from "./admission";
 import { shapeOf } from "./shape";
 import { StoredRecord } from "./types";
 
-/** What is taken back. */
+/** The input of {@link giveBack}. */
 export interface GiveBackRequest {
-	/** The acquisition's token. */
+	/** The token of the acquisition to undo. */
 	readonly token: string;
 	/**
-	 * How the acquisition makes a record where none is stored; given where its outcome is not known. Then that record is
-	 * made here, already released, so that the acquisition finds its stamp when it lands later.
+	 * Set if it is unknown whether the acquisition was applied. If no record exists, these rules create one that is
+	 * already released, so that a late acquire finds its token in `ReleasedToken`.
 	 */
 	readonly fresh?: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">;
 }
 
-/** How giving a lock back ended; without `write` nothing of that acquisition is on the record. */
+/** The result of {@link giveBack}. Without `write`, the acquisition's lock is not on the record. */
 export type GiveBackDecision =
 	| { readonly write: StoredRecord; readonly cleared: boolean }
 	| { readonly write?: undefined; readonly keep: "done" | "notThere" };
 
-/** The record that the acquisition would make, already released; undefined where it would make none. */
+/** Returns the record that the acquisition would create, but already released. Undefined if it would create none. */
 function released(
 	value: unknown,
 	token: string,
 	rules: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">,
 ): StoredRecord | undefined {
-	// A claim that takes nothing by age: under the other library's lock the value stays as it is.
+	// This claim takes no lock by age, so a value that the other library has locked stays unchanged.
 	const nobody = { jobId: "", token: "", hasStoreTime: false, wallNow: 0, ttlSeconds: math.huge, skewSeconds: 0 };
-	const entry = entryOf(value, undefined, rules, {
+	const admission = admissionOf(value, undefined, rules, {
 		claim: nobody,
 		elsewhere: rules.elsewhere,
 		keyInfo: rules.keyInfo,
 	});
-	if (entry.keep !== undefined) return undefined;
-	const { record } = entry;
+	if (admission.keep !== undefined) return undefined;
+	const { record } = admission;
 	return { ...record, Meta: { ...record.Meta, Turn: 1, ReleasedToken: token } };
 }
 
@@ -42,12 +42,11 @@ function withoutLock(record: StoredRecord, token: string): GiveBackDecision {
 }
 
 /**
- * Takes back an acquisition that is not wanted, by its token alone: its turn may never have been answered. Removes the
- * lock if it is there. Where nobody holds the record, the token is stamped as released all the same, so that an acquire
- * that lands later finds it and writes nothing. Data, pointer and `Pending` stay as stored.
+ * Undoes an acquisition by its token alone, since its turn may be unknown. Removes the lock if it is there. If the
+ * record is unlocked, it still stores the token in `ReleasedToken`, so that a late acquire writes nothing. The data and
+ * any commit stay unchanged.
  *
- * Harmless when it crashes, runs again or lands late: no other acquisition has this token, and a second run finds the
- * stamp.
+ * Safe to repeat or apply late: no other acquisition has this token, and a second run finds it released.
  */
 export function giveBack(value: unknown, { token, fresh }: GiveBackRequest): GiveBackDecision {
 	const shape = shapeOf(value);
@@ -62,10 +61,10 @@ export function giveBack(value: unknown, { token, fresh }: GiveBackRequest): Giv
 }
 
 /**
- * Clears the lock of server `jobId` under a token that nothing there owns, as another server reported it; everything
- * else stays as stored. Unlike {@link giveBack} it writes nothing where that lock is not there.
+ * Removes an orphaned lock of server `jobId`, and changes nothing else. Unlike {@link giveBack}, it writes nothing if
+ * that lock is not there.
  *
- * Harmless when it crashes, runs again or lands late: the token is nobody's.
+ * Safe to repeat or apply late: no session has this token.
  */
 export function clearLock(value: unknown, token: string, jobId: string): GiveBackDecision {
 	const shape = shapeOf(value);

@@ -1,19 +1,19 @@
 import { FLUSH } from "../util/timing";
 import { StoredMeta } from "./types";
 
-/** The part of a record's metadata that lockless writers share. */
+/** The fields of a record's `Meta` that track the progress of lockless writers. */
 export type Lanes = Pick<StoredMeta, "Flushed" | "FlushFloor">;
 
 /**
- * How a writer's updates stand to what is stored: those with a number above `above` are not in the data yet; or the
- * lane starts over, for a `floor` that its first number is not above.
+ * Which of a writer's updates the record lacks: those with numbers higher than `above`. Or else the writer must
+ * renumber its updates above `floor`.
  */
 export type LaneStanding = { readonly above: number } | { readonly floor: number };
 
 /**
- * Which updates of a writer the record holds, `first` being its lowest unanswered number. A writer with an entry holds
- * what is up to it. One without has either never landed or was removed, and only a first number above the floor tells
- * the first from the second: everything that was ever removed is at or below it. Pure.
+ * Returns which of a writer's updates are already stored. `first` is its lowest unacknowledged number. A writer that is
+ * missing from `Flushed` is either new or was removed. It counts as new only if `first` is above `FlushFloor`, the
+ * highest number ever removed. Pure.
  */
 export function laneOf({ Flushed, FlushFloor }: Lanes, writer: string, first: number | undefined): LaneStanding {
 	const entry = Flushed?.[writer];
@@ -22,28 +22,28 @@ export function laneOf({ Flushed, FlushFloor }: Lanes, writer: string, first: nu
 	return first !== undefined && first <= FlushFloor ? { floor: FlushFloor } : { above: FlushFloor };
 }
 
-/** What a write does to the lanes. */
+/** One flush's change to `Flushed`. */
 export interface LaneChange {
 	readonly writer: string;
-	/** The writer's new entry, where the write applied updates. */
+	/** The writer's new number, if the write applies updates. */
 	readonly stamp?: number;
-	/** Removes the writer's entry: it will write no more, and everything it sent was answered. */
+	/** If true, removes the writer. All its writes must be acknowledged, and it must send no more. */
 	readonly closes?: boolean;
-	/** The store's time in milliseconds, where there is such a time. */
+	/** The store's time in milliseconds, if the backend has a clock. */
 	readonly now?: number;
 }
 
 /**
- * The lanes after a write. Entries of other writers that are a day old go, and the floor rises to the highest of what
- * goes, so that no flush of theirs that lands later is applied. Pure.
+ * Returns `Flushed` and `FlushFloor` after a write. It removes other writers that have been idle for a day, and raises
+ * the floor to the highest removed number, so that their late flushes are not applied. Pure.
  *
- * An entry's age is told from the number itself: it is the store's time in milliseconds when the flush was sent.
+ * A writer's number gives its age, since it is the store's time in milliseconds when the flush was sent.
  */
 export function lanesAfter({ Flushed, FlushFloor }: Lanes, { writer, stamp, closes, now }: LaneChange): Lanes {
 	const kept = new Map<string, number>();
 	let floor = FlushFloor;
 	for (const [name, entry] of pairs((Flushed ?? {}) as Record<string, number>)) {
-		const isOld = now !== undefined && entry < now - FLUSH.entry * 1000;
+		const isOld = now !== undefined && entry < now - FLUSH.idle * 1000;
 		const goes = name === writer ? closes === true : isOld;
 		if (goes) floor = math.max(floor ?? entry, entry);
 		else kept.set(name, entry);

@@ -3,22 +3,22 @@ import { hasId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredPending, StoredRecord } from "./types";
 import { DataPart } from "./write";
 
-/** Which lock of a lockless key a transaction writes under. */
+/** Identifies a transaction's lock on a lockless key. */
 export interface TxLock {
 	readonly token: string;
-	/** The lock's turn, as it was taken. */
+	/** The value of `Lock.Turn` when the lock was taken. */
 	readonly turn: number;
 }
 
-/** How a transaction's write of a lockless key ended. */
+/** The result of a transaction's write to a lockless key. */
 export type LocklessDecision =
 	| { readonly write: StoredRecord }
-	/** This very write has landed: a success. */
+	/** An earlier try of this write was already stored, which counts as success. */
 	| { readonly write?: undefined; readonly keep: "mine" }
-	/** The lock is not ours any more: to `holder`, where somebody has it. */
+	/** The transaction no longer holds the lock. `holder` is the current lock, if any. */
 	| { readonly write?: undefined; readonly keep: "lost"; readonly holder?: StoredLock };
 
-/** The record while the lock is ours, or why it is not. */
+/** Returns the record if the transaction still holds its lock, and the `lost` decision otherwise. */
 function underOurs(value: unknown, { token, turn }: TxLock): { readonly record: StoredRecord } | LocklessDecision {
 	const shape = shapeOf(value);
 	if (shape.kind !== "record") return { keep: "lost" };
@@ -28,16 +28,18 @@ function underOurs(value: unknown, { token, turn }: TxLock): { readonly record: 
 	return { keep: "lost", holder: Lock };
 }
 
-/** Ended by its own write: one that lands later finds the stamp, and so does an acquire of the same lock. */
+/**
+ * Removes the lock and stores its token in `ReleasedToken`, so that late writes and a late acquire find it released.
+ */
 function unlocked(record: StoredRecord, token: string): StoredRecord {
 	return { ...record, Lock: undefined, Meta: { ...record.Meta, ReleasedToken: token } };
 }
 
 /**
- * Phase one on a lockless key: its outcome beside its data, and the lock given back, in one write.
+ * Phase one for a lockless key: stores the outcome as `Pending` and releases the lock, in one write.
  *
- * Harmless when it crashes, runs again or lands late: it needs the lock that it ends, and whoever meets the `Pending`
- * asks the marker.
+ * Safe to repeat or apply late: it needs the lock that it releases, and every reader of the `Pending` checks the
+ * marker.
  */
 export function prepareLockless(
 	value: unknown,
@@ -52,10 +54,10 @@ export function prepareLockless(
 }
 
 /**
- * A transaction that changes this key alone, in one write without a marker: the data, the transaction's id, by which it
- * recognizes itself, and the lock given back.
+ * Commits a transaction that changes only this key, in one write without a marker. It stores the data and releases the
+ * lock. It also stores the transaction's id, by which a retry recognizes the write.
  *
- * Harmless when it crashes, runs again or lands late: it needs the lock that it ends.
+ * Safe to repeat or apply late: it needs the lock that it releases.
  */
 export function writeAloneLockless(
 	value: unknown,
@@ -74,9 +76,9 @@ export function writeAloneLockless(
 }
 
 /**
- * Gives the lock back of a participant that was not changed, which confirms that it was ours until now.
+ * Releases the lock of an unchanged participant, which confirms that the transaction held it until now.
  *
- * Harmless when it crashes, runs again or lands late: it needs the lock that it ends, and a second run finds the stamp.
+ * Safe to repeat or apply late: it needs the lock that it releases, and a second run finds it in `ReleasedToken`.
  */
 export function confirmLockless(value: unknown, lock: TxLock): LocklessDecision {
 	const shape = shapeOf(value);
@@ -89,15 +91,14 @@ export function confirmLockless(value: unknown, lock: TxLock): LocklessDecision 
 	return { write: unlocked(ours.record, lock.token) };
 }
 
-/** How the end of a transaction on a lockless key left the record: nothing of it is there afterwards. */
+/** The result of {@link endLockless}. In both cases, the record has no lock or `Pending` of the transaction. */
 export type EndDecision = { readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "done" };
 
 /**
- * Ends a transaction that is off (`aborted`), or gives a lock back under which nothing was prepared: neither its lock
- * nor its `Pending` stays, and where nobody has the record, its token is stamped, so that an acquire of the lock that
- * lands later writes nothing. Data stay as they are.
+ * Removes a transaction's lock from a lockless key, and its `Pending` if it was `aborted`. If the record is unlocked,
+ * it stores the token in `ReleasedToken`, so that a late acquire writes nothing. The data stays unchanged.
  *
- * Harmless when it crashes, runs again or lands late: it touches only what has the transaction's own token or id.
+ * Safe to repeat or apply late: it touches only what has this transaction's token or id.
  */
 export function endLockless(
 	value: unknown,

@@ -1,37 +1,37 @@
 import { OPEN_REQUESTS, ownMigrations } from "../data/migrations";
 import { StoredRecord } from "./types";
 
-// A player's open escrow requests are stored inside `Data`, so that saves, tails, journals and other libraries carry them
-// with the payment.
+// A player's open escrow requests are stored inside `Data`. That way every save, tail and journal, and any other
+// library, stores a request together with its payment.
 
-/** A payment that is taken, and neither answered nor refunded. */
+/** An open escrow request: the player has paid, and has received neither the goods nor a refund. */
 export interface StoredRequest {
-	/** Of its escrow or stock. */
+	/** The name of its escrow or stock. */
 	readonly Name: string;
-	/** The shared key that decides it; for a stock, its name. */
+	/** The shared key that decides the request. For a stock, this is the stock's name. */
 	readonly Key: string;
 	readonly Order: defined;
-	/** Only for a stock: as the server had them that took the payment. */
+	/** Only for a stock: its `shards` and `count` on the server that took the payment. */
 	readonly Shards?: number;
 	readonly Count?: number;
 }
 
-/** By their ids. */
+/** A player's open requests, by request id. */
 export type OpenRequests = Readonly<Record<string, StoredRequest>>;
 
 const KIND = "CKEscrow";
 
-/** The field `CKEscrow` of stored data. `Kind` tells it from a field of the game that has this name. */
+/** The value of `Data.CKEscrow`. `Kind` distinguishes it from a field of the game with the same name. */
 interface Envelope {
 	readonly Kind: typeof KIND;
 	readonly Open?: OpenRequests;
 	/** The game's own field of this name. */
 	readonly Own?: unknown;
-	/** The data, if they are a list, which has no room for a field. */
+	/** The game's data if it is an array, since an array cannot have a named field. */
 	readonly List?: object;
 }
 
-/** Stored data, taken apart. */
+/** Stored data, split into the game's data and the open requests. */
 export interface WithRequests {
 	readonly data: object;
 	readonly requests?: OpenRequests;
@@ -42,17 +42,20 @@ function envelopeIn(stored: unknown): Envelope | undefined {
 	return typeIs(field, "table") && field.Kind === KIND ? field : undefined;
 }
 
-/** Whether stored data differ from the game's. Pure. */
+/** Returns true if the stored data has Baton's `CKEscrow` field, which the game must not see. Pure. */
 export function hasEnvelope(stored: unknown): boolean {
 	return envelopeIn(stored) !== undefined;
 }
 
-/** The open requests in stored data or in a payload; undefined if there are none. Pure. */
+/** Returns the open requests in stored data or a payload, or undefined if there are none. Pure. */
 export function requestsIn(stored: unknown): OpenRequests | undefined {
 	return envelopeIn(stored)?.Open;
 }
 
-/** The game's data as they are stored: the same table, unless there are requests, or it could be misread. Pure. */
+/**
+ * Adds open requests to the game's data. Returns the same table if there are none and no field could be mistaken for
+ * them. Pure.
+ */
 export function withRequests(data: object, requests: OpenRequests | undefined): object {
 	const Open = requests !== undefined && next(requests)[0] !== undefined ? requests : undefined;
 	if (Open === undefined && !hasEnvelope(data)) return data;
@@ -68,14 +71,14 @@ export function withoutRequests(stored: object): WithRequests {
 	return { data: envelope.List ?? { ...stored, CKEscrow: envelope.Own }, requests: envelope.Open };
 }
 
-/** The game's own part of a stored value of `Data`, whatever that is. Pure. */
+/** Returns a stored `Data` value of any type without its open requests. Pure. */
 export function gameDataIn<V>(stored: V): V {
 	return hasEnvelope(stored) ? (withoutRequests(stored as object).data as V) : stored;
 }
 
 /**
- * The migrations to store with these data. While a request is open they end with one that no earlier release knows, so
- * those refuse the record: their `update` could drop the request. Pure.
+ * Returns the migration names to store with `data`. While a request is open, they end with a name that releases before
+ * 0.3.0 do not know. Those then reject the record, since their `update` could drop the request. Pure.
  */
 export function migrationsFor(data: unknown, names: ReadonlyArray<string>): ReadonlyArray<string> {
 	const isOpen = requestsIn(data) !== undefined;
@@ -83,7 +86,7 @@ export function migrationsFor(data: unknown, names: ReadonlyArray<string>): Read
 	return isOpen ? [...names, OPEN_REQUESTS] : ownMigrations(names);
 }
 
-/** The record with {@link migrationsFor} its data, and for those of its prepared transaction. Pure. */
+/** Applies {@link migrationsFor} to a record's data and to its `Pending`. Pure. */
 export function withRequestFence<R extends StoredRecord>(record: R): R {
 	const { Data, Meta, Pending } = record;
 	const own = migrationsFor(Data, Meta.Migrations);

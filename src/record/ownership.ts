@@ -2,8 +2,8 @@ import { FENCED_SEQ } from "./shape";
 import { StoredLock } from "./types";
 
 /**
- * Names a lock that may be taken: its server has stopped, or has given the lock up through MemoryStore. If the server
- * has stopped, every field must still be the stored one.
+ * Identifies a lock that may be taken, because its server has stopped or has logged its release. For a stopped server,
+ * every field must still match the stored lock.
  */
 export interface StoppedProof {
 	readonly jobId: string;
@@ -11,9 +11,12 @@ export interface StoppedProof {
 	readonly turn: number;
 	readonly seq: number;
 	readonly time: number;
-	/** Whether its server has given the lock up. Then `seq` and `time` may differ, and the lock needs no `Presence`. */
+	/** True if the release was logged. `seq` and `time` may then differ, and the lock needs no `Presence`. */
 	readonly isGivenUp?: boolean;
-	/** Whether it was asked for in vain by another library's protocol, and heartbeats tell nothing. The same fields may differ then. */
+	/**
+	 * True if a drop-in's request for the lock has timed out and heartbeats are unreadable. `seq` and `time` may then
+	 * differ.
+	 */
 	readonly isOverdue?: boolean;
 }
 
@@ -22,52 +25,62 @@ export function proofOf({ JobId, Token, Turn, Seq, Time }: StoredLock): StoppedP
 	return { jobId: JobId, token: Token, turn: Turn, seq: Seq, time: Time };
 }
 
-/** What the asking server knows. All of it is fixed before the transform runs, but evidence can lapse. */
+/**
+ * What a server knows when it asks for a record. It is fixed before the transform runs, except that evidence can lapse.
+ */
 export interface Claim {
-	/** The asking server. */
+	/** The JobId of the asking server. */
 	readonly jobId: string;
-	/** The token that the asker writes under. */
+	/** The token of the lock that the caller holds or wants to take. */
 	readonly token: string;
-	/** Tokens of this server's profiles, loads and transactions, other than the asker's. */
+	/** The tokens of this server's other profiles, loads and transactions. Locks with these are not orphans. */
 	readonly otherTokens?: ReadonlySet<string>;
-	/** Unix seconds on the store's clock; undefined where this server has no figure yet, or the store no clock. */
+	/**
+	 * Unix seconds on the store's clock. Undefined if this server has not learned it yet, or the store has no clock.
+	 */
 	readonly storeNow?: number;
 	/** Whether the store has a clock of its own. */
 	readonly hasStoreTime: boolean;
-	/** Unix seconds on this server's wall clock: what age goes by where the store has no clock. */
+	/** Unix seconds on this server's wall clock, which measures a lock's age if the store has no clock. */
 	readonly wallNow: number;
 	readonly ttlSeconds: number;
 	readonly skewSeconds: number;
-	/** Whether any other server's session lock may be taken at once: only for Studio's data, whose servers end by hand. */
+	/**
+	 * If true, any other server's session lock may be taken at once. For Studio's own data, whose play tests are just
+	 * stopped.
+	 */
 	readonly anyLock?: boolean;
-	/** Whether this server can read the presence of a lock's holder, and does before it takes one by age. */
+	/** If true, the holder's heartbeat must be checked before an expired lock is taken. */
 	readonly asksPresence?: boolean;
-	/** Token of a lock whose holder was just asked for and does not beat, or cannot be told to. */
+	/** The token of a lock whose holder was just checked, and has no heartbeat or an unreadable one. */
 	readonly silentToken?: string;
-	/** Proof that a lock's holder has stopped or has given it up. A stop counts only for a lock with `Presence`. */
+	/** A proof that a lock's holder has stopped or released it. A stop counts only for a lock with `Presence`. */
 	readonly stoppedProof?: StoppedProof;
-	/** Whether those two still count (rule 3.3). Each run of a transform asks, since it may come long after it was sent. */
+	/**
+	 * Returns false once `silentToken` and `stoppedProof` have lapsed (rule 3.3). Each run calls it, since a transform
+	 * can run late.
+	 */
 	readonly holds?: () => boolean;
 	/**
-	 * Turn of a transaction's lock that this server has seen for as long as such locks last. Not its token: a lock that
-	 * was lost and is taken anew by a late try of the same acquisition has its whole time before it.
+	 * The turn of a transaction lock that this server has seen for its whole lifetime. The token would not do, since a
+	 * late try can take the lock again with the same token and a fresh lifetime.
 	 */
 	readonly expiredTxTurn?: number;
-	/** Seconds by store time after which a transaction's lock counts as expired, where it does not say itself. */
+	/** The lifetime in seconds of a transaction lock that has no `Expires`. */
 	readonly txTtlSeconds?: number;
 }
 
 /**
- * Who may write a record:
+ * The state of a record's lock, from the caller's point of view:
  *
- * - `free`: nobody holds it.
- * - `mine`: the asker's own token is in the lock.
- * - `orphan`: this server's JobId under a token that nothing here owns: an acquire of ours that landed late.
- * - `held`: somebody else's, and not to be taken. `needsStoreTime` says that its age could not be told, `needsPresence`
- *   that it is old enough, unless its holder still beats.
- * - `stale`: by age, or overdue by the original's rule; a transaction's lock when it has expired.
- * - `stopped`: its holder was proved to have stopped.
- * - `givenUp`: its holder has given it up through MemoryStore.
+ * - `free`: there is no lock.
+ * - `mine`: the lock has the caller's token.
+ * - `orphan`: the lock names this server but belongs to no session here, because an acquire was applied late.
+ * - `held`: the lock may not be taken. `needsStoreTime` means its age is unknown, and `needsPresence` that it has
+ *   expired but its holder's heartbeat must be checked.
+ * - `stale`: the lock has expired, or is overdue by ProfileStore's rules.
+ * - `stopped`: its holder has provably stopped.
+ * - `givenUp`: its holder has logged its release.
  */
 export type Ownership =
 	| { readonly verdict: "free" }
@@ -79,7 +92,7 @@ export type Ownership =
 			readonly needsPresence?: boolean;
 	  };
 
-/** Seconds since the lock was last known to be alive, or undefined where this server cannot tell. */
+/** Returns the seconds since the holder's last write, or undefined if this server does not know the store's time. */
 function ageOf(lock: StoredLock, updatedTime: number | undefined, claim: Claim): number | undefined {
 	if (!claim.hasStoreTime) return claim.wallNow - lock.Time;
 	if (claim.storeNow === undefined || updatedTime === undefined) return undefined;
@@ -87,17 +100,17 @@ function ageOf(lock: StoredLock, updatedTime: number | undefined, claim: Claim):
 }
 
 /**
- * If a lock says that its holder beats, the beat tells more than the lock's age. The age counts only if nobody can read
- * the beat. So such a lock may be this many times as old, and its holder need not write it so often.
+ * A lock with `Presence` expires this many times later. A crash is then detected by the heartbeat, so its holder can
+ * write less often.
  */
 const PRESENCE_FACTOR = 2.5;
 
-/** A session lock is stale if its holder has not written for this many seconds: 240, or 600 if the holder beats. */
+/** Returns the age in seconds at which a session lock expires: by default 240, or 600 with `Presence`. */
 export function staleAfter({ Presence }: StoredLock, claim: Pick<Claim, "ttlSeconds" | "skewSeconds">): number {
 	return (claim.ttlSeconds + claim.skewSeconds) * (Presence === true ? PRESENCE_FACTOR : 1);
 }
 
-/** What a proof says of this lock; undefined if the proof is about another lock. */
+/** Returns the verdict that `proof` gives for `lock`, or undefined if the proof is about another lock. */
 function provedBy(proof: StoppedProof | undefined, lock: StoredLock): "givenUp" | "stopped" | "stale" | undefined {
 	const { JobId, Token, Turn, Seq, Time, Presence } = lock;
 	if (proof === undefined || JobId !== proof.jobId || Token !== proof.token || Turn !== proof.turn) return undefined;
@@ -108,7 +121,7 @@ function provedBy(proof: StoppedProof | undefined, lock: StoredLock): "givenUp" 
 		: undefined;
 }
 
-/** A transaction's lock is a lease of seconds: presence neither protects nor ends it. */
+/** A transaction's lock is a short lease, so only its age counts and heartbeats are ignored. */
 function txOwnership(lock: StoredLock, updatedTime: number | undefined, claim: Claim): Ownership {
 	if (claim.expiredTxTurn === lock.Turn) return { verdict: "stale", lock };
 	if (!claim.hasStoreTime) return { verdict: "held", lock };
@@ -119,8 +132,8 @@ function txOwnership(lock: StoredLock, updatedTime: number | undefined, claim: C
 }
 
 /**
- * The ownership rule: the one answer to "may this server write the record, and why", for every operation alike.
- * `updatedTime` is the record's last write in Unix seconds on the store's clock. Pure; does not yield.
+ * Decides whether the caller may write a record with this lock. Every operation uses this function (rule 2.1).
+ * `updatedTime` is the holder's last write, in Unix seconds on the store's clock. Pure.
  */
 export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | undefined, claim: Claim): Ownership {
 	if (lock === undefined) return { verdict: "free" };
@@ -128,7 +141,7 @@ export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | 
 	if (lock.Token === claim.token) return { verdict: "mine", lock };
 	const isOwned = claim.otherTokens?.has(lock.Token) === true;
 	if (lock.JobId === claim.jobId && !isOwned) return { verdict: "orphan", lock };
-	// A lease expires for its own server like for any other.
+	// A transaction's lock expires for its own server too, so check this before `isOwned`.
 	if (lock.Tx === true) return txOwnership(lock, updatedTime, claim);
 	if (isOwned) return { verdict: "held", lock };
 	if (claim.anyLock === true) return { verdict: "stale", lock };
@@ -136,11 +149,11 @@ export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | 
 	const proved = provedBy(stoppedProof, lock);
 	if (proved !== undefined) return { verdict: proved, lock };
 	const age = ageOf(lock, updatedTime, claim);
-	// Without the store's time nothing is taken by age: two servers' wall clocks are never compared.
+	// Without the store's time, no lock expires. Two servers' wall clocks may differ, so they are never compared.
 	if (age === undefined) return { verdict: "held", lock, needsStoreTime: true };
 	if (age <= staleAfter(lock, claim)) return { verdict: "held", lock };
-	// A live holder whose saves stall keeps its lock, however old, also one that withdrew its flag meanwhile; one that
-	// cannot be told about does not.
+	// A running holder keeps even an expired lock, since it may only be unable to save. So check its heartbeat first
+	// (rule 2.3).
 	if (claim.asksPresence === true && lock.Presence !== undefined && silentToken !== lock.Token) {
 		return { verdict: "held", lock, needsPresence: true };
 	}

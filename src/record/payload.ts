@@ -1,10 +1,11 @@
 import { escapeOdd, unescapeOdd } from "../data/oddValues";
 import { OpenRequests } from "./openRequests";
 
-// What has to be stored atomically with the game's data is attached to them, as a field. The result is a payload: saves,
-// tails and commits carry it without looking inside. A codec makes it, and takes it apart before the game sees anything.
+// A *payload* is the game's data plus *attachments*: extra fields that must be stored atomically with it. Saves, tails
+// and commits handle payloads without looking inside. A codec builds them, and removes the attachments before the game
+// sees the data.
 
-/** A session's changes to the fields that a shared record keeps outside `Data`. Applying them twice changes nothing. */
+/** A session's changes to the ProfileStore fields outside `Data`. Applying them is idempotent. */
 export interface Carried {
 	readonly UserIds?: ReadonlyArray<number>;
 	readonly RobloxMetaData?: object;
@@ -15,15 +16,18 @@ export interface Carried {
 	readonly Locked?: ReadonlyArray<number>;
 }
 
-/** By the names of their fields in a payload. */
+/** The attachments of a payload, by field name. */
 export interface Attachments {
-	/** Lasts as long as its session's lock. */
+	/** Exists only as long as the session's lock. */
 	readonly CKCarried?: Carried;
-	/** Lasts until each is settled. So it is stored inside the data, and a codec takes it for theirs. */
+	/**
+	 * The open escrow requests. They outlast the session, so they are stored inside `Data`, and codecs treat them as
+	 * data.
+	 */
 	readonly CKEscrow?: OpenRequests;
 }
 
-/** A list has no room for a named field, so its payload is the attachment alone, with the list inside. */
+/** The payload for data that is an array. An array cannot have a named field, so the attachment contains it instead. */
 interface Wrapped {
 	readonly CKCarried?: Carried & { readonly List?: object };
 }
@@ -31,27 +35,33 @@ interface Wrapped {
 const FIELDS = new Set<unknown>(["CKCarried"] satisfies Array<keyof Attachments>);
 const QUOTE = "'";
 
-/** The two values in a payload. */
+/** A payload, split into the game's data and its attachments. */
 export interface Unpacked {
 	readonly data: object;
 	readonly attached: Attachments;
 }
 
-/** `unpack` undoes `pack` for all storable data. Both are pure, and share every table that they need not change. */
+/**
+ * Builds and splits payloads. `unpack` reverses `pack` for all storable data. Both are pure, and reuse unchanged
+ * tables.
+ */
 export interface Codec {
-	/** `before` may be an earlier payload with its data: what the data share with those is not walked again. */
+	/** `before` is an earlier payload and its data. Tables that the new data shares with it are not traversed again. */
 	readonly pack: (parts: Unpacked, before?: { readonly payload: object; readonly data: object }) => object;
 	readonly unpack: (payload: object) => Unpacked;
 }
 
 type Fields = Map<unknown, unknown>;
 
-/** Whether a name is an attachment's, followed by any number of quotes. Such a field of the game gets one more. */
+/**
+ * Returns true if a name is an attachment's name plus any number of quotes. Such a game field is escaped with one more
+ * quote.
+ */
 function clashes(name: unknown): name is string {
 	return typeIs(name, "string") && FIELDS.has(name.match("^(CK%a+)'*$")[0]);
 }
 
-/** The fields of `source` that do not clash, and the names of the others. */
+/** Returns a copy of `source` without the clashing fields, and their names. The copy is undefined if none clashes. */
 function split(source: object): [fields: Fields | undefined, names: Array<string>] {
 	const names = new Array<string>();
 	for (const [name] of source as Fields) if (clashes(name)) names.push(name);
@@ -84,10 +94,10 @@ function detach(payload: object): Unpacked {
 	return { data: data ?? payload, attached: attached as Attachments };
 }
 
-/** For data and attachments whose odd values are escaped already, as the drop-in's scans make them. */
+/** The codec for drop-ins, whose scans have already escaped NaN, infinity and array gaps. */
 export const FIELD_CODEC: Codec = { pack: attach, unpack: detach };
 
-/** For data as a shared record stores them. */
+/** The codec for a driver with `shareWith`. It also escapes NaN, infinity and array gaps. */
 export const SHARED_CODEC: Codec = {
 	pack: ({ data, attached }, before) =>
 		attach({
@@ -101,20 +111,23 @@ export const SHARED_CODEC: Codec = {
 	unpack: (payload) => unescapeOdd(detach(payload)) as Unpacked,
 };
 
-/** A payload with other carried fields, whose odd values are escaped, or with none. Pure. */
+/** Returns the payload with `CKCarried` replaced or removed. Its values must already be escaped. Pure. */
 export function withCarried(payload: object, CKCarried: Carried | undefined): object {
 	const List = 1 in payload ? payload : listIn(payload);
 	if (List !== undefined) return CKCarried !== undefined ? { CKCarried: { ...CKCarried, List } } : List;
 	return carriedIn(payload) === CKCarried ? payload : { ...payload, CKCarried };
 }
 
-/** The carried fields of a payload, with their odd values escaped. Pure. */
+/** Returns a payload's `CKCarried` attachment, with its values still escaped. Pure. */
 export function carriedIn(payload: object): Carried | undefined {
 	const { CKCarried } = payload as Wrapped;
 	return listIn(payload) !== undefined ? ({ ...CKCarried, List: undefined } as Carried) : CKCarried;
 }
 
-/** The list that a payload wraps, if it does. Nothing stored has that form: older releases would take it for data. Pure. */
+/**
+ * Returns the array inside a {@link Wrapped} payload. That form is never stored, since older releases would misread it.
+ * Pure.
+ */
 export function listIn(payload: object): object | undefined {
 	const { CKCarried } = payload as Wrapped;
 	return typeIs(CKCarried, "table") ? CKCarried.List : undefined;

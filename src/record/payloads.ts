@@ -1,30 +1,39 @@
-import { Admission, Refused } from "../data/check/storable";
+import { Validator, Refused } from "../data/check/storable";
 import { hasEnvelope, withoutRequests, withRequests } from "./openRequests";
 import { Attachments, Codec, Unpacked, withCarried } from "./payload";
 
 const NONE: Attachments = table.freeze({});
 
 interface Parts extends Unpacked {
-	/** What the codec has packed: the data with their open requests. Left out if that is the payload, which is its key. */
+	/**
+	 * The data with its open requests, before the codec packed it. Omitted if that is the payload, which is the weak
+	 * map's key.
+	 */
 	readonly stored?: object;
 }
 
 /**
- * Remembers the parts of a driver's payloads, so that none is decoded twice. Without a codec and open requests, a payload is
- * the game's data. Nothing here yields.
+ * Builds a driver's payloads, and caches their parts so that none is decoded twice. No method yields.
+ *
+ * Invariant: without a codec or open requests, a payload is the same table as the game's data.
  */
 export class Payloads {
-	/** True for a payload that is its own data: as a value here, it would never be collected. */
+	/**
+	 * The parts of each payload. It is `true` if the payload is its own data, since a value that refers to its key is
+	 * never collected.
+	 */
 	private readonly parts = new WeakMap<object, Parts | true>();
-	/** Most drivers never have any, and need not look. */
+	/** False until `parts` has an entry. Most drivers never have one, and can skip the lookup. */
 	private hasParts = false;
 
 	public constructor(
-		private readonly admission: Admission,
+		private readonly validator: Validator,
 		private readonly codec: Codec | undefined,
 	) {}
 
-	/** The game's data in a payload that was made or opened here. Any other value is returned as it is. */
+	/**
+	 * Returns the game's data from a payload that this object has built or opened. Returns any other value unchanged.
+	 */
 	public dataOf<V>(payload: V): V {
 		const known = this.hasParts ? this.parts.get(payload as object) : undefined;
 		return typeIs(known, "table") ? (known.data as V) : payload;
@@ -35,23 +44,26 @@ export class Payloads {
 		return typeIs(known, "table") ? known.attached : NONE;
 	}
 
-	/** Whether {@link close} would return the data themselves, and need not be called. */
+	/** Returns true if the payload would be `data` itself, so that {@link close} can be skipped. */
 	public isBare(data: object, before: unknown, attached = this.attachedTo(before)): boolean {
 		return this.codec === undefined && attached.CKEscrow === undefined && !hasEnvelope(data);
 	}
 
-	/** A record's `Data` as a load begins with them: without what has ended with the last lock. */
+	/** Returns the payload for a loaded record's `Data`, without the attachments that ended with the previous lock. */
 	public open(found: unknown): unknown {
 		const { codec } = this;
 		if (!typeIs(found, "table") || (codec === undefined && !hasEnvelope(found))) return found;
 		const payload = codec !== undefined ? withCarried(found, undefined) : found;
 		const stored = codec?.unpack(payload).data ?? payload;
-		this.admission.allowGaps(stored, payload);
+		this.validator.allowGaps(stored, payload);
 		const { data, requests } = withoutRequests(stored);
 		return this.remember(payload, stored, { data, attached: { CKEscrow: requests } });
 	}
 
-	/** The admitted payload of admitted data. It keeps the attachments of `before`, unless `attached` replaces them. */
+	/**
+	 * Builds and validates the payload for validated data. It keeps the attachments of `before` unless `attached` is
+	 * given.
+	 */
 	public close(data: object, before: unknown, attached?: Attachments): { readonly payload: object } | Refused {
 		const known = this.parts.get(before as object);
 		const was =
@@ -65,11 +77,11 @@ export class Payloads {
 		const payload = isSame
 			? was.payload
 			: (this.codec?.pack({ data: stored, attached: { CKCarried } }, was) ?? stored);
-		const admitted = payload !== data ? this.admission.admit(payload, "data", before) : undefined;
-		return admitted?.ok === false ? admitted : { payload: this.remember(payload, stored, parts) };
+		const validated = payload !== data ? this.validator.validate(payload, "data", before) : undefined;
+		return validated?.ok === false ? validated : { payload: this.remember(payload, stored, parts) };
 	}
 
-	/** Data as a record is to have them, unchecked. */
+	/** Returns the payload for `data` without attachments, and does not validate it. */
 	public packed(data: object): object {
 		const stored = withRequests(data, undefined);
 		return this.codec?.pack({ data: stored, attached: NONE }) ?? stored;

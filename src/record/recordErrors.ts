@@ -11,7 +11,7 @@ function untouched(kind: ErrorType, store: string, key: string, what: string): B
 	return new BatonError(kind, `Baton: "${key}" in store "${store}" ${what}. It was left untouched.`, { store, key });
 }
 
-/** The record is under another server's lock. */
+/** Returns the error for a record that another server has locked. */
 export function lockedElsewhere(store: string, key: string, lock: StoredLock): BatonError {
 	if (lock.Tx === true) {
 		const busy =
@@ -25,12 +25,12 @@ export function lockedElsewhere(store: string, key: string, lock: StoredLock): B
 	return new BatonError("profile_locked", message, { store, key, holder: holderOf(lock) });
 }
 
-/** Another server has asked for the record after this load has. */
+/** Returns the error for a load that gives way to a newer load on another server. */
 export function superseded(store: string, key: string, jobId: string): BatonError {
 	return untouched("profile_locked", store, key, `is wanted by a newer load, on server ${jobId}`);
 }
 
-/** A server on the library that the game moves over from has the record open. */
+/** Returns the error for a record that a server with the old library has locked. */
 export function lockedByLegacy(store: string, key: string, { importLegacy }: LegacyRules, holder: string): BatonError {
 	const { library } = formatOf(importLegacy)!;
 	const message =
@@ -40,7 +40,7 @@ export function lockedByLegacy(store: string, key: string, { importLegacy }: Leg
 	return new BatonError("profile_locked", message, { store, key });
 }
 
-/** Nothing is stored, and what the old library may have saved elsewhere is not known. */
+/** Returns the error for a key without a record whose data in the old library's store could not be read. */
 export function unreadElsewhere(store: string, key: string, reason: string): BatonError {
 	const message =
 		`Baton: "${key}" has no record in store "${store}" yet, and its old data could not be read: ${reason}. ` +
@@ -48,18 +48,18 @@ export function unreadElsewhere(store: string, key: string, reason: string): Bat
 	return new BatonError("roblox", message, { store, key, retryable: true });
 }
 
-/** The stored value is not Baton's. */
+/** Returns the error for a stored value that is not a Baton record. */
 export function invalidRecord(store: string, key: string, reason: string): BatonError {
 	const what = `holds something that is not a Baton record: ${reason}`;
 	return untouched("invalid_record", store, key, what);
 }
 
-/** The record carries a trade or transaction whose outcome is not decided. */
+/** Returns the error for a record with an undecided trade or transaction. */
 export function unresolvedTransaction(store: string, key: string): BatonError {
 	return untouched("unresolved_transaction", store, key, "has a trade or transaction that is not finished");
 }
 
-/** The record's migrations are not a beginning of this server's. */
+/** Returns the error for a record whose migrations are not a prefix of this server's. */
 export function foreignFormat(
 	store: string,
 	key: string,
@@ -84,7 +84,7 @@ export function foreignFormat(
 			);
 }
 
-/** The unsaved changes of the record's last holder wait for a version of the game that accepts them. */
+/** Returns the error for a record whose tail this version of the game rejects. It is dropped after `seconds`. */
 export function refusedTail(store: string, key: string, reason: string, seconds: number): BatonError {
 	const what =
 		`has unsaved changes of a stopped server that this version of the game refuses (${reason}); join a server of a ` +
@@ -92,7 +92,7 @@ export function refusedTail(store: string, key: string, reason: string, seconds:
 	return untouched("outdated", store, key, what);
 }
 
-/** The lock that this load took was given back before it was answered. */
+/** Returns the error for a load whose lock was released before the load finished. */
 export function givenBack(store: string, key: string): BatonError {
 	const message =
 		`Baton: the lock of "${key}" in store "${store}" was given back before the load was finished; ` +
@@ -100,7 +100,7 @@ export function givenBack(store: string, key: string): BatonError {
 	return new BatonError("roblox", message, { store, key, retryable: true });
 }
 
-/** What is warned of a player's open request that this server cannot settle. */
+/** Returns the warning for an open request of an escrow that this server does not define. */
 export function undefinedEscrow(store: string, key: string, name: string): string {
 	return (
 		`Baton: "${key}" in store "${store}" has paid for a request of "${name}", which this server does not define. ` +
@@ -108,8 +108,8 @@ export function undefinedEscrow(store: string, key: string, name: string): strin
 	);
 }
 
-/** What is warned of a record that is taken without its bequest. */
-export function droppedWill(store: string, key: string, jobId: string): string {
+/** Returns the warning for a record that was loaded without its redo part. */
+export function droppedRedo(store: string, key: string, jobId: string): string {
 	return (
 		`Baton: server ${jobId} has ended in a stuck trade, transaction or purchase of "${key}" in store "${store}", and not ` +
 		`every record of it could be written here, so its later edits are dropped. A gift among them may be doubled or ` +

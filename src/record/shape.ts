@@ -6,15 +6,18 @@ import { withTraffic } from "./traffic";
 import { withAllIds } from "./transactionIds";
 import { StoredMeta, StoredRecord } from "./types";
 
-/** The number of a lock under which a taker has prepared a will. No write or tail of its holder reaches it. */
+/**
+ * The sequence number that a replay gives to a lock. It is above any real one, so the holder's writes and tails no
+ * longer apply.
+ */
 export const FENCED_SEQ = 1e9;
 
-/** What is stored under a key. */
+/** The kind of value that a key holds. */
 export type Shape =
-	/** `placeholder`: there are only messages, of somebody outside the game, who does not know how its data begin. */
+	/** No record. `placeholder` is set if the key holds only messages that the admin CLI sent before the first load. */
 	| { readonly kind: "nothing"; readonly placeholder?: StoredMeta }
 	| { readonly kind: "record"; readonly record: StoredRecord }
-	/** Not a Baton record, and why. */
+	/** A value that is not a Baton record, and the reason. */
 	| { readonly kind: "other"; readonly reason: string };
 
 type Fields = Map<string, unknown>;
@@ -137,16 +140,16 @@ function pendingProblem(pending: unknown): string | undefined {
 	return undefined;
 }
 
-/** The value that a transform is given, and what it is. Each rule that looks at it asks anew. */
-let looked: { readonly value: unknown; readonly shape: Shape } | undefined;
+/** Caches the shape of the running transform's input, since several rules call {@link shapeOf} on it. */
+let cached: { readonly value: unknown; readonly shape: Shape } | undefined;
 
 /**
- * Tells whether a stored value is nothing, a Baton record, or something else, which is never guessed at: whoever
- * meets it leaves it as it is. The game's data inside is not looked at. Does not yield.
+ * Classifies a stored value as nothing, a Baton record or something else. It does not inspect the game's data. Callers
+ * never guess at an unknown value, and leave it unchanged. Does not yield.
  */
 export function shapeOf(value: unknown): Shape {
 	if (value === undefined) return { kind: "nothing" };
-	if (looked?.value === value) return looked.shape;
+	if (cached?.value === value) return cached.shape;
 	const fields = fieldsOf(value);
 	if (fields === undefined) return { kind: "other", reason: `it is a ${typeOf(value)}` };
 	const meta = fieldsOf(fields.get("Meta"));
@@ -168,21 +171,21 @@ export function shapeOf(value: unknown): Shape {
 	return { kind: "record", record: value as StoredRecord };
 }
 
-/** Stands for the number of a release, in the note of when that was. */
+/** The `Seq` in `Meta.Written` when the holder's last write was its release. */
 const RELEASED_SEQ = 0;
 
-/** How a transaction ended, as its marker says. */
+/** The outcome of a transaction, as stored in its marker. */
 export type Outcome = "committed" | "aborted";
 
-/** A transaction whose outcome is durable, for records that may still carry it as `Pending`. */
+/** A transaction with a stored outcome, whose `Pending` may still be on some records. */
 export interface Decided {
 	readonly id: string;
 	readonly outcome: Outcome;
 }
 
 /**
- * The record as transactions leave it that are decided: a `Pending` that one of them names is applied, with its own
- * migrations, or dropped. Any other stays. Pure.
+ * Applies or drops the record's `Pending` if `decided` has its outcome. A committed one brings its own migration names.
+ * Pure.
  */
 export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decided> = []): StoredRecord {
 	const { Pending } = record;
@@ -197,12 +200,11 @@ export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decid
 }
 
 /**
- * Makes a backend's transform of a decision over a stored value. The transform reports the whole decision. The record's
- * metadata is kept. Its user ids become `userIds`, or stay if those are not given. Does not yield.
+ * Wraps a pure decision function as a backend transform that reports the whole decision. It keeps the key's metadata,
+ * and its user ids unless `userIds` is given. Does not yield.
  *
- * `heldTime` is the store's time of the last write by the lock's holder; a lock's age is counted from it. Every write
- * of a record comes through here, so that no write by somebody else makes a lock young again, and so that each
- * counts against the key's quota. `bytesOf` measures the write, for writers that may change the record's size.
+ * Every write of a record passes through here. It checks invariants, counts the write against the key's quota with
+ * `bytesOf`, and preserves `heldTime`: the holder's last write, from which a lock's age is measured.
  */
 export function asTransform<D extends { readonly write?: StoredRecord; readonly isFinal?: boolean }>(
 	decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D,
@@ -210,13 +212,13 @@ export function asTransform<D extends { readonly write?: StoredRecord; readonly 
 	bytesOf?: (written: StoredRecord) => number,
 ): Transform<D> {
 	return (value, info) => {
-		looked = undefined;
+		cached = undefined;
 		const shape = shapeOf(value);
 		const stored = shape.kind === "record" ? shape.record : undefined;
 		const updatedTime = info?.updatedTime;
-		looked = { value, shape };
+		cached = { value, shape };
 		const decision = decide(value, stored !== undefined ? holderWroteAt(stored, updatedTime) : updatedTime, info);
-		looked = undefined;
+		cached = undefined;
 		if (decision.write === undefined) return { report: decision, isFinal: decision.isFinal };
 		checkWrite(stored, decision.write);
 		const fenced = withRequestFence(decision.write);
@@ -231,8 +233,8 @@ export function asTransform<D extends { readonly write?: StoredRecord; readonly 
 }
 
 /**
- * When the holder of the record's lock last wrote, or released the lock, in Unix seconds on the store's clock.
- * `updatedTime` is the time of the record's last write, by anybody. It counts if the record notes no other time. Pure.
+ * Returns when the lock's holder last wrote or released the record, in Unix seconds on the store's clock. That is
+ * `updatedTime`, the last write by anyone, unless `Meta.Written` has an earlier time. Pure.
  */
 export function holderWroteAt({ Lock, Meta }: StoredRecord, updatedTime: number | undefined): number | undefined {
 	const { Written } = Meta;
@@ -241,20 +243,18 @@ export function holderWroteAt({ Lock, Meta }: StoredRecord, updatedTime: number 
 	return Turn === Written.Turn && Seq === Written.Seq ? Written.Time : updatedTime;
 }
 
-/** The same for a stored value that may be no record: then the value's last write counts. Pure. */
+/** Like {@link holderWroteAt}, but returns `updatedTime` for a value that is not a record. Pure. */
 export function heldTimeOf(value: unknown, updatedTime: number | undefined): number | undefined {
 	const shape = shapeOf(value);
 	return shape.kind === "record" ? holderWroteAt(shape.record, updatedTime) : updatedTime;
 }
 
 /**
- * Returns `written`, the next value after `stored`. If somebody other than the lock's holder writes it, a note is
- * added: when the holder last wrote. Without that note, a lock's age would be counted from the record's last write.
- * Then every write by somebody else would make the lock of a dead server young again.
+ * Maintains `Meta.Written`, the time of the holder's last write, when another server writes the record. Without it,
+ * every such write would reset the age of a crashed server's lock. Pure.
  *
- * A holder's own write raises the lock's number, and a new lock has a new turn. So if both stay the same, somebody else
- * has written, as has the taker of a will. The same is noted of a release, until somebody else has had the record. A note about an earlier write of
- * the holder is dropped. Pure.
+ * A holder's write raises `Seq`, and a new lock raises `Turn`. So a write that changes neither comes from another
+ * server, as does one that sets `FENCED_SEQ`. The time of a release is kept in the same way, until the next lock.
  */
 function notingHolder(
 	written: StoredRecord,
@@ -279,7 +279,7 @@ function isSameRelease({ Meta }: StoredRecord, stored: StoredRecord): boolean {
 	return ReleasedToken !== undefined && stored.Lock === undefined && stored.Meta.ReleasedToken === ReleasedToken;
 }
 
-/** The stored value as a record; undefined if it has another shape. Pure. */
+/** Returns the stored value if it is a record, and undefined otherwise. Pure. */
 export function recordIn(value: unknown): StoredRecord | undefined {
 	const shape = shapeOf(value);
 	return shape.kind === "record" ? shape.record : undefined;

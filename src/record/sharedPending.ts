@@ -1,19 +1,19 @@
 import { StoredPending } from "./types";
 
 /**
- * Ends the migrations of a `Pending` that has `Shared`. Version 0.1 would apply such a `Pending` and forget its ids, so
- * that they could be committed again. With a migration that it does not know it answers `outdated` and writes nothing.
+ * A fake migration name for a `Pending` with `Shared`. Version 0.1 would apply that `Pending` but forget its ids, so
+ * they could be committed twice. An unknown migration makes it fail with `outdated` instead.
  */
 const FENCE = "CKSharedCommit";
 
-/** What a committed `Pending` brings to a record beside its data. */
+/** What a committed `Pending` adds to a record besides its data. */
 export interface PendingParts {
 	readonly migrations: ReadonlyArray<string>;
-	/** The ids that the game has given to its transactions. */
+	/** The `id` options of the transactions in the commit. */
 	readonly names: ReadonlyArray<string>;
 }
 
-/** The stored form of these parts. Pure. */
+/** Returns the fields of a `Pending` that store these parts. Pure. */
 export function packPending({
 	migrations,
 	names,

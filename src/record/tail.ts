@@ -3,96 +3,98 @@ import { Patch, patched } from "../data/patch";
 import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 
-/** A tail names a token by its first characters. This many are enough to tell the locks of one key apart. */
+/** A tail stores only this many characters of a lock token, which is enough to tell the locks of one key apart. */
 const TOKEN_LENGTH = 8;
 
-/** A lock, and the first and the last number of its writes after which a tail counts. */
+/** A shortened lock token, and the lowest and highest `Lock.Seq` for which a tail is valid. */
 type TailRange = readonly [token: string, from: number, to: number];
 
-/** A user's score on a weekly leaderboard at the end of a week. It is text, since JSON has no infinity. */
+/** A user's final score on a weekly leaderboard. It is a string, since JSON has no infinity. */
 export type FinalScore = readonly [board: string, week: number, score: string];
 
-/** The last week in which the user was seen playing, and the final scores that the holder has yet to write. */
+/** The last week in which the user played, and the final scores that the lock's holder has not written yet. */
 export type PlayedWeek = readonly [week: number, finals?: ReadonlyArray<FinalScore>];
 
-/** What a profile has that its record does not have yet. */
+/** A profile's unsaved changes, as stored in the log. Field names must not change. */
 export interface StoredTail {
-	/** The locks under which it counts: the session's own, and those that the session has taken over from. */
+	/** The locks for which the tail is valid: the session's own, and any that it is adopting. */
 	readonly L: ReadonlyArray<TailRange>;
-	/** Turns any data that the record may hold into the profile's current data. Left out if the record has them already. */
+	/** The patch from any data that the record may hold to the current data. Omitted if the record is up to date. */
 	readonly P?: Patch;
-	/** If the data are a list, which has no room for it: their attachment. */
+	/** The `CKCarried` attachment, if the data is an array and so cannot contain it. */
 	readonly C?: Carried;
-	/** The migrations of the data. Given if the record may hold data in another format. */
+	/** The migration names of the patched data. Set if the record may have different ones. */
 	readonly M?: ReadonlyArray<string>;
-	/** Ids of the messages whose effect the current data have and that may still wait in the record. */
+	/** The ids of messages that the patched data includes, and that may still be in the record's inbox. */
 	readonly I?: ReadonlyArray<string>;
 	/**
-	 * The mark: the server gives up the locks in `L`, though it may be alive. The session under these locks has ended for
-	 * good. So a late or old copy of a mark does no harm.
+	 * Marks a logged release: other servers may take the locks in `L`, even if their holder is running. That session
+	 * has ended permanently, so a late or old copy of this flag is harmless.
 	 */
 	readonly R?: true;
-	/** Only with a weekly leaderboard. It changes nothing in the record, and releases before 0.3.0 ignore it. */
+	/** Set only with a weekly leaderboard. It does not change the record, and releases before 0.3.0 ignore it. */
 	readonly W?: PlayedWeek;
-	/** Its part of the generation's will. Releases before 0.4.0 ignore it. */
-	readonly N?: StoredBequest;
+	/** The profile's part of the generation's redo record. Releases before 0.4.0 ignore it. */
+	readonly N?: StoredRedoPart;
 }
 
-/** A tail to the latest data of a passed commit's participant. It counts only together with all others of its generation. */
-export interface StoredBequest extends Pick<StoredTail, "L" | "P" | "C" | "M"> {
-	/** How many the generation has. */
+/**
+ * A patch to the latest data of a participant in a late commit. It is applied only together with all parts in its
+ * generation.
+ */
+export interface StoredRedoPart extends Pick<StoredTail, "L" | "P" | "C" | "M"> {
+	/** The number of parts in the redo record. */
 	readonly Of: number;
-	/** The ids that the commit gives the record. */
+	/** The transaction ids that the commit adds to the record. */
 	readonly Ids?: ReadonlyArray<string>;
 }
 
-/** The numbers of one lock's writes: the last one that was answered, and the last one sent. */
+/** A lock's token, and the sequence numbers of its last acknowledged write and its last sent write. */
 export interface TailNumbers {
 	readonly token: string;
 	readonly answered: number;
 	readonly sent: number;
 }
 
-/** A token as tails name it. Pure. */
+/** Returns the shortened form of a token that tails store. Pure. */
 export function shortToken(token: string): string {
 	return token.sub(1, TOKEN_LENGTH);
 }
 
-/** Whether a tail continues the lock of this token. Pure. */
+/** Returns true if the tail belongs to the lock with `token`. Pure. */
 export function namesToken(tail: StoredTail | undefined, token: string): boolean {
 	return tail !== undefined && tail.L.some(([of]) => of === shortToken(token));
 }
 
-/** Whether a tail gives up the lock of this token. Pure. */
-export function isMarkOf(tail: StoredTail | undefined, token: string): boolean {
+/** Returns true if the tail is a logged release of the lock with `token`. Pure. */
+export function isLoggedReleaseOf(tail: StoredTail | undefined, token: string): boolean {
 	return tail?.R === true && namesToken(tail, token);
 }
 
-/** The lock, and the writes after which a tail counts. Pure. */
+/** Returns the range of sequence numbers for which a tail is valid under this lock. Pure. */
 export function rangeOf({ token, answered, sent }: TailNumbers): TailRange {
 	return [shortToken(token), answered, sent];
 }
 
-/** Whether a tail continues the data that a record has under this lock. Pure. */
+/** Returns true if the tail is valid for this lock's token and sequence number (rule T2.1). Pure. */
 export function countsFor<T extends StoredTail>(tail: T | undefined, { Token, Seq }: StoredLock): tail is T {
 	const token = shortToken(Token);
 	return tail?.L.some(([of, from, to]) => of === token && Seq >= from && Seq <= to) === true;
 }
 
 /**
- * Adds to the record what its holder has left in a tail. The record stays as it is if the tail does not count for its
- * lock and number. If its number is higher, it has newer data. If its number is lower, somebody has put older data
- * back. Pure.
+ * Applies a tail to a record. Returns the record unchanged if the tail is not valid for the lock: a higher sequence
+ * number means newer data, and a lower one means that somebody has restored older data. Pure.
  */
 export function withTail(record: StoredRecord, lock: StoredLock, tail: StoredTail | undefined): StoredRecord {
 	if (!countsFor(tail, lock)) return record;
 	const { P, C, M = record.Meta.Migrations, I = [] } = tail;
-	// Data that somebody has edited under the lock may not take the patch, and the player has to get in all the same.
-	const [fine, data] = pcall(() => {
-		// A patch is for the bare list. A commit's outcome may have brought its attachment along.
+	// The patch can fail if the data was edited from outside while locked. The player must still be able to load.
+	const [isOk, data] = pcall(() => {
+		// Patches apply to the bare array, but a commit's outcome may have stored it wrapped in its attachment.
 		const list = typeIs(record.Data, "table") ? listIn(record.Data) : undefined;
 		const newest = P !== undefined ? patched(list ?? (record.Data as defined), P) : record.Data;
 		return C !== undefined ? withCarried(newest as object, C) : newest;
 	});
-	return fine ? { ...record, Data: data, Meta: { ...withoutMessages(record, I).Meta, Migrations: M } } : record;
+	return isOk ? { ...record, Data: data, Meta: { ...withoutMessages(record, I).Meta, Migrations: M } } : record;
 }

@@ -4,40 +4,44 @@ import { StoredRecord, StoredTraffic } from "./types";
 
 // A large record counts its own writes, so that every server knows how much of the key's quota is left for a commit.
 
-/** Smaller writes are not counted: one server cannot use up a key's quota with them. */
+/** Writes up to this size are not counted, since one server cannot exhaust a key's quota with them. */
 export const COUNTED_BYTES = 8192;
-/** Writes are summed up by so many seconds, which keeps the list short. */
+/** Writes are summed in slots of this many seconds, which keeps the list short. */
 const SLOT_SECONDS = 5;
-/** Escrows and flushes take room so many seconds after it is free, so that a waiting transaction has it first. */
+/** Escrows and flushes use freed quota only after this many seconds, so that a waiting transaction gets it first. */
 const LEAD_SECONDS = 2;
 
-/** How many copies of a record must fit into its key's quota. */
+/** How many copies of a record must fit into its key's remaining write quota, by operation. */
 export const COPIES = {
-	/** A commit that is one write, behind a save that is under way. */
+	/** A single-write commit, plus a save that may be running. */
 	alone: 2,
-	/** That save, a prepare, and a kept message beside its `Pending`. */
+	/** A running save, a prepare with its `Pending`, and a write that stores a rejected message beside both. */
 	commit: 5,
-	/** The same without the save: the lock has flushed the key. */
+	/** Like `commit` without the save, since taking the lock has already flushed the key. */
 	lockless: 4,
-	/** What a message leaves: a little more, since the holder hears of it only with its next write. */
+	/**
+	 * What a message must leave free. It is more than `commit`, since the holder learns of it only with its next write.
+	 */
 	spare: 7,
 };
 
-/** Bytes written, by the second on the store's clock until which they count. Oldest first. */
+/**
+ * Pairs of an expiry time on the store's clock, and the bytes that count against the quota until then. Oldest first.
+ */
 export type Writes = StoredTraffic["Earlier"];
 
 function isWrite(write: unknown): boolean {
 	return typeIs(write, "table") && [0, 1].every((index) => typeIs((write as Array<unknown>)[index], "number"));
 }
 
-/** The count is only advice, so a broken one must not keep a player out. */
+/** Validates `Meta.Traffic`. It is only an estimate, so a malformed value is ignored instead of failing the load. */
 function isTraffic(value: unknown): value is StoredTraffic {
 	if (!typeIs(value, "table")) return false;
 	const { Bytes, Earlier } = value as Partial<StoredTraffic>;
 	return typeIs(Bytes, "number") && typeIs(Earlier, "table") && Earlier.every(isWrite);
 }
 
-/** The writes that count against a key whose last one was at `writtenAt`, including that. Pure. */
+/** Returns the writes that count against a key's quota, including the last one, which happened at `writtenAt`. Pure. */
 export function writesOf(traffic: StoredTraffic | undefined, writtenAt: number): Writes {
 	if (!isTraffic(traffic)) return [];
 	const last = math.ceil(writtenAt / SLOT_SECONDS) * SLOT_SECONDS + WINDOW_SECONDS;
@@ -49,8 +53,8 @@ export function writesOf(traffic: StoredTraffic | undefined, writtenAt: number):
 }
 
 /**
- * `written`, with itself and the write before it counted. The store tells when that one was, so no clock is needed. A
- * writer that does not know its `bytes` counts as much as that one. Pure.
+ * Updates `Meta.Traffic` in `written` with this write and the previous one. The store reports the previous write's
+ * time, so no clock is needed. `bytes` defaults to that write's size. Pure.
  */
 export function withTraffic(
 	written: StoredRecord,
@@ -66,12 +70,15 @@ export function withTraffic(
 	return { ...written, Meta: { ...written.Meta, Traffic } };
 }
 
-/** The room to keep for so many copies. Half the quota at most, unless the commit's own writes need more. Pure. */
+/**
+ * Returns the quota to reserve for `copies` writes of `bytes`: at most half the quota, unless the commit itself needs
+ * more. Pure.
+ */
 export function roomFor(copies: number, bytes: number): number {
 	return math.max(math.min(copies * bytes, WRITE_BYTES / 2), (copies > COPIES.alone ? 2 : 1) * bytes);
 }
 
-/** Seconds from `now` until the key takes `bytes` more. 0 if it never will. Pure. */
+/** Returns the seconds from `now` until the key's quota has room for `bytes`, or 0 if it never will. Pure. */
 export function secondsUntilFree(writes: Writes, now: number, bytes: number): number {
 	let room = WRITE_BYTES - bytes;
 	for (let index = writes.size() - 1; index >= 0 && room >= 0; index--) {
@@ -82,12 +89,18 @@ export function secondsUntilFree(writes: Writes, now: number, bytes: number): nu
 	return 0;
 }
 
-/** What escrows and flushes leave of the quota of a record of this size. Always, since a commit needs it before it locks. Pure. */
+/**
+ * Returns the quota that escrows and flushes must always leave free, since a transaction needs it before it can lock.
+ * Pure.
+ */
 function spareBytes(bytes: number): number {
 	return math.min((1 + COPIES.lockless) * bytes, WRITE_BYTES / 2);
 }
 
-/** Seconds between writes of this size that, kept up, leave that much. Pure. */
+/**
+ * Returns the shortest steady interval between writes of this size that leaves {@link spareBytes} free, in seconds.
+ * Pure.
+ */
 export function sparingPeriod(bytes: number): number {
 	return (
 		(WINDOW_SECONDS + SLOT_SECONDS + LEAD_SECONDS) /
@@ -95,23 +108,26 @@ export function sparingPeriod(bytes: number): number {
 	);
 }
 
-/** Seconds until an escrow may write a counted record. Pure. */
+/** Returns the seconds until an escrow may write this record without using the quota for commits. Pure. */
 export function secondsUntilSpare({ Meta }: StoredRecord, now: number): number {
 	if (Meta.Traffic === undefined) return 0;
 	const { Bytes, Earlier } = Meta.Traffic;
 	return secondsUntilFree(Earlier, now - LEAD_SECONDS, Bytes + spareBytes(Bytes));
 }
 
-/** Seconds until a flush may write a counted record over the one `before`. Pure. */
+/** Returns the seconds until a flush may replace `before` with `written` without using the quota for commits. Pure. */
 export function secondsUntilFlush(written: StoredRecord, before: StoredRecord | undefined, now: number): number {
-	// The turn after a transaction is a flush's, or transactions without end would starve it.
+	// Right after a transaction, a flush goes first. Otherwise a stream of transactions would starve it.
 	if (before?.Meta.ReleasedToken !== undefined) return 0;
 	const bytes = written.Meta.Traffic?.Bytes ?? 0;
 	const canCommit = bytes + roomFor(COPIES.lockless, bytes) <= WRITE_BYTES;
 	return canCommit ? secondsUntilSpare(written, now) : 0;
 }
 
-/** Seconds until a counted record may be written, so that `copies` of it still fit if anybody has it. Pure. */
+/**
+ * Returns the seconds until the record may be written. If it is in use, quota for `copies` more writes must remain.
+ * Pure.
+ */
 export function secondsUntilWritable({ Lock, Pending, Meta }: StoredRecord, now: number, copies: number): number {
 	if (Meta.Traffic === undefined) return 0;
 	const { Bytes, Earlier } = Meta.Traffic;

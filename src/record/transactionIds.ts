@@ -1,18 +1,18 @@
 import { StoredRecord } from "./types";
 
-/** Longest id in a record, in bytes. */
+/** The length limit for a transaction id, in bytes. */
 export const ID_BYTES = 100;
-/** How many ids a record keeps. */
+/** The number of transaction ids that a record remembers. */
 export const KEPT_IDS = 200;
 
-/** The ids with one more, the oldest dropped beyond {@link KEPT_IDS}. Pure. */
+/** Appends `id`, and drops the oldest ids beyond {@link KEPT_IDS}. Pure. */
 export function withId(ids: ReadonlyArray<string> | undefined, id: string): ReadonlyArray<string> {
 	const grown = [...(ids ?? []).filter((other) => other !== id), id];
 	const surplus = grown.size() - KEPT_IDS;
 	return surplus > 0 ? grown.filter((_, index) => index >= surplus) : grown;
 }
 
-/** The same for several ids, in order. Pure. */
+/** Like {@link withId}, for several ids in order. Pure. */
 export function withAllIds(
 	ids: ReadonlyArray<string> | undefined,
 	added: ReadonlyArray<string>,
@@ -20,18 +20,18 @@ export function withAllIds(
 	return added.reduce((all, id) => withId(all, id), ids ?? []);
 }
 
-/** Whether an id may have been added to the list `before`, and have been dropped from the record again. Pure. */
+/** Returns true if so many ids were added since `before` that a newer one may already have been dropped. Pure. */
 export function mayHaveDropped(record: StoredRecord, before: ReadonlyArray<string>): boolean {
 	const isFull = (record.Meta.TransactionIds?.size() ?? 0) >= KEPT_IDS;
 	return isFull && (before.isEmpty() || !hasId(record, before[before.size() - 1]));
 }
 
-/** Whether the record has seen a trade or transaction of this id committed. Pure. */
+/** Returns true if a trade or transaction with this id was committed on the record. Pure. */
 export function hasId(record: StoredRecord, id: string): boolean {
 	return record.Meta.TransactionIds?.includes(id) === true;
 }
 
-/** A purchase's id in a record. The prefix keeps it apart from the ids that a game gives its trades. Pure. */
+/** Returns the stored id for a purchase. The prefix separates it from the ids that a game gives its trades. Pure. */
 export function receiptId(purchaseId: string): string {
 	return `receipt:${purchaseId}`;
 }

@@ -1,7 +1,6 @@
 /**
- * The stored form of a profile: one record per key. Field names are the wire format and never change; the TypeScript
- * API above is camelCase. At most one of `Pending` and `Meta.PendingTransaction` is set. Other fields are only there
- * under `Meta.KeepsOut`, and stay as stored.
+ * The stored form of a profile, one for each key. Field names must not change. At most one of `Pending` and
+ * `Meta.PendingTransaction` is set. Other top-level fields exist only with `Meta.KeepsOut`, and are preserved.
  */
 export interface StoredRecord {
 	/** The game's data, in the format that `Meta.Migrations` names. */
@@ -11,107 +10,117 @@ export interface StoredRecord {
 	readonly Meta: StoredMeta;
 }
 
-/** What `Kind` says in a trade's journal, which lies among the records. */
+/** The `Kind` of a trade's journal, which is stored in the same DataStore as the records. */
 export const JOURNAL_KIND = "CKTransaction";
 
-/** Who may write the record: a session lock, or with `Tx` the short lock of a transaction over a lockless key. */
+/** A session lock, or with `Tx` a transaction's short lock on a lockless key. */
 export interface StoredLock {
-	/** The server that holds it. */
+	/** The JobId of the server that holds the lock. */
 	readonly JobId: string;
-	/** A GUID, fresh for every acquisition. */
+	/** A GUID that is new for each acquisition. */
 	readonly Token: string;
-	/** Which acquisition of this key it is; equals `Meta.Turn` when written. */
+	/** The number of this acquisition of the key. It equals `Meta.Turn`. */
 	readonly Turn: number;
-	/** Number of the last write under this lock; a write names a higher one or changes nothing. */
+	/**
+	 * The sequence number of the last write under this lock. A write with a number that is not higher changes nothing.
+	 */
 	readonly Seq: number;
-	/** Unix seconds by the holder's wall clock. */
+	/** The time of that write, in Unix seconds on the holder's wall clock. */
 	readonly Time: number;
-	/** True while the holder provably beats its presence key. */
+	/** True while the holder's heartbeats succeed. A missing heartbeat then proves that it has stopped. */
 	readonly Presence?: boolean;
-	/** Never stored: stands for a session of another library (`sharing/translate.ts`). No rule of Baton ends it. */
+	/**
+	 * Never stored. It marks a lock that stands for another library's session (`sharing/translate.ts`), which only that
+	 * library's rules can end.
+	 */
 	readonly Foreign?: boolean;
 	readonly Tx?: boolean;
-	/** With `Tx`: seconds after which others may take it, from when they first see it; left out for the usual time. */
+	/** With `Tx`: the lock's lifetime in seconds, if it differs from the default. */
 	readonly Expires?: number;
 }
 
-/** A transaction's prepared outcome, not yet decided. */
+/** A transaction's prepared outcome for this record. The transaction's marker decides whether it is applied. */
 export interface StoredPending {
 	readonly Id: string;
 	readonly Data: unknown;
 	readonly Migrations: ReadonlyArray<string>;
-	/** The server that decides it. */
+	/** The JobId of the transaction's coordinator. */
 	readonly JobId: string;
-	/** Seconds that lockless readers give it, from when they first see it; left out where it is the usual time. */
+	/** Seconds that lockless readers wait before they abort the transaction, if that differs from the default. */
 	readonly Expires?: number;
-	/** What the game calls the transaction. The record remembers that if the transaction is committed. */
+	/** The transaction's `id` option. The record remembers it if the transaction commits. */
 	readonly Once?: string;
-	/** In place of `Once`, if several transactions with ids share the commit: see `sharedPending.ts`. */
+	/** Replaces `Once` if several transactions with ids share the commit. See `sharedPending.ts`. */
 	readonly Shared?: ReadonlyArray<string>;
 }
 
 export interface StoredMeta {
-	/** How many locks this key has had; grows by one with every acquisition and survives release. */
+	/** The number of locks that this key has had. It grows with each acquisition, and stays after a release. */
 	readonly Turn: number;
 	/** Names of the migrations that `Data` has been through, in order. */
 	readonly Migrations: ReadonlyArray<string>;
-	/** A trade's pointer to its journal. */
+	/** Points to the journal of an unfinished trade. */
 	readonly PendingTransaction?: StoredPointer;
-	/** Ids of committed trades, and of transactions and purchases that changed only this record: the newest 200. */
+	/** The ids of the newest 200 committed trades, transactions and purchases, so that none is applied twice. */
 	readonly TransactionIds?: ReadonlyArray<string>;
-	/** Token of a journal that a prepare must not point at any more. */
+	/** The token of a journal whose late prepare must be rejected (rule 5.3). */
 	readonly RefusedTransaction?: string;
-	/** Token of the lock that was released last, until the next write. */
+	/** The token of the last released lock, until another lock is taken or the data changes. */
 	readonly ReleasedToken?: string;
-	/** Highest applied update per lockless writer. */
+	/** The number of the last applied flush of each lockless writer. */
 	readonly Flushed?: Readonly<Record<string, number>>;
 	readonly FlushFloor?: number;
-	/** Of a large record: what counts against its key's write quota. */
+	/** Only in large records: the recent writes that count against the key's quota. */
 	readonly Traffic?: StoredTraffic;
-	/** When the lock's holder last wrote, or released it, where somebody else has written the record since. */
+	/** The time of the holder's last write or release, if another server has written the record since. */
 	readonly Written?: StoredHolderWrite;
-	/** Messages whose effect `Data` do not hold yet, the oldest first. */
+	/** The messages that have not been applied to `Data` yet, oldest first. */
 	readonly Inbox?: ReadonlyArray<StoredMessage>;
-	/** Ids of messages whose effect `Data` hold, the newest last. */
+	/** The ids of the messages that were applied to `Data`, oldest first. */
 	readonly MessageIds?: ReadonlyArray<string>;
-	/** The library whose fields stand beside Baton's, so that its servers leave the record alone. */
+	/** The name of the library whose fields the record also has, so that its servers do not overwrite the record. */
 	readonly KeepsOut?: string;
-	/** The game imports users without a record from another store, so an erasure has to forbid that. */
+	/** True if the game imports missing users from another store. An erasure must then block that import too. */
 	readonly ImportsMissing?: boolean;
-	/** Ids of the last restores, the newest first. */
+	/** The ids of the most recent restores, newest first. */
 	readonly RestoreIds?: ReadonlyArray<string>;
-	/** Of a key that decides escrow requests. */
+	/** Only in a shared key that decides escrow requests. */
 	readonly Escrow?: StoredEscrow;
-	/** There are no data yet, only messages: see `inbox/sendTo.ts`. Whoever reads the record takes it for a new one. */
+	/** True if the key holds only messages (see `inbox/sendTo.ts`). Readers treat it as having no record. */
 	readonly IsNew?: boolean;
 }
 
-/** A message to whoever has the record. It is either here, or its effect is in `Data`; never both, never neither. */
+/**
+ * A message in a record's inbox. The write that applies it to `Data` also removes it, so it takes effect exactly once.
+ */
 export interface StoredMessage {
-	/** When it was sent, and its id: see `messageIds.ts`. */
+	/** The time at which it was sent, followed by its id. See `messageIds.ts`. */
 	readonly Id: string;
-	/** The name that the game has given to this kind of message. */
+	/** The name that the game passed to `driver.message`. */
 	readonly Name: string;
 	readonly Value?: unknown;
-	/** The transaction that sends it. The message counts once that transaction is committed and has removed this field. */
+	/**
+	 * The id of the transaction that sends it. The message can be applied only after that commits and this field is
+	 * removed.
+	 */
 	readonly Tx?: string;
 }
 
-/** What a shared key knows of escrow requests. Times are Unix seconds on the store's clock. */
+/** A shared key's escrow state. Times are Unix seconds on the store's clock. */
 export interface StoredEscrow {
 	/** Grows by one with every write of an escrow. */
 	readonly Seq: number;
-	/** No request of this time or earlier is decided any more: its answer may be in the archive. */
+	/** Requests from this time or earlier are no longer decided here, since their answers may have been archived. */
 	readonly Floor: number;
-	/** Until when servers have booked turns. */
+	/** The end of the last write slot that a server has booked. */
 	readonly Next?: number;
-	/** When a server has last begun to archive old answers. */
+	/** When a server last began to archive old answers. */
 	readonly Swept?: number;
-	/** By the ids of the requests. False: it was not granted, and never will be. */
+	/** The answer to each request, by id. False means that it was not granted, and never will be. */
 	readonly Answers: Readonly<Record<string, defined>>;
 }
 
-/** One write of a lock's holder. It says something only while the lock still has this turn and number. */
+/** The holder's last write. It is valid only while the lock still has this turn and sequence number. */
 export interface StoredHolderWrite {
 	readonly Turn: number;
 	readonly Seq: number;
@@ -120,9 +129,11 @@ export interface StoredHolderWrite {
 }
 
 export interface StoredTraffic {
-	/** The size of the last write. The store tells its time. */
+	/** The size of the last write, in bytes. Its time is the key's `UpdatedTime`. */
 	readonly Bytes: number;
-	/** The bytes of the writes before it, by the Unix second until which they count. Oldest first. */
+	/**
+	 * The bytes of earlier writes, each with the Unix second until which they count against the quota. Oldest first.
+	 */
 	readonly Earlier: ReadonlyArray<readonly [ends: number, bytes: number]>;
 }
 

@@ -4,39 +4,39 @@ import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { hasId, withId } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredPointer, StoredRecord } from "./types";
 
-/** One write of one session, whatever it changes. */
+/** The fields that every write of a session has, whatever it changes. */
 export interface WriteRequest extends WriteId {
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** Whether this server provably beats; undefined where it does not beat at all. */
+	/** The lock's `Presence` flag. Undefined if this server sends no heartbeats. */
 	readonly presence?: boolean;
-	/** Whether the write gives up the lock. */
+	/** True if the write releases the lock. */
 	readonly releases?: boolean;
 }
 
-/** Why a write under a session lock changes nothing, although its lock is there. */
+/** The reasons why a write changes nothing although the session still holds the lock. */
 export type Refusal =
-	/** The record has it already. */
+	/** The record already has this change. */
 	| "mine"
-	/** Another trade or transaction is on the record, undecided. */
+	/** The record has another undecided trade or transaction. */
 	| "unresolved"
-	/** Recovery has ruled the trade's prepare out: the journal's decision was made without it. */
+	/** Recovery has decided the trade without this prepare, and has blocked it. */
 	| "refused"
-	/** The record has seen a trade of this id committed. */
+	/** A trade with this id was already committed on the record. */
 	| "duplicate"
-	/** The game has changed its tables since the data were taken. */
+	/** The game has changed a drop-in profile's tables since the data was scanned. */
 	| "behind";
 
-/** What a write does to the record that it may change. Pure. */
+/** The change that a write makes to the record, once its lock has been checked. Must be pure. */
 export type Body = (record: StoredRecord) => StoredRecord | Refusal;
 
 /** Why a write left the record as it is. */
 export type Kept =
-	/** `seq` is the number of the lock's last write, which may be an earlier one than this. */
+	/** `seq` is the stored lock's sequence number, which may belong to an earlier write. */
 	| { readonly keep: Refusal; readonly seq?: number }
-	/** A later write of this session has landed. */
+	/** A later write of this session is already stored. */
 	| { readonly keep: "superseded" }
-	/** The lock is no longer this session's. `record` is what is stored, where that is a record. */
+	/** The session no longer holds the lock. `record` is the stored record, if there is one. */
 	| { readonly keep: "lost"; readonly why: LostReason; readonly holder?: LockHolder; readonly record?: StoredRecord };
 
 /** Why, and to whom, a lock was lost. */
@@ -45,13 +45,11 @@ export type Lost = Pick<Extract<Kept, { readonly keep: "lost" }>, "why" | "holde
 export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write?: undefined } & Kept);
 
 /**
- * The one way in which a record is changed under its session lock: the fence first, then what `body` makes of the
- * record, then the lock with the write's number, or no lock and the stamp of the release. All that `body` does not
- * change stays as stored.
+ * The transform for every write under a session lock. It checks the lock, applies `body`, and then either raises the
+ * lock's sequence number or releases the lock.
  *
- * Harmless when it crashes, runs again or lands late: it changes only a record under its own token and turn and with a
- * lower number, or under the lock that it adopts, which is then gone. So it lands once, never over a later write of the
- * session, and never in another session.
+ * Safe to repeat or apply late: it needs its own token and turn with a lower sequence number, or the lock that it
+ * adopts and replaces. So it is applied once, never over a later write, and never in another session.
  */
 export function writeUnderLock(value: unknown, request: WriteRequest, body: Body): WriteDecision {
 	const { token, turn, seq, time, presence, releases, adopts } = request;
@@ -64,7 +62,7 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 		case "superseded":
 			return { keep: "superseded" };
 		case "mine":
-			// A release leaves no lock, so the number was used by another write.
+			// An applied release would have removed the lock, so another write must have used this number.
 			return releases === true ? { keep: "superseded" } : { keep: "mine", seq };
 		case "accept":
 		case "adopt": {
@@ -77,7 +75,7 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 				write: {
 					...changed,
 					Lock: releases === true ? undefined : { ...held, Seq: seq, Time: time, Presence: presence },
-					// An adoption raises the turn. So no earlier write or adoption can land after it.
+					// An adoption raises the turn, so that no earlier write or adoption can be applied after it.
 					Meta: stamped(changed.Meta, turn, releases === true ? token : undefined),
 				},
 			};
@@ -85,7 +83,7 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 	}
 }
 
-/** Most writes find both there already. */
+/** Sets `Turn` and `ReleasedToken`. It avoids the copy if both already match, as they do for most writes. */
 function stamped(meta: StoredMeta, Turn: number, ReleasedToken: string | undefined): StoredMeta {
 	const isThere = meta.Turn === Turn && meta.ReleasedToken === ReleasedToken;
 	return isThere ? meta : { ...meta, Turn, ReleasedToken };
@@ -94,38 +92,39 @@ function stamped(meta: StoredMeta, Turn: number, ReleasedToken: string | undefin
 /** A session's lock as its server knows it. */
 export interface KnownLock {
 	readonly token: string;
-	/** The lock's turn, as acquired. */
+	/** The value of `Lock.Turn` when the lock was taken. */
 	readonly turn: number;
-	/** Number of the last write under it that was answered; left out where none was. */
+	/** The sequence number of the last acknowledged write, if there was one. */
 	readonly answered?: number;
 }
 
-/** Names one write of one session. */
+/** Identifies one write of one session. */
 export interface WriteId extends KnownLock {
-	/** One higher than that of this session's last attempt, answered or not. */
+	/** The write's sequence number, higher than that of any earlier attempt. */
 	readonly seq: number;
-	/** Set until the first write under an adopted token is answered. */
+	/** Set after an adoption, until the first write under the new token is acknowledged. */
 	readonly adopts?: Adoption;
-	/** The transactions of this profile that are decided and that its record may still carry as `Pending`. */
+	/** The decided transactions whose `Pending` may still be on the record. */
 	readonly decided?: ReadonlyArray<Decided>;
 }
 
 /**
- * The session goes on from an earlier one of this server under a fresh token, which its first write brings to the
- * record: that write may find the earlier session's lock, or its release, and nothing later.
+ * Describes a session that continues under a new token. Its first write accepts the earlier lock or its release, but
+ * nothing later (rule 4.2).
  */
 export interface Adoption {
 	readonly jobId: string;
-	/** The earlier session's lock, and those of adoptions since that were never answered. */
+	/** The earlier lock, followed by the locks of any unacknowledged adoptions since. */
 	readonly from: ReadonlyArray<KnownLock>;
 }
 
 /**
- * How a session's write stands to what is stored: `accept` it; `adopt`, accept it as the first one under the fresh
- * token of an adoption; `mine`, this very write has landed; `superseded`, a later write of the session has; `released`,
- * the session's release has; or the lock is `lost`: to `holder`, where somebody has it, or with the whole record
- * (`gone`), or under a value that is no record (`invalid`). `record` is as the decided transactions leave it: whatever
- * is written clears them.
+ * How a session's write relates to the stored record. `record` has decided transactions already applied.
+ *
+ * - `accept`: the write may be applied.
+ * - `adopt`: it may be applied as the first write under an adoption's new token.
+ * - `mine`, `superseded`, `released`: this write, a later one, or the session's release is already stored.
+ * - `lost`: the session no longer holds the lock.
  */
 export type Standing =
 	| { readonly kind: "accept" | "mine" | "superseded"; readonly record: StoredRecord; readonly lock: StoredLock }
@@ -138,41 +137,42 @@ export type Standing =
 			readonly record?: StoredRecord;
 	  };
 
-/** Who or what took the lock away. `restored`: somebody has put an earlier version of the record back. */
+/**
+ * How a lock was lost. `gone` means the record was removed, and `restored` that an earlier version of it was put back.
+ */
 export type LostReason = "taken" | "unlocked" | "gone" | "invalid" | "restored";
 
-/** The lock's holder in the form of an error's details. */
+/** Converts a lock to the `holder` field of an error. */
 export function holderOf(lock: StoredLock): LockHolder {
 	return { jobId: lock.JobId, token: lock.Token, time: lock.Time };
 }
 
 /**
- * Whether the record is older than what the session has seen stored. While a record lives, its turn and the number of a
- * lock's last write only grow. So somebody outside of Baton has put an earlier version back. Pure.
+ * Returns true if the record is older than a version that this session has seen. Turn and sequence number only grow, so
+ * something outside Baton must have restored an earlier version (rule 11.1). Pure.
  */
 function isPutBack({ Lock, Meta }: StoredRecord, id: WriteId): boolean {
 	const earlier = id.adopts?.from;
-	// The first lock was taken for certain; whether an adoption has landed is not known yet.
+	// Compare with the first lock's turn, which is certain. An adoption may not have been applied.
 	if (Meta.Turn < (earlier?.[0] ?? id).turn) return true;
 	if (Lock === undefined) return false;
 	return isOlder(Lock, id) || earlier?.some((known) => isOlder(Lock, known)) === true;
 }
 
-/** Whether a lock is a known one before its last answered write. */
+/** Returns true if the stored lock is the known one, but from before its last acknowledged write. */
 function isOlder({ Token, Turn, Seq }: StoredLock, { token, turn, answered = 0 }: KnownLock): boolean {
 	return Seq < answered && Token === token && Turn === turn;
 }
 
-/** Whether a session goes on from the lock of this token and turn. */
+/** Returns true if the write's session is adopting the lock with this token and turn. */
 function isAdopted({ adopts }: WriteId, token: string | undefined, turn: number): boolean {
 	if (adopts === undefined) return false;
 	return adopts.from.some((earlier) => earlier.token === token && earlier.turn === turn);
 }
 
 /**
- * The fence of every write under a session lock: it takes place only where the stored lock has its token and turn and
- * a lower number, or has those of the session that it adopts. Nothing is written over an earlier version that somebody has
- * put back. Pure; does not yield.
+ * The fencing check for every write under a session lock (rule 1.1). A write is accepted only if the stored lock has
+ * its token and turn and a lower sequence number, or is a lock that it adopts. Pure.
  */
 export function standingOf(value: unknown, id: WriteId): Standing {
 	const shape = shapeOf(value);
@@ -182,7 +182,7 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 	const lock = record.Lock;
 	const { ReleasedToken, Turn } = record.Meta;
 	if (isPutBack(record, id)) {
-		// Nobody has had this record: it was made after the other one was removed, by a message for example.
+		// Turn 0 means the record was removed and then recreated without a lock, for example by a message.
 		if (Turn === 0) return { kind: "lost", why: "gone", record };
 		return { kind: "lost", why: "restored", holder: lock !== undefined ? holderOf(lock) : undefined, record };
 	}
@@ -192,7 +192,7 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 			? { kind: "adopt", record }
 			: { kind: "lost", why: "unlocked", record };
 	}
-	// A fenced lock names the server that has lost it, and not the taker.
+	// A lock that a replay has fenced still names this server, so the new holder is unknown.
 	if (lock.Seq === FENCED_SEQ) return { kind: "lost", why: "taken", record };
 	if (isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
 	if (lock.Token !== id.token || lock.Turn !== id.turn)
@@ -202,20 +202,20 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 	return { kind: "accept", record, lock };
 }
 
-/** Whether the record carries a trade's or transaction's undecided outcome, which no write of data may pass over. */
+/** Returns true if the record has an undecided trade or transaction, which blocks every write of data. */
 export function isUnresolved(record: StoredRecord): boolean {
 	return record.Pending !== undefined || record.Meta.PendingTransaction !== undefined;
 }
 
-/** The game's data with the names of the migrations that they have been through. */
+/** The data for a write, and the names of the migrations that it has been through. */
 export interface DataPart {
 	readonly data: object;
 	readonly migrations: ReadonlyArray<string>;
-	/** Ids of the messages whose effect the data have and that may still wait in the record. */
+	/** The ids of messages that the data includes, and that may still be in the record's inbox. */
 	readonly messages?: ReadonlyArray<string>;
 }
 
-/** Changes the lock alone. */
+/** The body for a write that changes only the lock. */
 export const lockOnly: Body = (record) => record;
 
 function withPart(record: StoredRecord, { data, migrations, messages }: DataPart): StoredRecord {
@@ -223,14 +223,14 @@ function withPart(record: StoredRecord, { data, migrations, messages }: DataPart
 	return { ...record, Data: data, Meta: { ...Meta, Migrations: migrations } };
 }
 
-/** A save: the data. Refused while a trade or transaction is unresolved. */
+/** Returns the body for a save. It is rejected while the record has an undecided trade or transaction. */
 export function saving(part: DataPart): Body {
 	return (record) => (isUnresolved(record) ? "unresolved" : withPart(record, part));
 }
 
 /**
- * A transaction that changes this record alone, in one write without a marker: the data, and the transaction's id, by
- * which the write recognizes itself however late it is looked for. `once` is what the game calls the transaction.
+ * Returns the body for a transaction that changes only this record, in one write without a marker. It stores the
+ * transaction's `id`, by which a retry recognizes the write, and the game's id `once`.
  */
 export function savingOnce(id: string, part: DataPart, once = id): Body {
 	return (record) => {
@@ -243,8 +243,8 @@ export function savingOnce(id: string, part: DataPart, once = id): Body {
 }
 
 /**
- * Phase one of a transaction: the prepared outcome beside the session's current data. Whoever meets the `Pending` asks
- * the marker, which says `aborted` where nobody has committed.
+ * Returns the body for phase one of a transaction. It stores the session's current data, and the outcome as `Pending`.
+ * Readers of the `Pending` check the marker, and abort the transaction if it is undecided.
  */
 export function preparing(pending: StoredPending, part: DataPart): Body {
 	return (record) => {
@@ -254,14 +254,14 @@ export function preparing(pending: StoredPending, part: DataPart): Body {
 	};
 }
 
-/** Whether a record's pointer is this one. */
+/** Returns true if a record's stored pointer equals `pointer`. */
 export function isPointerTo(stored: StoredPointer | undefined, pointer: StoredPointer): boolean {
 	return typeIs(stored, "table") && stored.Key === pointer.Key && stored.Token === pointer.Token;
 }
 
 /**
- * Writes 2 and 3 of a trade: stores the participant's current data and points the record at the journal. Whoever loads
- * the record asks the journal first. One that recovery has ruled out writes nothing, also when the journal is gone.
+ * Returns the body for step 2 of a trade. It stores the participant's current data and a pointer to the journal, which
+ * every later load checks first. It is rejected if recovery has blocked this trade, even after the journal is gone.
  */
 export function preparingTrade(id: string, pointer: StoredPointer, part: DataPart): Body {
 	return (record) => {
@@ -274,20 +274,20 @@ export function preparingTrade(id: string, pointer: StoredPointer, part: DataPar
 	};
 }
 
-/** How a trade went for one participant: the data and ids that it gets, or undefined where the trade is off. */
+/** A participant's data and transaction ids after a committed trade. Undefined for an aborted trade. */
 export type TradeOutcome = { readonly data: unknown; readonly ids: ReadonlyArray<string> } | undefined;
 
 /**
- * Writes 5 and 6 of a trade: ends it on a participant's record. On an abort the data stay as prepared. A record that
- * never got its pointer is written all the same: the higher number keeps a late prepare off. It also ends the range of the
- * tail, so it stores what was to be `prepared` (rule T2.2). The decision is durable before this is sent, so whoever comes
- * first writes the same outcome.
+ * Returns the body for step 4 of a trade, which applies the outcome and removes the pointer. A record that never got
+ * its pointer is written too, since the higher sequence number blocks a late prepare. That also invalidates the tail,
+ * so the write then stores the `prepared` data (rule T2.2). The decision is already stored, so recovery would write the
+ * same outcome.
  */
 export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): Body {
 	return (record) => {
 		const points = isPointerTo(record.Meta.PendingTransaction, pointer);
 		if (isUnresolved(record) && !points) return "unresolved";
-		// The newest id is that of this trade, so an earlier try has landed.
+		// If the record has this trade's id, an earlier try was already applied.
 		if (outcome !== undefined && !points && hasId(record, outcome.ids[outcome.ids.size() - 1])) return "mine";
 		if (outcome === undefined && !points && prepared !== undefined) return withPart(record, prepared);
 		const { ids, data } = outcome ?? { ids: record.Meta.TransactionIds, data: record.Data };

@@ -6,8 +6,9 @@ import { COMMIT } from "../util/timing";
 import { MarkerStore } from "./markerStore";
 
 /**
- * The record as if the senders of its committed messages had freed them, which a crash may have prevented. Writes
- * nothing: a commit is final, and a save removes a message by its id. Yields only if a message waits for a transaction.
+ * Returns the record with its committed messages made deliverable, in case their sender crashed before doing that.
+ * Writes nothing, since a commit is final and a save removes messages by id. Yields only if a message waits for a
+ * transaction.
  */
 export function withCommittedMessages(markers: MarkerStore, record: StoredRecord): StoredRecord {
 	const { Inbox } = record.Meta;

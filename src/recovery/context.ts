@@ -9,52 +9,58 @@ import { Metric } from "../util/metrics";
 import { Retry } from "../util/retry";
 import { MarkerStore } from "./markerStore";
 
-/** What reading and writing the records of one driver needs. */
+/** The services and settings for reading and writing one driver's records. */
 export interface RecordContext<T extends object> {
 	readonly store: Store;
-	/** The decisions of the driver's transactions. */
+	/** Stores the outcomes of the driver's transactions. */
 	readonly markers: MarkerStore;
-	/** Checks and freezes data, and knows what a record of this driver looks like. */
+	/** Validates, migrates and freezes the driver's data. */
 	readonly gate: DataGate<T>;
-	/** What messages do to data. */
+	/** The driver's message handlers. */
 	readonly messages: MessageRules<T>;
-	/** This server, as locks name it. */
+	/** The JobId that this server writes into its locks. */
 	readonly jobId: string;
-	/** How often a call is tried before whoever waits hears of the failure. */
+	/** How a failed request is retried before its caller gets the error. */
 	readonly retry: Retry;
 	readonly metric: Metric;
-	/** Tells that this server has stored `data` under `key`. `userIds` went with them. Does not yield. */
+	/** Called after this server has stored `data` under `key`, tagged with `userIds`. Does not yield. */
 	readonly saved: (key: string, data: object, userIds?: ReadonlyArray<number>) => void;
 }
 
-/** What it needs besides to enter a record whose lock this server does not hold. */
-export interface ClearingContext<T extends object> extends RecordContext<T> {
-	/** Age in seconds after which a session lock without presence can be taken, and what is added for differing clocks. */
+/** What is needed in addition to access a record whose lock this server does not hold. */
+export interface ResolverContext<T extends object> extends RecordContext<T> {
+	/** The age in seconds at which a lock without a heartbeat expires, and the margin for differing clocks. */
 	readonly ttlSeconds: number;
 	readonly skewSeconds: number;
-	/** Whether any foreign lock may be taken at once, since no two servers ever share these data (Studio's own). */
+	/**
+	 * True if any other server's lock may be taken at once. Only Studio's own data uses this, since no two servers
+	 * share it.
+	 */
 	readonly takesAnyLock: boolean;
-	/** The user whose record has this key; `userIds` are those that are known to go with it. Does not yield. */
+	/** Returns the id of the user who owns `key`. `userIds` are the record's tags, if known. Does not yield. */
 	readonly userOf: (key: string, userIds?: ReadonlyArray<number>) => number | undefined;
-	/** With a weekly leaderboard: hears that a tail of the week `played` has led to `record`. Does not yield. */
+	/**
+	 * Called when a tail was applied that names a week of a weekly leaderboard, with the resulting record. Does not
+	 * yield.
+	 */
 	readonly recovered?: (
 		key: string,
 		record: StoredRecord,
 		played: PlayedWeek,
 		userIds?: ReadonlyArray<number>,
 	) => void;
-	/** This server's handoff, once it is on. */
+	/** This server's `Handoff`. Undefined while handoff is off. */
 	readonly handoff?: Handoff;
-	/** Reads the heartbeats and tails of other servers, also while handoff is off. Left out outside of Roblox. */
+	/** Reads other servers' heartbeats and logs, even while handoff is off. Undefined outside Roblox. */
 	readonly observer?: Handoff;
-	/** Whether the driver is closing. Then nothing waits for others longer than it must. */
+	/** True while the driver is closing, which shortens waits for other servers. */
 	readonly isClosing: boolean;
-	/** Whether the game has said, by `tails: false`, that servers of 0.1 may run. */
+	/** True if the game set `tails: false`, which Baton takes to mean that servers of 0.1 may be running. */
 	readonly hasOldPeers?: boolean;
 }
 
-/** What this server knows of time now, and by which rules it asks for a record under `token`. Does not yield. */
-export function claimOf<T extends object>(context: ClearingContext<T>, token: string): Claim {
+/** Returns the `Claim` for asking for a record under `token`, with the current time. Does not yield. */
+export function claimOf<T extends object>(context: ResolverContext<T>, token: string): Claim {
 	const { store, jobId, ttlSeconds, skewSeconds, takesAnyLock } = context;
 	return {
 		jobId,

@@ -1,32 +1,37 @@
 import { Decided, Outcome } from "../record/shape";
 
-/** A decided transaction, and who wants to know what becomes of it on this record. */
+/** A decided transaction, with callbacks for the cleanup of its marker. */
 interface Noted extends Decided {
-	/** An answered write has left nothing of it on the record. */
+	/** Called when an acknowledged write has removed its `Pending` from the record. */
 	readonly onClean: () => void;
-	/** The profile was closed before that. */
+	/** Called instead if the profile closes first. */
 	readonly onGivenUp: () => void;
 }
 
 function nobody(): void {}
 
-/** The decided transactions that a profile's record may still carry: every write names them until one is answered. */
+/**
+ * Tracks the decided transactions whose `Pending` may still be on a profile's record.
+ *
+ * Invariant (rule 6.3): every write of the profile passes these decisions to its transform, until a write that did so
+ * is acknowledged.
+ */
 export class Decisions {
-	/** The transactions that a write has to name if it begins now. The list is replaced only when it changes. */
+	/** The decisions for a write that begins now. The array is replaced, never changed in place. */
 	public noted: ReadonlyArray<Noted> = [];
 
-	/** Adds one; one of the two callbacks is called once. Does not yield. */
+	/** Adds a decision. Exactly one of the callbacks is called, once. Does not yield. */
 	public note(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
 		this.noted = [...this.noted, { ...decided, onClean, onGivenUp }];
 	}
 
-	/** Adds one of another server, met on the record: nobody waits for it to go. Does not yield. */
+	/** Adds a decision that was read from another server's marker. It has no callbacks. Does not yield. */
 	public find(id: string, outcome: Outcome): void {
 		if (this.noted.some((each) => each.id === id)) return;
 		this.note({ id, outcome }, nobody, nobody);
 	}
 
-	/** A write that named these was answered, and they have left the record. Does not yield. */
+	/** Removes the given decisions, because a write that applied them was acknowledged. Does not yield. */
 	public seenClean(named: ReadonlyArray<Decided>): void {
 		const seen = this.noted.filter((each) => named.includes(each));
 		if (seen.isEmpty()) return;
@@ -34,7 +39,10 @@ export class Decisions {
 		for (const { onClean } of seen) onClean();
 	}
 
-	/** The profile is closed, so nobody waits for its writes. If it is taken back, they still name these. Does not yield. */
+	/**
+	 * Calls every `onGivenUp`, because the profile has closed. The decisions stay, in case it is reacquired. Does not
+	 * yield.
+	 */
 	public giveUp(): void {
 		const left = this.noted;
 		this.noted = left.map((each) => ({ ...each, onClean: nobody, onGivenUp: nobody }));

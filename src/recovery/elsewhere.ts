@@ -4,23 +4,23 @@ import { formatOf, FoundElsewhere } from "../legacy/importLegacy";
 import { unreadElsewhere } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
 import { withinSeconds } from "../util/timeLimit";
-import { ClearingContext } from "./context";
+import { ResolverContext } from "./context";
 
-/** Begins the key that says of a user: erased, so what the old library still has must not be imported. */
+/** The prefix of the key that records a user's erasure, so that the old library's data is not imported again. */
 const ERASED_PREFIX = "CKErased_";
 
-/** From now on {@link findElsewhere} finds nothing of the user. Yields. Errors: `roblox`. */
+/** Makes {@link findElsewhere} find nothing for this user from now on. Yields. Errors: `roblox`. */
 export function forbidImport(store: Store, userId: number): Result<unknown> {
 	const change = { write: { Kind: "CKErased" }, userIds: [], metadata: {}, report: undefined };
 	return store.update(`${ERASED_PREFIX}${userId}`, "caller", () => change);
 }
 
 /**
- * Looks for what the old library has left of a key's user outside the driver's own records, by the `find` of the
- * driver's `importLegacy`. Yields. Errors: `roblox`.
+ * Searches the old library's own store for a user's data, with the `find` function of `importLegacy`. Yields. Errors:
+ * `roblox`.
  */
 export function findElsewhere<T extends object>(
-	{ store, gate, userOf }: Pick<ClearingContext<T>, "store" | "gate" | "userOf">,
+	{ store, gate, userOf }: Pick<ResolverContext<T>, "store" | "gate" | "userOf">,
 	key: string,
 	userIds?: ReadonlyArray<number>,
 ): Result<FoundElsewhere> {
@@ -29,16 +29,16 @@ export function findElsewhere<T extends object>(
 	const userId = userOf(key, userIds);
 	if (userId === undefined) return ok({});
 	const dataStores = platform.dataStores as unknown as DataStoreService;
-	const [fine, found] = pcall(() =>
+	const [isOk, found] = pcall(() =>
 		withinSeconds(platform, store.timeout("caller"), (): FoundElsewhere => ({ value: find!(userId, dataStores) })),
 	);
-	if (fine && found !== undefined && found.value === undefined) return ok(found);
+	if (isOk && found !== undefined && found.value === undefined) return ok(found);
 	const erased = store.read(`${ERASED_PREFIX}${userId}`, "caller");
 	if (erased.success && erased.value !== undefined) return ok({});
-	if (fine && found !== undefined) return erased.success ? ok(found) : erased;
-	const reason = fine ? `there was no answer within ${store.timeout("caller")} s` : tostring(found);
+	if (isOk && found !== undefined) return erased.success ? ok(found) : erased;
+	const reason = isOk ? `there was no answer within ${store.timeout("caller")} s` : tostring(found);
 	const isErased = reason.find("DatastoreDeleted", 1, true)[0] !== undefined;
-	// In Studio without access to the data stores, the driver's own records are kept in memory, too.
+	// Without API access, Studio keeps the driver's records in memory, so starting without the old data loses nothing.
 	const isOutOfReach = platform.isStudio && robloxErrorKind(reason, true) === "noAccess";
 	return isErased || isOutOfReach ? ok({}) : err(unreadElsewhere(store.name, key, reason));
 }

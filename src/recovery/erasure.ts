@@ -9,10 +9,10 @@ import { changeJournal } from "./journalStore";
 import { Recovery } from "./recovery";
 
 /**
- * A journal without what it holds of one participant: data, ids of trades, and user id. That participant counts as done,
- * since its record is gone. The other one keeps its part, and finishes the trade with it.
+ * Removes one participant's data, trade ids and user id from a journal, and marks it as settled. The other participant
+ * can still finish the trade.
  *
- * Harmless when it crashes, runs again or lands late: what it takes away is not wanted any more.
+ * Safe to repeat or apply late: the record that needed this data is gone.
  */
 function eraseFromJournal(value: unknown, key: string, userId: number | undefined): JournalDecision {
 	if (!isAnyJournal(value)) return { keep: "missing" };
@@ -27,15 +27,15 @@ function eraseFromJournal(value: unknown, key: string, userId: number | undefine
 	};
 }
 
-/** Whether a participant's entry was erased. Pure. */
+/** Returns true if a participant's entry in the journal was erased. Pure. */
 export function isBlank({ Entries, Settled }: Journal, key: string): boolean {
 	const [field] = next(Entries[key].Data as Map<unknown, unknown>);
 	return field === undefined && Settled?.[key] === true;
 }
 
 /**
- * Takes the entries of `keys`, which no record needs, out of a journal. The journal goes as a whole if it is a day old
- * and nobody else needs it. Returns how many entries held data. Yields. Errors: `roblox`.
+ * Erases the entries for `keys` from a journal, once their records are gone. Removes the whole journal if it is a day
+ * old and no other record needs it. Returns the number of entries that held data. Yields. Errors: `roblox`.
  */
 export function eraseCopies(
 	store: Store,
@@ -60,7 +60,9 @@ export function eraseCopies(
 	return ok(copies.size());
 }
 
-/** Whether nobody has written there for a day, so that no trade and no transaction is still under way. */
+/**
+ * Returns true if the value was last written over a day ago, so that its trade or transaction cannot still be running.
+ */
 export function isDayOld({ info }: ReadRecord, now: number | undefined): boolean {
 	return now !== undefined && info.updatedTime !== undefined && now - info.updatedTime > DAY_SECONDS;
 }

@@ -1,6 +1,6 @@
 import { internalsOf } from "../handoff/handoff";
 import { evidenceOf } from "../handoff/lifeWatch";
-import { Entered, entryOf, Obstacle } from "../record/entry";
+import { Admitted, admissionOf, Obstacle } from "../record/admission";
 import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { StoredRecord } from "../record/types";
@@ -8,22 +8,22 @@ import { ok } from "../result";
 import { FoundTails, tailFor, TailKey } from "../tails/generation";
 import { invariant } from "../util/invariant";
 import { SWEEP } from "../util/timing";
-import { Clearing } from "./clearing";
+import { ConflictResolver } from "./conflictResolver";
 import { KeyMemory, Known } from "./request";
-import { ClearingContext } from "./context";
-import { lookAt } from "./reading";
+import { ResolverContext } from "./context";
+import { readShape } from "./reading";
 
 type Decision =
-	| { readonly write: StoredRecord; readonly entered: Entered }
+	| { readonly write: StoredRecord; readonly admitted: Admitted }
 	| { readonly write?: undefined; readonly obstacle?: Obstacle };
 
 /**
- * Frees a record from the stale lock of stopped server `jobId`, as a load would take it: with its tail, and after its trade
- * or transaction. `isWanted`: a player waits, so the closed entry counts as a proof, as in a load. Yields. Returns whether
- * the record is known to have no session lock of that server any more.
+ * Releases a record from the expired lock of stopped server `jobId`, for a sweep. Like a load, it applies the tail and
+ * finishes any commit. With `isWanted`, a player is waiting, so the lock need not have expired. Yields. Returns true if
+ * the record no longer has a session lock of that server.
  */
 export function finishRecord<T extends object>(
-	context: ClearingContext<T>,
+	context: ResolverContext<T>,
 	key: string,
 	jobId: string,
 	tails: FoundTails,
@@ -32,7 +32,7 @@ export function finishRecord<T extends object>(
 	const { store, gate } = context;
 	const silentAt = store.platform.clock();
 	store.platform.task.wait(SWEEP.record);
-	const shape = context.isClosing ? undefined : lookAt(store, key);
+	const shape = context.isClosing ? undefined : readShape(store, key);
 	if (shape === undefined) return false;
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
@@ -40,26 +40,28 @@ export function finishRecord<T extends object>(
 	const decide = (value: unknown, heldTime: number | undefined, known: Known): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
-		const entry = entryOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
-		invariant(entry.keep !== "mine" && entry.keep !== "released", "a sweep has no lock");
-		// No player waits here, and another version of the game may accept the tail.
-		const refusal = entry.keep === undefined ? entry.took?.refusedTail : undefined;
+		const admission = admissionOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
+		invariant(admission.keep !== "mine" && admission.keep !== "released", "a sweep has no lock");
+		// Leave the lock if this server rejects the tail. No player is waiting, and another version of the game may
+		// accept it.
+		const refusal = admission.keep === undefined ? admission.took?.refusedTail : undefined;
 		if (refusal !== undefined) return { obstacle: { keep: "invalid", reason: refusal } };
-		return entry.keep !== undefined
-			? { obstacle: entry }
-			: { write: { ...entry.record, Lock: undefined }, entered: entry };
+		return admission.keep !== undefined
+			? { obstacle: admission }
+			: { write: { ...admission.record, Lock: undefined }, admitted: admission };
 	};
 	const profile: TailKey = { driver: store.place, key };
 	const tail = tailFor(tails, profile, lock.Token);
-	// A holder that is back renews its locks, which ends the range of their tails.
+	// If the holder came back, it has renewed the lock, and the logged tail no longer matches the lock's sequence
+	// number.
 	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
 	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
 	const life = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
-	// The sweep's own proof is seconds old by now.
+	// Get a fresh proof, since the sweep's own is several seconds old.
 	const death = life?.verdict();
 	const proved = typeIs(death, "table") ? { ...evidenceOf(life!, death, lock), isSilentToo: true } : undefined;
-	const clearing = new Clearing(context, {
+	const resolver = new ConflictResolver(context, {
 		key,
 		purpose: "sweep",
 		memory: new KeyMemory(context),
@@ -67,8 +69,8 @@ export function finishRecord<T extends object>(
 		evidence: () => proved,
 		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});
-	if (life === undefined) clearing.takeover.allowExpired(lock, tails);
-	const freed = clearing.run<Decision>((known) => {
+	if (life === undefined) resolver.takeover.allowExpired(lock, tails);
+	const freed = resolver.run<Decision>((known) => {
 		const transform = asTransform((value, heldTime) => decide(value, heldTime, known));
 		const answer = store.update(key, "caller", transform);
 		if (!answer.success) return answer;
@@ -78,7 +80,7 @@ export function finishRecord<T extends object>(
 	});
 	stopWatching?.();
 	if (!freed.success || freed.value.write === undefined) return freed.success;
-	clearing.reportEntered(freed.value.entered);
+	resolver.reportAdmitted(freed.value.admitted);
 	const gated = gate.fromRecord(key, freed.value.write);
 	if (gated.success) context.saved(key, gated.value.data);
 	return true;

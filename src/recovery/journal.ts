@@ -3,43 +3,46 @@ import { JOURNAL_KIND } from "../record/types";
 
 export { JOURNAL_KIND };
 
-/** Whether a trade is decided, and how. */
+/** The state of a trade. Only `Preparing` can change. */
 export type JournalState = "Preparing" | "Committed" | "Aborted";
 
-/** What a trade gives to one of its two records. */
+/** One participant's result of a trade. */
 export interface JournalEntry {
-	/** The data after the trade, as they are stored. */
+	/** The participant's data after the trade, in stored form. */
 	readonly Data: unknown;
-	/** The ids of the record's last trades, with this one. */
+	/** The ids of the record's recent trades, including this one. */
 	readonly Seen: ReadonlyArray<string>;
 }
 
-/** The record of a trade: whether it is committed, and the data of both players after it. Field names never change. */
+/** The stored record of a trade: its state, and both players' data after it. Field names must not change. */
 export interface Journal {
 	readonly Kind: typeof JOURNAL_KIND;
-	/** A GUID that is also in the pointers of both records. So an old pointer never fits another trade's journal. */
+	/** A GUID that both records' pointers repeat, so that an old pointer never matches another trade's journal. */
 	readonly Token: string;
 	/** The trade's id. */
 	readonly Id: string;
 	readonly State: JournalState;
-	/** Which try has made it, from the second on. An earlier one may still land, and make it anew once it is gone. */
+	/**
+	 * The number of the try that created the journal, if not the first. A late earlier try could otherwise recreate it
+	 * unnoticed.
+	 */
 	readonly Try?: number;
-	/** By the keys of the records. */
+	/** The participants' results, by their record keys. */
 	readonly Entries: Readonly<Record<string, JournalEntry>>;
-	/** The records that are done. */
+	/** The keys of the records that no longer need this journal. */
 	readonly Settled: Readonly<Record<string, boolean>>;
 	readonly Meta: { readonly UserIds: ReadonlyArray<number> };
 }
 
-/** How a change of a journal ended. */
+/** The result of a transform of a journal. */
 export type JournalDecision =
 	| { readonly write: Journal }
-	/** It was as wanted already, or decided before: this is the journal. */
+	/** No write was needed, or the trade was already decided. `journal` is the stored value. */
 	| { readonly write?: undefined; readonly keep: "as it is"; readonly journal: Journal }
-	/** There is no journal of this token. */
+	/** The key holds no journal with this token. */
 	| { readonly write?: undefined; readonly keep: "missing" };
 
-/** The key of a journal's record; `guid` without braces. */
+/** Returns the key for a trade's journal. `guid` has no braces. */
 export function journalKey(guid: string): string {
 	return `${RESERVED_PREFIX}${guid}`;
 }
@@ -58,14 +61,14 @@ export function isAnyJournal(value: unknown): value is Journal {
 	return typeIs(Entries, "table") && (Settled === undefined || typeIs(Settled, "table"));
 }
 
-/** A participant's usable entry, or undefined. Pure. */
+/** Returns a participant's entry, or undefined if it is missing or malformed. Pure. */
 export function entryOf(journal: Journal, key: string): JournalEntry | undefined {
 	const entry = (journal.Entries as Partial<Record<string, JournalEntry>>)[key];
 	if (!typeIs(entry, "table") || entry.Data === undefined) return undefined;
 	return typeIs(entry.Seen, "table") ? entry : undefined;
 }
 
-/** Whether a participant is known to be done; a store may have left out an empty table of them. Pure. */
+/** Returns true if a participant is settled. A backend may have dropped an empty `Settled` table. Pure. */
 export function isSettled(journal: Journal, key: string): boolean {
 	return (journal.Settled as Journal["Settled"] | undefined)?.[key] === true;
 }
@@ -79,10 +82,10 @@ export function isAllSettled(journal: Journal): boolean {
 }
 
 /**
- * Write 1: makes the journal.
+ * Step 1 of a trade: creates the journal.
  *
- * Harmless when it crashes, runs again or lands late: nothing points at it before it is answered, a second run finds
- * its own token, and one that lands after the journal is gone leaves a record that nothing points at or commits.
+ * Safe to repeat or apply late: no record points to the journal before this succeeds, a second run finds its own token,
+ * and a journal that is recreated after its removal is never committed.
  */
 export function createJournal(value: unknown, journal: Journal): JournalDecision {
 	if (value === undefined) return { write: journal };
@@ -91,17 +94,19 @@ export function createJournal(value: unknown, journal: Journal): JournalDecision
 	return isEarlier ? { write: journal } : { keep: "as it is", journal: value };
 }
 
-/** Write 4, by the coordinator: commits only the journal that its answered try has `made` (rule 5.5). Pure. */
+/**
+ * Step 3 of a trade: commits the journal, but only the one that the coordinator's acknowledged try `made` (rule 5.5).
+ * Pure.
+ */
 export function commitJournal(value: unknown, made: Journal): JournalDecision {
 	const isAnew = isJournal(value, made.Token) && value.Try !== made.Try;
 	return isAnew ? { keep: "missing" } : decideJournal(value, made.Token, "Committed");
 }
 
 /**
- * The one compare-and-set that decides a trade. Only an undecided journal takes a
- * decision, and none is ever made here.
+ * Decides a trade by compare-and-set. It changes only an undecided journal, and never creates one.
  *
- * Harmless when it crashes, runs again or lands late: a decision that is there stays, whoever made it.
+ * Safe to repeat or apply late: an existing decision always stays.
  */
 export function decideJournal(value: unknown, token: string, decision: "Committed" | "Aborted"): JournalDecision {
 	if (!isJournal(value, token)) return { keep: "missing" };
@@ -110,9 +115,9 @@ export function decideJournal(value: unknown, token: string, decision: "Committe
 }
 
 /**
- * Notes participants that are done. The caller removes the journal once all of them are.
+ * Marks participants as settled. The caller removes the journal once all of them are.
  *
- * Harmless when it crashes, runs again or lands late: what it notes stays true.
+ * Safe to repeat or apply late: a participant never becomes unsettled again.
  */
 export function settleJournal(value: unknown, token: string, keys: ReadonlyArray<string>): JournalDecision {
 	if (!isJournal(value, token)) return { keep: "missing" };
@@ -123,7 +128,7 @@ export function settleJournal(value: unknown, token: string, keys: ReadonlyArray
 	return { write: { ...value, Settled: grown } };
 }
 
-/** The journal as a change has left it; undefined if there is none. Pure. */
+/** Returns the journal after a transform, or undefined if there is none. Pure. */
 export function journalIn(decision: JournalDecision): Journal | undefined {
 	if (decision.write !== undefined) return decision.write;
 	return decision.keep === "as it is" ? decision.journal : undefined;

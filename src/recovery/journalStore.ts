@@ -6,7 +6,7 @@ import { quickFor } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { JournalDecision } from "./journal";
 
-/** One try to change a journal, which is kept in the profiles' own store. It carries both owners' ids. Yields. */
+/** Makes one try to update a journal, which is stored beside the profiles and tagged with both user ids. Yields. */
 export function tryJournal(
 	store: Store,
 	key: string,
@@ -20,7 +20,7 @@ export function tryJournal(
 	return answer.success ? ok(answer.value.report) : answer;
 }
 
-/** The same with retries for `seconds`. Yields. */
+/** Like {@link tryJournal}, but retries for `seconds`. Yields. */
 export function changeJournal(
 	store: Store,
 	key: string,
@@ -30,12 +30,12 @@ export function changeJournal(
 	return retried(store.platform, quickFor(seconds), () => tryJournal(store, key, decide));
 }
 
-/** Removes a journal that nobody can need. Yields. */
+/** Removes a journal. Call this only when no record can point to it any more. Yields. */
 export function removeJournal(store: Store, key: string): void {
 	store.remove(key, "caller");
 }
 
-/** A record of the journal's store as it is stored now. Yields. */
+/** Reads a journal or a participant's record. Yields. */
 export function readRecord(store: Store, key: string): Result<ReadRecord | undefined> {
 	return store.read(key, "caller");
 }

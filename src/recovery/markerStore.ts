@@ -5,24 +5,24 @@ import { err, ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { DEFAULT_RETRY, Retry } from "../util/retry";
 
-/** What is stored under a transaction's id: its outcome, and nothing before it is decided. */
+/** The result of {@link decideMarker}. */
 export type MarkerDecision =
 	| { readonly write: Outcome }
-	/** It was decided before. */
+	/** The transaction was already decided. */
 	| { readonly write?: undefined; readonly keep: "decided"; readonly outcome: Outcome }
-	/** Something else is stored there. */
+	/** The key holds a value that is not a marker. */
 	| { readonly write?: undefined; readonly keep: "invalid" };
 
-/** Whether a stored value is a marker's. Pure. */
+/** Returns true if a stored value is a valid marker. Pure. */
 export function isOutcome(value: unknown): value is Outcome {
 	return value === "committed" || value === "aborted";
 }
 
 /**
- * The one compare-and-set that decides a transaction: the coordinator's with the outcome of phase one, anyone else's
- * with `aborted`.
+ * Decides a transaction by compare-and-set. The coordinator passes the result of phase one, and any other server
+ * `aborted`.
  *
- * Harmless when it crashes, runs again or lands late: a decision that is there stays, whoever made it.
+ * Safe to repeat or apply late: an existing decision always stays.
  */
 export function decideMarker(value: unknown, outcome: Outcome): MarkerDecision {
 	if (value === undefined) return { write: outcome };
@@ -32,13 +32,17 @@ export function decideMarker(value: unknown, outcome: Outcome): MarkerDecision {
 /** Name of the store that keeps the markers of all transactions of a game. */
 export const MARKER_STORE = "CKMarkers";
 
-/** The store of the transactions' decisions: under a transaction's id its outcome, and nothing before it is decided. */
+/**
+ * Stores the markers of transactions. A marker is the outcome under the transaction's id, and is absent until then.
+ *
+ * Invariant: a stored marker never changes (invariant I7).
+ */
 export class MarkerStore {
 	public constructor(public readonly store: Store) {}
 
 	/**
-	 * The outcome of transaction `id`: `outcome`, unless it was decided before. Tried as often as `retry` says. Yields.
-	 * Errors: `roblox` where it is not known, `tx_marker_invalid`.
+	 * Stores `outcome` for transaction `id` unless it is already decided, and returns the outcome that counts. Yields.
+	 * Errors: `roblox` if that is unknown, `tx_marker_invalid`.
 	 */
 	public decide(id: string, outcome: Outcome, retry: Retry = DEFAULT_RETRY): Result<Outcome> {
 		const answer = retried(this.store.platform, retry, () =>
@@ -54,7 +58,7 @@ export class MarkerStore {
 		return report.keep === "decided" ? ok(report.outcome) : err(this.invalid(id));
 	}
 
-	/** The outcome as stored now, past any cache; undefined if there is none. Yields. Errors: those of {@link decide}. */
+	/** Reads a marker without the cache, or returns undefined if there is none. Yields. Errors: as {@link decide}. */
 	public read(id: string): Result<Outcome | undefined> {
 		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
@@ -63,7 +67,10 @@ export class MarkerStore {
 		return isOutcome(value) ? ok(value) : err(this.invalid(id));
 	}
 
-	/** Removes the marker, where the backend can; for its own coordinator, once no record can need it. Yields. */
+	/**
+	 * Removes a marker, if the backend can. Only its coordinator may call this, once no record needs it (rule 6.2).
+	 * Yields.
+	 */
 	public remove(id: string): void {
 		this.store.remove(id, "caller");
 	}

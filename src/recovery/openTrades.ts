@@ -1,7 +1,12 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 
-/** What a closing driver has to know of its trades: its server's presence key outlasts what may still land. */
+/**
+ * Counts a driver's running commits, so that a shutdown can wait for them.
+ *
+ * Invariant (rule 3.4): the server removes its heartbeat only if no commit is running and no write of one may still be
+ * applied.
+ */
 export class OpenTrades {
 	private running = 0;
 	private isUnanswered = false;
@@ -11,33 +16,34 @@ export class OpenTrades {
 		this.changes = new Changes(platform);
 	}
 
-	/** A trade begins. Does not yield. */
+	/** Call this when a session enters a commit. Does not yield. */
 	public begin(): void {
 		this.running += 1;
 	}
 
-	/** It is through: nothing of it is at the store, or will be sent, that a lock depends on. Does not yield. */
+	/** Call this when that commit will send no more writes for the session. Does not yield. */
 	public end(): void {
 		this.running -= 1;
 		if (this.running === 0) this.changes.tell();
 	}
 
-	/** A write of a journal was never answered, and no later one can keep it from landing. Does not yield. */
+	/**
+	 * Records that a journal or marker write failed without a response, and so may still be applied. Does not yield.
+	 */
 	public noteUnanswered(): void {
 		this.isUnanswered = true;
 	}
 
-	/** Whether a trade runs. */
 	public isRunning(): boolean {
 		return this.running > 0;
 	}
 
-	/** Whether a write of an ended trade may land yet. */
+	/** Returns true if a write of a finished commit may still be applied. */
 	public mayLand(): boolean {
 		return this.isUnanswered;
 	}
 
-	/** Yields until no trade runs, or `deadline` on the platform's clock has passed. */
+	/** Yields until no commit is running, or until `deadline` on the platform's clock. */
 	public waitUntilThrough(deadline: number): void {
 		this.changes.until(() => this.running === 0, deadline);
 	}

@@ -1,4 +1,4 @@
-import { RecordRules, TakenLock, withTaken } from "../record/entry";
+import { RecordRules, TakenLock, withTaken } from "../record/admission";
 import { Claim, ownershipOf } from "../record/ownership";
 import { shapeOf } from "../record/shape";
 import { StoredTail } from "../record/tail";
@@ -6,29 +6,31 @@ import { StoredLock, StoredMeta, StoredPointer, StoredRecord } from "../record/t
 import { isPointerTo } from "../record/write";
 import { JournalEntry } from "./journal";
 
-/** Everything recovery's write of a participant goes by. */
+/** The input of {@link recoverParticipant}. */
 export interface RecoverRequest extends Pick<RecordRules, "problemOf"> {
 	readonly claim: Claim;
 	readonly pointer: StoredPointer;
-	/** The participant's entry where the trade is committed and not settled for it; undefined keeps its data. */
+	/**
+	 * The participant's journal entry if the trade is committed and not settled for it. Without one, its data stays.
+	 */
 	readonly entry?: JournalEntry;
-	/** What the lock's holder had not saved when it stopped. */
+	/** The changes that the lock's holder had not saved when it stopped. */
 	readonly tail?: StoredTail;
 }
 
-/** How recovery's write of a participant ended. */
+/** The result of {@link recoverParticipant}. */
 export type RecoverDecision =
 	| { readonly write: StoredRecord; readonly took?: TakenLock }
-	/** The pointer is gone: somebody has settled it. */
+	/** The pointer is gone, so another server has already settled the record. */
 	| { readonly write?: undefined; readonly keep: "settled" }
-	/** Another server holds the record under the load's own rule. */
+	/** Another server holds a lock on the record that may not be taken. */
 	| { readonly write?: undefined; readonly keep: "owned"; readonly lock: StoredLock };
 
 /**
- * Settles a participant from the journal, by whoever may load its record. The stopped or stale lock that it passed is
- * removed, so that nothing of that session lands after it; turn and number stay. The tail goes with the lock.
+ * Applies a trade's outcome to one record. The same write applies the holder's tail and removes its stopped or expired
+ * lock, so that no late write of that session can follow.
  *
- * Harmless when it crashes, runs again or lands late: it needs the very pointer that it settles, and clears it.
+ * Safe to repeat or apply late: it needs this exact pointer, and removes it.
  */
 export function recoverParticipant(
 	value: unknown,
@@ -42,7 +44,7 @@ export function recoverParticipant(
 	const owner = ownershipOf(record.Lock, updatedTime, request.claim);
 	if (owner.verdict === "held") return { keep: "owned", lock: owner.lock };
 	const { entry, tail, problemOf } = request;
-	// The data of a committed trade replace those of the tail.
+	// A committed trade replaces the tail's data, so the tail needs no check then.
 	const { record: newest, took } = withTaken(record, owner, tail, entry === undefined ? problemOf : undefined);
 	const meta: StoredMeta = {
 		...newest.Meta,
@@ -55,25 +57,24 @@ export function recoverParticipant(
 }
 
 /**
- * How the look at a peer ended: it still points at the journal, or may do so; it is done and can no longer be prepared; or
- * it was written since it was `seen`, and has to be looked at again.
+ * The result of {@link fencePeer}. `fenced`: the record can no longer be prepared. `points`: it points to the journal,
+ * or may. `moved`: it has changed since it was read, so read it again.
  */
 export type FenceDecision =
 	{ readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "fenced" | "points" | "moved" };
 
 /**
- * Rules a pointerless peer out of a journal whose decision was made without it: a prepare that lands later writes
- * nothing. Whoever holds the peer's lock merges the stamp with its next save. `seen` is the peer's record from before
- * this update was sent.
+ * Writes `RefusedTransaction` to a trade partner's record that has no pointer, so that a late prepare writes nothing
+ * (rule 5.3). `seen` is the partner's record as read before this update.
  *
- * Harmless when it crashes, runs again or lands late: it only says what is decided, and never over the stamp of a later
- * trade, whose own holder has written the record since it was seen.
+ * Safe to repeat or apply late: the trade is already decided, and comparing with `seen` keeps this from replacing the
+ * refusal of a later trade.
  */
 export function fencePeer(value: unknown, pointer: StoredPointer, seen: unknown): FenceDecision {
 	const shape = shapeOf(value);
-	// A newer Baton may have written it, with a pointer that only that one can read.
+	// An unknown format may come from a newer Baton and still refer to the journal, so keep the journal.
 	if (shape.kind === "other") return { keep: "points" };
-	// Without a record there is no lock that a prepare could land under.
+	// A prepare needs a lock, and a missing record has none.
 	if (shape.kind === "nothing") return { keep: "fenced" };
 	const { record } = shape;
 	if (isPointerTo(record.Meta.PendingTransaction, pointer)) return { keep: "points" };
@@ -82,7 +83,7 @@ export function fencePeer(value: unknown, pointer: StoredPointer, seen: unknown)
 	return { write: { ...record, Meta: { ...record.Meta, RefusedTransaction: pointer.Token } } };
 }
 
-/** Whether no holder has written the record since. */
+/** Returns true if no lock holder has written the record since it was `seen`. */
 function isUnmoved({ Lock, Meta }: StoredRecord, seen: unknown): boolean {
 	const before = shapeOf(seen);
 	if (before.kind !== "record") return false;

@@ -3,7 +3,7 @@ import { BatonError } from "../errors";
 import { internalsOf } from "../handoff/handoff";
 import { heldTimeOf, Shape, shapeOf } from "../record/shape";
 import { DeepReadonly } from "../data/deepReadonly";
-import { Entered, entryOf, withTaken } from "../record/entry";
+import { Admitted, admissionOf, withTaken } from "../record/admission";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
 import { tailFor } from "../tails/generation";
@@ -12,51 +12,55 @@ import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
 import { logWarning } from "../util/warnings";
 import { withCommittedMessages } from "./boundMessages";
-import { Clearing } from "./clearing";
+import { ConflictResolver } from "./conflictResolver";
 import { KeyMemory } from "./request";
-import { ClearingContext } from "./context";
+import { ResolverContext } from "./context";
 
-/** What was found stored. */
+/** The result of {@link readThrough}. */
 export interface Found<T extends object> {
-	/** Absent where nothing is stored, or no Baton record yet. */
+	/** Undefined if the key holds no Baton record yet. */
 	readonly record?: StoredRecord;
-	/** In this server's format, checked and frozen; the defaults where nothing is stored. */
+	/** The migrated, validated and frozen data, or the defaults if nothing is stored. */
 	readonly data: DeepReadonly<T>;
-	readonly from: Entered["from"];
+	readonly from: Admitted["from"];
 }
 
-/** What is stored under a key now; undefined if the store does not answer. Yields. */
-export function lookAt(store: Store, key: string): Shape | undefined {
+/** Reads a key and returns the shape of its value, or undefined if the request fails. Yields. */
+export function readShape(store: Store, key: string): Shape | undefined {
 	const found = store.readSparing(key, "caller");
 	return found.success ? shapeOf(found.value?.value) : undefined;
 }
 
-/** One look at a record. */
-export interface Look {
-	/** See `Purpose` in `clearing.ts`. */
+/** The options of {@link readThrough}. */
+export interface ReadOptions {
+	/** See `Purpose` in `request.ts`. */
 	readonly purpose: "fetch" | "peek";
-	/** Whether to add what the record's holder has not saved. Default: with `peek`. */
+	/** Whether to add the unsaved changes of the record's holder. Default: true for `peek`. */
 	readonly withTail?: boolean;
 	readonly memory: KeyMemory;
-	/** How often the store is asked. */
+	/** The retry policy for each read. */
 	readonly retry: Retry;
-	/** Pauses while a transaction is undecided. Yields. Returns the error to end with, or undefined for another look. */
+	/** Waits while a transaction is undecided. Yields. Returns an error to give up, or undefined to read again. */
 	readonly pause: (why: BatonError) => BatonError | undefined;
 }
 
 /**
- * The data of a key as a load would find them, without writing to the record: a committed trade or transaction that is
- * yet to reach the record counts, any other leaves the data as stored. Yields.
+ * Returns a key's data as a load would find it, without writing the record. It includes the outcome of a committed
+ * trade or transaction that has not reached the record yet. Yields.
  *
  * Errors: `invalid_record`, `outdated`, `migration_mismatch`, `migration_failed`, `invalid_data`, `tx_marker_invalid`,
- * `unresolved_transaction` where a trade's pointer leads nowhere, `roblox`.
+ * `roblox`, and `unresolved_transaction` if a trade's journal is missing.
  */
-export function readThrough<T extends object>(context: ClearingContext<T>, key: string, look: Look): Result<Found<T>> {
+export function readThrough<T extends object>(
+	context: ResolverContext<T>,
+	key: string,
+	options: ReadOptions,
+): Result<Found<T>> {
 	const { store, gate } = context;
-	const { purpose, memory, retry, pause, withTail = purpose === "peek" } = look;
-	// A peek is not repeated.
+	const { purpose, memory, retry, pause, withTail = purpose === "peek" } = options;
+	// A peek has no retries, so it gets the longest timeout.
 	const waiting = purpose === "peek" ? "nobody" : "caller";
-	const clearing = new Clearing(context, {
+	const resolver = new ConflictResolver(context, {
 		key,
 		purpose,
 		memory,
@@ -66,42 +70,42 @@ export function readThrough<T extends object>(context: ClearingContext<T>, key: 
 			return atOnce ? undefined : pause(why);
 		},
 	});
-	const enter = (): Result<Entered> =>
-		clearing.run<Entered>(({ decided, trade, elsewhere }) => {
+	const admit = (): Result<Admitted> =>
+		resolver.run<Admitted>(({ decided, trade, elsewhere }) => {
 			const read = retried(store.platform, retry, () => store.readSparing(key, waiting, "lookup"));
 			if (!read.success) return read;
 			const value = read.value?.value;
 			const heldTime = heldTimeOf(value, read.value?.info.updatedTime);
-			const entry = entryOf(value, heldTime, gate.rules, {
+			const admission = admissionOf(value, heldTime, gate.rules, {
 				decided,
 				trade,
 				elsewhere,
 				keyInfo: read.value?.info,
 			});
-			// Without a claim no lock is looked at, so none is the reader's own.
-			invariant(entry.keep !== "mine" && entry.keep !== "released", "a reader has no lock");
-			return ok(entry.keep === undefined ? { through: entry } : { obstacle: entry });
+			// Without a `claim`, locks are ignored, so neither of these results can occur.
+			invariant(admission.keep !== "mine" && admission.keep !== "released", "a reader has no lock");
+			return ok(admission.keep === undefined ? { through: admission } : { obstacle: admission });
 		});
-	const entered = withTail ? withHolderTail(context, key, enter) : enter();
-	if (!entered.success) return entered;
-	const { record, from } = entered.value;
-	// A fetch shows what the next flush will find, and that reads no markers.
+	const admitted = withTail ? withHolderTail(context, key, admit) : admit();
+	if (!admitted.success) return admitted;
+	const { record, from } = admitted.value;
+	// A fetch must show what the next flush will find, and a flush does not read the markers of messages.
 	const settled = purpose === "peek" ? withCommittedMessages(context.markers, record) : record;
 	const delivered = context.messages.dataOf(key, settled);
 	if (!delivered.success) return delivered;
 	return ok({ record: from === "record" ? record : undefined, data: delivered.value.data, from });
 }
 
-/** What `enter` finds, with what the record's holder has not saved. Warns if that cannot be read. Yields. */
+/** Returns the result of `enter` with the holder's tail applied. Warns if the holder's log cannot be read. Yields. */
 function withHolderTail<T extends object>(
-	context: ClearingContext<T>,
+	context: ResolverContext<T>,
 	key: string,
-	enter: () => Result<Entered>,
-): Result<Entered> {
+	admit: () => Result<Admitted>,
+): Result<Admitted> {
 	const { store, gate, observer } = context;
-	const entered = enter();
-	const lock = entered.success ? entered.value.record.Lock : undefined;
-	if (!entered.success || lock?.Presence === undefined || observer === undefined) return entered;
+	const admitted = admit();
+	const lock = admitted.success ? admitted.value.record.Lock : undefined;
+	if (!admitted.success || lock?.Presence === undefined || observer === undefined) return admitted;
 	const tails = internalsOf(observer).peers.read(lock.JobId, lock.Presence);
 	const gap = tails.success ? tails.value.gap : tails.error.message;
 	if (gap !== undefined) {
@@ -112,19 +116,19 @@ function withHolderTail<T extends object>(
 			{ store: store.name, key },
 		);
 	}
-	if (!tails.success) return entered;
+	if (!tails.success) return admitted;
 	const tail = tailFor(tails.value, { driver: store.place, key }, lock.Token);
-	const patched = (found: Entered): Entered => {
+	const patched = (found: Admitted): Admitted => {
 		const { Lock } = found.record;
 		if (Lock === undefined) return found;
 		const { record } = withTaken(found.record, { verdict: "stale", lock: Lock }, tail, gate.rules.problemOf);
 		// A newer version of the game may have migrated the tail.
-		const isReadable = record !== found.record && entryOf(record, undefined, gate.rules, {}).keep === undefined;
+		const isReadable = record !== found.record && admissionOf(record, undefined, gate.rules, {}).keep === undefined;
 		return isReadable ? { ...found, record } : found;
 	};
-	const newest = patched(entered.value);
-	if (newest !== entered.value) return ok(newest);
-	// A save between the two reads leaves the record too old for the tail.
-	const again = enter();
+	const newest = patched(admitted.value);
+	if (newest !== admitted.value) return ok(newest);
+	// The holder may have saved between the two reads, so that the tail belongs to a newer record. Read it again.
+	const again = admit();
 	return again.success ? ok(patched(again.value)) : again;
 }

@@ -2,7 +2,7 @@ import { Backend } from "../backend/backend";
 import { Store, StoreClock } from "../backend/store";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { RecordRules, TakenLock } from "../record/entry";
+import { RecordRules, TakenLock } from "../record/admission";
 import { Claim } from "../record/ownership";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredTail } from "../record/tail";
@@ -26,17 +26,17 @@ import {
 import { changeJournal, readRecord, removeJournal } from "./journalStore";
 import { fencePeer, recoverParticipant } from "./participant";
 
-/** How often a peer is looked at whose holder writes it meanwhile. */
-const LOOKS = 5;
+/** The most tries to fence a trade partner's record while its holder keeps writing it. */
+const MAX_READS = 5;
 
-/** Why a trade cannot be finished. */
+/** The reasons why recovery cannot finish a trade. */
 export type RecoveryReason =
 	| "malformed pending transaction"
 	| "transaction journal is missing or invalid"
 	| "transaction participant is missing or invalid"
 	| "transaction participant is still owned";
 
-/** Where a {@link Recovery} finds records and journals. */
+/** Tells a {@link Recovery} where records and journals are stored. */
 export interface JournalContext {
 	/** The name of the store. */
 	readonly store: string;
@@ -47,14 +47,14 @@ export interface JournalContext {
 }
 
 /**
- * Finishes trades that a crash or a failed save has interrupted. Every load does this by itself. The trade's journal
- * says whether it is committed. If that is not decided yet, the trade is aborted.
+ * Finishes trades that a crash or a failed save has interrupted. Every load does this automatically, so games rarely
+ * need this class. The trade's journal holds its outcome, and recovery aborts a trade that is still undecided.
  */
 export class Recovery {
 	private readonly store: Store;
 	private readonly ttlSeconds: number;
 
-	/** @param ttlSeconds If `resolve` gets no `claim`, it takes no lock that is younger than this. */
+	/** @param ttlSeconds The minimum age of a lock that `resolve` may take if it gets no `claim`. */
 	public constructor(context: Store | JournalContext, ttlSeconds = DEFAULTS.lockTtl) {
 		if (context instanceof Store) {
 			this.store = context;
@@ -66,13 +66,15 @@ export class Recovery {
 		}
 	}
 
-	/** Ownership by the lock's age alone, for whoever brings no rule of their own. Yields where it asks for the time. */
+	/**
+	 * Returns a claim that takes locks only by age, for callers that pass none. Yields if it requests the store's time.
+	 */
 	private byAge(): Claim {
 		const { store, ttlSeconds } = this;
 		const { platform, backend } = store;
 		if (backend.hasStoreTime) store.learnTime();
 		return {
-			// Nobody's: it owns no lock.
+			// The empty JobId and token match no lock.
 			jobId: "",
 			token: "",
 			storeNow: store.now(),
@@ -83,16 +85,19 @@ export class Recovery {
 		};
 	}
 
-	/** Whether a stored value is a well-formed journal for `token`. Does not yield. */
+	/** Returns true if a stored value is a well-formed journal with `token`. Does not yield. */
 	public static valid(value: unknown, token: string): value is Journal {
 		return isJournal(value, token);
 	}
 
 	/**
-	 * Finishes the trade that `pending` names, for the record `key`. `claim` tells which locks may be taken. `tail` is
-	 * what the lock's server had not saved, and `problemOf` tells whether a load works with that. `isProved` tells
-	 * whether the claim's proof still counts, in place of its own `holds`. Returns the lock that was taken, if there was one. Yields.
-	 * Errors: `recovery_failed`, with a {@link RecoveryReason} in its message; `roblox`.
+	 * Finishes the trade that `pending` points to, for the record `key`. Returns the lock that it took, if any. Yields.
+	 * Errors: `recovery_failed` with a {@link RecoveryReason} in its message, `roblox`.
+	 *
+	 * @param claim Decides which locks may be taken.
+	 * @param tail The unsaved changes of the lock's holder.
+	 * @param problemOf Checks that the record would load with that tail.
+	 * @param isProved Replaces `claim.holds`.
 	 */
 	public resolve(
 		key: string,
@@ -126,14 +131,14 @@ export class Recovery {
 	}
 
 	/**
-	 * Notes in the journal that the record `participant` is done. Removes the journal when all records are done. If this
-	 * fails, the journal stays, which does no harm. Yields.
+	 * Marks the record `participant` as settled in the journal, and removes the journal once all records are. If this
+	 * fails, the journal stays behind, which is harmless. Yields.
 	 */
 	public acknowledge(journalKey: string, token: string, participant: string): void {
 		this.acknowledgeAll(journalKey, token, [participant]);
 	}
 
-	/** The same for several records. Yields. */
+	/** Like {@link acknowledge}, for several records. Yields. */
 	public acknowledgeAll(journalKey: string, token: string, participants: ReadonlyArray<string>): void {
 		const pointer = { Key: journalKey, Token: token };
 		const noted = this.journal(journalKey, (value) => settleJournal(value, token, participants));
@@ -152,7 +157,7 @@ export class Recovery {
 		if (journal !== undefined && isAllSettled(journal)) this.cleanup(journalKey);
 	}
 
-	/** Changes a journal, and tries again if that fails. Yields. */
+	/** Updates a journal with the transform `decide`, and retries if that fails. Yields. */
 	public update(key: string, decide: (value: unknown) => JournalDecision): Result<JournalDecision> {
 		return this.journal(key, decide);
 	}
@@ -163,11 +168,11 @@ export class Recovery {
 	}
 
 	/**
-	 * A peer that does not point at the journal is done, once a late prepare of it can no longer land. Tried like every
-	 * other step: no later load comes upon a journal that a lost answer would leave here.
+	 * Returns true if a trade partner's record has no pointer to the journal, and is fenced against a late prepare.
+	 * Failed requests are retried, because no later load would find this journal and remove it.
 	 */
 	private isDone(peer: string, pointer: StoredPointer): boolean {
-		for (let look = 0; look < LOOKS; look++) {
+		for (let read = 0; read < MAX_READS; read++) {
 			const seen = this.tried(() => readRecord(this.store, peer));
 			if (!seen.success) return false;
 			const before = seen.value?.value;
@@ -194,7 +199,10 @@ export class Recovery {
 		return changeJournal(this.store, key, decide);
 	}
 
-	/** A journal that is gone may have been finished meanwhile: only the same pointer, still there, is a failure. */
+	/**
+	 * Handles a missing journal. Another server may have finished the trade, so this fails only if the pointer is still
+	 * there.
+	 */
 	private failedUnlessMoved(key: string, pointer: StoredPointer, reason: RecoveryReason): Result<undefined> {
 		const found = readRecord(this.store, key);
 		if (!found.success) return found;
@@ -210,7 +218,7 @@ export class Recovery {
 	}
 }
 
-/** Whether a stored value is a pair of strings that may name a journal. Pure. */
+/** Returns true if a stored value has the fields of a pointer to a journal. Pure. */
 export function isPointer(value: unknown): value is StoredPointer {
 	if (!typeIs(value, "table")) return false;
 	const { Key, Token } = value as unknown as StoredPointer;

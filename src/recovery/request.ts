@@ -1,11 +1,11 @@
 import { BatonError } from "../errors";
 import { Evidence } from "../handoff/evidence";
-import { Knowledge, Obstacle } from "../record/entry";
+import { Knowledge, Obstacle } from "../record/admission";
 import { Claim } from "../record/ownership";
 import { StoredLock } from "../record/types";
 import { Operation } from "../util/operation";
 import { Sighting } from "../util/sighting";
-import { ClearingContext } from "./context";
+import { ResolverContext } from "./context";
 import { Decisions } from "./decisions";
 
 /**
@@ -26,7 +26,7 @@ export class KeyMemory {
 	public readonly locks: Sighting;
 	public readonly pendings: Sighting;
 
-	public constructor({ store }: Pick<ClearingContext<object>, "store">) {
+	public constructor({ store }: Pick<ResolverContext<object>, "store">) {
 		this.locks = new Sighting(store.platform);
 		this.pendings = new Sighting(store.platform);
 	}

@@ -2,18 +2,18 @@ import { Evidence } from "../handoff/evidence";
 import { internalsOf } from "../handoff/handoff";
 import { evidenceOf, isFresh, LifeWatch } from "../handoff/lifeWatch";
 import { ServerParts } from "../handoff/serverParts";
-import { TakenLock } from "../record/entry";
+import { TakenLock } from "../record/admission";
 import { lockedElsewhere, refusedTail, unresolvedTransaction } from "../record/recordErrors";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
 import { FoundTails, RedoRecord, TailKey } from "../tails/generation";
 import { noteRefusal } from "../tails/spill";
 import { PROOF, TAILS } from "../util/timing";
-import { ClearingContext } from "./context";
-import { executorOf } from "./executor";
+import { ResolverContext } from "./context";
+import { replayerOf } from "./replayer";
 import { isOutcome } from "./markerStore";
 import { ResolveRequest, Step } from "./request";
-import { Execution, nextStep, Takeover, takeoverOf, TakeoverProgress } from "./takeoverPlan";
+import { ReplayResult, nextStep, Takeover, takeoverOf, TakeoverProgress } from "./takeoverPlan";
 import { reportTakenLock } from "./takeoverReport";
 
 /**
@@ -29,14 +29,14 @@ export class LockTakeover<T extends object> {
 	/** Evidence against the holder of an expired lock, and the function that stops watching that holder. */
 	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
 	/** The last redo record that no longer blocks this request. */
-	private replayed?: { readonly id: string; readonly result: Execution };
+	private replayed?: { readonly id: string; readonly result: ReplayResult };
 	/** The last takeover that a try used. A later try may find that this one took the lock, and its response was lost. */
 	private lastUsed?: Takeover;
 	private readonly profile: TailKey;
 	private readonly taker: TakeoverProgress["taker"];
 
 	public constructor(
-		private readonly context: ClearingContext<T>,
+		private readonly context: ResolverContext<T>,
 		private readonly request: ResolveRequest,
 	) {
 		const { key, purpose } = request;
@@ -60,16 +60,16 @@ export class LockTakeover<T extends object> {
 			if (step === "take") break;
 			if (step === "readGrace") {
 				const refusal = typeIs(progress.redo, "table") ? progress.redo.refusal : undefined;
-				const grace = this.graceOf(takeover, redo, refusal !== undefined ? TAILS.refused : TAILS.failingWill);
+				const grace = this.graceOf(takeover, redo, refusal !== undefined ? TAILS.refused : TAILS.failingRedo);
 				if (!grace.success) why = grace.error;
 				else if (refusal !== undefined) why = refusedTail(store.name, key, refusal, grace.value);
 				progress = { ...progress, grace: grace.success ? grace.value : "unknown" };
 			} else {
-				const result = executorOf(store.platform).execute({ ...takeover, redo }, markers);
+				const result = replayerOf(store.platform).replay({ ...takeover, redo }, markers);
 				progress = { ...progress, redo: result, isLastTry: progress.grace === 0 };
 			}
 		}
-		const result = progress.redo as Execution;
+		const result = progress.redo as ReplayResult;
 		this.replayed = { id: redo.id, result };
 		if (isOutcome(result)) memory.decisions.find(redo.id, result);
 	}

@@ -36,14 +36,14 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
 export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
 /** The result of replaying a redo record. */
-export type Execution = Outcome | Hindrance;
+export type ReplayResult = Outcome | Hindrance;
 
 /** What is known about one attempt to take a lock. */
 export interface TakeoverProgress {
 	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
 	readonly taker: "load" | "write" | "sweep";
 	/** The state of the redo record that the lock's tail belongs to. */
-	readonly redo: "absent" | "untried" | Execution;
+	readonly redo: "absent" | "untried" | ReplayResult;
 	/** True if the holder is only known to be silent, and its heartbeats could prove that it has stopped. */
 	readonly canProve?: boolean;
 	/** Seconds for which the redo record is still left to other servers. `unknown` if that timer could not be read. */

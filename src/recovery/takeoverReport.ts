@@ -1,19 +1,19 @@
 import { internalsOf } from "../handoff/handoff";
 import { formatOf } from "../legacy/importLegacy";
-import { TakenLock } from "../record/entry";
+import { TakenLock } from "../record/admission";
 import { staleAfter } from "../record/ownership";
-import { droppedWill } from "../record/recordErrors";
+import { droppedRedo } from "../record/recordErrors";
 import { FENCED_SEQ } from "../record/shape";
 import { countsFor } from "../record/tail";
-import { isWillOf } from "../tails/generation";
+import { isRedoOf } from "../tails/generation";
 import { logWarning } from "../util/warnings";
-import { ClearingContext } from "./context";
+import { ResolverContext } from "./context";
 import { ResolveRequest } from "./request";
 import { Takeover } from "./takeoverPlan";
 
 /** Emits the metrics and warnings for a lock that a write has taken, and schedules the cleanup of its log. Does not yield. */
 export function reportTakenLock<T extends object>(
-	context: ClearingContext<T>,
+	context: ResolverContext<T>,
 	{ key, userIds, memory }: ResolveRequest,
 	{ lock, verdict, refusedTail, recovered }: TakenLock,
 	{ tail, gap, proof, redo }: Partial<Takeover>,
@@ -35,11 +35,11 @@ export function reportTakenLock<T extends object>(
 		);
 	}
 	// The record may have held a prepared redo part even if the log is gone.
-	const decided = memory.decisions.noted.filter(({ id }) => isWillOf(id, lock.JobId));
+	const decided = memory.decisions.noted.filter(({ id }) => isRedoOf(id, lock.JobId));
 	const hadRedo = (redo !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
 	if (hadRedo && decided.every(({ outcome }) => outcome !== "committed")) {
 		metric("edits.dropped", 1);
-		logWarning(store.platform, "edits_dropped", droppedWill(store.name, key, lock.JobId), subject);
+		logWarning(store.platform, "edits_dropped", droppedRedo(store.name, key, lock.JobId), subject);
 	}
 	// No progress is at stake with this server's own lock, a released lock or a transaction's lock.
 	if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
@@ -61,7 +61,7 @@ export function reportTakenLock<T extends object>(
 
 /** Reports that an import has taken the expired lock of another library's `session`. Does not yield. */
 export function reportLegacyLock<T extends object>(
-	{ store, gate, metric }: ClearingContext<T>,
+	{ store, gate, metric }: ResolverContext<T>,
 	key: string,
 	session: string,
 ): void {

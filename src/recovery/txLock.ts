@@ -1,7 +1,7 @@
 import { perPlatform } from "../util/perPlatform";
 
 /**
- * Tokens of the transaction locks that this server's running transactions own, or may own once a late write lands: from
- * before the first try to take one until it is given back. A lock of this server under any other token is nobody's.
+ * The lock tokens of this server's running transactions, from before the first try to take each lock until its release.
+ * A transaction lock that names this server with any other token is an orphan.
  */
 export const txTokens = perPlatform(() => new Set<string>());

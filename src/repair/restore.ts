@@ -1,6 +1,6 @@
 import { Transform } from "../backend/backend";
 import { LandedRun } from "../backend/landedRun";
-import { entryOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../record/entry";
+import { admissionOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../record/admission";
 import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
@@ -25,7 +25,7 @@ export interface RestoreRequest {
 	readonly userIds?: ReadonlyArray<number>;
 	/** Applies waiting messages, if the caller knows them. Pure. */
 	readonly deliver?: (record: StoredRecord) => StoredRecord;
-	/** Repeats `attempt` in a `Clearing`. The caller decides how long to wait for a lock, and when to take it. Yields. */
+	/** Repeats `attempt` in a `ConflictResolver`. The caller decides how long to wait for a lock, and when to take it. Yields. */
 	readonly whenFree: (attempt: (known: Known) => Result<Tried<Restored>>) => Result<Restored>;
 }
 
@@ -93,15 +93,17 @@ function decide(
 		const unseen = (shape.placeholder?.Inbox ?? []).filter(({ Id }) => !isAmong(Id, MessageIds));
 		return over(withInbox(snapshot.record, unseen));
 	}
-	const entry = entryOf(
+	const admission = admissionOf(
 		value,
 		heldTime,
 		{ ...rules, upgradeImported: undefined, checkImported: undefined },
 		{ ...known, anyFormat: true },
 	);
-	if (entry.keep === "invalid") return over(snapshot.record);
-	invariant(entry.keep !== "mine" && entry.keep !== "released", "a restore takes no lock");
-	return entry.keep !== undefined ? entry : over(entry.record, { ...entry.record, Lock: undefined }, entry.took);
+	if (admission.keep === "invalid") return over(snapshot.record);
+	invariant(admission.keep !== "mine" && admission.keep !== "released", "a restore takes no lock");
+	return admission.keep !== undefined
+		? admission
+		: over(admission.record, { ...admission.record, Lock: undefined }, admission.took);
 }
 
 /**

@@ -1,13 +1,13 @@
 import { RecordInfo } from "../backend/backend";
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
-import { entryOf, RecordRules } from "../record/entry";
+import { admissionOf, RecordRules } from "../record/admission";
 import { isKept, withInbox } from "../record/inbox/inbox";
 import { invalidRecord } from "../record/recordErrors";
 import { Outcome, settleDecided, shapeOf } from "../record/shape";
 import { StoredMessage, StoredPointer, StoredRecord } from "../record/types";
 import { isBlank } from "../recovery/erasure";
-import { entryOf as journalEntryOf, isJournal, Journal } from "../recovery/journal";
+import { entryOf, isJournal, Journal } from "../recovery/journal";
 import { readRecord } from "../recovery/journalStore";
 import { isOutcome, MarkerStore } from "../recovery/markerStore";
 import { isPointer } from "../recovery/recovery";
@@ -51,10 +51,10 @@ export function snapshotAt(
 	if (!found.success) return found;
 	if (found.value === undefined || shapeOf(found.value.value).kind === "nothing") return ok(undefined);
 	const { value, info } = found.value;
-	const entry = entryOf(value, undefined, gate.rules, { keyInfo: info });
-	if (entry.keep === "invalid") return err(invalidRecord(store.name, key, entry.reason));
-	if (entry.keep === "released" || entry.record === undefined) error("Baton: a reader has no lock");
-	let record: StoredRecord = { ...entry.record, Lock: undefined };
+	const admission = admissionOf(value, undefined, gate.rules, { keyInfo: info });
+	if (admission.keep === "invalid") return err(invalidRecord(store.name, key, admission.reason));
+	if (admission.keep === "released" || admission.record === undefined) error("Baton: a reader has no lock");
+	let record: StoredRecord = { ...admission.record, Lock: undefined };
 	for (const resolve of [withTrade, withTransaction, withBoundMessages]) {
 		const resolved = resolve({ store, markers, gate, key, abandons }, record);
 		if (!resolved.success) return resolved;
@@ -81,7 +81,7 @@ function withTrade(reading: Reading, record: StoredRecord): Result<StoredRecord>
 		return err(unknownOutcome(reading, `the trade "${pointer.Key}"`, pointer.Token));
 	}
 	// `Settled` does not matter: this version is from before that.
-	const entry = journal?.State === "Committed" ? journalEntryOf(journal, key) : undefined;
+	const entry = journal?.State === "Committed" ? entryOf(journal, key) : undefined;
 	const { Data, Seen } = entry ?? { Data: record.Data, Seen: record.Meta.TransactionIds };
 	return ok({ ...record, Data, Meta: { ...record.Meta, PendingTransaction: undefined, TransactionIds: Seen } });
 }
@@ -90,7 +90,7 @@ function withTrade(reading: Reading, record: StoredRecord): Result<StoredRecord>
 function journalOf({ store, key }: Reading, { Key, Token }: StoredPointer): Result<Journal | undefined> {
 	const isDecided = (value: unknown): value is Journal => {
 		if (!isJournal(value, Token) || value.State === "Preparing") return false;
-		return value.State === "Aborted" || (journalEntryOf(value, key) !== undefined && !isBlank(value, key));
+		return value.State === "Aborted" || (entryOf(value, key) !== undefined && !isBlank(value, key));
 	};
 	const found = readRecord(store, Key);
 	if (!found.success) return found;

@@ -7,7 +7,7 @@ import { WarningCode } from "../util/warningCodes";
 import { logWarning } from "../util/warnings";
 
 /** A mistake in a game's function repeats for every player and change. */
-const MOST_WARNINGS = 10;
+const MAX_WARNINGS = 10;
 
 export type Complain = (key: string, problem: string) => void;
 
@@ -28,8 +28,8 @@ export function followProfiles<T extends object>(
 		const showNow = (): void => {
 			// A user who is quickly back gets the same profile, as another Player.
 			if (profile.player !== player) return;
-			const [fine, problem] = pcall(show);
-			if (!fine) complain(profile.key, tostring(problem));
+			const [isOk, problem] = pcall(show);
+			if (!isOk) complain(profile.key, tostring(problem));
 		};
 		stops.set(player, OpenProfile.watch(profile, showNow));
 		showNow();
@@ -64,7 +64,7 @@ export function warningOnce<T extends object>(
 ): Complain {
 	const told = new Set<string>();
 	return (key, problem) => {
-		if (told.has(problem) || told.size() >= MOST_WARNINGS) return;
+		if (told.has(problem) || told.size() >= MAX_WARNINGS) return;
 		told.add(problem);
 		logWarning(driver.platform, code, `Baton: ${textOf(key)}: ${problem}`, { store: driver.name, key });
 	};

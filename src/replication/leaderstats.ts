@@ -5,17 +5,18 @@ import { noYield } from "../util/noYield";
 import { mustBe } from "../util/options";
 import { checkCall, followProfiles, warningOfFailures, warningOnce } from "./follow";
 
-/** What {@link leaderstats} takes beside the stats. */
+/** The options of {@link leaderstats}. */
 export interface LeaderstatsOptions {
-	/** Names of stats, from left to right. Those not named follow in alphabetical order. */
+	/** The names of the columns, from left to right. Any others follow in alphabetical order. */
 	readonly order?: ReadonlyArray<string>;
 }
 
 /**
- * Keeps Roblox's player list current. `stats` has a function for each column, which returns a number or a string and must
- * not yield. If one fails, a warning says so and its column stays as it is. A value of that name that the
- * game has put into the `leaderstats` folder is used. Call it before or after `driver.attach`. Does
- * not yield. Throws if an argument is wrong.
+ * Keeps Roblox's player list up to date. `stats` has a function for each column, which returns a number or a string and
+ * must not yield. If one throws, Baton logs a warning and keeps the column's value. An existing value of the same name
+ * in the `leaderstats` folder is reused.
+ *
+ * Call it before or after `driver.attach`. Does not yield. Throws if an argument is invalid.
  */
 export function leaderstats<T extends object>(
 	driver: DataDriver<T>,

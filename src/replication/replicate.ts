@@ -6,22 +6,22 @@ import { isA, oneOf } from "../util/options";
 import { checkCall } from "./follow";
 import { Replicator } from "./replicator";
 
-/** What {@link replicate} takes beside the function. */
+/** The options of {@link replicate}. */
 export interface ReplicateOptions {
-	/** What the client passes to `replica`, 1 to 50 bytes. Default: the name of the driver. */
+	/** The name that the client passes to `replica`, 1 to 50 bytes. Default: the driver's name. */
 	readonly name?: string;
 	/**
-	 * Whose clients get a player's view. Clients read one for `"everybody"` with `replicas`. It needs a `name`, and exploiters
-	 * can read all of it. Default: `"owner"`.
+	 * Which clients receive a player's view. `"everybody"` requires `name`; clients read such a view with `replicas`,
+	 * and exploiters can see all of it. Default: `"owner"`.
 	 */
 	readonly to?: "owner" | "everybody";
-	/** Whether `pick` also gets the player who owns the data. It still runs only when the data changes. Default: false. */
+	/** Whether `pick` also receives the player. It still runs only when the data changes. Default: false. */
 	readonly withPlayer?: boolean;
 }
 
 /**
- * Sends each player's client what `pick` returns of that player's data. With the option `withPlayer`, `pick` also gets that
- * player. It must not yield. Does not yield. Throws if an argument is wrong, or the name is in use.
+ * Sends each client the part of its player's data that `pick` returns. With `withPlayer`, `pick` also receives the
+ * player. `pick` must not yield. Does not yield. Throws if an argument is invalid or the name is in use.
  */
 export function replicate<T extends object>(
 	driver: DataDriver<T>,
@@ -29,12 +29,13 @@ export function replicate<T extends object>(
 	options: ReplicateOptions & { readonly withPlayer: true },
 ): void;
 /**
- * Sends each player's client what `pick` returns of that player's data, and nothing else: one snapshot, then at most one
- * patch a frame. The client reads it with `replica`. `pick` returns a table of values that could be stored, and must not
- * yield. If it fails, a warning says so and the client keeps what it has. NaN and infinity are sent too; any other value
- * that could not be stored is left out, with a warning.
+ * Sends each client the part of its player's data that `pick` returns: a snapshot, then at most one patch per frame.
+ * The client reads it with `replica`.
  *
- * Call it before or after `driver.attach`. Does not yield. Throws if an argument is wrong, or the name is in use.
+ * `pick` returns a table of storable values and must not yield. If it throws, Baton logs a warning and the client keeps
+ * its current data. NaN and infinity are sent; other values that cannot be stored are omitted with a warning.
+ *
+ * Call it before or after `driver.attach`. Does not yield. Throws if an argument is invalid or the name is in use.
  */
 export function replicate<T extends object>(
 	driver: DataDriver<T>,

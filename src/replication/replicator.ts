@@ -5,7 +5,7 @@ import { patchOf } from "../data/patch";
 import { DataDriver } from "../driver/dataDriver";
 import { isHere } from "../driver/isHere";
 import { DeepReadonly } from "../data/deepReadonly";
-import { Admission } from "../data/check/storable";
+import { Validator } from "../data/check/storable";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { noYield } from "../util/noYield";
@@ -27,7 +27,7 @@ interface Stream<T extends object> {
 	/** What the clients have. Undefined while they are owed a snapshot. */
 	sent?: object;
 	/** The last view that went through the check. */
-	admitted?: object;
+	validated?: object;
 	sequence: number;
 	isScheduled: boolean;
 }
@@ -40,7 +40,7 @@ export class Replicator<T extends object> {
 	private readonly listeners: Listeners;
 	/** Whether every client listens, in this frame. */
 	private areAllListening = false;
-	private readonly admission: Admission;
+	private readonly validator: Validator;
 	private readonly complain: Complain;
 	private readonly tellLeftOut: Complain;
 	/** Whether a view was ever mended: only then can a patch hold stand-ins. */
@@ -56,7 +56,7 @@ export class Replicator<T extends object> {
 		private readonly publicName?: string,
 	) {
 		this.listeners = new Listeners(driver.platform, remote);
-		this.admission = new Admission(DATA_BYTES, (view) => storedSize(driver.platform.http, view));
+		this.validator = new Validator(DATA_BYTES, (view) => storedSize(driver.platform.http, view));
 		this.complain = warningOfFailures(driver, "replicate");
 		this.tellLeftOut = warningOnce(
 			driver,
@@ -166,7 +166,7 @@ export class Replicator<T extends object> {
 
 	/** What the client may see, frozen; or why there is nothing. */
 	private viewOf(key: string, picked: object, stream: Stream<T>): object | string {
-		const view = this.admitted(picked, stream);
+		const view = this.validated(picked, stream);
 		if (!typeIs(view, "string")) return view;
 
 		const mending = new Mending();
@@ -174,17 +174,17 @@ export class Replicator<T extends object> {
 		if (mended === undefined) return view;
 		this.hasMended = true;
 		for (const problem of mending.problems) this.tellLeftOut(key, problem);
-		return this.admitted(mended as object, stream);
+		return this.validated(mended as object, stream);
 	}
 
-	private admitted(picked: object, stream: Stream<T>): object | string {
+	private validated(picked: object, stream: Stream<T>): object | string {
 		const { sent } = stream;
 		// It may hold tables that the game goes on changing.
 		const view = fold(picked, sent, new Map());
 		if (view === sent) return view;
-		const admitted = this.admission.admit(view, ROOT, stream.admitted);
-		if (!admitted.ok) return `${admitted.path} ${admitted.reason}`;
-		stream.admitted = view;
+		const validated = this.validator.validate(view, ROOT, stream.validated);
+		if (!validated.ok) return `${validated.path} ${validated.reason}`;
+		stream.validated = view;
 		return view;
 	}
 }

@@ -4,8 +4,8 @@ import { warnOnce } from "../util/warnings";
 
 const WINDOW_SECONDS = 10;
 /** With 50 such players, each client would get 50 KB or 500 events a second. */
-const MOST_BYTES = 10_000;
-const MOST_PATCHES = 100;
+const MAX_BYTES = 10_000;
+const MAX_PATCHES = 100;
 
 /** Counts what everybody gets of one player, since a play test has too few players to feel it. */
 export class ViewTraffic {
@@ -25,7 +25,7 @@ export class ViewTraffic {
 			[this.since, this.bytes, this.patches] = [platform.clock(), 0, 0];
 		this.bytes += storedSize(platform.http, patch);
 		this.patches += 1;
-		if (this.bytes <= MOST_BYTES && this.patches <= MOST_PATCHES) return;
+		if (this.bytes <= MAX_BYTES && this.patches <= MAX_PATCHES) return;
 		warnOnce(
 			platform,
 			"replication_traffic",

@@ -1,7 +1,7 @@
 import { RecordInfo } from "../backend/backend";
 import { LandedRun } from "../backend/landedRun";
 import { asTransform } from "../record/shape";
-import { acquire, AcquireDecision, Entered } from "../record/entry";
+import { acquire, AcquireDecision, Admitted } from "../record/admission";
 import { clearLock, giveBack, GiveBackDecision, GiveBackRequest } from "../record/giveBack";
 import { givenBack, superseded } from "../record/recordErrors";
 import { StoredRecord } from "../record/types";
@@ -11,29 +11,37 @@ import { Changes } from "../util/changes";
 import { Operation } from "../util/operation";
 import { BackOff } from "../util/retry";
 import { logWarning } from "../util/warnings";
-import { HeldLock } from "./ledger";
+import { HeldLock } from "./writeSequence";
 import { LockContext, LockRequest, LockWait } from "./lockWait";
 
 type Decision = AcquireDecision | { readonly write?: undefined; readonly keep: "superseded"; readonly asker: string };
 
-/** A lock that was taken, and what it was taken on. */
+/** A newly taken lock, and the record as of that write. */
 export interface Acquisition {
 	readonly lock: HeldLock;
 	readonly record: StoredRecord;
-	/** Seconds since the write before this one; undefined if there was none, or the store tells no time. */
+	/** Seconds since the previous write of the record. Undefined if there was none, or the backend has no clock. */
 	readonly idleSeconds?: number;
 }
 
-/** A lock on its way back. */
+/** A running attempt to release a lock that no session uses. */
 interface Return {
 	readonly key: string;
-	/** Its token, if it is tried again in the background. Each try reads the whole record. */
+	/**
+	 * The lock's token, if the attempt is retried in the background. It prevents duplicates, since each try reads the
+	 * record.
+	 */
 	readonly token?: string;
 	readonly backOff: BackOff;
 	readonly operation: Operation;
 }
 
-/** Takes session locks, waits for them, and gives back what is not wanted. */
+/**
+ * Takes session locks for loads, and releases locks that no session uses.
+ *
+ * Invariant (rule 1.4): if a load fails after a write that may have taken the lock, that lock is released in the
+ * background. This server's heartbeat would otherwise protect it forever.
+ */
 export class Acquirer<T extends object> {
 	private returning: ReadonlyArray<Return> = [];
 	private isClosing = false;
@@ -46,22 +54,22 @@ export class Acquirer<T extends object> {
 	}
 
 	/**
-	 * Takes the lock of a record; yields. A try that was not answered recognizes itself in the next one. Where the load
-	 * fails, whatever it has taken or may have taken is given back in the background.
+	 * Takes a record's lock. Yields. If a try's response is lost, the next try finds its own token in the lock. If the
+	 * load fails, a lock that it may have taken is released in the background.
 	 */
 	public acquire(request: LockRequest): Result<Acquisition> {
 		const { store } = this.context;
 		const wait = new LockWait(this.context, request);
-		// What the last try that wrote has found. Its answer may be lost.
-		const entered = new LandedRun<Entered>();
-		const taken = wait.run((known) => this.attempt(request, known, wait, entered));
+		// Keeps what the last writing try found, in case its response is lost.
+		const admitted = new LandedRun<Admitted>();
+		const taken = wait.run((known) => this.attempt(request, known, wait, admitted));
 		if (!taken.success) {
-			const { elsewhere } = wait.clearing;
+			const { elsewhere } = wait.resolver;
 			if (wait.mayHaveLanded) this.giveBack(request.key, wait.token, { ...this.context.gate.rules, elsewhere });
-			this.clearMet(request.key, wait);
+			this.releaseOrphan(request.key, wait);
 			return taken;
 		}
-		// No earlier lock can land any more, and its stamp would replace this session's (rule 4.3).
+		// Cancel pending releases of earlier locks. They would overwrite this session's `ReleasedToken` (rule 4.3).
 		for (const each of this.returning) if (each.key === request.key) this.finish(each);
 		const { Token, Turn, Seq, Presence } = taken.value.Lock!;
 		const [now, before] = [store.now(), wait.quota.found?.writtenAt];
@@ -73,17 +81,17 @@ export class Acquirer<T extends object> {
 		});
 	}
 
-	/** Repeats a write that takes no lock until the record is free for it, and waits as a load does. Yields. */
+	/** Retries a write that takes no lock until the record is free, with the same waits as a load. Yields. */
 	public whenFree<R>(request: LockRequest, attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		const wait = new LockWait(this.context, request);
 		const result = wait.run(attempt);
-		if (!result.success) this.clearMet(request.key, wait);
+		if (!result.success) this.releaseOrphan(request.key, wait);
 		return result;
 	}
 
 	/**
-	 * Gives a lock back without touching the data: in the background, until it is answered. `fresh` where it is not known
-	 * to have been taken: then it must not be taken later either. Does not yield.
+	 * Releases a lock without changing the data, and retries in the background until that succeeds. Pass `fresh` if it
+	 * is unknown whether the lock was taken, so that a late acquire cannot take it either. Does not yield.
 	 */
 	public giveBack(key: string, token: string, fresh?: GiveBackRequest["fresh"]): void {
 		this.tryUntilDone(key, token, (value, _, keyInfo) =>
@@ -92,47 +100,47 @@ export class Acquirer<T extends object> {
 	}
 
 	/**
-	 * Clears a lock of this server that nothing here owns. Yields until the first try is answered or has failed. Returns
-	 * whether it was there, or may have been.
+	 * Removes a lock that names this server but belongs to no session. Yields for the first try. Returns true if the
+	 * lock was there, or may have been.
 	 */
 	public clearOrphan(key: string, token: string): boolean {
 		const decide = (value: unknown): GiveBackDecision => clearLock(value, token, this.context.jobId);
-		const clearing = this.begin(key);
+		const resolver = this.begin(key);
 		const answer = this.context.store.update(key, "player", asTransform(decide));
-		this.finish(clearing);
+		this.finish(resolver);
 		if (answer.success) return answer.value.report.write !== undefined;
 		const isRetried = this.returning.some((each) => each.token === token);
 		if (answer.error.retryable !== false && !isRetried) this.tryUntilDone(key, token, decide);
 		return true;
 	}
 
-	/** Whether a lock is still on its way back. */
+	/** Returns true while the release of an unused lock is still being tried. */
 	public isGivingBack(): boolean {
 		return !this.returning.isEmpty();
 	}
 
-	/** The server closes: tries of giving back come faster from now on. Does not yield. */
+	/** Shortens the pauses between those tries, because the server is closing. Does not yield. */
 	public close(): void {
 		this.isClosing = true;
 		for (const { backOff } of this.returning) backOff.close();
 		this.hurried.tell();
 	}
 
-	/** Yields until every lock is given back, or `deadline` on the platform's clock has passed. */
+	/** Yields until all unused locks are released, or until `deadline` on the platform's clock. */
 	public waitUntilGivenBack(deadline: number): void {
 		this.returned.until(() => !this.isGivingBack(), deadline);
 	}
 
-	/** A wait has failed. Gives back the orphan that it has met. */
-	private clearMet(key: string, { clearing }: LockWait<T>): void {
-		if (clearing.orphan !== undefined) this.giveBack(key, clearing.orphan);
+	/** Releases the orphaned lock that a failed wait has found, if any. */
+	private releaseOrphan(key: string, { resolver }: LockWait<T>): void {
+		if (resolver.orphan !== undefined) this.giveBack(key, resolver.orphan);
 	}
 
 	private attempt(
 		{ key, userIds, operation }: LockRequest,
 		known: Known,
-		{ clearing, quota, other }: LockWait<T>,
-		entered: LandedRun<Entered>,
+		{ resolver, quota, other }: LockWait<T>,
+		admitted: LandedRun<Admitted>,
 	): Result<Tried<StoredRecord>> {
 		const { store, gate, handoff, loadsWait = "player" } = this.context;
 		const inputs = { ...known, ...gate.rules, time: store.platform.time(), presence: handoff?.flag() };
@@ -142,17 +150,17 @@ export class Acquirer<T extends object> {
 			if (decision.write === undefined) return decision;
 			const asker = other?.order?.laterAsker(decision.write);
 			if (asker !== undefined) return { keep: "superseded", asker };
-			entered.note(decision.entered, keyInfo);
+			admitted.note(decision.admitted, keyInfo);
 			return decision;
 		};
 		const answer = quota.update(key, loadsWait, asTransform(decide, userIds), operation);
 		if (!answer.success) return answer;
 		const { report } = answer.value;
 		if (report.write !== undefined || report.keep === "mine") {
-			clearing.reportEntered(report.write !== undefined ? report.entered : entered.decided!);
+			resolver.reportAdmitted(report.write !== undefined ? report.admitted : admitted.decided!);
 			return ok({ through: report.write ?? report.record });
 		}
-		// A give-back of this token has come first: nothing can be taken under it any more.
+		// This token was already released, so it can never take the lock.
 		if (report.keep === "released") return ok({ failed: givenBack(store.name, key) });
 		if (report.keep === "superseded") return ok({ failed: superseded(store.name, key, report.asker) });
 		return ok({ obstacle: report });
@@ -185,7 +193,7 @@ export class Acquirer<T extends object> {
 				const answer = store.update(key, "nobody", asTransform(decide), operation);
 				if (answer.success || operation.isOver) break;
 				const { kind, retryable, message } = answer.error;
-				// Without access, or with the server torn down, nothing of it can be on the record, or be mended.
+				// Retrying cannot help without API access, or after Roblox has ended this server's requests.
 				if (kind === "noAccess" || kind === "closing") break;
 				if (backOff.failed(retryable !== false) && !isReported) {
 					isReported = true;

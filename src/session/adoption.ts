@@ -9,31 +9,38 @@ import { calledOffRelease, ProfileName, releasedProfile } from "./profileErrors"
 import { isActive, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
 
-/** What `reacquire` needs of the driver. Nothing here yields. */
+/** What `reacquire` needs from the driver. No function yields. */
 export interface ReacquireHooks {
-	/** Why nobody here can go on with the session: its player has left, or the driver closes. */
+	/** Returns an error if the session must not continue, because its player has left or the driver is closing. */
 	readonly unwanted: () => BatonError | undefined;
-	/** Gives a released session a new slot for its key, and returns that slot's changes. Errors: why it cannot. */
+	/**
+	 * Reserves the key again for a released session, and returns the new slot's `Changes`. Fails if the key is in use.
+	 */
 	readonly reopen: () => Result<Changes>;
-	/** A call of `reacquire` has ended. */
+	/** Called when `reacquire` finishes, with its error if it failed. */
 	readonly onReacquire: (failure: BatonError | undefined) => void;
 }
 
-/** What an {@link Adoption} asks of its session. Nothing here yields. */
+/** What an {@link Adoption} needs from its session. No method yields. */
 export interface AdoptionHost {
 	readonly context: Pick<SessionContext<object>, "store" | "tails">;
 	readonly name: ProfileName;
 	readonly state: SessionState;
-	readonly writes: Pick<Writer<object>, "ledger" | "queue" | "tail">;
+	readonly writes: Pick<Writer<object>, "sequence" | "queue" | "tail">;
 	changes: Changes;
 	dispatch(event: SessionEvent): void;
 	closedError(): BatonError | undefined;
 	goOnUnsaved(): void;
 }
 
-/** Continues a session that was ending, under a fresh token, which no old release or request can reach. */
+/**
+ * Resumes a session that is being released or was released, for a player who rejoins or for `reacquire`.
+ *
+ * Invariant (rule 4.2): the session continues under a new lock token, so a late release or an old release request
+ * cannot end it.
+ */
 export class Adoption {
-	/** Whether a load by hand has taken the session over from a player who had left. */
+	/** True if `driver.load` took this session over after its player had left. */
 	public isTakenOver = false;
 	private reacquiring?: Waiter<Result<undefined>>;
 
@@ -42,30 +49,30 @@ export class Adoption {
 		private readonly hooks: ReacquireHooks,
 	) {}
 
-	/** As `Session.isRetained`. */
+	/** See `Session.isRetained`. */
 	public isRetained(): boolean {
 		const { state, writes } = this.session;
 		return state.kind === "leaving" && state.withData && writes.queue.isFailing();
 	}
 
 	/**
-	 * Adopts a retained session. Yields until one try of its write has ended, `seconds` at most. A marked session goes on only
-	 * if that write is answered, since another server may have the record. Returns whether the session goes on.
+	 * Resumes a session whose release is failing. Yields for one try of its write, up to `seconds`. After a logged
+	 * release that write must succeed, since another server may have the record. Returns true if the session continues.
 	 */
 	public adopt(seconds: number): boolean {
 		const { session } = this;
-		session.writes.ledger.adopt();
+		session.writes.sequence.adopt();
 		const tell = session.writes.queue.dismiss("releases");
 		session.dispatch({ kind: "back", by: "rejoin" });
 		session.writes.queue.hurry();
-		// Last: whoever hears that the release is off may load the key again at once.
+		// Tell the callers of `release` last, since they may load the key again at once.
 		tell(err(calledOffRelease(session.name)));
 		const deadline = session.context.store.platform.clock() + seconds;
 		if (!session.changes.until(() => session.state.kind !== "returning", deadline)) session.goOnUnsaved();
 		return isActive(session.state);
 	}
 
-	/** As `Profile.reacquire`. Calls share the one that is under way. Yields. */
+	/** Implements `Profile.reacquire`. Concurrent calls share one result. Yields. */
 	public reacquire(): Result<undefined> {
 		if (this.reacquiring !== undefined) return this.reacquiring.wait()!;
 		const { platform } = this.session.context.store;
@@ -89,17 +96,19 @@ export class Adoption {
 			if (state.kind === "unsure" || state.kind === "barred" || state.kind === "lost") return err(state.why);
 			if (state.kind === "free") return this.takeFree();
 			if (state.kind === "leaving") {
-				// The data in memory may differ from those in the record: the key has to be loaded anew.
+				// A commit is unfinished, so the record may differ from memory. The key needs a fresh load.
 				if (state.why !== undefined) return err(state.why);
-				// Nobody would release it again: not for a player who has left, nor for the load by hand that has released it.
+				// Do not resume a session that nothing would release again, such as that of a player who has left.
 				const unwanted = this.isTakenOver ? releasedProfile(session.name) : hooks.unwanted();
 				if (unwanted !== undefined) return err(unwanted);
 				if (this.isRetained()) {
-					if (this.adopt(timeoutOf("nobody")) || state.isMarked !== true) continue;
-					// Another server may have the record, and the store has not answered.
+					if (this.adopt(timeoutOf("nobody")) || state.isReleaseLogged !== true) continue;
+					// The release was logged, so another server may have the record, and the adoption's write has
+					// failed.
 					return err(session.closedError() ?? releasedProfile(session.name));
 				}
-				// An earlier call has failed, and its lock is given up first: not after a pause of up to 30 s.
+				// An earlier `reacquire` failed, and its lock must be released first. Skip the retry pause of up to 30
+				// s.
 				if (!state.withData && !isHurried) {
 					isHurried = true;
 					session.writes.queue.hurry();
@@ -110,7 +119,7 @@ export class Adoption {
 		}
 	}
 
-	/** The lock was given up: one write finds out whether somebody had the record since. */
+	/** Takes the lock again after a completed release. The write fails if another server has had the record since. */
 	private takeFree(): Result<undefined> {
 		const { session, hooks } = this;
 		const { state } = session;
@@ -120,18 +129,18 @@ export class Adoption {
 		if (!reopened.success) return reopened;
 		session.changes = reopened.value;
 		session.writes.tail.join(session.context.tails);
-		session.writes.ledger.adopt();
+		session.writes.sequence.adopt();
 		session.dispatch({ kind: "back", by: "reacquire" });
 		const saved = session.writes.queue.save();
-		// It may hold the lock again or not: either way it ends released.
+		// The failed write may have taken the lock, so release it in any case.
 		if (session.state.kind === "returning" && !saved.success) session.dispatch({ kind: "failed" });
 		if (session.state.kind === "open") return ok(undefined);
 		return saved.success ? err(session.closedError() ?? releasedProfile(session.name)) : saved;
 	}
 }
 
-/** Whether this failure of `reacquire` leaves the game without data, and not by its own release or load. */
+/** Returns true if a failed `reacquire` leaves the player without a profile, and the game did not cause that itself. */
 export function isStranded(state: SessionState, failure: BatonError): boolean {
 	if (isActive(state) || failure.type === "already_loaded") return false;
-	return failure.type !== "released" || (state.kind === "leaving" && state.isMarked === true);
+	return failure.type !== "released" || (state.kind === "leaving" && state.isReleaseLogged === true);
 }

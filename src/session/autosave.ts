@@ -2,51 +2,55 @@ import { Job, SchedulerLike } from "../util/scheduler";
 import { Platform } from "../platform/platform";
 import { WriteQueue } from "./queue";
 
-/** How often due profiles are looked for, in seconds. */
+/** Seconds between checks for due profiles. */
 const TICK_SECONDS = 1;
-/** Successive multiples of it, modulo 1, spread as evenly as any number of them can (the golden ratio's fraction). */
+/** The fractional part of the golden ratio. Its multiples spread any number of profiles evenly over the save period. */
 const SPREAD = 0.6180339887;
 
-/** A lock renewed at the last turn may be a moment older than the time between two turns: it is not due at this one. */
+/**
+ * A lock renewed at one check can be slightly older than the period at the next. This margin avoids renewing it again.
+ */
 const TURN_SLACK = 1.02;
 
-/** A profile as autosave sees it. */
+/** The members of a profile that {@link Autosave} uses. */
 export interface Autosaved {
-	/** When its lock was last written, on the platform's clock. */
-	readonly ledger: { readonly lastWritten: number };
+	/** `lastWritten` is the time of the record's last acknowledged write, on the platform's clock. */
+	readonly sequence: { readonly lastWritten: number };
 	readonly queue: Pick<WriteQueue, "keepUp" | "isWorking">;
-	/** Whether tails keep its changes. Left out if they never do. */
+	/** Returns true if the log protects the profile's changes. Absent for profiles that have no log. */
 	isCovered?(): boolean;
 	isDirty(): boolean;
-	/** Whether a commit holds changes back from its saves. */
+	/** Returns true if some changes cannot be saved yet, because they wait for a commit. */
 	isHeldBack?(): boolean;
 }
 
-/** What autosave goes by. */
+/** The settings of an {@link Autosave}. */
 export interface AutosaveOptions {
 	readonly name: string;
 	/** Seconds between the saves of a profile with unsaved changes. */
 	readonly periodSeconds: number;
 	/**
-	 * A clean profile's lock is renewed when it is older than so many seconds, at the profile's own moment of as many: it
-	 * never gets older than twice as many, and a turn of the clock. Infinite where there is no lock.
+	 * Each profile's lock is checked at this interval, and renewed if it is older than that. So a lock never gets much
+	 * older than twice this. Infinite for profiles without a lock.
 	 */
 	readonly renewSeconds: number;
-	/** A profile whose changes MemoryStore keeps is written only when its lock is older than this many seconds. */
+	/** A profile whose changes the log protects is saved only once its lock is this many seconds old. */
 	readonly coveredSeconds?: number;
-	/** As in `autosave`, for the job's name. */
+	/** Replaces the word `autosave` in the name of the scheduler job. */
 	readonly what?: string;
 }
 
 /**
- * Saves profiles with unsaved changes every period, each at its own moment of it, and renews the locks of clean ones.
- * Only starts saves: one that hangs or fails holds up no other.
+ * Saves changed profiles periodically, and renews the locks of unchanged ones. Each profile has its own offset in the
+ * period.
+ *
+ * Invariant: it only starts saves and never waits for one, so a save that hangs or fails delays no other.
  */
 export class Autosave {
 	private readonly turns = new Map<Autosaved, Turn>();
-	/** The turns by the second in which each is due next: a large server has hundreds, and few of them in one second. */
+	/** The profiles by the second in which each is due next, so that a tick need not check hundreds of them. */
 	private readonly due = new Map<number, Array<Turn>>();
-	/** The first second whose turns may not all be taken. */
+	/** The earliest second in `due` that may still have entries. */
 	private second: number;
 	private count = 0;
 	private job?: Job;
@@ -59,7 +63,7 @@ export class Autosave {
 		this.second = math.floor(platform.clock());
 	}
 
-	/** Runs on `scheduler` from now on, while there are profiles. */
+	/** Schedules the autosave job on `scheduler`. The job runs only while there are profiles. */
 	public runOn(scheduler: SchedulerLike): void {
 		if (this.scheduler === scheduler) return;
 		this.stop();
@@ -76,7 +80,8 @@ export class Autosave {
 	public add(profile: Autosaved): void {
 		if (this.job === undefined && this.scheduler !== undefined) this.start(this.scheduler);
 		this.count += 1;
-		// Phases are of the clock, not of the join: players who come at a steady pace must not end up in one second.
+		// The offset is relative to the clock, not to the join. Otherwise players who join at a steady pace could share
+		// one second.
 		const phase = (this.count * SPREAD) % 1;
 		const { periodSeconds, renewSeconds } = this.options;
 		const turn = {
@@ -110,7 +115,7 @@ export class Autosave {
 
 	private tick(): void {
 		if (this.turns.isEmpty()) {
-			// Only now: a job that is made anew for each short visit would never come to run.
+			// Cancel here and not in `remove`. If each short visit restarted the job, it might never run.
 			this.job?.cancel();
 			this.job = undefined;
 		}
@@ -137,30 +142,33 @@ export class Autosave {
 		turn.owedAt = math.huge;
 		if (isSaveDue) turn.saveAt = this.nextAt(phase, periodSeconds);
 		if (isRenewalDue) turn.renewAt = this.nextAt(phase, renewSeconds);
-		const age = now - profile.ledger.lastWritten;
+		const age = now - profile.sequence.lastWritten;
 		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) return;
 		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
 		if (isHeldBack) turn.owedAt = now + TICK_SECONDS;
 		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
-		// A write that is under way, or is tried again, renews the lock as well.
+		// A running or retrying write renews the lock too.
 		const isAged = age > renewSeconds * TURN_SLACK && !profile.queue.isWorking();
 		if (isWanted || (isRenewalDue && isAged)) profile.queue.keepUp();
 	}
 
-	/** The next time of a phase of a period on the platform's clock: always later than now, a period at most. */
+	/**
+	 * Returns the next time with offset `phase` in a period of `seconds`, on the platform's clock. It is always in the
+	 * future.
+	 */
 	private nextAt(phase: number, seconds: number): number {
 		const now = this.platform.clock();
 		return now + seconds - ((now - phase * seconds) % seconds);
 	}
 }
 
-/** When a profile's turns are, on the platform's clock. */
+/** One profile's next save and renewal, on the platform's clock. */
 interface Turn {
 	readonly profile: Autosaved;
-	/** Its moment of every period, from 0 to 1. */
+	/** The profile's offset in each period, from 0 to 1. */
 	readonly phase: number;
 	saveAt: number;
 	renewAt: number;
-	/** Its last save has lacked changes that a commit held back. Another follows once they are stable. */
+	/** When to check again for changes that a commit kept out of the last save. Infinite if there are none. */
 	owedAt: number;
 }

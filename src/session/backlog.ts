@@ -5,68 +5,84 @@ import { COMMIT, USUAL_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { redoTrackerOf } from "./redo/tracker";
 
-/** A profile's data after so many changes. */
+/** A profile's data after `version` changes. */
 export interface Snapshot<D extends object = object> {
 	readonly data: D;
 	readonly version: number;
 }
 
-/** A commit's place in the backlog. */
+/** A commit as an item of the backlog. */
 export interface QueuedCommit {
-	/** `queued` behind changes that are not stable; `writing`; or `passed`: only its participants still wait for it. */
+	/**
+	 * `queued`: it waits for earlier changes to become stable. `writing`: it is being stored. `late`: it has taken over
+	 * 5 s, so only its own participants' changes still wait for it.
+	 */
 	stage: "queued" | "writing" | "late";
 	isStuck(): boolean;
 }
 
-/** A session's data, as the backlog sees them. Nothing here yields. */
+/** The interface through which the backlog controls one session's data. No method yields. */
 export interface Backlogged {
-	/** Tails and saves may have this change now. `isLate`: it has waited for a commit. Must run no code of the game. */
-	stabilize(change: Snapshot, isLate: boolean): void;
-	/** Wakes whoever waits for stable data, once all profiles of a batch have theirs. */
+	/**
+	 * Allows the log and saves to store `change`. `wasDelayed` means it waited for a commit. Must not run game code.
+	 */
+	stabilize(change: Snapshot, wasDelayed: boolean): void;
+	/** Notifies the game and waiting saves. Called once all profiles in a batch are stable. */
 	announce(): void;
-	/** Other profiles' changes no longer wait for its commit. */
+	/** Called on one participant when its commit becomes late. */
 	reportLate(): void;
-	/** Whether its changes come from scans. */
+	/** Returns true if the session belongs to a drop-in, whose changes are found by scans. */
 	isScanned(): boolean;
 }
 
-/** Finds the changes of stores whose games change their tables in place. */
+/** Finds the changes that a game has made in place to the tables of drop-in profiles. */
 export interface ChangeScanner {
-	/** Does not yield. */
+	/** Scans all profiles in this frame. Does not yield. */
 	runNow(): void;
-	/** The same at its own pace. Yields. */
+	/** Yields until a scan at the usual pace has found all changes so far. */
 	awaitScan(): void;
 }
 
-/** Changes that become stable at one instant. It holds only the last one of each profile, so it does not grow with time. */
+/**
+ * Changes that become stable together. It keeps only the latest change of each profile, so it does not grow over time.
+ */
 interface Batch {
 	readonly since: number;
-	/** Beside the map, whose order would differ from run to run. */
+	/** The keys of `changes` in insertion order. The map's own order would differ between runs. */
 	readonly profiles: Array<Backlogged>;
 	readonly changes: Map<Backlogged, Snapshot>;
-	isLate: boolean;
-	/** Its other halves are stable and its will is over, so no later change may join it and hold it up. */
+	wasDelayed: boolean;
+	/**
+	 * True if this change was parked for a late commit. The rest of its transfer is already stable, so no later change
+	 * may join this batch and delay it.
+	 */
 	readonly wasParked: boolean;
 }
 
 /**
- * What the game sees already and storage may not have yet: a server's changes and commits, in their order. An edit may
- * rest on a commit's outcome, and may be one half of a gift to anybody. So it waits here with all changes around it.
+ * Queues a server's changes and commits in order while a commit is being stored. The game already sees all of them. A
+ * change is *stable* once it leaves the queue, and only stable data reaches the log and saves.
+ *
+ * Invariants (rules E3 and E4): a change becomes stable only after the commits before it, since it may depend on their
+ * outcome. The changes of a batch become stable together, since any two may be the halves of a transfer. After 5 s only
+ * a commit's own participants keep waiting (rule E7).
  */
 export class Backlog {
 	public scanner?: ChangeScanner;
-	/** Whether a queued change may have its other half in tables that are not scanned yet. */
+	/** True if a queued change may be half of a transfer whose other half is in a drop-in's unscanned tables. */
 	private owesScan = false;
 	private readonly items = new Array<Batch | QueuedCommit>();
-	/** The commit of each participant. */
+	/** The commit that each participant is in. */
 	private readonly commits = new Map<Backlogged, QueuedCommit>();
-	/** The last change of each participant whose commit was passed. */
+	/**
+	 * The latest change of each participant in a late commit. It waits here, outside the queue, until that commit ends.
+	 */
 	private readonly parked = new Map<Backlogged, Snapshot>();
 	private readonly turns: Changes;
-	/** The batch whose time limit is running. */
+	/** The blocked batch whose 5 s timer is running. */
 	private timed?: Batch;
 	private drainAt = math.huge;
-	/** How many edits are telling their handlers just now. */
+	/** The number of edits whose `onChanged` handlers are running. */
 	private telling = 0;
 
 	/** @param onParked Called when a participant of a late commit has a newer change. Must not run game code. */
@@ -77,23 +93,23 @@ export class Backlog {
 		this.turns = new Changes(platform);
 	}
 
-	/** Whether a change is stable as soon as it is made. */
+	/** Returns true if nothing is queued and no commit is running, so that a new change is stable at once. */
 	public isIdle(): boolean {
 		return this.items.isEmpty() && this.commits.isEmpty();
 	}
 
-	/** Whether a commit is being retried beyond its time limit. */
+	/** Returns true if a commit with edits on top is being retried beyond its usual time limit. */
 	public isStuck(): boolean {
 		for (const [, commit] of this.commits) if (commit.isStuck()) return true;
 		return false;
 	}
 
-	/** The last change of a participant that is of one instant with the stable data of all others. */
+	/** Returns the change that waits for a late commit and is as recent as the other profiles' stable data, if any. */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
 		return this.parked.get(profile);
 	}
 
-	/** Whether a commit that begins now would have to wait for its turn. */
+	/** Returns true if a commit that begins now would have to wait for an earlier one. */
 	public isBlocked(): boolean {
 		return this.items.some((item) => "stage" in item || !this.blockersOf(item).isEmpty());
 	}
@@ -104,14 +120,14 @@ export class Backlog {
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
 		if (last === undefined || "stage" in last || last.wasParked) {
 			this.items.push(this.batchOf(profile, change, false));
-			// A scan in every frame would cost too much.
+			// During a commit, wait half a second before scanning. A scan in every frame would cost too much.
 			return this.planDrain(this.owesScan && !this.commits.isEmpty() ? USUAL_SECONDS : 0);
 		}
 		if (!last.changes.has(profile)) last.profiles.push(profile);
 		last.changes.set(profile, change);
 	}
 
-	/** Tells the game of an edit. Does not yield. */
+	/** Fires the profile's change handlers for an edit. Does not yield. */
 	public announce(profile: Backlogged): void {
 		this.telling += 1;
 		profile.announce();
@@ -119,8 +135,8 @@ export class Backlog {
 	}
 
 	/**
-	 * In an edit's handler, yields until the editing thread has yielded: it may be between the halves of a gift, which a
-	 * write must not part. Returns whether it has waited.
+	 * If called from an edit's `onChanged` handler, yields until the editing thread has yielded. That thread may be
+	 * between the two halves of a transfer, and a write must not store only one. Returns true if it yielded.
 	 */
 	public awaitEditor(): boolean {
 		if (this.telling === 0) return false;
@@ -129,7 +145,7 @@ export class Backlog {
 		return over.wait()!;
 	}
 
-	/** The profile's changes from now on depend on `commit`. Does not yield. */
+	/** Adds the profile to `commit`, so that its later changes wait for that commit. Does not yield. */
 	public join(profile: Backlogged, commit: QueuedCommit): void {
 		this.commits.set(profile, commit);
 		if (this.items[this.items.size() - 1] === commit) return;
@@ -137,7 +153,7 @@ export class Backlog {
 		this.items.push(commit);
 	}
 
-	/** The profile's commit is over for it. Does not yield. */
+	/** Removes the profile from its commit, and lets its waiting changes become stable. Does not yield. */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
 		this.commits.delete(profile);
@@ -146,7 +162,7 @@ export class Backlog {
 		this.planDrain();
 	}
 
-	/** Forgets the profile's changes after `version`. Does not yield. */
+	/** Drops the profile's queued changes after `version`, for a rollback. Does not yield. */
 	public discard(profile: Backlogged, version: number): void {
 		this.parked.delete(profile);
 		for (const item of this.items) {
@@ -162,19 +178,21 @@ export class Backlog {
 		this.turns.until(() => commit.stage !== "queued");
 	}
 
-	/** Has the scanned stores hand their changes over, so that they stay with those of the same instant (rule E23). */
+	/**
+	 * Collects the drop-ins' changes now, so that they join the batch of other changes from the same moment (rule E23).
+	 */
 	public scan(): void {
 		this.scanner?.runNow();
 		this.owesScan = false;
 	}
 
-	/** As {@link drain}, between the game's threads. Does not yield. */
-	public flush(passes = false): void {
+	/** Scans if needed, then calls {@link drain}. Call this only while no game code is running. Does not yield. */
+	public flush(force = false): void {
 		if (this.owesScan) this.scan();
-		if (!this.items.isEmpty()) this.drain(passes);
+		if (!this.items.isEmpty()) this.drain(force);
 	}
 
-	/** Yields until every change so far is stable, or waits only for a passed commit: 5 s and a scan at most. */
+	/** Yields until every change so far is stable or parked for a late commit. That takes at most 5 s plus a scan. */
 	public awaitEarlier(): void {
 		this.awaitEditor();
 		this.scanner?.awaitScan();
@@ -182,8 +200,11 @@ export class Backlog {
 		if (last !== undefined) this.turns.until(() => !this.items.includes(last));
 	}
 
-	/** Makes stable what no commit holds back; with `passes`, all but the participants' own changes. Does not yield. */
-	public drain(passes = false): void {
+	/**
+	 * Stabilizes queued batches until one is blocked by a commit. With `force`, makes that commit late and continues.
+	 * Does not yield.
+	 */
+	public drain(force = false): void {
 		const { items, commits } = this;
 		const late = new Array<Backlogged>();
 		const stabilized = new Array<Backlogged>();
@@ -195,7 +216,7 @@ export class Backlog {
 				continue;
 			}
 			const blockers = this.blockersOf(head);
-			if (!blockers.isEmpty() && !passes) {
+			if (!blockers.isEmpty() && !force) {
 				this.hold(head);
 				break;
 			}
@@ -210,13 +231,13 @@ export class Backlog {
 					this.parked.set(profile, change);
 					hasParked = true;
 				} else {
-					profile.stabilize(change, head.isLate);
+					profile.stabilize(change, head.wasDelayed);
 					stabilized.push(profile);
 				}
 			}
 		}
 		if (hasParked) this.onParked();
-		// Only now: whoever is woken may save, or run code of the game.
+		// Notify only after the loop, since these calls can start saves or run game code.
 		for (const profile of late) profile.reportLate();
 		for (const profile of stabilized) profile.announce();
 		this.turns.tell();
@@ -231,7 +252,7 @@ export class Backlog {
 			since: this.platform.clock(),
 			profiles: [profile],
 			changes: new Map([[profile, change]]),
-			isLate: wasParked,
+			wasDelayed: wasParked,
 			wasParked,
 		};
 	}
@@ -239,16 +260,19 @@ export class Backlog {
 	private hold(batch: Batch): void {
 		if (this.timed === batch) return;
 		this.timed = batch;
-		batch.isLate = true;
+		batch.wasDelayed = true;
 		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
 			if (this.timed === batch) this.timed = undefined;
-			// Its commit may have ended in this very frame.
+			// The commit may have ended in this frame, so try without forcing first.
 			this.flush();
 			if (this.items[0] === batch) this.flush(true);
 		});
 	}
 
-	/** Not at once: the calling thread may be between the halves of a gift. Not deferred: Roblox limits their nesting. */
+	/**
+	 * Schedules a flush. It cannot run at once, since the caller may be between the halves of a transfer. It uses
+	 * `delay`, since Roblox limits how deeply `defer` can nest.
+	 */
 	private planDrain(seconds = 0): void {
 		const at = this.platform.clock() + seconds;
 		if (this.drainAt <= at || this.items.isEmpty()) return;
@@ -261,5 +285,5 @@ export class Backlog {
 	}
 }
 
-/** The backlog of a server. */
+/** Returns the server's only backlog. */
 export const backlogOf = perPlatform((platform) => new Backlog(platform, () => redoTrackerOf(platform).touch()));

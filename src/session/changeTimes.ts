@@ -1,12 +1,15 @@
 /**
- * Remembers when the versions of a session's data that went to storage were replaced, to tell how far storage is behind. Only
- * the first change after each such version is timed, which keeps edits cheap. Nothing here yields.
+ * Tracks the age of a session's oldest change that neither the record nor the log has, for `health()` and warnings. No
+ * method yields.
+ *
+ * Invariant: each version of the data that goes to storage gets the time at which it was replaced. Only that one change
+ * reads the clock, which keeps edits cheap.
  */
 export class ChangeTimes {
-	/** The data of the last generation that was collected, and of the last one that was acknowledged. */
+	/** The data in the last collected generation, and in the last acknowledged one. */
 	public collected?: object;
 	public logged?: object;
-	/** The latest data, if the next change must call {@link record}. */
+	/** The latest data if it has gone to storage, so that the next change must call {@link record}. Otherwise false. */
 	public watched: object | false;
 	private readonly replacedAt = new WeakMap<object, number>();
 	private firstChangeAt = math.huge;
@@ -19,14 +22,15 @@ export class ChangeTimes {
 		this.watched = live.latest;
 	}
 
-	/** `data` goes to the record or the log. */
+	/** Call this when `data` goes to the record or the log. */
 	public watch(data: object): void {
 		if (data === this.live.latest) this.watched = data;
-		// A commit has held it back. It was replaced no earlier than the last timed change.
+		// A commit delayed this version, so it is already outdated. The last recorded time is a safe lower bound for
+		// when.
 		else if (!this.replacedAt.has(data)) this.replacedAt.set(data, this.recordedAt);
 	}
 
-	/** The watched data has been replaced. */
+	/** Records that a change has just replaced the `watched` data. */
 	public record(watched: object): void {
 		this.recordedAt = this.clock();
 		this.firstChangeAt = math.min(this.firstChangeAt, this.recordedAt);
@@ -34,7 +38,10 @@ export class ChangeTimes {
 		this.watched = false;
 	}
 
-	/** When the oldest change was made that neither the `saved` data nor the log has. Infinite if there is none. */
+	/**
+	 * Returns the time of the oldest change that is neither in the `saved` data nor in the log. Infinite if there is
+	 * none.
+	 */
 	public unprotectedSince(saved: object): number {
 		return math.max(this.outdatedAt(saved), this.outdatedAt(this.logged ?? saved));
 	}

@@ -7,25 +7,30 @@ import { COMMIT } from "../util/timing";
 import { backlogOf, QueuedCommit } from "./backlog";
 import { RedoCommit, redoTrackerOf } from "./redo/tracker";
 
-/** The data that the game sees of one participant. Nothing here yields. */
+/** What a {@link Commit} shows to the game for one participant. No method yields. */
 export interface CommitView {
-	/** The commit that it shows. */
+	/** The commit whose outcome this participant shows, if any. */
 	readonly commit?: Commit;
-	/** Shows the outcome. Must run no code of the game. */
+	/** Makes `outcome` the data that the game sees. Must not run game code. */
 	show(commit: Commit, outcome: object): void;
-	/** Shows the data from before the commit again. Must run no code of the game. */
+	/** Restores the data from before the commit. Must not run game code. */
 	undo(): void;
-	/** Tells the game what `show` or `undo` has changed. */
+	/** Fires the game's change handlers for what `show` or `undo` has changed. */
 	announce(): void;
-	/** Whether the game has changed the data since. */
+	/** Returns true if the game has edited the data since `show`. */
 	hasEditsOnTop(): boolean;
-	/** A round of tries has failed, and another follows. */
+	/** Called when a step has failed for its whole time limit, and is being retried. */
 	reportStuck?(cause: BatonError): void;
 }
 
-/** A trade, transaction or purchase, from the moment when the game sees its outcome until that is stored or undone. */
+/**
+ * A trade, transaction or purchase, from the moment the game sees its outcome until that is stored or undone.
+ *
+ * Invariants: all participants show the outcome, or are restored, before any handler runs (rule E2). While edits are on
+ * top of the outcome, the commit has no time limit, since giving up would lose them (rule E8).
+ */
 export class Commit implements QueuedCommit, RedoCommit {
-	/** Without a session it never enters the backlog. */
+	/** Starts as `writing`, because a commit with only lockless profiles never enters the backlog. */
 	public stage: QueuedCommit["stage"] = "writing";
 	public isUndone = false;
 	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
@@ -34,11 +39,11 @@ export class Commit implements QueuedCommit, RedoCommit {
 
 	public constructor(
 		private readonly platform: Platform,
-		/** Whether it writes more than the data and ids of sessions, which is all that a will can. */
+		/** True if the commit also writes a lockless key or sends a message. A redo record cannot store those. */
 		private readonly reachesOut = false,
 	) {}
 
-	/** Shows each participant its outcome, all of them before any handler runs. Does not yield. */
+	/** Shows each participant its outcome, and then fires their handlers. Does not yield. */
 	public begin(
 		outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>,
 	): void {
@@ -49,12 +54,15 @@ export class Commit implements QueuedCommit, RedoCommit {
 		for (const view of this.views) view.announce();
 	}
 
-	/** Yields until all changes before it are stable, 5 s at most. */
+	/** Yields until all changes before this commit are stable, for up to 5 s. */
 	public awaitTurn(): void {
 		backlogOf(this.platform).awaitTurn(this);
 	}
 
-	/** Its abort is certain. Call it in that very frame, before more edits build on the outcome. Does not yield. */
+	/**
+	 * Restores all participants. Call this as soon as an abort is certain, before more edits build on the outcome. Does
+	 * not yield.
+	 */
 	public undo(): void {
 		if (this.isUndone) return;
 		this.isUndone = true;
@@ -65,18 +73,18 @@ export class Commit implements QueuedCommit, RedoCommit {
 		for (const view of views) view.announce();
 	}
 
-	/** Whether edits wait for its end. */
+	/** Returns true if the game has edited a participant since the outcome was shown. */
 	public hasEditsOnTop(): boolean {
 		return this.views.some((view) => view.commit === this && view.hasEditsOnTop());
 	}
 
-	/** Whether an abort would take edits with it. */
+	/** Returns true if an abort would drop edits that were made on top of the outcome. */
 	public mustCommit(): boolean {
 		return !this.isUndone && this.hasEditsOnTop();
 	}
 
 	public isRedoable(): boolean {
-		// Once it is undone, a will has only the later edits, which need nothing else of it.
+		// After an undo, the redo record holds only the later edits, which need nothing else from this commit.
 		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
 	}
 
@@ -85,7 +93,7 @@ export class Commit implements QueuedCommit, RedoCommit {
 		return redoTrackerOf(this.platform).hasIssuedOutcome(this);
 	}
 
-	/** The ids that it gives a participant's record. */
+	/** Returns the transaction ids that this commit adds to a participant's record. */
 	public idsOf(view: CommitView): ReadonlyArray<string> | undefined {
 		return this.ids.get(view);
 	}
@@ -95,22 +103,23 @@ export class Commit implements QueuedCommit, RedoCommit {
 	}
 
 	/**
-	 * Runs a step that has a time limit of its own, and repeats it while `isNeeded`. Yields. Errors: those of `step`, and
-	 * as in `retried`, that of a try that may still land goes first.
+	 * Runs `step`, which has its own time limit, and repeats it after a failure as long as `isNeeded`. Yields. Errors:
+	 * those of `step`, preferring one whose write may still be applied.
 	 */
 	public insist<R>(step: () => Result<R>, isNeeded: () => boolean = () => this.mustCommit()): Result<R> {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
 		const round = (): Result<R> => {
 			const answer = step();
 			if (answer.success || answer.error.kind !== "closing" || !isNeeded()) return answer;
-			// Roblox has ended this server's requests. Giving up would drop edits that a will can keep (rule E21).
+			// Roblox has ended this server's requests. Keep retrying, since giving up would drop edits that a redo
+			// record can keep (rule E21).
 			const { error: cause } = answer;
 			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
 		};
 		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), round, terms);
 	}
 
-	/** Waits `seconds` before the next try of an overdue step, or less once edits are on top. Yields. */
+	/** Waits `seconds` before retrying an overdue step, or less once the game has made edits on top. Yields. */
 	public pause(seconds: number, cause: BatonError): void {
 		this.reportOverdue(cause);
 		let left = seconds;

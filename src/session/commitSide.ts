@@ -14,13 +14,13 @@ import { Commit } from "./commit";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
-import { cutShort, leftToWill, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
+import { cutShort, leftToRedo, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
 import { RedoParticipant } from "./redo/participant";
 import { SessionWrite } from "./sender";
 import { closedBy, hasEnded, isHeld, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
 
-/** What a {@link CommitSide} asks of its session. Nothing here yields. */
+/** What a {@link CommitSide} needs from its session. No method yields. */
 export interface CommitHost<T extends object> {
 	readonly context: SessionContext<T>;
 	readonly name: ProfileName;
@@ -36,21 +36,31 @@ export interface CommitHost<T extends object> {
 	lose(lost: Lost): BatonError;
 }
 
-/** All that trades, transactions and purchases may do with a session. A method yields only if it says so. */
+/**
+ * The operations that trades, transactions and purchases perform on one session. Methods yield only if they say so.
+ *
+ * Invariants: at most one commit has reserved the session, and no save comes between that commit's writes (rule E6).
+ * Before the first of them, the log gets the session's data (rule T2.3).
+ */
 export class CommitSide<T extends object> {
 	public readonly key: string;
 	public readonly context: SessionContext<T>;
 	public readonly live: LiveData<DeepReadonly<T>>;
-	/** `settled`: its record has the result. `suspended`: the call has answered `undecided`, and a retry goes on. */
+	/**
+	 * `settled`: the record has the outcome. `suspended`: the call returned `undecided`, and is retried in the
+	 * background.
+	 */
 	private progress?: "settled" | "suspended";
 	private hasWarned = false;
 
 	public constructor(
 		private readonly session: CommitHost<T>,
 		private readonly mailbox: Pick<Mailbox<T>, "keptCount">,
-		/** A trade left the session to the next load. */
+		/**
+		 * Called when a trade cannot be finished here, so that the session must end and the next load must recover it.
+		 */
 		private readonly onBarred: () => void,
-		/** Ids of the trades and transactions that the record has seen committed. */
+		/** The ids of the trades and transactions that were committed on this record. */
 		public ids: ReadonlyArray<string>,
 	) {
 		this.key = session.name.key;
@@ -62,30 +72,34 @@ export class CommitSide<T extends object> {
 		return this.session.profile.userIds ?? [];
 	}
 
-	/** Why no commit can begin; undefined if one can. Throws inside an update's function. */
+	/**
+	 * Returns the error that keeps this session from joining a commit, if any. Throws inside the function of an edit.
+	 */
 	public reserveError(): BatonError | undefined {
 		return this.session.reserveError();
 	}
 
-	/** Why the session cannot be saved; undefined while it can. */
+	/** Returns the error that keeps this session from being saved, if any. */
 	public closedError(): BatonError | undefined {
 		return this.session.closedError();
 	}
 
-	/** Yields until no other commit has it. */
+	/** Yields until the session is in no commit. */
 	public awaitFree(): void {
 		const { session } = this;
 		session.changes.until(() => !isHeld(session.state));
 	}
 
-	/** Yields until an undecided commit with this id is decided, or the session ends. Returns whether the record has the id. */
+	/**
+	 * Yields until the undecided commit `id` is decided, or the session ends. Returns true if the record has that id.
+	 */
 	public awaitStored(id: string): boolean {
 		const { session } = this;
 		session.changes.until(() => this.ids.includes(id) || session.state.kind === "open" || this.hasEnded());
 		return this.ids.includes(id);
 	}
 
-	/** Why the commit no longer has it; undefined while it does. */
+	/** Returns an error if the session has left its commit early, because it lost its lock or the server is closing. */
 	public leftError(): BatonError | undefined {
 		return isHeld(this.session.state) ? undefined : this.session.closedError();
 	}
@@ -94,33 +108,33 @@ export class CommitSide<T extends object> {
 		return hasEnded(this.session.state);
 	}
 
-	/** Yields until the lock is given up or lost. */
+	/** Yields until the session's lock is released or lost. */
 	public awaitEnd(): void {
 		this.session.changes.until(() => this.hasEnded());
 	}
 
-	/** Whether the record may lack the latest data, or the lock's token. */
+	/** Returns true if the record may lack the latest data, or the session's current lock token. */
 	public hasUnsaved(): boolean {
 		const { writes } = this.session;
-		return writes.hasChanges() || writes.ledger.isAdopting();
+		return writes.hasChanges() || writes.sequence.isAdopting();
 	}
 
-	/** Seconds until the key's write quota has room for so many copies of the record, with these data. */
+	/** Returns the seconds until the key's write quota has room for `copies` writes of a record with `data`. */
 	public secondsUntilRoom(copies: number, data: object = this.live.latest): number {
 		return this.session.writes.traffic.secondsUntilRoom(data, copies);
 	}
 
-	/** How many messages its record keeps for others. */
+	/** Returns the number of rejected messages that this record holds for later delivery to other players. */
 	public keptCount(): number {
 		return this.mailbox.keptCount;
 	}
 
-	/** What a write stores of `data`. */
+	/** Returns `data` with the migrations and message ids that a write stores with it. */
 	public partOf(data: object): DataPart {
 		return this.session.writes.partOf(data);
 	}
 
-	/** Takes the session for a commit; false where another has it, or it is closed. */
+	/** Reserves the session for a commit. Returns false if it is closed or already reserved. */
 	public reserve(): boolean {
 		if (this.session.state.kind !== "open") return false;
 		this.progress = undefined;
@@ -135,12 +149,12 @@ export class CommitSide<T extends object> {
 		this.session.dispatch({ kind: "phase", phase });
 	}
 
-	/** Yields until no write of it is at the store. */
+	/** Yields until no write of this session is in flight. */
 	public awaitWrites(): void {
 		this.session.writes.awaitQuiet();
 	}
 
-	/** Yields until its commit may write. Saves of earlier changes go on until then. */
+	/** Yields until the session's commit may write. Saves of earlier changes continue until then. */
 	public awaitTurn(): void {
 		const { commit } = this.live;
 		if (commit?.stage === "queued") {
@@ -151,21 +165,25 @@ export class CommitSide<T extends object> {
 		this.awaitWrites();
 	}
 
-	/** Asks for the generation that the commit's first write would wait for. Does not yield. */
+	/**
+	 * Requests the generation that the commit's first write will wait for, so that it is ready sooner. Does not yield.
+	 */
 	public startWritingAhead(): void {
 		this.session.writes.tail.startWritingAhead();
 	}
 
 	/**
-	 * A write of the commit, tried as `retry` says, and on for as long as edits need it. `isLast`: it is needed after an
-	 * abort too. Yields. Errors: that of a try that may have landed, or may yet; `profile_closed` or `lock_lost` if the session is over.
+	 * Sends one write of the commit, with `retry`, and keeps retrying while edits on top depend on it. Set `isLast` for
+	 * a write that is needed after an abort too. Yields. Errors: that of a try that may still be applied, or
+	 * `profile_closed` or `lock_lost` if the session has ended.
 	 */
 	public step(write: SessionWrite, retry: Retry, isLast = false): Result<WriteDecision> {
 		const { session, live } = this;
 		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {
 			if (session.state.kind === "reserved" && !session.state.sent) {
-				// After a crash, a commit keeps ProfileStore out of the record until a server on Baton has entered it.
+				// An unfinished commit locks ProfileStore out of a shared record. List the session, so that a sweep
+				// repairs that after a crash.
 				if (session.context.foreign !== undefined && unsaved.list()) tail.touch(true);
 				tail.writeAheadOfTrade();
 				unsaved.freeze(session.writes.partOf(live.stable));
@@ -173,46 +191,50 @@ export class CommitSide<T extends object> {
 			if (!isHeld(session.state)) return err(this.whyLeft());
 			session.dispatch({ kind: "send" });
 			const answer = this.insist(retry, isLast, () => this.send(write));
-			// Otherwise one trade after another could keep a save waiting.
+			// This write stored the data, so finish waiting saves. Otherwise a series of trades could delay them
+			// forever.
 			if (answer.success && answer.value.write !== undefined && write.part !== undefined) this.answerSaves();
 			return answer;
 		});
 	}
 
-	/** Reads whether the lock is still its own. Yields. Returns why that is not so, or not known. */
+	/**
+	 * Reads the record to check that the session still holds its lock. Yields. Returns an error if not, or if the read
+	 * fails.
+	 */
 	public confirmLock(retry: Retry): BatonError | undefined {
 		const found = this.insist(retry, false, () => this.context.store.read(this.key, "caller"));
-		// Then a lock that is gone may be this server's own doing.
+		// If the session has left the commit, it may have released the lock itself.
 		if (!isHeld(this.session.state)) return this.whyLeft();
 		if (!found.success) return found.error;
-		const standing = standingOf(found.value?.value, this.session.writes.ledger.nextId());
+		const standing = standingOf(found.value?.value, this.session.writes.sequence.nextId());
 		return standing.kind === "lost" ? this.lose(standing) : undefined;
 	}
 
-	/** A step has found that the record is somebody else's. */
+	/** Ends the session, because a step has found that its lock is lost. Returns the resulting error. */
 	public lose(lost: Lost): BatonError {
 		return this.session.lose(lost);
 	}
 
-	/** The record has these data and ids, or a committed marker stands for them. */
+	/** Records that the commit has stored `data` and `ids`, in the record or through a committed marker. */
 	public take(data: DeepReadonly<T>, ids: ReadonlyArray<string>): void {
 		this.ids = ids;
 		this.progress ??= "settled";
-		this.session.writes.ledger.settled(data);
+		this.session.writes.sequence.settled(data);
 		this.live.settle(data);
 		this.session.writes.changeTimes.watch(data);
 	}
 
 	/**
-	 * A marker has decided, and every write from now on also removes its `Pending`. Calls `onClean` once such a write was
-	 * answered, or `onGivenUp` if the session ends before that.
+	 * Makes every later write resolve the transaction's `Pending`. Calls `onClean` once such a write has succeeded, or
+	 * `onGivenUp` if the session ends first.
 	 */
 	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
 		if (this.hasEnded()) onGivenUp();
 		else this.session.writes.sender.decisions.note(decided, onClean, onGivenUp);
 	}
 
-	/** Edits on top of `commit` can be stored from now on, however long its cleanup takes. */
+	/** Lets the edits on top of `commit` be stored, without waiting for the commit's cleanup. */
 	public finish(commit: Commit): void {
 		const { session, live } = this;
 		if (live.commit !== commit || session.state.kind !== "reserved") return;
@@ -220,7 +242,7 @@ export class CommitSide<T extends object> {
 		this.setPhase("shared");
 	}
 
-	/** The call that has reserved it returns. */
+	/** Ends the reservation, when the call that made it returns. */
 	public unreserve(): void {
 		const { session, live } = this;
 		this.context.trades.end();
@@ -230,15 +252,15 @@ export class CommitSide<T extends object> {
 		if (session.state.kind === "reserved") session.dispatch({ kind: "settled" });
 	}
 
-	/** The commit's outcome is not known, and `why` says so until {@link resume}. */
+	/** Stops saves while the commit's outcome is unknown. They fail with `why` until {@link resume}. */
 	public suspend(why: BatonError): void {
 		this.progress = "suspended";
 		this.session.dispatch({ kind: "unsettled", why });
 	}
 
 	/**
-	 * Reopens a suspended session once the outcome is known. One that has begun to give up its lock alone stores its data
-	 * after all if `isDecided`, by a marker that its writes name.
+	 * Continues a suspended session once the outcome is known. If the session has begun to release its lock without its
+	 * data, `isDecided` lets that release store the data after all.
 	 */
 	public resume(isDecided: boolean): void {
 		const { session } = this;
@@ -247,58 +269,66 @@ export class CommitSide<T extends object> {
 		session.dispatch({ kind: "settled" });
 	}
 
-	/** A trade's outcome for it is not settled: the next load finishes the trade. */
+	/** Ends a session whose record is not known to have the trade's outcome. Its next load finishes the trade. */
 	public bar(): void {
 		this.session.dispatch({ kind: "barred", why: unresolvedTransaction(this.context.store.name, this.key) });
 		this.onBarred();
 	}
 
-	/** The server closes and waits no longer for the commit. */
+	/** Stops waiting for the session's commit, because the server is about to shut down. */
 	public cut(): void {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
-		// Even a will that is not logged yet stays: a generation without it could hold one half of a gift.
+		// Keep the lock even if the redo record is not logged yet. A generation without it could hold half of a
+		// transfer.
 		const redoPart = session.redo.issue();
-		if (redoPart !== undefined) return this.leaveToWill(redoPart.data);
-		// The release has a higher number than the write that is at the store, and leaves the data: either order is good.
+		if (redoPart !== undefined) return this.leaveToRedo(redoPart.data);
+		// Do not wait for the write in flight. The release has a higher sequence number and keeps the data, so either
+		// order is safe.
 		this.session.writes.queue.overtake();
-		// Then only its partner's record is left to the next load, and its own edits can be stored.
+		// This record has the outcome, so its edits can be stored. Only the partner's record is left to the next load.
 		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
 		if (isWrittenByTrade(session.state))
 			logWarning(context.store.platform, "commit_left_over", cutShort(session.name), session.name);
 		session.dispatch({ kind: "cut", why: unresolvedTransaction(context.store.name, this.key) });
 	}
 
-	/** The commit may last as long as an outage. So waiting saves get an answer, and the lock is kept fresh. */
+	/**
+	 * Handles a stuck commit, which may last as long as an outage: warns, fails waiting saves, and keeps the lock
+	 * renewed.
+	 */
 	public endure(cause: BatonError): void {
 		const { session, context, live } = this;
-		const { queue, ledger, unsaved } = this.session.writes;
+		const { queue, sequence, unsaved } = this.session.writes;
 		const { platform } = context.store;
 		const stuck = stuckCommit(session.name, cause);
 		if (!this.hasWarned) logWarning(platform, "commit_stuck", stuck.message, session.name);
 		this.hasWarned = true;
 		unprotectedReminderOf(platform).noteFailure();
-		const isAged = platform.clock() - ledger.lastWritten > context.ttlSeconds / 3;
-		// A step of its own that is being retried renews the lock as well.
+		const isAged = platform.clock() - sequence.lastWritten > context.ttlSeconds / 3;
+		// If one of this session's steps is being retried, that renews the lock too.
 		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking())
 			this.sendAside({ body: unsaved.withoutData(session.state, live.stable) });
 		live.dismiss(stuck);
 		queue.dismiss("saves")(err(stuck));
 	}
 
-	/** Keeps the lock, since a release would end the will, and stores under it what the release would (rule E21). */
-	private leaveToWill(willed: object): void {
+	/**
+	 * Stores what the release would, but keeps the lock, since releasing it would invalidate the redo record (rule
+	 * E21).
+	 */
+	private leaveToRedo(redone: object): void {
 		const { session, live, context } = this;
 		const { queue, tail, unsaved } = session.writes;
-		logWarning(context.store.platform, "commit_left_over", leftToWill(session.name), session.name);
-		// A step that is being retried has those data already.
+		logWarning(context.store.platform, "commit_left_over", leftToRedo(session.name), session.name);
+		// A step that is being retried already carries that data.
 		if (queue.isWorking()) return;
-		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(willed) : undefined;
+		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(redone) : undefined;
 		const body = part !== undefined ? saving(part) : unsaved.withoutData(session.state, live.stable);
 		this.sendAside({ body, part });
 	}
 
-	/** One try of a write between the commit's steps, for which nobody waits. */
+	/** Makes one try of a write in the background, between the commit's steps. */
 	private sendAside(write: SessionWrite): void {
 		this.context.store.platform.task.spawn(() => {
 			const answer = this.session.writes.queue.take(() => this.send(write));
@@ -307,13 +337,15 @@ export class CommitSide<T extends object> {
 		});
 	}
 
-	/** Why a session that is no longer held takes no step. A save may have been the first to find its lock gone. */
+	/**
+	 * Returns the error for a step on a session that has left its commit. A save may have found the lock lost first.
+	 */
 	private whyLeft(): BatonError {
 		const { state, name } = this.session;
 		return state.kind === "lost" ? state.why : leftTrade(name);
 	}
 
-	/** A step has stored the stable data, as a save would have. */
+	/** Finishes the waiting saves, because a step of the commit has stored their data. */
 	private answerSaves(): void {
 		const { profile, writes } = this.session;
 		if (writes.queue.hasSaves()) profile.onSaved.fire();

@@ -3,15 +3,15 @@ import { gameLine } from "../util/gameLine";
 import { warnOnce } from "../util/warnings";
 import { ProfileName } from "./profileErrors";
 
-/** Where Baton writes what the game reads as `profile.data`. */
+/** The table in which Baton stores the value of `profile.data`. */
 export interface DataField<D> {
 	data: D;
 }
 
 /**
- * Gives a new profile its field `data`. That lies one table behind the profile, since Luau tells only of writes to a field
- * that a table lacks. Such a write warns, and so does the first read of ProfileStore's `Data`. That stays nil, since
- * `profile.Data or profile.data` is how a program serves both libraries.
+ * Adds the field `data` to a new profile. The field is in an `__index` table, because `__newindex` fires only for
+ * fields that the profile itself lacks. Assigning it warns, and so does the first read of ProfileStore's `Data`. That
+ * read returns nil, since code for both libraries uses `profile.Data or profile.data`.
  */
 export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, platform: Platform): DataField<D> {
 	const ownClass = getmetatable(profile) as Record<string, unknown>;
@@ -42,14 +42,14 @@ export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, p
 	};
 	setmetatable(behind, { __index: missing });
 	const own = { __index: behind, __newindex: assign, __tostring: ownClass.__tostring };
-	// `instanceof` looks for the class there.
+	// roblox-ts's `instanceof` finds the class through the metatable's own metatable.
 	setmetatable(profile, setmetatable(own, ownClass as never) as never);
 	return behind;
 }
 
 /**
- * Returns the profile's metatable, and a function for its `__index` that has reads of `profile.data` call `read`. Setting
- * `__index` back to `field`, the result of {@link dataFieldOf}, makes them cost nothing extra again.
+ * Returns the profile's metatable, and an `__index` function that makes reads of `profile.data` call `read`. Set
+ * `__index` back to `field`, the result of {@link dataFieldOf}, to make reads fast again.
  */
 export function dataRedirectOf<D>(
 	profile: object,

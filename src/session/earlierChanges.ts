@@ -4,9 +4,12 @@ import { perPlatform } from "../util/perPlatform";
 import { SharedCall } from "../util/sharedCall";
 import { backlogOf } from "./backlog";
 
-/** Keeps a server's messages behind the changes before them, which may have paid for them (rule 9.17). */
+/**
+ * Delays a message until the changes before it are in the log (rule 9.17). One of them may have paid for the message,
+ * so a crash could otherwise duplicate an item.
+ */
 export class EarlierChanges {
-	/** Of the drivers that keep any. */
+	/** The logs of this server's drivers. */
 	public readonly tails = new Set<Tails>();
 	private readonly written: SharedCall<true>;
 
@@ -18,11 +21,11 @@ export class EarlierChanges {
 		});
 	}
 
-	/** Yields until a crash would keep all changes so far, for as long as a save would. Callers go on in their order. */
+	/** Yields until the log has all changes so far, with the same time limit as a save. Callers resume in order. */
 	public awaitWritten(): void {
 		this.written.ask();
 	}
 }
 
-/** Those of a server. */
+/** Returns the server's only instance. */
 export const earlierChangesOf = perPlatform((platform) => new EarlierChanges(platform));

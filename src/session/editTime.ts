@@ -3,28 +3,31 @@ import { gameLine } from "../util/gameLine";
 import { perPlatform } from "../util/perPlatform";
 import { logWarning, warnOnce } from "../util/warnings";
 
-/** In Studio, one edit without a path that takes more seconds than this gets a hint. */
+/** Studio warns if a single edit without a path takes longer than this many seconds. */
 const SLOW_SECONDS = 0.001;
-/** A server warns when edits take more than this share of so many seconds. */
-const MOST_SHARE = 0.02;
+/** A server warns if edits take more than this share of `WINDOW_SECONDS`. */
+const MAX_SHARE = 0.02;
 const WINDOW_SECONDS = 30;
 
 const CURE =
 	`An edit copies all data; if this one runs often, use profile:increment or profile:set, ` +
 	`or give it a path, such as profile:edit(change, { "pets" })`;
 
-/** Adds up what a server's edits take, and warns once if that is too much. Nothing here yields. */
+/**
+ * Sums up the CPU time of a server's edits, and warns once if it is too high. It never affects an edit. No method
+ * yields.
+ */
 export class EditTime {
-	/** From then on, edits are not timed. */
+	/** True after the warning. Edits are no longer timed then. */
 	public hasWarned = false;
 	private since = -math.huge;
 	private total = 0;
-	/** Seconds by the line of the edit's function. */
+	/** The seconds spent in edits, by the source line of their function. */
 	private readonly byLine = new Map<string, number>();
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** The edit with the function `change` ran from `began` until `ended`, on the platform's clock. */
+	/** Adds an edit whose function `change` ran from `began` until `ended`, on the platform's clock. */
 	public note(change: Callback, hasPath: boolean, began: number, ended: number): void {
 		const { platform, byLine } = this;
 		const seconds = ended - began;
@@ -44,12 +47,12 @@ export class EditTime {
 		}
 		this.total += seconds;
 		// Finding the line takes a tenth of a small edit's time, so it is skipped below half of the warning threshold.
-		if (this.total < (MOST_SHARE * WINDOW_SECONDS) / 2) return;
+		if (this.total < (MAX_SHARE * WINDOW_SECONDS) / 2) return;
 		const line = gameLine(change);
 		byLine.set(line, (byLine.get(line) ?? 0) + seconds);
-		if (this.hasWarned || this.total <= MOST_SHARE * WINDOW_SECONDS) return;
+		if (this.hasWarned || this.total <= MAX_SHARE * WINDOW_SECONDS) return;
 		this.hasWarned = true;
-		const [worst] = [...byLine].reduce((most, each) => (each[1] > most[1] ? each : most));
+		const [worst] = [...byLine].reduce((max, each) => (each[1] > max[1] ? each : max));
 		logWarning(
 			platform,
 			"slow_edit",

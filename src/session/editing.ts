@@ -16,7 +16,7 @@ import { closeOpened, opened } from "../util/noYield";
 import { editTimeOf } from "./editTime";
 import { extrasOf } from "./extras";
 
-/** `T` with all its fields writable, also those of tables inside it: what the function of `edit` gets. */
+/** A deeply writable version of `T`. The function of `edit` receives the data with this type. */
 export type Draft<T> = T extends string | number | boolean | undefined | buffer
 	? T
 	: T extends ReadonlyMap<infer K, infer V>
@@ -28,12 +28,12 @@ export type Draft<T> = T extends string | number | boolean | undefined | buffer
 				: T;
 
 /**
- * Field names and list indexes, from the outside in. An edit with a path copies only the top table and the tables along
- * the path; writing to any other throws. Indexes count as your language does: from 0 in TypeScript, from 1 in Luau.
+ * A path of field names and array indexes, from the outside in. An edit with a path copies only the top table and the
+ * tables along the path, and writing to any other table throws. Indexes start at 0 in TypeScript and at 1 in Luau.
  */
 export type EditPath = ReadonlyArray<string | number>;
 
-/** A game's function that changes drafts, and Luau's keys for its path. */
+/** The game's edit function, and its path as Luau table keys. */
 export interface Edit {
 	readonly change: (draft: object, second?: unknown) => unknown;
 	readonly keys?: ReadonlyArray<defined>;
@@ -45,16 +45,16 @@ export interface JoinedDraft {
 	linger(): void;
 }
 
-/** A locked profile, whose `edit`, `increment` and `set` join a draft of its data. */
+/** A profile whose nested `edit`, `increment` and `set` calls can join a draft of its data. */
 export interface DraftOwner {
-	/** Adds the draft to `opened`. Does not yield. */
+	/** Sends the profile's nested calls to this draft, and adds it to the stack `opened`. Does not yield. */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
 }
 
-/** Hears of a function that has changed nothing: what it has returned, and its second argument. */
+/** Called if an edit's function changed nothing, with its return value and its second argument. */
 type OnIdle = (platform: Platform, change: Callback, returned: unknown, second: unknown) => void;
 
-/** Checks the arguments of the public call `what`. Throws at its caller. */
+/** Validates the arguments of the public function named `what`. Throws at that function's caller. */
 export function readEdit(what: string, change: unknown, path: EditPath | undefined): Edit {
 	if (!typeIs(change, "function")) error(`Baton: ${what} needs a function that changes the data it gets`, 3);
 	if (path === undefined) return { change };
@@ -87,7 +87,10 @@ interface EditCall {
 	readonly onIdle?: OnIdle;
 }
 
-/** The data after an edit. What its function returns is ignored. Throws what it throws. With an owner, call it in `noYield`. */
+/**
+ * Runs an edit on a draft of `data`, and returns the new data. Rethrows the function's errors. With an `owner`, call
+ * this inside `noYield`.
+ */
 export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle }: EditCall): D {
 	const sources: Sources = new Map();
 	const draft = draftFor(edit, data as object, sources);
@@ -102,7 +105,10 @@ export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle
 	return changed as D;
 }
 
-/** Warns if what an edit's function has returned looks like a mistake. Returns whether it did nothing, and got no warning. */
+/**
+ * Warns if the return value of an edit's function looks like a mistake. Returns true if it changed nothing and got no
+ * warning.
+ */
 export function warnOfResult(
 	platform: Platform,
 	change: Callback,
@@ -118,8 +124,9 @@ export function warnOfResult(
 }
 
 /**
- * Several data after one edit, which `call` runs on their drafts; false if it returns false. `owners` has false for a lockless
- * profile. `fewest` is given for the whole function of a commit: see {@link warnOfEarlyReturn}. Call it in `noYield`.
+ * Runs `call` on drafts of several profiles' data. Returns the new data of all, or false if `call` returns false.
+ * `owners` has false for each lockless profile. Pass `fewest` if this is the whole function of a commit: see
+ * {@link warnOfEarlyReturn}. Call this inside `noYield`.
  */
 export function editedTogether(
 	edit: Edit,
@@ -146,7 +153,7 @@ export function editedTogether(
 	}
 	if (!typeIs(returned, "table")) return changed;
 	all.forEach((data, index) => {
-		// The function of `ctx.edit` would return one profile's data, the others a list.
+		// The function of `ctx.edit` may mistakenly return one profile's data, and the other functions a list of them.
 		const own = rawget(returned, index + 1) ?? (count === 0 || all.size() === 1 ? returned : undefined);
 		if (count === 0) warnOfIgnoredData(platform, edit.change, own, data);
 		else warnOfSplitChange(platform, edit.change, own, drafts[index], data);
@@ -154,20 +161,23 @@ export function editedTogether(
 	return changed;
 }
 
-/** What {@link editing} has wrapped. Its arguments do not tell a trade's second data from a message: the caller does. */
+/**
+ * The edit behind each function that {@link editing} has returned. Callers look it up to pass the right kind of
+ * arguments.
+ */
 // The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
 const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
 
 /**
- * Lets the function of a trade, a message, a receipt or `driver.transaction` change its data in place, as in
- * `profile.edit`. Pass the result straight to that call. Returning false cancels a trade or transaction; anything else
- * that `change` returns is ignored. Does not yield. Throws if an argument is wrong.
+ * Lets the function of a trade, message, receipt or `driver.transaction` change its data in place, like `profile.edit`.
+ * Pass the result directly to that call. Returning false cancels a trade or transaction, and any other return value is
+ * ignored. Does not yield. Throws if an argument is invalid.
  */
 export function editing<D, M = defined | void, R = D>(
 	change: (data: Draft<D>, second: false extends R ? NoInfer<Draft<D>> : M) => unknown,
 	path?: EditPath,
 ): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
-	// The call that takes the result decides `R`. Only that of a trade or transaction can be false.
+	// `R` is inferred from the call that receives the result. It includes false only for a trade or transaction.
 	const edit = readEdit("editing", change, path);
 	const update = (data: unknown, second: unknown): R => edited(edit, data, { second }) as R;
 	wrapped.set(update, edit);
@@ -175,8 +185,8 @@ export function editing<D, M = defined | void, R = D>(
 }
 
 /**
- * The function for a message or a receipt, which also takes the recipient's profile if that is open. One of {@link editing} gets a
- * draft, and warns on `platform`.
+ * Adapts the function of a message or receipt so that it also takes the recipient's open profile. If {@link editing}
+ * created the function, it gets a draft, and its mistakes are reported on `platform`.
  */
 export function forOne<D, M>(
 	change: (data: D, second: M) => object,
@@ -189,7 +199,7 @@ export function forOne<D, M>(
 	);
 }
 
-/** `owner`, but `onOpen` gets each draft that it opens. */
+/** Wraps `owner` so that `onOpen` receives each draft that it opens. */
 export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) => void): DraftOwner {
 	return {
 		openDraft(tables: object, base: object, sources: Sources): JoinedDraft {
@@ -200,7 +210,7 @@ export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) =
 	};
 }
 
-/** As {@link forOne}, for a message. It warns of nested calls, which work only while the recipient's profile is open. */
+/** Like {@link forOne}, but warns about nested profile calls, which work only while a message's recipient is online. */
 export function forMessage<D, M>(
 	change: (data: D, message: M) => object,
 	platform: Platform,
@@ -212,12 +222,14 @@ export function forMessage<D, M>(
 	);
 }
 
-/** Whether {@link editing} has made this function. */
+/** Returns true if {@link editing} created this function. */
 export function isEditing(change: Callback): boolean {
 	return wrapped.has(change);
 }
 
-/** The function for a trade: one of {@link editing} gets two drafts, any other is returned as it is. */
+/**
+ * Adapts the function of a trade. If {@link editing} created it, it gets two drafts. Any other is returned unchanged.
+ */
 export function forPair<F extends Callback>(
 	change: F,
 	owners: ReadonlyArray<DraftOwner | false>,
@@ -230,7 +242,7 @@ export function forPair<F extends Callback>(
 	) as F;
 }
 
-/** The same for `driver.transaction`, whose function gets a list of drafts. */
+/** Like {@link forPair}, for `driver.transaction`, whose function gets an array of drafts. */
 export function forList<F extends Callback>(
 	change: F,
 	owners: ReadonlyArray<DraftOwner | false>,
@@ -241,7 +253,7 @@ export function forList<F extends Callback>(
 	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, owners, edit.change, platform, 1)) as F;
 }
 
-/** The function for `update` that makes a profile's edit, and counts its time. */
+/** Converts an edit to a function from old data to new data, which also measures the edit's CPU time. */
 export function updateFor(edit: Edit, call: EditCall & { readonly platform: Platform }): <D>(data: D) => D {
 	const { platform } = call;
 	const time = editTimeOf(platform);

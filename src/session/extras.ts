@@ -5,87 +5,100 @@ import { NotReturned, Returned } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
 import { CommitSide } from "./commitSide";
 
-/** A session that a commit's function has changed, although the call does not list it. */
+/** A session that a commit's function has edited, although the call did not list it. It joins the commit (rule E24). */
 export interface Guest {
 	readonly side: CommitSide<object>;
-	/** Its latest data at the first change. */
+	/** The session's data before the function first edited it. */
 	readonly base: object;
 	readonly data: object;
-	/** Has the game see these data. Undefined if the game changes its tables in place, and so has them for good. */
+	/**
+	 * Sets the data that the game sees. Undefined for a drop-in profile, whose tables the game has already changed in
+	 * place.
+	 */
 	readonly show?: (data: object) => void;
 }
 
-/** The game's function of a commit, for messages. */
+/** Identifies the game's function of a commit in warnings and errors. */
 export interface Decider {
-	/** As in `a trade's function`. */
+	/** A description, such as `a trade's function`. */
 	readonly what: string;
 	readonly by: Callback;
 }
 
 /**
- * Called before each function, with the sessions that it is meant to change. The result is called after it, and adds what has
- * happened to tables that a front end keeps. Neither yields.
+ * Watches drop-in profiles during a commit's function. It is called before the function, with the listed sessions. The
+ * callback that it returns is called afterwards, and adds changes to other profiles to `extras`. Neither yields.
  */
 export type TableWatch = (extras: Extras, listed: ReadonlyArray<object>, decider: Decider) => () => void;
 
 export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 
-/** Collects what the functions of one commit do to other profiles, so that it is stored or undone with them. Nothing here yields. */
+/**
+ * Collects what a commit's functions do to profiles that the call does not list. No method yields.
+ *
+ * Invariant (rule E24): each such change is stored with the commit, or undone with it.
+ */
 export class Extras {
 	public guests: ReadonlyArray<Guest> = [];
-	/** The guest that was in another commit at the last {@link join}. */
+	/** The guest that the last {@link join} could not reserve, because it was in another commit. */
 	public blocker?: CommitSide<object>;
-	/** Whether the last function has changed a profile that its call does not list. */
+	/** True if the last function changed a profile that its call does not list. */
 	public hasChangedOthers = false;
 	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
 	private undos = new Array<() => void>();
-	/** How many of those belong to earlier functions. */
+	/** The number of `undos` that belong to earlier functions of the same shared commit. */
 	private kept = 0;
 	private steps = new Array<() => BatonError | undefined>();
 	private endings = new Array<(isStored: boolean) => void>();
 
-	/** @param markers Those of the commit. Without any, no guest can join. */
+	/** @param markers The commit's marker store. A guest can join only if it uses the same one. */
 	public constructor(
 		public readonly platform: Platform,
 		public readonly markers: object | undefined,
 	) {}
 
-	/** Runs one function, as `noYield` does. Then call {@link collect} and {@link join}, or {@link undoLast}. */
+	/**
+	 * Runs one of the game's functions, like `noYield`. Afterwards call {@link collect} and {@link join}, or
+	 * {@link undoLast}.
+	 */
 	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Returned<R> | NotReturned {
 		const run = new Run(this);
 		this.steps = [];
 		this.checks = [];
 		this.onUndo(() => (run.isUndone = true));
 		const undosBefore = this.undos.size();
-		const look = tableWatchOf(this.platform).watch?.(this, listed, decider);
+		const afterWatch = tableWatchOf(this.platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
 		const ran = decide(this.platform, run, change);
-		// Others see the outcome only with that of the commit.
+		// Hide the guests' new data again. Other code must see it only together with the commit's outcome.
 		for (const { show, side } of this.guests) show?.(side.live.latest);
-		look?.();
+		afterWatch?.();
 		this.hasChangedOthers = this.undos.size() > undosBefore;
 		for (const check of this.checks) check(this.hasChangedOthers);
 		return ran;
 	}
 
-	/** `check` is called when the running function has returned. Only then are changes of a front end's tables known. */
+	/** Calls `check` after the running function has returned. Only then are its changes to drop-in profiles known. */
 	public onReturn(check: (hasChangedOthers: boolean) => void): void {
 		this.checks.push(check);
 	}
 
-	/** Whether updates of lockless profiles wait for the outcome. */
+	/** Returns true if updates of lockless profiles are waiting for the commit's outcome. */
 	public holdsUpdates(): boolean {
 		return !this.endings.isEmpty();
 	}
 
-	/** Whether the commit has to run by marker, which can be asked also when its sessions are gone (rule E24). */
+	/**
+	 * Returns true if the commit needs a marker, which still gives the outcome after its sessions have ended (rule
+	 * E24).
+	 */
 	public needsMarker(): boolean {
 		return !this.guests.isEmpty() || this.holdsUpdates();
 	}
 
-	/** Whether a session can be a participant. */
-	public admits(side: CommitSide<object>): boolean {
+	/** Returns true if the session uses this commit's marker store, and so can take part. */
+	public accepts(side: CommitSide<object>): boolean {
 		return side.context.markers === this.markers;
 	}
 
@@ -93,7 +106,7 @@ export class Extras {
 		return this.guests.find((guest) => guest.side === side);
 	}
 
-	/** The session is to get these data with the commit. */
+	/** Adds the session as a guest that gets `data` with the commit. */
 	public stage(side: CommitSide<object>, data: object, show?: Guest["show"]): void {
 		const { guests } = this;
 		const base = this.guestOf(side)?.base ?? side.live.latest;
@@ -102,24 +115,26 @@ export class Extras {
 		show?.(data);
 	}
 
-	/** `undo` is called if the function is undone before the commit shows its outcome. */
+	/** Calls `undo` if the running function is rolled back before the commit shows its outcome. */
 	public onUndo(undo: () => void): void {
 		this.undos.push(undo);
 	}
 
-	/** `step` is called if the function's changes are to be kept, and may stage a guest or return why it cannot. */
+	/**
+	 * Calls `step` if the function's changes are kept. It may add a guest, or return an error that stops the commit.
+	 */
 	public onCollect(step: () => BatonError | undefined): void {
 		this.steps.push(step);
 	}
 
-	/** `ending` is called once: when the function is undone, or the commit's outcome is known. */
+	/** Calls `ending` once: when the function is rolled back, or when the commit's outcome is known. */
 	public onEnd(ending: (isStored: boolean) => void): void {
 		const { endings } = this;
 		endings.push(ending);
 		this.onUndo(() => endings.pop()!(false));
 	}
 
-	/** Stages what the last function has done to a front end's tables. Returns why that cannot be stored. */
+	/** Adds the last function's changes to drop-in profiles. Returns an error if they cannot be stored. */
 	public collect(): BatonError | undefined {
 		for (const step of this.steps) {
 			const problem = step();
@@ -127,7 +142,10 @@ export class Extras {
 		}
 	}
 
-	/** Keeps what the last function has done, and reserves its guests. If one cannot take part, returns that instead. */
+	/**
+	 * Keeps the last function's changes, and reserves its guests. If a guest cannot take part, returns that guest
+	 * instead.
+	 */
 	public join(): CommitSide<object> | undefined {
 		for (const { side, base } of this.guests) {
 			if (this.reserved.includes(side)) continue;
@@ -145,7 +163,7 @@ export class Extras {
 		this.kept = this.undos.size();
 	}
 
-	/** Undoes the last function, unless it has joined. */
+	/** Rolls back the last function, unless {@link join} has kept its changes. */
 	public undoLast(): void {
 		while (this.undos.size() > this.kept) this.undos.pop()!();
 	}
@@ -155,13 +173,19 @@ export class Extras {
 		this.undoLast();
 	}
 
-	/** The commit is about to show its outcome. From now on it undoes its guests itself. */
+	/**
+	 * Hands the guests over to the `Commit`, which rolls them back itself from now on. Call this before it shows its
+	 * outcome.
+	 */
 	public hand(): void {
 		this.undos = [];
 		for (const side of this.reserved) side.setPhase("frozen");
 	}
 
-	/** The outcome is not known yet. Call the result once it is: {@link end} no longer tells the endings. */
+	/**
+	 * Takes the `onEnd` callbacks away from {@link end}, for an undecided commit. Call the result once the outcome is
+	 * known.
+	 */
 	public postpone(): (isStored: boolean) => void {
 		const { endings } = this;
 		this.endings = [];
@@ -170,7 +194,10 @@ export class Extras {
 		};
 	}
 
-	/** The commit's call answers. `isStored`: it is committed, or may be. Only the first call counts. */
+	/**
+	 * Releases the guests when the commit's call returns. `isStored` means it is committed, or may be. Later calls do
+	 * nothing.
+	 */
 	public end(isStored: boolean): void {
 		this.undoAll();
 		const [reserved, tell] = [this.reserved, this.postpone()];
@@ -186,7 +213,7 @@ class Run implements Decision {
 	public constructor(public readonly extras: Extras) {}
 }
 
-/** Those of the commit whose function is running. */
+/** Returns the `Extras` of the commit whose function is running, if any. */
 export function extrasOf(platform: Platform): Extras | undefined {
 	const { now } = decidingOf(platform);
 	return now instanceof Run ? now.extras : undefined;

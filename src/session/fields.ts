@@ -3,21 +3,21 @@ import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
 import { Err, err } from "../result";
 
-// Profiles take the data for these types from `this`. With their own `T`, a generic profile would fit no other type.
+// `Profile` infers the data for these types from `this`. Using its own `T` would make generic profiles incompatible.
 
-/** The top-level fields that `T` always has: what `set` takes. */
+/** The names of the required top-level fields of `T`. `profile.set` accepts these. */
 export type FieldOf<T> = { [K in keyof T]-?: undefined extends T[K] ? never : K }[keyof T] & string;
 
-/** Those that hold a number: what `increment` takes. */
+/** The names of the top-level number fields of `T`. `profile.increment` accepts these. */
 export type NumberFieldOf<T> = { [K in keyof T]-?: T[K] extends number ? K : never }[keyof T] & string;
 
 const UNKNOWN = `is not a top-level field. Check its spelling and "defaults"; for a nested or optional field, use edit`;
 
 type Fields = Map<string, unknown>;
 
-/** A change of one top-level field. Nothing here yields. */
+/** One call of `profile.increment` or `profile.set`. It is immutable, and no method yields. */
 export class FieldChange {
-	/** Checks the arguments of the public call `what`. Throws at its caller. */
+	/** Validates the arguments of the public method named `what`. Throws at that method's caller. */
 	public constructor(
 		receiver: unknown,
 		public readonly what: "profile.increment" | "profile.set",
@@ -29,12 +29,12 @@ export class FieldChange {
 			error(`Baton: ${what} needs the name of a top-level field, not ${typeOf(field)}. For others, use edit`, 4);
 		if (what === "profile.increment" && !typeIs(value, "number"))
 			error(`Baton: ${what} needs a number to add to "${field}", not ${typeOf(value)}`, 4);
-		// The caller may go on changing its own.
+		// Copy the value, since the caller may keep changing it.
 		if (typeIs(value, "table")) this.value = fold(value, undefined, new Map());
 		else if (typeIs(value, "buffer")) this.value = buffer.fromstring(buffer.tostring(value));
 	}
 
-	/** The reported error, if it does not fit the game's `data`. */
+	/** Returns and reports an error if the field is unknown in `data`, or has another type. */
 	public refusal(
 		gate: Pick<DataGate<object>, "defaults" | "refusal" | "refusals">,
 		key: string,
@@ -46,7 +46,7 @@ export class FieldChange {
 		return err(gate.refusals.report(gate.refusal(key, { text: `${path} ${problem}`, path }).error));
 	}
 
-	/** The data after it. Throws if a stored field that it adds to is no number. Pure. */
+	/** Returns `data` with this change. Throws if an increment finds a value that is not a number. Pure. */
 	public appliedTo<D>(data: D): D {
 		const { field, value } = this;
 		const old = (data as Fields).get(field);
@@ -68,16 +68,18 @@ export class FieldChange {
 
 	private problemWith(data: Fields, defaults: Fields): string | undefined {
 		const { what, field, value } = this;
-		// A lockless profile that was never fetched would find that out only at its flush.
+		// Reject NaN and infinity now. A lockless profile that was never fetched would notice them only when it
+		// flushes.
 		if (typeIs(value, "number") && value - value !== 0) return unstorable(value);
 		const own = data.get(field);
 		const model = own ?? defaults.get(field);
 		if (model === undefined) {
-			// Data without defaults are a map, whose keys the game makes.
+			// With empty defaults, the data is a dictionary with arbitrary keys.
 			return defaults.isEmpty() ? undefined : UNKNOWN;
 		}
 		if (type(model) === type(value)) return undefined;
-		// A field may go back to the type of its default, where `false` stands for nothing. A map's key may go.
+		// `set` may restore the default's type, use any type if the default is `false`, or remove a key from a
+		// dictionary.
 		const fallback = defaults.get(field);
 		const fits = value === undefined ? defaults.isEmpty() : fallback === false || type(fallback) === type(value);
 		if (what === "profile.set" && fits) return undefined;

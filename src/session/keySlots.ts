@@ -4,13 +4,13 @@ import { invariant } from "../util/invariant";
 import { Operation } from "../util/operation";
 import { Session } from "./session";
 
-/** What this server does with one key: it loads it, or has it open. */
+/** A key that this server is loading or has open. */
 export class Slot<T extends object> {
-	/** Undefined while it loads. */
+	/** Undefined until the load has succeeded. */
 	public session?: Session<T>;
 	/** Wakes the threads that wait for this key's state to change. */
 	public readonly changes: Changes;
-	/** Its load, whose pause news of the key may end. */
+	/** The running load. Waking it ends its pause, for example when the holder replies. */
 	public load?: Operation;
 
 	public constructor(
@@ -21,10 +21,15 @@ export class Slot<T extends object> {
 	}
 }
 
-/** The keys that this server loads or has open; a key is here exactly as long as this server may write it. */
+/**
+ * The keys of one driver that this server is loading or has open.
+ *
+ * Invariant (rule 2.5): a key has one slot at most, for exactly as long as this server may write it under a session
+ * lock.
+ */
 export class KeySlots<T extends object> {
 	private readonly slots = new Map<string, Slot<T>>();
-	/** Insertion order, for everything that walks them. */
+	/** The slots in insertion order, so that iteration is deterministic. */
 	private readonly order = new Array<Slot<T>>();
 	private readonly freed: Changes;
 
@@ -56,7 +61,7 @@ export class KeySlots<T extends object> {
 		return this.order.map(({ key }) => key);
 	}
 
-	/** As of now: whoever walks them may free some. */
+	/** Returns a copy of the list, so that callers can free slots while iterating. */
 	public all(): ReadonlyArray<Slot<T>> {
 		return [...this.order];
 	}
@@ -67,7 +72,7 @@ export class KeySlots<T extends object> {
 		return sessions;
 	}
 
-	/** Yields until no key is left, or `deadline` on the platform's clock has passed. */
+	/** Yields until all slots are free, or until `deadline` on the platform's clock. */
 	public waitUntilEmpty(deadline: number): void {
 		this.freed.until(() => this.order.isEmpty(), deadline);
 	}

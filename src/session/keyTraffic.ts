@@ -6,36 +6,45 @@ import { StoredMeta, StoredRecord } from "../record/types";
 import { WINDOW_SECONDS } from "../util/timing";
 import { logWarning } from "../util/warnings";
 
-/** What a write is taken to cost beside the game's data, in bytes. */
+/** The assumed size of a record without the game's data, in bytes. */
 const OVERHEAD_BYTES = 2048;
-/** Up to this many bytes, an upper bound is good enough to pace saves. */
+/** Up to this many bytes, a cheap upper bound is accurate enough for pacing saves. */
 const ROUGH_BYTES = 50000;
-/** Data are measured anew once their upper bound has changed by this part. Until then the last size is scaled. */
+/**
+ * The data is measured again once its upper bound has changed by this fraction. Until then, the last size is scaled.
+ */
 const DRIFT = 0.1;
-/** What a lockless writer's entry takes, in bytes. */
+/** The size of one lockless writer's entry in `Meta.Flushed`, in bytes. */
 const LANE_BYTES = 53;
 
-/** What measuring data needs of a driver. */
+/** What {@link storedBytes} needs from a driver. */
 export interface Sizing {
 	readonly store: Store;
 	readonly gate: Pick<DataGate<object>, "roughBytesOf">;
 }
 
-/** The JSON size of admitted data in bytes: exact if it is above `enough`, otherwise maybe an upper bound. */
+/** Returns the JSON size of validated data in bytes. A result of `enough` or less may be only an upper bound. */
 export function storedBytes({ store, gate }: Sizing, data: object, enough: number): number {
 	const bound = gate.roughBytesOf(data);
 	return bound <= enough ? bound : store.platform.http.JSONEncode(data).size();
 }
 
-/** How much of one key's write throughput is in use, as far as this server knows. Nothing yields. */
+/**
+ * Estimates how much of one key's write quota of 4 MB a minute is in use. No method yields.
+ *
+ * Invariant: the estimate only delays commits and triggers a warning, so an error in it never loses data.
+ */
 export class KeyTraffic {
-	/** As the record had counted them at this server's last write. */
+	/** The recent writes that the record's `Meta.Traffic` listed at this server's last write. */
 	private counted: Writes = [];
-	/** The load, and the write before it, of a record that counted none: when they were, and the data's upper bound. */
+	/**
+	 * If the record had no `Meta.Traffic`: the times of the load and of the write before it, and the data's upper
+	 * bound.
+	 */
 	private uncounted?: { readonly times: ReadonlyArray<number>; readonly bound: number };
 	private metaBytes = 0;
 	private scale?: { readonly bound: number; readonly bytes: number };
-	/** Data whose upper bound is below this are not measured for the warning. */
+	/** Data with a smaller upper bound than this is not measured for the `large_profile` warning. */
 	private measuresFrom = LARGE_BYTES;
 	private measured?: { readonly at: number; readonly bytes: number };
 
@@ -44,19 +53,22 @@ export class KeyTraffic {
 		private readonly key: string,
 	) {}
 
-	/** The record was loaded with these data just now, `idleSeconds` after the write before. */
+	/** Records a load that just happened, `idleSeconds` after the record's previous write. */
 	public noteLoad(meta: StoredMeta, data: object, idleSeconds = math.huge): void {
 		this.note(meta);
 		if (meta.Traffic !== undefined) return;
 		this.uncounted = { times: [this.now() - idleSeconds, this.now()], bound: this.sizing.gate.roughBytesOf(data) };
 	}
 
-	/** The record was written just now. */
+	/** Records a write that just happened. */
 	public note({ Traffic }: StoredMeta): void {
 		this.counted = writesOf(Traffic, this.now());
 	}
 
-	/** The size of a record with admitted data like these, and like `outcome` in a `Pending`. 0 without a quota. */
+	/**
+	 * Returns the size of a record with `data`, and with `outcome` in its `Pending`. Returns 0 if the backend has no
+	 * quota.
+	 */
 	public recordBytes({ Pending, Meta }: StoredRecord, data: object, outcome: object = data): number {
 		const { store } = this.sizing;
 		if (!store.traits.isDataStore) return 0;
@@ -69,7 +81,10 @@ export class KeyTraffic {
 		return OVERHEAD_BYTES + bytes + this.dataBytes(data) + (Pending !== undefined ? this.dataBytes(outcome) : 0);
 	}
 
-	/** About how many bytes a save of `data` writes. Large data are measured once a minute, since that walks them. */
+	/**
+	 * Returns the approximate bytes that a save of `data` writes. Large data is measured only once a minute, since that
+	 * is slow.
+	 */
 	public saveBytes(data: object): number {
 		const { sizing, measured } = this;
 		const at = sizing.store.platform.clock();
@@ -79,7 +94,9 @@ export class KeyTraffic {
 		return this.measured.bytes;
 	}
 
-	/** Seconds until the key has room for so many copies of a record with `data`. 0 if it never will. */
+	/**
+	 * Returns the seconds until the quota has room for `copies` writes of a record with `data`, or 0 if it never will.
+	 */
 	public secondsUntilRoom(data: object, copies: number): number {
 		const { sizing, uncounted, counted } = this;
 		if (!sizing.store.traits.isDataStore) return 0;
@@ -91,7 +108,7 @@ export class KeyTraffic {
 		return secondsUntilFree([...(loads ?? []), ...counted], this.now(), roomFor(copies, bytes + beside));
 	}
 
-	/** Warns, once, if the data are large enough for the limit to be felt. */
+	/** Warns once if the data is so large that the key's write quota can delay saves. */
 	public warnIfLarge(data: object): void {
 		const { store, gate } = this.sizing;
 		const bound = gate.roughBytesOf(data);

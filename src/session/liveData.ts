@@ -4,15 +4,15 @@ import { Waiter } from "../util/waiter";
 import { Backlog, Backlogged, backlogOf, Snapshot } from "./backlog";
 import { Commit, CommitView } from "./commit";
 
-/** What {@link LiveData} tell their session. Nothing here yields. */
+/** The callbacks from {@link LiveData} to its session. None yields. */
 export interface LiveListener<D> {
-	/** The game sees these data from now on. Must run no code of the game. */
+	/** The game sees `data` from now on. Must not run game code. */
 	readonly onLive: (data: D) => void;
-	/** More changes are stable. `isLate`: they have waited for a commit. Must run no code of the game. */
-	readonly onStable: (hasNewData: boolean, isLate: boolean) => void;
+	/** More changes are stable. `wasDelayed` means they waited for a commit. Must not run game code. */
+	readonly onStable: (hasNewData: boolean, wasDelayed: boolean) => void;
 	/** All profiles that change together have changed, so handlers may run and writes may start. */
 	readonly onAnnounce: () => void;
-	/** Edits on top of a commit were dropped with it. */
+	/** Edits on top of a commit were dropped, because that commit was undone or could not finish. */
 	readonly onDropped: () => void;
 	/** The session is about to show the outcome of `commit`. Must not run game code. */
 	readonly onCommitBegan: (commit: Commit) => void;
@@ -22,7 +22,7 @@ export interface LiveListener<D> {
 	readonly onCommitEnded: () => void;
 	/** See `Backlogged.isScanned`. */
 	readonly isScanned?: () => boolean;
-	/** As `CommitView.reportStuck`. */
+	/** See `CommitView.reportStuck`. */
 	readonly onStuck: (cause: BatonError) => void;
 }
 
@@ -32,18 +32,23 @@ interface StableWait {
 }
 
 /**
- * A session's data in two versions: the latest, which the game sees and changes at once, and the stable ones, which
- * tails and saves may store. They differ only while changes wait in the server's backlog.
+ * Holds two versions of a session's data. The game sees and edits `latest`. The log and saves store `stable`.
+ *
+ * Invariant (rule E3): `stable` is an earlier or equal version of `latest`, and never depends on a commit that is not
+ * stored yet. They differ only while changes wait in the `Backlog`.
  */
 export class LiveData<D extends object> implements Backlogged, CommitView {
 	public latest: D;
 	public stable: D;
-	/** How many changes the latest data have, and how many of them the stable ones. */
+	/** The number of changes in `latest`, and in `stable`. */
 	public version = 0;
 	public stableVersion = 0;
 	public commit?: Commit;
-	/** During a commit: the data before it, and those that edits go on from, which are its outcome until an undo. */
-	private marks?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
+	/**
+	 * Set during a commit: the data before it, and the `base` of later edits, which is the outcome unless it was
+	 * undone.
+	 */
+	private savepoint?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
 	private hasUntoldDrop = false;
 	private waits: Array<StableWait> = [];
 	private readonly backlog: Backlog;
@@ -58,7 +63,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.backlog = backlogOf(platform);
 	}
 
-	/** An edit or a message. Does not yield. */
+	/** Applies an edit or a message. Does not yield. */
 	public change(data: D): void {
 		const change: Snapshot<D> = { data, version: this.version + 1 };
 		this.setLatest(change);
@@ -71,12 +76,15 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		return this.version === this.stableVersion;
 	}
 
-	/** Whether it has changes that are not stable, other than a commit's outcome. */
+	/** Returns true if edits or messages are not stable yet. A commit's outcome does not count. */
 	public hasUnstableEdits(): boolean {
-		return this.hasEditsOnTop() || (this.marks?.before ?? this).version > this.stableVersion;
+		return this.hasEditsOnTop() || (this.savepoint?.before ?? this).version > this.stableVersion;
 	}
 
-	/** Yields until the changes so far are stable or rolled back. Returns the error of {@link dismiss}, if that is first. */
+	/**
+	 * Yields until the changes so far are stable or rolled back. Returns the error of {@link dismiss} if that comes
+	 * first.
+	 */
 	public awaitStable(): BatonError | undefined {
 		if (this.isStable()) return undefined;
 		const ended = new Waiter<BatonError | undefined>(this.platform);
@@ -84,32 +92,32 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		return ended.wait();
 	}
 
-	/** Ends all waits for stable data. Does not yield. */
+	/** Makes all waiting calls of {@link awaitStable} return `why`. Does not yield. */
 	public dismiss(why: BatonError): void {
 		const { waits } = this;
 		this.waits = [];
 		for (const { ended } of waits) ended.resolve(why);
 	}
 
-	/** The record has the result of a commit. The session may have left that commit already. Does not yield. */
+	/** Makes a commit's stored outcome stable. The session may have left that commit already. Does not yield. */
 	public settle(data: D): void {
-		const stored: Snapshot<D> = { data, version: (this.marks?.base ?? this).version };
-		if (this.marks === undefined) this.setLatest(stored);
+		const stored: Snapshot<D> = { data, version: (this.savepoint?.base ?? this).version };
+		if (this.savepoint === undefined) this.setLatest(stored);
 		this.stabilize(stored, false);
 		this.announce();
 	}
 
 	/**
-	 * The commit is over for this session. Edits on top stay if their base is stored and the session `canSave` them. Runs no
-	 * code of the game: call {@link announce} afterwards.
+	 * Ends the session's part in its commit. Edits on top are kept if their base is stored and the session `canSave`
+	 * them, and are rolled back otherwise. Runs no game code, so call {@link announce} afterwards.
 	 */
 	public leaveCommit(canSave: boolean): void {
-		if (this.marks === undefined) return;
-		const { before, base } = this.marks;
+		if (this.savepoint === undefined) return;
+		const { before, base } = this.savepoint;
 		const kept = this.stableVersion === base.version ? base : before;
 		if (kept !== base || !canSave) this.rollBack(kept);
 		this.commit = undefined;
-		this.marks = undefined;
+		this.savepoint = undefined;
 		this.listener.onCommitEnded();
 		this.backlog.leave(this);
 	}
@@ -119,38 +127,38 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	 * that the other sessions' stable data has reached.
 	 */
 	public lateVersions(): { readonly before: object; readonly outcome: object; readonly latest: object } {
-		const { before, base } = this.marks!;
+		const { before, base } = this.savepoint!;
 		return { before: before.data, outcome: base.data, latest: (this.backlog.parkedOf(this) ?? base).data };
 	}
 
-	// See `CommitView` and `Backlogged`.
+	// `CommitView` and `Backlogged` document the following methods.
 
 	public show(commit: Commit, outcome: object): void {
 		const before: Snapshot<D> = { data: this.latest, version: this.version };
 		const base = outcome === before.data ? before : { data: outcome as D, version: before.version + 1 };
 		this.listener.onCommitBegan(commit);
 		this.commit = commit;
-		this.marks = { before, base };
+		this.savepoint = { before, base };
 		this.setLatest(base);
 		this.backlog.join(this, commit);
 	}
 
 	public undo(): void {
-		const { before, base } = this.marks!;
-		// The edits of a participant that was only read do not rest on the outcome.
+		const { before, base } = this.savepoint!;
+		// If the commit only read this participant, its edits do not depend on the outcome and can stay.
 		if (base !== before) this.rollBack(before);
-		this.marks = { before, base: before };
+		this.savepoint = { before, base: before };
 	}
 
 	public hasEditsOnTop(): boolean {
-		return this.marks !== undefined && this.version > this.marks.base.version;
+		return this.savepoint !== undefined && this.version > this.savepoint.base.version;
 	}
 
-	public stabilize({ data, version }: Snapshot, isLate: boolean): void {
+	public stabilize({ data, version }: Snapshot, wasDelayed: boolean): void {
 		const hasNewData = data !== this.stable;
 		this.stable = data as D;
 		this.stableVersion = version;
-		this.listener.onStable(hasNewData, isLate);
+		this.listener.onStable(hasNewData, wasDelayed);
 	}
 
 	public announce(): void {

@@ -9,24 +9,30 @@ import { Operation } from "../util/operation";
 import { POLL_SECONDS, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
-/** A record is measured after so many failed tries. An ordinary handoff is over by then. */
+/** The record's size is measured after this many failed tries. A normal handoff has finished by then. */
 const MEASURES_AFTER = 3;
-/** The share of a key's read throughput that one waiting load may use. */
+/** The share of a key's read quota that one waiting load may use. */
 const READ_SHARE = 0.5;
 
-/** Lets one load wait out the throughput limit of its key, and its server's empty request budget. */
+/**
+ * Paces one load's tries, and extends its deadline while its key is throttled or the server's request budget is empty.
+ *
+ * Invariant: it changes only when a load tries and gives up, never which lock it may take.
+ */
 export class LoadPace {
-	/** What the last try found stored, and when that was written, in Unix seconds on the store's clock. */
+	/** The value that the last try found, and when that was written, in Unix seconds on the store's clock. */
 	public found?: { readonly value: unknown; readonly writtenAt?: number };
 	private failures = 0;
 	private bytes?: number;
 	private isThrottled = false;
-	/** How long it has waited behind an empty budget. */
+	/** Seconds that the load has spent waiting while the request budget was empty. */
 	private queuedSeconds = 0;
 
 	public constructor(private readonly store: Store) {}
 
-	/** Makes a try, or the pause after a failed one, and yields as that does. Its time does not count if the budget is empty. */
+	/**
+	 * Runs a try or a pause, and yields if that does. If the budget is empty, its duration is added to the deadline.
+	 */
 	public queueing<R>(step: () => R): R {
 		const { budget, platform } = this.store;
 		const wasEmpty = budget?.isEmpty() === true;
@@ -37,8 +43,8 @@ export class LoadPace {
 	}
 
 	/**
-	 * As `Store.update`. While the budget is empty or the key throttled, and the load is wanted, its timeout stands still: the update is in Roblox's
-	 * queue, where a second one would only line up behind it.
+	 * Like `Store.update`, but the timeout pauses while the budget is empty or the key is throttled. The request is
+	 * then in Roblox's queue, where a retry would only wait behind it.
 	 */
 	public update<R>(key: string, waiting: Waiting, transform: Transform<R>, operation: Operation): Result<Answer<R>> {
 		const { store } = this;
@@ -72,26 +78,30 @@ export class LoadPace {
 		this.bytes = jsonBytes(platform.http, value);
 	}
 
-	/** Seconds that the load waits beyond its deadline. */
+	/** Returns the seconds by which the load's deadline is extended. */
 	public extraSeconds(): number {
 		return this.queuedSeconds + this.limitSeconds();
 	}
 
-	/** Whether only the limit is in the way: the record was found without a lock. */
+	/** Returns true if the record was unlocked at the last try, so that only the key's quota delays the load. */
 	public waitsForLimitOnly(): boolean {
 		if (this.limitSeconds() === 0) return false;
 		const shape = shapeOf(this.found?.value);
 		return shape.kind === "record" && shape.record.Lock === undefined;
 	}
 
-	/** The shortest pause between two tries, in seconds: each one reads the whole record. */
+	/**
+	 * Returns the shortest pause between tries, in seconds. Each try reads the whole record, which counts against the
+	 * quota.
+	 */
 	public leastPause(): number {
 		return (WINDOW_SECONDS * (this.bytes ?? 0)) / (READ_BYTES * READ_SHARE);
 	}
 
 	/**
-	 * Seconds that it waits for the key's limit. A large record needs no error for that, since Roblox may queue a throttled
-	 * write in silence. It gets two windows: the last holder's release may need the first.
+	 * Returns the extra seconds for the key's quota. A large record gets them even without an error, since Roblox may
+	 * queue a throttled write silently. It gets two quota windows, because the previous holder's release may need the
+	 * first.
 	 */
 	private limitSeconds(): number {
 		if ((this.bytes ?? 0) >= LARGE_BYTES) return 2 * (WINDOW_SECONDS + this.leastPause());

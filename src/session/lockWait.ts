@@ -2,11 +2,11 @@ import { Waiting } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { Evidence } from "../handoff/evidence";
 import { HolderWatch } from "../handoff/holderWatch";
-import { Obstacle } from "../record/entry";
+import { Obstacle } from "../record/admission";
 import { StoredLock, StoredRecord } from "../record/types";
-import { Clearing } from "../recovery/clearing";
+import { ConflictResolver } from "../recovery/conflictResolver";
 import { KeyMemory, Known, NextTry, Tried } from "../recovery/request";
-import { ClearingContext } from "../recovery/context";
+import { ResolverContext } from "../recovery/context";
 import { Result } from "../result";
 import { Operation } from "../util/operation";
 import { BackOff, doubling } from "../util/retry";
@@ -15,40 +15,40 @@ import { LoadPace } from "./loadPace";
 /** The pauses between the tries of a load. */
 const POLLS = doubling(0.5, 2);
 
-/** One load's wait for a lock by another protocol than Baton's handoff. */
+/** One load's wait for a lock under the protocol of ProfileStore or ProfileService. */
 export interface LockWaiter {
-	/** Until when the load goes on at least, on the platform's clock. */
+	/** Returns the earliest time at which the load may give up, on the platform's clock. */
 	deadline(): number;
 	/**
-	 * A try has ended. It has found `record` locked, with nothing to take that by; undefined otherwise. May yield. Returns
-	 * the least pause before the next try, in seconds.
+	 * Called after each failed try. `record` is set if the try found it locked and there is no evidence against the
+	 * holder. May yield. Returns the shortest pause before the next try, in seconds.
 	 */
 	meet(record: StoredRecord | undefined): number;
-	/** What lets the next try take that lock. */
+	/** Returns evidence that lets the next try take that lock, if any. */
 	evidence?(): Evidence | undefined;
-	/** The load is over. Does not yield. */
+	/** Called when the load ends. Does not yield. */
 	stop?(): void;
 	/** See `ResolveRequest.watchDeadline`. */
 	watchDeadline?(lock: StoredLock): number | "skip";
-	/** Given if the newest load of a record is to win. */
+	/** Set if the newest load of a record must win, as in ProfileStore. */
 	readonly order?: LoadOrder;
 }
 
-/** One load's place among those of other servers. Nothing here yields. */
+/** Orders one load relative to loads of the same key on other servers. No method yields. */
 export interface LoadOrder {
-	/** Whether a newer load wants the record. Then this one ends. */
+	/** True if a newer load wants the record, so this one must give up. */
 	readonly isSuperseded: boolean;
-	/** A try has met this session. Returns false if a newer load has begun it. */
+	/** Called when a try finds the lock with `token`. Returns false if a newer load took that lock. */
 	waitsFor(token: string): boolean;
-	/** The JobId of a server whose newer load has asked for this record. */
+	/** Returns the JobId of a server whose newer load has requested this record, if any. */
 	laterAsker(record: StoredRecord): string | undefined;
 }
 
-/** What taking locks needs of a driver. */
-export interface LockContext<T extends object> extends ClearingContext<T> {
-	/** For records that other libraries lock too. */
+/** What taking locks needs from a driver. */
+export interface LockContext<T extends object> extends ResolverContext<T> {
+	/** Set if other libraries lock the same records. */
 	readonly waiterOf?: (key: string) => LockWaiter;
-	/** Who waits for each try of a load. Default: `player`. */
+	/** Selects the timeout for each try of a load. Default: `player`. */
 	readonly loadsWait?: Waiting;
 }
 
@@ -56,23 +56,29 @@ export interface LockContext<T extends object> extends ClearingContext<T> {
 export interface LockRequest {
 	readonly key: string;
 	readonly userIds?: ReadonlyArray<number>;
-	/** Whether to wait for another server's lock. */
+	/** Whether to wait for another server's lock, instead of failing with `profile_locked`. */
 	readonly waitsForLock: boolean;
-	/** Whether no player has joined for it: the lock's holder tells that to the player who is there. */
+	/** True if no player has joined for this load. The holder then kicks its player with a maintenance message. */
 	readonly isForNobody: boolean;
-	/** Token of a trade's pointer, or id of a transaction, that is given up by an operator's word. */
+	/** The value of the load option `abandonTransaction`. */
 	readonly abandons?: string;
-	/** A proof under way, a throttled key, an empty budget or another protocol may put its deadline off. */
+	/**
+	 * Its deadline may be extended for a running proof, a throttled key, an empty budget or another library's protocol.
+	 */
 	readonly operation: Operation;
 }
 
-/** Repeats one write until the record is free for it. */
+/**
+ * Retries a load's write until the record is free. Between tries it asks the holder to release the lock, and waits.
+ *
+ * Invariant (rule 2.4): one deadline limits all waits together, and no release request is sent once the load has ended.
+ */
 export class LockWait<T extends object> {
 	public readonly token: string;
-	public readonly clearing: Clearing<T>;
+	public readonly resolver: ConflictResolver<T>;
 	public readonly quota: LoadPace;
 	public readonly other?: LockWaiter;
-	/** Whether a try has got no answer. */
+	/** True if a try failed without a response, and so may have taken the lock. */
 	public mayHaveLanded = false;
 	private holder?: HolderWatch;
 	private readonly polls = new BackOff(POLLS);
@@ -87,7 +93,7 @@ export class LockWait<T extends object> {
 		this.quota = new LoadPace(context.store);
 		this.other = waitsForLock ? context.waiterOf?.(key) : undefined;
 		this.firstDeadline = operation.deadline;
-		this.clearing = new Clearing(context, {
+		this.resolver = new ConflictResolver(context, {
 			key,
 			userIds,
 			purpose: "load",
@@ -102,10 +108,10 @@ export class LockWait<T extends object> {
 		});
 	}
 
-	/** Yields. Errors: those of `Clearing.run`. */
+	/** Calls `attempt` until it succeeds. Yields. Errors: those of `ConflictResolver.run`. */
 	public run<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		const result = this.request.operation.run(() =>
-			this.clearing.run((known) => {
+			this.resolver.run((known) => {
 				const tried = this.quota.queueing(() => attempt(known));
 				this.moveDeadline();
 				return tried;
@@ -116,25 +122,26 @@ export class LockWait<T extends object> {
 		return result;
 	}
 
-	/** What happens between two tries. Yields. Returns whether another follows. */
+	/** Runs between two tries. Yields. Returns true if another try should follow. */
 	private pause(why: BatonError, { obstacle, atOnce }: NextTry): boolean {
 		const { operation, waitsForLock } = this.request;
 		const { quota, other } = this;
 		const held = obstacle?.keep === "held" ? obstacle : undefined;
 
-		// The store. What it refuses for good has not landed, and will not.
+		// A request that the store rejects permanently was not applied, and retrying cannot help.
 		if (obstacle === undefined && why.retryable === false) return false;
 		this.mayHaveLanded ||= obstacle === undefined;
 		quota.failed(why);
 		this.moveDeadline();
 
-		// Baton's handoff. Each request makes the holder read the record, which would use up a throttled key's reads too.
+		// Ask the holder to release. Stop if only the quota is in the way, since each request makes the holder read the
+		// key too.
 		if (held !== undefined && !atOnce) this.ask(held.lock);
 		if (quota.waitsForLimitOnly()) this.stopAsking();
-		// Taking the lock only to give it back would cost two writes.
+		// If the load was cancelled, stop now. Taking the lock only to release it would cost two writes.
 		if (operation.isCancelled()) return false;
 
-		// Any other protocol.
+		// Follow ProfileStore's protocol too, if the record is shared.
 		const otherPause = other?.meet(this.holder?.evidence() === undefined ? held?.record : undefined) ?? 0;
 		this.moveDeadline();
 		if (other?.order?.isSuperseded === true) return false;
@@ -145,7 +152,7 @@ export class LockWait<T extends object> {
 		return this.rest(obstacle, math.max(quota.leastPause(), otherPause));
 	}
 
-	/** Yields until the next try is due. Returns false if there is none. */
+	/** Yields until the next try is due. Returns false if the load should give up instead. */
 	private rest(obstacle: Obstacle | undefined, leastSeconds: number): boolean {
 		const { operation } = this.request;
 		const { holder } = this;

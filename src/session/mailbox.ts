@@ -3,24 +3,31 @@ import { countKept } from "../record/inbox/kept";
 import { MessageRules } from "../record/inbox/messageRules";
 import { StoredMessage, StoredMeta } from "../record/types";
 
-/** Bytes of applied messages from which a save is due. The next one may be minutes away, and an inbox holds 16 KB. */
-const MOST_HELD_BYTES = 4096;
+/**
+ * A save starts once applied messages take this many bytes. An inbox holds only 16 KB, and the next autosave may be
+ * minutes away.
+ */
+const MAX_HELD_BYTES = 4096;
 
-/** Applies each message of a session's inbox once, and knows which the record still has to drop. Nothing here yields. */
+/**
+ * Applies the messages in a session's inbox, and tracks which of them the next save must remove. No method yields.
+ *
+ * Invariant: each message is applied once, and leaves the inbox in the same write that stores its effect.
+ */
 export class Mailbox<T extends object> {
-	/** How many messages the record was last seen to keep for others. */
+	/** The number of rejected messages for other players that the record held at the last read. */
 	public keptCount: number;
-	/** Messages whose effect the current data have, and that may still wait in the record. */
+	/** Messages that were applied in memory, and may still be in the record's inbox. */
 	private held: ReadonlyArray<StoredMessage>;
-	/** By id: the first version of the data that has the effect of a held message. */
+	/** For each of `held`, by id: the first version of the data that includes its effect. */
 	private readonly versions = new Map<string, number>();
-	/** The inbox as last seen, until it is delivered. */
+	/** The inbox from the last read, until {@link deliver} processes it. */
 	private waiting: ReadonlyArray<StoredMessage>;
-	/** Ids that are not applied again, since a view of the inbox may be old; and those of them that were refused. */
+	/** The ids that were already processed, and those of them that failed. An outdated read may show them again. */
 	private readonly done: Set<string>;
 	private readonly refused = new Set<string>();
 
-	/** The session begins with this record, and with data that have the effect of `taken`. */
+	/** Takes the loaded record's inbox. `taken` are messages that the load has already applied. */
 	public constructor(
 		private readonly rules: Pick<MessageRules<T>, "deliver" | "bytesOf">,
 		private readonly key: string,
@@ -33,13 +40,16 @@ export class Mailbox<T extends object> {
 		this.done = new Set([...MessageIds, ...taken.map(({ Id }) => Id)]);
 	}
 
-	/** The record's inbox was read, or written. */
+	/** Stores the inbox that a read or write has returned, for {@link deliver}. */
 	public receive(inbox: ReadonlyArray<StoredMessage> = []): void {
 		this.waiting = inbox;
 		this.keptCount = countKept(inbox);
 	}
 
-	/** `current` with the effect of the messages that wait, to become `version`; undefined if none was applied. */
+	/**
+	 * Applies the waiting messages to `current`, and returns the data for `version`. Returns undefined if none was
+	 * applied.
+	 */
 	public deliver(current: DeepReadonly<T>, version = 0, recipient?: object): DeepReadonly<T> | undefined {
 		if (this.waiting.isEmpty()) return undefined;
 		const fresh = this.waiting.filter(({ Id }) => !this.done.has(Id));
@@ -53,14 +63,16 @@ export class Mailbox<T extends object> {
 		return taken.isEmpty() ? undefined : data;
 	}
 
-	/** The ids that a save of this version of the data takes out of the inbox; undefined for none. */
+	/**
+	 * Returns the message ids that a save of this version must remove from the inbox, or undefined if there are none.
+	 */
 	public heldIds(version = math.huge): ReadonlyArray<string> | undefined {
 		if (this.held.isEmpty()) return undefined;
 		const ids = this.held.mapFiltered(({ Id }) => ((this.versions.get(Id) ?? 0) <= version ? Id : undefined));
 		return ids.isEmpty() ? undefined : ids;
 	}
 
-	/** An answered write has taken these out of the inbox. */
+	/** Records that a successful write has removed these messages from the inbox. */
 	public acknowledge(ids: ReadonlyArray<string> | undefined): void {
 		if (ids === undefined) return;
 		for (const id of ids) this.versions.delete(id);
@@ -68,10 +80,12 @@ export class Mailbox<T extends object> {
 	}
 
 	public needsSave(): boolean {
-		return this.held.reduce((sum, message) => sum + this.rules.bytesOf(message), 0) >= MOST_HELD_BYTES;
+		return this.held.reduce((sum, message) => sum + this.rules.bytesOf(message), 0) >= MAX_HELD_BYTES;
 	}
 
-	/** Whether the record may hold messages that this session has applied, or applies after a trade. */
+	/**
+	 * Returns true if the record may still hold messages that this session has applied, or will apply after a commit.
+	 */
 	public hasUnsaved(): boolean {
 		return !this.held.isEmpty() || !this.waiting.isEmpty();
 	}
@@ -80,7 +94,7 @@ export class Mailbox<T extends object> {
 		return this.done.has(id);
 	}
 
-	/** Whether the record is known to have the effect of the message. */
+	/** Returns true if the record is known to include the effect of the message. */
 	public hasStored(id: string): boolean {
 		return this.done.has(id) && !this.refused.has(id) && !this.held.some(({ Id }) => Id === id);
 	}

@@ -20,12 +20,12 @@ type Table = Map<defined, unknown>;
  */
 const MAX_COMPARED_TABLES = 50000;
 
-/** What an {@link OpenDraft} needs of its profile. */
+/** What an {@link OpenDraft} needs from its profile. */
 export interface DraftHost {
 	readonly name: ProfileName;
 	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults">;
 	readonly platform: Platform;
-	/** Makes nested calls and reads of `profile.data` go to this draft, or with `false` to none. */
+	/** Sends nested calls and reads of `profile.data` to this draft, or to none with `false`. */
 	readonly setDraft: (draft: OpenDraft | false) => void;
 }
 
@@ -35,18 +35,18 @@ export interface DraftHost {
  * call that fails leaves the tables as they were. Nothing here yields.
  */
 export class OpenDraft implements Closable {
-	/** False once its function has returned, and only reads still go to it. */
+	/** False once its function has returned. Only reads go to the draft then. */
 	public takesCalls!: boolean;
-	/** Called for each nested call that has changed it. */
+	/** Called for each nested call that changes the draft. */
 	public onJoin?: () => void;
 	private readonly host!: DraftHost;
-	/** The draft of the same profile that was open before. */
+	/** The draft of the same profile that was open before this one, if any. */
 	private readonly outer!: OpenDraft | false;
-	/** The draft itself, the data that it was made of, and the origin of each of its tables. */
+	/** The draft's tables, the data that they were copied from, and the original of each table. */
 	private readonly tables!: object;
 	private readonly base!: object;
 	private readonly sources!: Sources;
-	/** The draft as of the last nested call. */
+	/** A frozen copy of the draft as of the last nested call. */
 	private snapshot!: object | false;
 	private reads?: { count: number; readonly maxChecked: number };
 
@@ -87,7 +87,9 @@ export class OpenDraft implements Closable {
 		this.host.setDraft(this.outer);
 	}
 
-	/** Returns what `profile.data` shows, which is `stored` before the first nested call. Warns if the draft is newer. */
+	/**
+	 * Returns the value for `profile.data`, which is `stored` until the first nested call. Warns if the draft is newer.
+	 */
 	public read(stored: object): object {
 		const shown = this.snapshot || stored;
 		this.reads ??= { count: 0, maxChecked: MAX_COMPARED_TABLES / this.sources.size() };
@@ -104,7 +106,7 @@ export class OpenDraft implements Closable {
 		return shown;
 	}
 
-	/** A nested `increment` or `set`. Errors: `invalid_data`. */
+	/** Runs a nested `increment` or `set`. Errors: `invalid_data`. */
 	public changeField(change: FieldChange): Result<object> {
 		const refusal = change.refusal(this.host.gate, this.host.name.key, this.tables);
 		if (refusal !== undefined) return refusal;
@@ -118,7 +120,7 @@ export class OpenDraft implements Closable {
 			write(value);
 			return isStorable;
 		};
-		// The outer function may write to the new table, which can hold frozen ones.
+		// Store a writable copy, since the outer function may write to the value and it may contain frozen tables.
 		return this.keep(
 			isStorableBefore,
 			() => write(old),
@@ -126,7 +128,10 @@ export class OpenDraft implements Closable {
 		);
 	}
 
-	/** A nested `edit`. Errors: `invalid_data`. Throws, at the caller of `profile.edit`, if its function throws or yields. */
+	/**
+	 * Runs a nested `edit`. Errors: `invalid_data`. Throws at the caller of `profile.edit` if the function throws or
+	 * yields.
+	 */
 	public edit(edit: Edit): Result<object> {
 		const { tables, sources, snapshot } = this;
 		const { platform } = this.host;
@@ -153,8 +158,8 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Ends a nested call. If it has made the draft unstorable, calls `undo`. A draft that the outer function has left unstorable
-	 * for now, such as a list that it is still filling, keeps the change, and is checked at the end.
+	 * Finishes a nested call, and calls `undo` if that made the draft unstorable. If the draft was already unstorable,
+	 * such as an array that the outer function is still filling, the change stays and is validated at the end.
 	 */
 	private keep(isStorableBefore: () => boolean, undo: () => void, onStorable: () => void): Result<object> {
 		const data = this.folded();
@@ -180,7 +185,7 @@ export class OpenDraft implements Closable {
 
 const isFrozen = (value: object): boolean => table.isfrozen(value);
 
-/** Makes every table of a draft writable. Those off the outer function's path are still frozen. */
+/** Makes every table of a draft writable. Tables outside the outer function's path are still frozen. */
 function thawAll(parent: Table, sources: Sources, seen: Set<object>): void {
 	seen.add(parent);
 	for (const [key, child] of pairs(parent)) {
@@ -190,7 +195,7 @@ function thawAll(parent: Table, sources: Sources, seen: Set<object>): void {
 	}
 }
 
-/** The same for the tables along a path, as far as they exist. */
+/** Makes the tables along a path writable, as far as they exist. */
 function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sources): void {
 	let parent = top;
 	for (const key of keys) {

@@ -20,26 +20,30 @@ import { Profile } from "./profile";
 import { badHandler, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
 
-/** What to do in place of a method of a profile that a commit's function is given. */
+/** The advice in the error for calling a participant's methods inside a commit's function. */
 export const PARTICIPANT_CURE = "Change the data that the function gets instead: they are saved with the commit";
 
-/** What the game's profile asks of its session. */
+/** What an {@link OpenProfile} needs from its session. */
 export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" | "release" | "reacquire"> {
 	readonly context: SessionContext<T>;
 	readonly name: ProfileName;
 	readonly state: SessionState;
 	readonly live: Pick<LiveData<DeepReadonly<T>>, "latest" | "change">;
 	readonly commits: CommitSide<T>;
-	/** Why an edit is refused; undefined while none is. Does not yield. */
+	/** Returns the error that an edit would fail with now, if any. Does not yield. */
 	editError(): BatonError | undefined;
 }
 
-/** The object that the game holds of a session. It checks the game's calls, and runs the game's functions. */
+/**
+ * The `Profile` object that the game holds. It validates the game's calls and runs its edit functions.
+ *
+ * Invariant: only validated, frozen data reaches the session. An edit that fails, throws or yields changes nothing.
+ */
 export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public readonly key: string;
-	// Fields, since the game reads them. The session keeps them current.
+	// These are fields instead of getters, because roblox-ts has none. The session keeps them up to date.
 	public readonly data!: DeepReadonly<T>;
-	/** Where the session writes `data`. */
+	/** The table in which the session stores the value of `data`. */
 	public readonly shown: DataField<DeepReadonly<T>>;
 	public active = true;
 	public player?: Player;
@@ -48,40 +52,45 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public readonly onReleased: Signal<[]>;
 	public readonly onLockLost: Signal<[BatonError]>;
 	public readonly onReleaseRequested: Signal<[requester: string]>;
-	/** While the function given to `update` runs. */
+	/** True while the function of `edit` or `update` is running. */
 	public isUpdating = false;
-	/** The draft that a running function has of its data. Never undefined, which would be slow to read. */
+	/** The draft that a running function has open. It is `false` instead of undefined, which would be slow to read. */
 	private draft: OpenDraft | false = false;
 	private readonly drafting: DraftHost & { readonly owner: DraftOwner };
-	/** The data that `onChanged` has told last. */
+	/** The data that `onChanged` last fired with. */
 	private told: DeepReadonly<T>;
 	private readonly deciding: { readonly now?: Decision };
 	private watchers: ReadonlyArray<() => void> = [];
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
 
-	/** The session behind a profile, open or not; undefined for any other value. Does not yield. */
+	/** Returns the session behind a profile, or undefined if `value` is not a profile. Does not yield. */
 	public static hostOf(value: unknown): ProfileHost<object> | undefined {
 		return value instanceof OpenProfile ? (value as OpenProfile<object>).session : undefined;
 	}
 
-	/** The session behind a profile, as commits may use it; undefined for any other value. Does not yield. */
+	/**
+	 * Returns the commit interface of a profile's session, or undefined if `value` is not a profile. Does not yield.
+	 */
 	public static commitsOf<D extends object>(value: unknown): CommitSide<D> | undefined {
 		return value instanceof OpenProfile ? (value as OpenProfile<D>).session.commits : undefined;
 	}
 
-	/** A locked profile as the owner of drafts; false for any other value. Does not yield. */
+	/** Returns `value` if it is a session-locked profile, and false otherwise. Does not yield. */
 	public static ownerOf(value: unknown): DraftOwner | false {
 		return value instanceof OpenProfile && (value as OpenProfile<object>);
 	}
 
-	/** Whether a value is a profile that a running function decides about, so that no commit can have it. Does not yield. */
+	/**
+	 * Returns true if `value` is a profile that a running edit or commit function is changing. It cannot join a commit
+	 * then.
+	 */
 	public static isInFunction(value: unknown): boolean {
 		return value instanceof OpenProfile && (value.isUpdating || value.isDeciding());
 	}
 
 	/**
-	 * As `onChanged`, but without a thread for each call, so `watcher` must neither yield nor throw. Returns a function
-	 * that removes it. Does not yield.
+	 * Calls `watcher` on every change, like `onChanged` but without a new thread. It must not yield or throw. Returns a
+	 * function that removes it. Does not yield.
 	 */
 	public static watch<D extends object>(profile: Profile<D>, watcher: () => void): () => void {
 		const own = profile as OpenProfile<D>;
@@ -90,8 +99,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	/**
-	 * As `update`, for the public call `what`. `attach` runs after `change`, and may return other attachments. `by` is
-	 * the game's function, for warnings. Does not yield.
+	 * Like `update`, on behalf of the public function named `what`. `attach` runs after `change`, and may return new
+	 * attachments. `by` is the game's function, for warnings. Does not yield.
 	 */
 	public static updateWith<D extends object>(
 		profile: Profile<D>,
@@ -140,7 +149,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
-		// Games call it many times a second for each player, so the usual case takes a short way.
+		// Fast path for the usual case, since games call this many times a second for each player.
 		const isUsual =
 			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
 		const isFree = isUsual && !this.draft && this.deciding.now === undefined && this.session.state.kind === "open";
@@ -174,7 +183,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public release(): Result<undefined> {
-		// A handler of the release calls it. Waiting would keep the rest of that handler out of the last save.
+		// Called from an `onReleasing` handler. Yielding would keep the rest of that handler's changes out of the last
+		// save.
 		if (this.session.state.kind === "parting") return ok(undefined);
 		if (!this.session.commits.hasEnded()) stayOutside(this.session.context.store.platform, "profile.release");
 		return this.session.release();
@@ -202,11 +212,14 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		};
 	}
 
-	/** Why the public call `what` can change nothing now, reported. Throws at its caller if it is nested in another. */
+	/**
+	 * Returns and reports the error that keeps the method `what` from changing data now. Throws if it is nested in
+	 * another call.
+	 */
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
 		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
-		// The result of the message's function would overwrite the change.
+		// The data that the message's function returns would overwrite this change.
 		if (this.draft !== false) error(`Baton: ${what} was called inside the function of a message`, 4);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
@@ -220,7 +233,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (refusal !== undefined) return refusal;
 		const before = this.staged() ?? this.session.live.latest;
 		const changed = change.appliedTo(gate.forGame(before));
-		return this.take(changed === before ? ok(before) : gate.admit(this.key, changed, before), before);
+		return this.take(changed === before ? ok(before) : gate.validate(this.key, changed, before), before);
 	}
 
 	private apply(
@@ -234,18 +247,19 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (refusal !== undefined) return refusal;
 		this.isUpdating = true;
 		const before = this.staged() ?? this.session.live.latest;
-		// The data are checked in this thread, too: it is used again and again, so its stack is large enough already.
+		// Validate inside `noYield` too. Its thread is reused, so its stack has already grown large enough for deep
+		// data.
 		const ran = noYield(
 			(): Result<DeepReadonly<T>> => {
 				const changed = change(gate.forGame(before));
 				this.isUpdating = false;
-				// What the function started may have released it meanwhile.
+				// Check again, since the function may have caused the profile's release.
 				const closedMeanwhile = this.session.editError();
 				if (closedMeanwhile !== undefined) return err(closedMeanwhile);
 				const attached = attach?.();
 				return changed === before && attached === undefined
 					? ok(before)
-					: gate.admit(this.key, changed, before, attached, by);
+					: gate.validate(this.key, changed, before, attached, by);
 			},
 			this.session.context.store.platform.task.cancel,
 			true,
@@ -254,35 +268,36 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
 	}
 
-	/** Makes admitted data the profile's. */
-	private take(admitted: Result<DeepReadonly<T>>, before: DeepReadonly<T>): Result<DeepReadonly<T>> {
+	/** Applies validated data to the profile, or reports the validation error. */
+	private take(validated: Result<DeepReadonly<T>>, before: DeepReadonly<T>): Result<DeepReadonly<T>> {
 		const { gate } = this.session.context;
-		if (!admitted.success) return err(gate.refusals.report(admitted.error));
-		if (admitted.value === before) return ok(this.data);
-		gate.noteUpdate(admitted.value, before);
-		this.change(admitted.value, before);
-		const shown = gate.forGame(admitted.value);
-		return shown === admitted.value ? admitted : ok(shown);
+		if (!validated.success) return err(gate.refusals.report(validated.error));
+		if (validated.value === before) return ok(this.data);
+		gate.noteUpdate(validated.value, before);
+		this.change(validated.value, before);
+		const shown = gate.forGame(validated.value);
+		return shown === validated.value ? validated : ok(shown);
 	}
 
-	/** Inside the function of a commit, the change goes with that commit. */
+	/** Applies a change. Inside a commit's function, the change joins that commit instead. */
 	private change(data: DeepReadonly<T>, before: DeepReadonly<T>): void {
 		const { live, context } = this.session;
 		const extras = this.deciding.now && extrasOf(context.store.platform);
 		if (extras === undefined) return live.change(data);
 		const side = this.side();
-		if (extras.admits(side))
+		if (extras.accepts(side))
 			return extras.stage(
 				side,
 				data,
 				(shown) => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>)),
 			);
-		// No marker can decide for both.
+		// This driver uses another marker store, so the change cannot be atomic with the commit. Apply it now, and undo
+		// it on a rollback.
 		extras.onUndo(() => this.session.editError() ?? live.change(before));
 		live.change(data);
 	}
 
-	/** What the running function of a commit, or an earlier one, has made of a profile that is not in its list. */
+	/** Returns the data that a running commit has staged for this profile, if the commit's call does not list it. */
 	private staged(): DeepReadonly<T> | undefined {
 		const extras = this.deciding.now && extrasOf(this.session.context.store.platform);
 		return extras?.guestOf(this.side())?.data as DeepReadonly<T> | undefined;
@@ -302,20 +317,20 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		error(`Baton: ${what} was called inside the function of a trade or transaction. ${PARTICIPANT_CURE}`, level);
 	}
 
-	// What the session has it do. None of these yields.
+	// The following methods are for the session. None of them yields.
 
 	public openDraft(tables: object, base: object, sources: Sources): OpenDraft {
 		return OpenDraft.open(this.drafting, this.draft, tables, base, sources);
 	}
 
-	/** Fires `onChanged` if the data have changed since it last fired. */
+	/** Fires `onChanged` if the data has changed since it last fired. */
 	public announce(): void {
-		// Not `this.data`, which shows an open draft.
+		// Do not read `this.data`, which would show an open draft.
 		const { data } = this.shown;
 		const { told } = this;
 		this.told = data;
 		if (data === told) return;
-		// The game's handlers may read the leaderstats.
+		// Run the watchers first. They update leaderstats, which the game's handlers may read.
 		for (const watcher of this.watchers) watcher();
 		if (this.onChanged.isHeard()) this.onChanged.fire(data, told);
 	}

@@ -6,116 +6,132 @@ import { Result } from "../result";
 import { Subscribable } from "../util/signal";
 
 /**
- * The data of one player, or of another record that `driver.load` has opened. Only this server may change them, with
- * `increment`, `set`, `edit` or `update`. Baton saves the changes during play, and when the profile is released.
+ * The data of one player, or of another key that `driver.load` has opened. This server holds its session lock, and
+ * changes it with `increment`, `set`, `edit` or `update`. Baton saves it automatically, and when the profile is
+ * released.
  */
 export interface Profile<T extends object> {
-	/** The key of the record, such as `Player_123`. */
+	/** The DataStore key, such as `Player_123`. */
 	readonly key: string;
-	/** The data now, with the outcome of a trade that is still being stored. Write with `edit`. Buffers are copies. */
+	/**
+	 * The current data, including the outcome of a trade that is still being stored. It is read-only: use `edit` to
+	 * change it.
+	 */
 	readonly data: DeepReadonly<T>;
-	/** Whether `update` still works. False after a release, and when another server has taken the record. */
+	/** True while the profile accepts edits. False after a release, or once another server has taken its lock. */
 	readonly active: boolean;
-	/** The player whose data these are. Undefined if `driver.load` has opened the profile. */
+	/** The player who owns the data. Undefined if `driver.load` opened the profile. */
 	readonly player?: Player;
-	/** The user ids that Roblox keeps with the record, for the right to erasure. Undefined keeps those that are stored. */
+	/** The user ids that the record is tagged with, for GDPR requests. If undefined, the stored tags stay. */
 	readonly userIds?: ReadonlyArray<number>;
-	/** Fires when the data have changed, also when an aborted trade or transaction is undone. */
+	/** Fires when the data changes, including when an aborted trade or transaction is rolled back. */
 	readonly onChanged: Subscribable<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
-	/** Fires when a save has worked. */
+	/** Fires after each successful save. */
 	readonly onSaved: Subscribable<[]>;
-	/** Fires when the profile is released: other servers can load the record. */
+	/** Fires once the session lock is released, so that other servers can load the profile. */
 	readonly onReleased: Subscribable<[]>;
 	/**
-	 * Fires when another server asks for the record, if the profile has no player. Call `release` if you no longer need it.
-	 * Baton releases the profile of a player by itself, because the player has joined the other server.
+	 * Fires when another server requests the lock of a profile that has no player. Call `release` if you no longer need
+	 * it. Baton releases a player's profile automatically, because that player has joined the other server.
 	 */
 	readonly onReleaseRequested: Subscribable<[requesterJobId: string]>;
-	/** Fires when another server has taken the record. The error's `changes` tell what became of the last changes. */
+	/**
+	 * Fires when another server has taken the session lock. The error's `changes` field says whether the last changes
+	 * were saved.
+	 */
 	readonly onLockLost: Subscribable<[BatonError]>;
 
 	/**
-	 * Adds `amount`, which may be negative, to a top-level number. It copies no other data, so it suits what happens often.
-	 * Does not yield. Throws if an argument has the wrong type. Errors: as {@link update}; `invalid_data` also if the field
-	 * is unknown or no number.
+	 * Adds `amount`, which may be negative, to a top-level number field. It copies no other data, so use it for
+	 * frequent changes. Does not yield. Throws if an argument has the wrong type. Errors: as {@link update}, and
+	 * `invalid_data` if the field is unknown or not a number.
 	 */
 	increment<D>(this: { readonly data: D }, field: NumberFieldOf<D>, amount: number): Result<DeepReadonly<T>>;
 
 	/**
-	 * Gives a top-level field a new value of the same type. A table is copied, but no other data are. Does not yield. Throws
-	 * if `field` is no string. Errors: as {@link update}; `invalid_data` also if the field is unknown or of another type.
+	 * Sets a top-level field to a new value of the same type. A table value is copied. Does not yield. Throws if
+	 * `field` is not a string. Errors: as {@link update}, and `invalid_data` if the field is unknown or has another
+	 * type.
 	 */
 	set<D, K extends FieldOf<D>>(this: { readonly data: D }, field: K, value: D[K]): Result<DeepReadonly<T>>;
 
 	/**
-	 * Changes the data in place. `change` gets a draft, a writable copy; what it returns is ignored. Afterwards, writing to
-	 * the draft or to a table that was put into it changes nothing. With large data, give a `path`: then only the top table
-	 * and the tables along it are copied and writable. Does not yield. Throws and fails as {@link update} does.
+	 * Changes the data. `change` receives a draft, a writable copy, and edits it in place. Its return value is ignored,
+	 * and later writes to the draft have no effect. For large data, pass a `path`: only the top table and the tables
+	 * along the path are then copied and writable. Does not yield. Throws and fails like {@link update}.
 	 *
-	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile, `edit`, `increment` and `set` change that draft. They
-	 * are stored or undone with it, and `data` shows the draft as of the last such call.
+	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `increment` and
+	 * `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the last such call.
 	 */
 	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>>;
 
 	/**
-	 * Changes the data. `change` gets the data and returns the new data. If it returns the same table, nothing changes,
-	 * except what `change` has written to buffers. Data that cannot be stored, or that the driver's `check` refuses,
-	 * change nothing. Baton saves the new data later. `save` does so at once.
+	 * Replaces the data. `change` receives the current data and returns the new data. Returning the same table changes
+	 * nothing, except for writes to its buffers. Baton saves the change later; call `save` to save it now.
 	 *
-	 * `change` must not yield or call methods of this profile. If it throws, `update` throws, and nothing changes.
-	 * Does not yield: during a trade, transaction or purchase the change goes on top of its outcome. Baton warns of refusals.
+	 * `change` must not yield or call methods of this profile. If it throws, `update` throws and nothing changes. Does
+	 * not yield: during a trade, transaction or purchase, the change is applied on top of the outcome.
 	 *
-	 * Errors: `invalid_data` (with `path`; the profile keeps its data and stays usable), `released`, `lock_lost`,
-	 * `undecided` if a partner has left an undecided transaction, `unresolved_transaction` after an unfinished trade.
+	 * Errors, each of which also logs a warning:
+	 * - `invalid_data`: the data cannot be stored, or the driver's `check` rejects it. The profile keeps its old data.
+	 * - `released`, `lock_lost`: the session has ended.
+	 * - `undecided`, `unresolved_transaction`: the profile's last transaction or trade did not finish.
 	 */
 	update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>>;
 
 	/**
-	 * Saves the data now. Yields until they are stored. Answers at once if nothing has changed since the last save. Waits
-	 * for a trade, transaction or purchase of this profile, and up to 5 s for those of others.
+	 * Saves the data now, and yields until it is stored. Returns at once if nothing has changed. It waits for a trade,
+	 * transaction or purchase of this profile, and up to 5 s for those of other profiles.
 	 *
-	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying, and nothing is lost
-	 * while the server runs. `undecided` while Baton does not know whether its last transaction is committed. Also
-	 * `lock_lost`, `released` and `unresolved_transaction`, as in {@link update}.
+	 * Errors:
+	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying in the background.
+	 * - `undecided`: Baton does not know yet whether the profile's last transaction is committed.
+	 * - `lock_lost`, `released`, `unresolved_transaction`: as in {@link update}.
 	 */
 	save(): Result<undefined>;
 
 	/**
-	 * Saves the data for the last time, and lets other servers have the record. First it waits for a trade or transaction
-	 * of the profile, and runs the `onReleasing` handlers. Yields until the data are stored. Does nothing if the profile
-	 * is released already. Inside an `onReleasing` handler or a cleanup of `observe`, it does nothing and does not yield.
+	 * Saves the data and releases the session lock. It first waits for a trade or transaction of the profile, and runs
+	 * the `onReleasing` handlers. Yields until the data is stored. Does nothing if the profile is already released, or
+	 * if it is called from an `onReleasing` handler or a cleanup of `observe`.
 	 *
-	 * Errors: `roblox` if the data store still fails after 1, 2, 4 and 8 s. Baton then keeps trying until the server ends.
-	 * `lock_lost`. `unknown_outcome` if the data store did not answer, and another server has had the record since: the last
-	 * changes may be lost. `undecided` if Baton does not know whether the last transaction is committed. If it is not,
-	 * changes that were not saved before it are lost. `unresolved_transaction` if edits were dropped with a commit.
+	 * Errors:
+	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying until the server
+	 *   ends.
+	 * - `lock_lost`: another server has taken the lock.
+	 * - `unknown_outcome`: the request timed out, and another server has had the record since. The last changes may be
+	 *   lost.
+	 * - `undecided`: the last transaction's outcome is unknown. If it is aborted, unsaved changes from before it are
+	 *   lost.
+	 * - `unresolved_transaction`: edits were dropped with a commit that could not finish.
 	 */
 	release(): Result<undefined>;
 
 	/**
-	 * Takes the record back after a release, for example if a teleport has failed. That works only if no other server has
-	 * written the record since. Until then `update` answers `released`. Yields.
+	 * Takes the session lock again after a release, for example when a teleport has failed. This works only if no other
+	 * server has written the record since. Until it succeeds, edits fail with `released`. Yields.
 	 *
-	 * Errors: `lock_lost` if another server has had the record since: the player is kicked. `already_loaded` if this server
-	 * has loaded the key again. `player_left`, `released` if the player leaves meanwhile. `released`, too, if `driver.load`
-	 * has had the profile since the player left. `profile_closed`. `roblox` if the data store fails: the profile stays
-	 * released. `undecided` and `unresolved_transaction` if its last trade or transaction was not finished: use
-	 * `driver.load`.
+	 * Errors:
+	 * - `lock_lost`: another server has had the record. The player is kicked.
+	 * - `already_loaded`: this server has loaded the key again.
+	 * - `player_left`, `released`: the player has left, or `driver.load` has had the profile since.
+	 * - `profile_closed`: the driver is closing.
+	 * - `roblox`: the DataStore fails. The profile stays released.
+	 * - `undecided`, `unresolved_transaction`: its last trade or transaction did not finish. Use `driver.load`.
 	 *
-	 * If the store or an unfinished trade makes it fail, and the key is not open again 15 s later, the player is kicked.
+	 * After one of the last three errors, the player is kicked unless the key is open again within 15 s.
 	 */
 	reacquire(): Result<undefined>;
 
 	/**
-	 * Calls `handler` when one part of the data has changed, with its new and its old value. `pick` tells which part, such
-	 * as `(data) => data.coins`. Two tables with the same content count as the same. Returns a function that removes the
-	 * handler.
+	 * Calls `handler` with the new and old value when one part of the data changes. `pick` selects that part, such as
+	 * `(data) => data.coins`. Tables are compared by content. Returns a function that removes the handler.
 	 */
 	onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void;
 
 	/**
-	 * Calls `handler` before the last save: the last chance to call `update`. It must not yield. If it throws, a warning
-	 * says so, and the save goes on. Returns a function that removes the handler.
+	 * Calls `handler` before the last save, as the last chance to edit the data. It must not yield. If it throws, Baton
+	 * logs a warning and still saves. Returns a function that removes the handler.
 	 */
 	onReleasing(handler: (profile: Profile<T>) => void): () => void;
 }

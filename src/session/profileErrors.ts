@@ -3,7 +3,7 @@ import { LostReason } from "../record/write";
 import { WarningCode } from "../util/warningCodes";
 import { SessionState, WriteKind } from "./state";
 
-/** Names a profile in what is said of it. */
+/** Identifies a profile in errors and warnings. */
 export interface ProfileName {
 	readonly store: string;
 	readonly key: string;
@@ -28,7 +28,7 @@ const CHANGES: Readonly<Record<LostChanges, string>> = {
 
 const named = ({ store, key }: ProfileName): string => `profile "${key}" of store "${store}"`;
 
-/** The profile no longer has its session lock. `wasReleased`: it was about to be taken back after a release. */
+/** Returns the error for a lost session lock. Set `wasReleased` if the loss was found by `reacquire`. */
 export function lostLock(
 	name: ProfileName,
 	why: LostReason,
@@ -45,7 +45,7 @@ export function lostLock(
 	return new BatonError("lock_lost", message, { ...name, holder, changes });
 }
 
-/** A release was sent and not answered, and others had the record since. */
+/** Returns the error for a release that timed out, after which another server has had the record. */
 export function untoldRelease(name: ProfileName, holder: LockHolder | undefined): BatonError {
 	const message =
 		`Baton: the release of ${named(name)} had no answer, and other servers have had the record since. ` +
@@ -53,24 +53,24 @@ export function untoldRelease(name: ProfileName, holder: LockHolder | undefined)
 	return new BatonError("unknown_outcome", message, { ...name, holder, changes: "unsure" });
 }
 
-/** A trade or transaction wants to write a profile that it no longer has. */
+/** Returns the error for a commit's write to a profile that was released in the meantime. */
 export function leftTrade(name: ProfileName): BatonError {
 	const message = `Baton: ${named(name)} was released before its trade or transaction was finished`;
 	return new BatonError("profile_closed", message, name);
 }
 
-/** A later write of the same lock has landed, or the queue no longer waits for this one, which hangs. */
+/** Returns the error for a write that a later write of the same session has replaced. */
 export function supersededSave(name: ProfileName): BatonError {
 	const message = `Baton: a write of ${named(name)} was replaced by a newer one, and is sent again`;
 	return new BatonError("roblox", message, { ...name, retryable: true });
 }
 
-/** The profile is closed. */
+/** Returns the error for using a profile after its release. */
 export function releasedProfile(name: ProfileName): BatonError {
 	return new BatonError("released", `Baton: ${named(name)} was released and no longer belongs to this server`, name);
 }
 
-/** An announced restart is seconds away. */
+/** Returns the error for a commit that would begin just before an announced restart. */
 export function restartingServer(name: ProfileName): BatonError {
 	const message =
 		`Baton: this server restarts in a few seconds, so no trade or transaction of ${named(name)} can begin. ` +
@@ -78,13 +78,13 @@ export function restartingServer(name: ProfileName): BatonError {
 	return new BatonError("profile_closed", message, name);
 }
 
-/** A release that had not landed is not made after all. */
+/** Returns the error for a release that was cancelled because its player rejoined this server. */
 export function calledOffRelease({ store, key }: ProfileName): BatonError {
 	const message = `Baton: the release of "${key}" in store "${store}" was cancelled: its player is back on this server`;
 	return new BatonError("already_loaded", message, { store, key });
 }
 
-/** What is warned of a write that keeps failing. */
+/** Returns the warning for a write that keeps failing. */
 export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonError): string {
 	const unsaved = kind === "touch" ? "its lock cannot be renewed" : "its last changes are not stored yet";
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
@@ -94,7 +94,7 @@ export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonErr
 	);
 }
 
-/** What is warned where the lock was given up without data that the store does not take. */
+/** Returns the warning for a lock that was released without its data, because the store rejects that data. */
 function refusedData({ store, key }: ProfileName): string {
 	return (
 		`Baton: the store refuses the data of profile "${key}" of store "${store}" for good. Its lock was given up without ` +
@@ -102,7 +102,7 @@ function refusedData({ store, key }: ProfileName): string {
 	);
 }
 
-/** What is warned where the lock was given up while a transaction was undecided. */
+/** Returns the warning for a lock that was released while a transaction was undecided. */
 function releasedUndecided(name: ProfileName): string {
 	return (
 		`Baton: ${named(name)} was released while the outcome of its transaction is not known. Changes from before ` +
@@ -110,7 +110,7 @@ function releasedUndecided(name: ProfileName): string {
 	);
 }
 
-/** What is warned where a release has left changes behind; undefined where the session has told of them before. */
+/** Returns the warning for a release that could not store all changes. Undefined if the session has already warned. */
 export function releasedWithout(
 	name: ProfileName,
 	state: SessionState,
@@ -121,8 +121,8 @@ export function releasedWithout(
 }
 
 /**
- * What is warned where a session with changes has ended as `state`; undefined if it has lost no play against anybody's will.
- * An erasure and a restore are meant to drop it.
+ * Returns the warning for a session that ended in `state` with unsaved changes. Undefined if nothing was lost, or if an
+ * erasure or restore dropped the changes on purpose.
  */
 export function endedUnsaved(name: ProfileName, state: SessionState): string | undefined {
 	if (state.kind !== "lost" || state.why.changes === "stored") return undefined;
@@ -133,7 +133,7 @@ export function endedUnsaved(name: ProfileName, state: SessionState): string | u
 	);
 }
 
-/** What is warned where a closing server waits no longer for a trade or transaction. */
+/** Returns the warning for a shutdown that stops waiting for a trade or transaction. */
 export function cutShort(name: ProfileName): string {
 	return (
 		`Baton: ${named(name)} is in a trade or transaction that is not through, and the server closes: its lock is given ` +
@@ -142,15 +142,15 @@ export function cutShort(name: ProfileName): string {
 	);
 }
 
-/** What is warned of a profile whose edits a closing server leaves in its will. */
-export function leftToWill(name: ProfileName): string {
+/** Returns the warning for a shutdown that leaves a profile's edits in a redo record. */
+export function leftToRedo(name: ProfileName): string {
 	return (
 		`Baton: the server closes in a stuck trade, transaction or purchase of ${named(name)}, and leaves its later edits to ` +
 		`the next server. They are lost if that runs Baton 0.3.0 or earlier, or cannot write every record of the commit.`
 	);
 }
 
-/** A commit with edits on top is past its time limit. */
+/** Returns the error for a commit that has edits on top and is past its time limit. */
 export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +
@@ -158,7 +158,7 @@ export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
 }
 
-/** A commit with edits on top cannot finish. */
+/** Returns the error for edits that were dropped because their commit cannot finish. */
 export function droppedEdits(name: ProfileName): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} cannot finish on this server, so its later edits are ` +
@@ -166,12 +166,12 @@ export function droppedEdits(name: ProfileName): BatonError {
 	return new BatonError("unresolved_transaction", message, { ...name, changes: "lost" });
 }
 
-/** What is warned of a profile that goes on for a player who is back, and is not stored yet. */
+/** Returns the warning for a rejoined player whose profile continues although it could not be saved yet. */
 export function goesOnUnsaved(name: ProfileName): string {
 	return `Baton: ${named(name)} goes on here, but could not be saved yet; Baton keeps trying`;
 }
 
-/** What is warned of an `onReleasing` handler that yielded or threw; `what` says which. */
+/** Returns the warning for an `onReleasing` handler that failed. `what` says whether it yielded or threw. */
 export function badHandler(name: ProfileName, what: string): string {
 	return `Baton: an onReleasing handler of ${named(name)} ${what}`;
 }

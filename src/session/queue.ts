@@ -13,93 +13,98 @@ import { Waiter } from "../util/waiter";
 import { Worker } from "../util/worker";
 import { WriteKind } from "./state";
 
-/** Whether a write gives up the lock. */
+/** Returns true if this kind of write releases the lock. */
 export function isRelease(kind: WriteKind): boolean {
 	return kind === "release" || kind === "releaseOnly";
 }
 
-/** How one try ended. */
+/** The result of one try of a write. */
 export type Outcome =
-	/** It is stored. */
+	/** The write is stored. */
 	| { readonly kind: "written" }
-	/** It is not known to be stored; `isDefinite` where no quick try can change that. */
+	/** The write is not known to be stored. `isDefinite` means that quick retries cannot help. */
 	| { readonly kind: "failed"; readonly error: BatonError; readonly isDefinite?: boolean }
-	/** Something else goes first: the write is made again after that. */
+	/** The write was abandoned, for example because the state changed. The queue starts a new one. */
 	| { readonly kind: "interrupted" }
-	/** Nothing more is to be written. */
+	/** The session has ended, so nothing more is written. */
 	| { readonly kind: "over" };
 
-/** Whose writes a {@link WriteQueue} makes. */
+/** The session or lockless profile whose writes a {@link WriteQueue} makes. */
 export interface QueueHost {
-	/** The write that the state allows and asks for. `isWanted`: somebody has asked for one, or a try has failed. */
+	/**
+	 * Returns the kind of write to make now, if any. `isWanted` means that one was requested, or that a try has failed.
+	 */
 	due(isWanted: boolean): WriteKind | undefined;
-	/** Makes one try; yields. */
+	/** Makes one try of a write. Yields. */
 	attempt(kind: WriteKind): Outcome;
-	/** Whether something is not known to be stored. */
+	/** Returns true if some changes are not known to be stored. */
 	isDirty(): boolean;
-	/** Whether the stored lock may say something about this server that is no longer so. */
+	/** Returns true if the stored lock's `Presence` flag may be out of date. */
 	isFlaggedWrongly(): boolean;
-	/** A try failed. `isLasting`: told once in a row of failures, when the quick tries are over. */
+	/**
+	 * Called after each failed try. `isLasting` is true once in a series of failures, when the quick retries are used
+	 * up.
+	 */
 	onFailed(kind: WriteKind, cause: BatonError, isLasting: boolean): void;
-	/** A try has ended, and those whose answer it was have not been woken yet. */
+	/** Called after each try, before the callers that waited for it resume. */
 	onTried(): void;
-	/** An invariant is broken. Nothing more may be written. */
+	/** Called when an invariant is broken. The host must stop writing. */
 	onBroken(cause: BatonError): void;
 }
 
-/** After how long a write that hangs is overtaken for somebody. */
+/** Selects how long a caller waits for a hanging write before the queue sends a new one. */
 export type Patience = Extract<Waiting, "save" | "patient">;
 
-/** Somebody who waits for a save, or for the lock to be given up. */
+/** A caller that waits for a save or for the release. */
 interface Asked {
 	readonly reply: Waiter<Result<undefined>>;
 	readonly isRelease: boolean;
 	readonly patience: Patience;
-	/** The number of the last write that had begun by then. Only a later one counts for this caller. */
+	/** The number of writes that had begun at the time of the call. Only a later write has this caller's data. */
 	readonly after: number;
-	/** Failed tries so far that would have answered it. */
+	/** The number of failed tries that would have satisfied this caller. */
 	tries: number;
 }
 
-/** A call that is at the store. */
+/** The request that is in flight. */
 interface Sending {
 	readonly store: Store;
 	readonly at: number;
-	/** Whoever resolves it waits for the call no longer. */
+	/** Resolving this stops the wait for the request. The request itself cannot be cancelled. */
 	readonly ended: Waiter<undefined>;
 }
 
-/** Where its own writes stand. The steps of commits come between them. */
+/** The state of the queue's own saves and releases. The steps of commits run between them. */
 type QueueState =
 	| { readonly kind: "idle" }
 	| { readonly kind: "writing" }
-	/** The last try has failed. No other begins before `dueAt` on the platform's clock. */
+	/** The last try failed. The next begins no earlier than `dueAt` on the platform's clock. */
 	| { readonly kind: "failed"; readonly dueAt: number };
 
 const [IDLE, WRITING]: ReadonlyArray<QueueState> = [{ kind: "idle" }, { kind: "writing" }];
 
 /**
- * Makes all writes of one profile, one after the other. What is asked for meanwhile becomes one more save, and a write
- * that failed is tried until it lands or the server ends.
+ * Runs all writes of one profile in order. Requests that arrive during a write are merged into one more save, and a
+ * failed write is retried until it succeeds or the server ends.
  *
- * For somebody who waits the queue overtakes a write that hangs: the next one has the higher number, and the answer of
- * the one that was overtaken is dropped.
+ * Invariant: the queue waits for one write at a time. If that hangs while a caller is waiting, the queue *overtakes*
+ * it: it sends a new write with a higher sequence number, and ignores the old one's response.
  */
 export class WriteQueue {
 	private readonly backOff: BackOff;
 	private readonly woken: Changes;
 	private asked = new Array<Asked>();
-	/** How many writes have begun. */
+	/** The number of writes that have begun. */
 	private begun = 0;
 	private steps: ReadonlyArray<() => void> = [];
 	private sending?: Sending;
-	/** Whether a write is wanted that nobody waits for. */
+	/** True if a background save or renewal was requested. */
 	private isWanted = false;
 	private state = IDLE;
 	private readonly worker: Worker;
 	private isReported = false;
 	private isClosing = false;
-	/** How many writes in a row were slow. The next is overtaken later, since the store may be slow. */
+	/** The number of slow writes in a row. Each one extends the next timeout, since the store may just be slow. */
 	private timeouts = 0;
 
 	public constructor(
@@ -112,52 +117,52 @@ export class WriteQueue {
 		this.worker = new Worker(platform, () => this.turn());
 	}
 
-	/** Whether the last try failed, and no other is at the store. */
+	/** Returns true if the last try failed, and no other is in flight. */
 	public isFailing(): boolean {
 		return this.state.kind === "failed" && this.sending === undefined;
 	}
 
-	/** Whether a write is under way, at the store or between two tries. */
+	/** Returns true while a write is in flight or waiting for its retry. */
 	public isWorking(): boolean {
 		return this.worker.isRunning;
 	}
 
-	/** Whether somebody waits for a save or for the release. */
+	/** Returns true if a caller is waiting for a save or for the release. */
 	public isAwaited(): boolean {
 		return !this.asked.isEmpty();
 	}
 
-	/** Whether somebody waits for a save. */
+	/** Returns true if a caller is waiting for a save. */
 	public hasSaves(): boolean {
 		return this.asked.some((each) => !each.isRelease);
 	}
 
-	/** Stores the data as of now. Yields until that is answered, or the quick tries are over. */
+	/** Saves the current data. Yields until that succeeds, or the quick retries are used up. */
 	public save(patience: Patience = "save"): Result<undefined> {
 		return this.ask(false, patience);
 	}
 
-	/** Calls `leave`, after which the lock is to be given up. Yields until it is, or the quick tries are over. */
+	/** Calls `leave`, which must start the release. Yields until that succeeds, or the quick retries are used up. */
 	public release(leave: () => void): Result<undefined> {
 		return this.ask(true, "save", leave);
 	}
 
 	/**
-	 * Asks for a save, or for a renewed lock if nothing is unsaved; nobody waits for it. If a write is under way and
-	 * stores everything, no other one follows. Does not yield.
+	 * Requests a background save, or a lock renewal if nothing has changed. If a running write stores everything, no
+	 * other follows. Does not yield.
 	 */
 	public keepUp(): void {
 		this.isWanted = true;
 		this.wake();
 	}
 
-	/** The same, and not later: it cuts a pause short and gets all the quick tries. Does not yield. */
+	/** Like {@link keepUp}, but also calls {@link hurry}. Does not yield. */
 	public renewNow(): void {
 		this.isWanted = true;
 		this.hurry();
 	}
 
-	/** Somebody waits: ends a pause, begins the quick tries anew, and overtakes a write that hangs. Does not yield. */
+	/** Ends a retry pause, restarts the quick retries, and overtakes a write that hangs. Does not yield. */
 	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
 		this.retryBy(0);
@@ -165,7 +170,9 @@ export class WriteQueue {
 		this.wake();
 	}
 
-	/** Cuts the pause after a failed write down to so many seconds. Returns whether there is one. Does not yield. */
+	/**
+	 * Shortens the pause after a failed write to `seconds`. Returns false if the queue is not pausing. Does not yield.
+	 */
 	public retryIn(seconds: number): boolean {
 		if (this.state.kind !== "failed") return false;
 		this.retryBy(this.platform.clock() + seconds);
@@ -173,37 +180,39 @@ export class WriteQueue {
 		return true;
 	}
 
-	/** The server closes: pauses are short from now on, and every write that hangs is overtaken. Does not yield. */
+	/**
+	 * Shortens all pauses and overtakes every hanging write from now on, because the server is closing. Does not yield.
+	 */
 	public close(): void {
 		this.isClosing = true;
 		this.backOff.close();
 		this.hurry();
 	}
 
-	/** The state may ask for something else now. Does not yield. */
+	/** Makes the queue ask its host again which write is due. Does not yield. */
 	public wake(): void {
 		this.woken.tell();
 		this.worker.start();
 	}
 
 	/**
-	 * Removes those from the list who wait for a save, or for the release, or all. Returns a function that answers
-	 * them. Neither yields.
+	 * Removes the callers that wait for a save, for the release, or both. Returns a function that resumes them with a
+	 * result. Neither yields.
 	 */
 	public dismiss(who: "saves" | "releases" | "all"): (answer: Result<undefined>) => void {
 		return this.dismissed((each) => who === "all" || each.isRelease === (who === "releases"));
 	}
 
 	/**
-	 * Runs `work` while nothing else of this key is at the store, ahead of the writes that follow from the state; a write
-	 * that hangs is overtaken. Yields. Throws what `work` throws.
+	 * Runs `work` as the next item of the queue, ahead of saves and while no other write is in flight. A hanging write
+	 * is overtaken. Yields. Rethrows the errors of `work`.
 	 */
 	public take<R>(work: () => R, patience: Patience = "save"): R {
 		const ended = new Waiter<() => R>(this.platform);
 		const step = (): void => {
-			const [fine, result] = pcall(work);
-			if (!fine) this.endIfBroken(result);
-			ended.resolve(() => (fine ? result : error(result, 0)));
+			const [isOk, result] = pcall(work);
+			if (!isOk) this.endIfBroken(result);
+			ended.resolve(() => (isOk ? result : error(result, 0)));
 		};
 		this.steps = [...this.steps, step];
 		this.overtakeIfLate(patience);
@@ -211,7 +220,7 @@ export class WriteQueue {
 		return ended.wait()!();
 	}
 
-	/** Makes one update of the store. Yields until it is answered, overtaken or timed out. */
+	/** Sends one update. Yields until it returns, times out or is overtaken. */
 	public send<R>(
 		store: Store,
 		key: string,
@@ -227,7 +236,8 @@ export class WriteQueue {
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { store, at, ended };
-		// Those who wait already have asked before this write was sent, and nobody may ask again. A step has its own timeout.
+		// Callers that were already waiting will not call `hurry` again, so start their timeout here. A commit's step
+		// has its own.
 		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
 			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
 		const answer = store.update(key, waiting, transform, operation, ended);
@@ -238,12 +248,15 @@ export class WriteQueue {
 		return answer;
 	}
 
-	/** Waits no longer for the call that is at the store. Does not yield. */
+	/** Stops waiting for the request in flight. Does not yield. */
 	public overtake(): void {
 		this.sending?.ended.resolve(undefined);
 	}
 
-	/** The same once that call is late. An answer to an earlier one may put that moment off. Does not yield. */
+	/**
+	 * Overtakes the request in flight once it times out. A late response to an earlier one can extend the timeout. Does
+	 * not yield.
+	 */
 	private overtakeIfLate(patience: Patience): void {
 		const { sending, platform } = this;
 		if (sending === undefined) return;
@@ -264,11 +277,14 @@ export class WriteQueue {
 		if (this.state.kind === "failed") this.state = { kind: "failed", dueAt: math.min(this.state.dueAt, at) };
 	}
 
-	/** Runs a change of the profile's state. If that throws, so does this, and the profile ends in the same frame. No yield. */
+	/**
+	 * Runs a state transition. If that breaks an invariant, this rethrows, and the profile ends later in this frame.
+	 * Does not yield.
+	 */
 	public guard<R>(change: () => R): R {
-		const [fine, result] = pcall(change);
-		if (fine) return result;
-		// Deferred, since a change of state may be one step of several.
+		const [isOk, result] = pcall(change);
+		if (isOk) return result;
+		// Defer the end, since the caller may be in the middle of several state changes.
 		this.platform.task.defer(() => this.endIfBroken(result));
 		error(result, 0);
 	}
@@ -287,7 +303,7 @@ export class WriteQueue {
 		return reply.wait()!;
 	}
 
-	/** One write, or one pause; false where there is nothing to do. */
+	/** Runs one step, write or pause. Returns false if there is nothing to do. */
 	private turn(): boolean {
 		const [step] = this.steps;
 		if (step !== undefined) {
@@ -307,29 +323,30 @@ export class WriteQueue {
 		this.begun += 1;
 		this.isWanted = false;
 		this.state = WRITING;
-		// A custom backend may throw although it must not: this thread has to live on, or nothing is ever saved again.
-		const [fine, result] = pcall(() => this.host.attempt(kind));
-		const outcome: Outcome = fine
+		// A custom backend may throw although it must not. This thread must survive that, or nothing would be saved
+		// again.
+		const [isOk, result] = pcall(() => this.host.attempt(kind));
+		const outcome: Outcome = isOk
 			? result
 			: {
 					kind: "failed",
 					error: new BatonError("roblox", `Baton: a save threw: ${result}`, { retryable: true }),
 				};
 		this.state = IDLE;
-		if (!fine) this.endIfBroken(result);
+		if (!isOk) this.endIfBroken(result);
 		if (outcome.kind === "failed") return this.failed(kind, outcome.error, outcome.isDefinite === true);
 		this.backOff.reset();
 		if (outcome.kind === "interrupted") this.isWanted = true;
 		if (outcome.kind === "interrupted" || outcome.kind === "over") return this.host.onTried();
 		this.isReported = false;
-		// Where nothing is unsaved now, this write was also what others have asked for meanwhile.
+		// If nothing is unsaved, this write also satisfies the requests that arrived while it ran.
 		const isClean = !this.host.isDirty();
 		if (isClean) this.isWanted = this.host.isFlaggedWrongly();
 		this.host.onTried();
 		this.dismissed((each) => !each.isRelease && (isClean || each.after < this.begun))(ok(undefined));
 	}
 
-	/** Answers those whose quick tries are over, and sets the time of the next try. */
+	/** Schedules the retry of a failed write, and returns the error to the callers whose quick retries are used up. */
 	private failed(kind: WriteKind, cause: BatonError, isDefinite: boolean): void {
 		this.isWanted = true;
 		const isOver = this.backOff.failed(cause.retryable !== false && !isDefinite);
@@ -341,10 +358,11 @@ export class WriteQueue {
 		const isLasting = !this.isReported && (isOver || this.asked.some(isAnswered));
 		if (isLasting) this.isReported = true;
 		this.host.onFailed(kind, cause, isLasting);
-		// Giving up the lock alone is another write, which the store may take at once.
+		// If a different write is due now, such as a release without data, try it at once. The store may accept that
+		// one.
 		if (this.host.due(true) !== kind) this.retryBy(0);
 		this.host.onTried();
-		// Last, so that whoever acts on the answer waits for the next try, and not for this one.
+		// Resume the callers last, so that one who saves again waits for the next try and not for this one.
 		this.dismissed(isAnswered)(err(cause));
 	}
 

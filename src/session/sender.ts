@@ -5,70 +5,84 @@ import { StoredRecord } from "../record/types";
 import { Body, DataPart, WriteDecision, writeUnderLock } from "../record/write";
 import { Decisions } from "../recovery/decisions";
 import { ok, Result } from "../result";
-import { Ledger, SentWrite } from "./ledger";
+import { WriteSequence, SentWrite } from "./writeSequence";
 
-/** The most versions of the data that failed saves may leave in doubt. A tail has to patch each of them. */
-const MOST_BASES = 3;
+/** The most versions of the data that failed saves may leave in doubt. A tail needs a patch for each of them. */
+const MAX_BASES = 3;
 
 /** One write under a session's lock. */
 export interface SessionWrite {
 	readonly body: Body;
-	/** What the record holds once the write has landed; undefined: it leaves the data. */
+	/** The data that the write stores. Undefined if it leaves the data unchanged. */
 	readonly part?: DataPart;
 	readonly releases?: boolean;
-	/** Asked in each run of a release's transform. If it says so, the release lands as a save. Does not yield. */
+	/**
+	 * Called in each run of a release's transform. If it returns true, the write saves but keeps the lock. Does not
+	 * yield.
+	 */
 	readonly keepsLock?: () => boolean;
-	/** Whether it only stores the data, so that it can be sent again under its number. */
+	/** True for a plain save, which can be sent again with the same sequence number. */
 	readonly isSave?: boolean;
 }
 
-/** What a {@link Sender} needs of its session. Only `update` yields. */
+/** What a {@link Sender} needs from its session. Only `update` yields. */
 export interface SenderContext {
-	/** One update of the record. */
+	/** Sends one update of the record. */
 	readonly update: (waiting: Waiting, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
-	/** What a lock may say of this server's heartbeat now. */
+	/** Returns the value for the lock's `Presence` flag. */
 	readonly presence: () => boolean | undefined;
-	/** The size of a record with these data, for its key's quota. */
+	/** Returns the size of a record with `data`, for the key's write quota. */
 	readonly bytesOf?: (record: StoredRecord, data: object) => number;
-	/** A write was answered as stored. `written` is the record, unless an earlier try had stored it. */
+	/**
+	 * Called when a write is known to be stored. `written` is the new record, unless an earlier try had already stored
+	 * it.
+	 */
 	readonly onStored: (part: DataPart | undefined, written: StoredRecord | undefined) => void;
 }
 
-/** Numbers, fences and notes every write of one session. */
+/**
+ * Sends one session's writes, and records each result in its `WriteSequence`.
+ *
+ * Invariant (rules 1.1 and 1.2): every write is fenced by the lock's token, turn and sequence number, and counts as
+ * stored only after a response that proves it.
+ */
 export class Sender {
-	/** The decided transactions that the record may still carry. */
+	/** The decided transactions whose `Pending` may still be on the record. */
 	public readonly decisions = new Decisions();
-	/** The last write, if it may still land. */
+	/** The last write, if it was a save that failed and may still be applied. */
 	private unanswered?: { readonly write: SessionWrite; readonly sent: SentWrite };
 
 	public constructor(
-		private readonly ledger: Ledger,
+		private readonly sequence: WriteSequence,
 		private readonly context: SenderContext,
 	) {}
 
 	/**
-	 * The unanswered save to send again in place of a new one, once too many are in doubt. So an outage takes no more memory
-	 * and no longer tails with each try. Does not yield.
+	 * Returns the failed save to send again instead of a new one, once too many are in doubt. That keeps memory use and
+	 * the tail from growing with each try during an outage. Does not yield.
 	 */
 	public toRepeat(): SessionWrite | undefined {
-		const { unanswered, ledger, context } = this;
-		if (unanswered === undefined || ledger.bases.size() < MOST_BASES) return undefined;
+		const { unanswered, sequence, context } = this;
+		if (unanswered === undefined || sequence.bases.size() < MAX_BASES) return undefined;
 		const { token, presence } = unanswered.sent;
-		return token === ledger.token() && presence === context.presence() ? unanswered.write : undefined;
+		return token === sequence.token() && presence === context.presence() ? unanswered.write : undefined;
 	}
 
-	/** One try of one write. `current` are the session's stable data. Yields. Errors: the write may have landed, or may yet. */
+	/**
+	 * Makes one try of a write. `current` is the session's stable data. Yields. After an error, the write may still be
+	 * applied.
+	 */
 	public send(
 		write: SessionWrite,
 		{ current, userIds }: { readonly current: object; readonly userIds?: ReadonlyArray<number> },
 		waiting: Waiting,
 	): Result<WriteDecision> {
-		const { ledger, context, unanswered } = this;
+		const { sequence, context, unanswered } = this;
 		const { body, part, releases, keepsLock } = write;
 		const presence = releases === true && keepsLock === undefined ? undefined : context.presence();
 		const request = { presence, releases, decided: this.decisions.noted };
 		const sent =
-			write === unanswered?.write ? ledger.again(unanswered.sent) : ledger.next(request, part?.data, current);
+			write === unanswered?.write ? sequence.again(unanswered.sent) : sequence.next(request, part?.data, current);
 		this.unanswered = undefined;
 		const transform = asTransform(
 			(value) => writeUnderLock(value, keepsLock?.() === true ? { ...sent, releases: false } : sent, body),
@@ -77,7 +91,7 @@ export class Sender {
 		);
 		const answer = context.update(waiting, transform);
 		if (!answer.success) {
-			if (answer.error.retryable === false) ledger.refused(sent);
+			if (answer.error.retryable === false) sequence.refused(sent);
 			else if (write.isSave === true) this.unanswered = { write, sent };
 			return answer;
 		}
@@ -85,26 +99,28 @@ export class Sender {
 		return ok(answer.value.report);
 	}
 
-	/** Notes what an answered write has done to the record. Does not yield. */
+	/** Records what a write's response proves about the record. Does not yield. */
 	private answered(sent: SentWrite, { report, mayHaveWritten }: Answer<WriteDecision>, part?: DataPart): void {
-		const { ledger, decisions } = this;
+		const { sequence, decisions } = this;
 		if (report.write !== undefined || report.keep === "mine") {
 			const seq = report.write !== undefined ? sent.seq : report.seq;
-			// A run that wanted to write may also have lost its race to an earlier write, so it proves nothing.
+			// A run that wanted to write may have lost a race to an earlier write, so only the stored sequence number
+			// counts.
 			const isOwn = report.write !== undefined || seq === sent.seq;
-			if (isOwn) ledger.landed(sent, seq);
-			// Found there by an earlier write, whose lock says what that one said.
-			else if (sent.releases !== true) ledger.landed({ ...sent, presence: ledger.maySayPresent }, seq);
-			// It may have come before an earlier release with data.
-			else if (mayHaveWritten === true && sent.data === undefined) ledger.landed(sent, seq);
-			else ledger.foundReleased(sent);
-			// An earlier write that was found there may have been sent before these transactions were decided.
+			if (isOwn) sequence.landed(sent, seq);
+			// An earlier write had the same effect, so the lock still has that write's `Presence` flag.
+			else if (sent.releases !== true) sequence.landed({ ...sent, presence: sequence.maySayPresent }, seq);
+			// This release without data may have been applied before an earlier release with data, so that data is not
+			// confirmed.
+			else if (mayHaveWritten === true && sent.data === undefined) sequence.landed(sent, seq);
+			else sequence.foundReleased(sent);
+			// Only a new write resolves the decisions. An earlier one may have been sent before they were made.
 			if (report.write !== undefined && !sent.decided.isEmpty()) decisions.seenClean(sent.decided);
 			this.context.onStored(part, report.write);
 		} else if (mayHaveWritten === true) {
-			ledger.mayHaveLanded(sent);
+			sequence.mayHaveLanded(sent);
 		} else {
-			ledger.refused(sent);
+			sequence.refused(sent);
 		}
 	}
 }

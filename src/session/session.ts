@@ -4,7 +4,7 @@ import { GatedData } from "../record/dataGate";
 import { StoredMessage, StoredMeta } from "../record/types";
 import { Changes } from "../util/changes";
 import { ReacquireHooks } from "./adoption";
-import { HeldLock } from "./ledger";
+import { HeldLock } from "./writeSequence";
 import { LiveData } from "./liveData";
 import { Profile } from "./profile";
 import { SessionInbox } from "./sessionInbox";
@@ -13,8 +13,8 @@ import { SessionState } from "./state";
 import { SessionWrites } from "./writer";
 
 /**
- * A record under this server's session lock, as its driver sees it. The game has its {@link Profile}, and commits have
- * its `CommitSide`. A method yields only if it says so.
+ * A record under this server's session lock, as its driver uses it. The game gets its {@link Profile} instead, and
+ * commits get its `CommitSide`. Methods yield only if they say so.
  */
 export interface Session<T extends object> {
 	readonly key: string;
@@ -26,50 +26,64 @@ export interface Session<T extends object> {
 	readonly lock: SessionLock;
 	readonly inbox: SessionInbox<T>;
 	readonly writes: SessionWrites;
-	/** Starts the writes that a load makes necessary. `idleSeconds`: how long the record was not written before it. */
+	/**
+	 * Starts the writes that are needed right after a load. `idleSeconds` is the time since the record's previous
+	 * write.
+	 */
 	finishLoad(loaded: Loaded<T>, idleSeconds: number | undefined): void;
-	/** Gives the profile to a player, or to a load by hand. Without `userIds`, they stay. */
+	/**
+	 * Assigns the profile to a player, or to `driver.load` if there is none. Without `userIds`, the current ones stay.
+	 */
 	assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void;
-	/** Tells the game that another server asks for the record. */
+	/** Fires `onReleaseRequested` with the JobId of the requesting server. */
 	requestRelease(requester: string): void;
-	/** Whether a player who is back gets this same session: it is leaving with its data, and the last try failed. */
+	/**
+	 * Returns true if the session's release is failing. A player who rejoins this server then gets the same session
+	 * back.
+	 */
 	isRetained(): boolean;
-	/** Continues a retained session under a fresh token. Yields, `seconds` at most. Returns whether it goes on. */
+	/**
+	 * Resumes a retained session under a new lock token. Yields for up to `seconds`. Returns true if the session
+	 * continues.
+	 */
 	adopt(seconds: number): boolean;
-	/** Ends the session as soon as no commit has it. Calling it again does nothing. */
+	/** Starts the release, or schedules it for the end of the running commit. Further calls do nothing. */
 	leave(): void;
-	/** The server closes, and waits no longer for the session's commit. */
+	/** Stops waiting for the session's commit, because the server is about to shut down. */
 	cut(): void;
-	/** Why an edit is refused; undefined while none is. */
+	/** Returns the error that an edit would fail with now, if any. */
 	editError(): BatonError | undefined;
-	/** Why the profile is not given out any more: it is closed, or its release waits for a commit. Else undefined. */
+	/** Returns an error if the profile must not be handed out: it is closed, or its release waits for a commit. */
 	goneError(): BatonError | undefined;
-	/** Whether edits were dropped with a commit that could not finish. */
+	/** Returns true if edits were dropped with a commit that could not finish. */
 	hasDroppedEdits(): boolean;
-	/** Whether the lock is given up or lost, so that no write under it can land any more. */
+	/** Returns true once the lock is released or lost, so that no write under it can be applied. */
 	hasEnded(): boolean;
 }
 
-/** What a session tells its driver, and asks of it. Nothing here yields. */
+/** The callbacks from a session to its driver. None yields. */
 export interface SessionOwner extends ReacquireHooks {
-	/** A commit could not finish, and the session has to end. */
+	/** Called when a commit could not finish, so that the session must end. */
 	readonly onBarred: () => void;
-	/** The session is over; `lost` says why where it was not released. */
+	/** Called when the session has ended. `lost` is the error if it lost its lock instead of releasing it. */
 	readonly onEnded: (lost: BatonError | undefined) => void;
 }
 
-/** What a load has found under the lock that it took. */
+/** The record that a load has locked, ready for a new session. */
 export interface Loaded<T extends object> extends GatedData<T> {
 	readonly key: string;
-	/** User ids for every write; undefined keeps the stored ones. */
+	/** The user ids for every write. If undefined, the stored ones stay. */
 	readonly userIds?: ReadonlyArray<number>;
 	readonly lock: HeldLock;
 	readonly meta: StoredMeta;
-	/** Waiting messages whose effect the data have already. */
+	/** The inbox messages that the load has already applied to the data. */
 	readonly taken?: ReadonlyArray<StoredMessage>;
 }
 
-/** Whether the driver's lookups return its profile. One that waits to be released may accept edits although it is not active. */
+/**
+ * Returns true if the driver's lookups should return the profile. It may still accept edits while its release is
+ * pending.
+ */
 export function isInUse<T extends object>(session: Session<T>): boolean {
 	return session.profile.active || session.editError() === undefined;
 }

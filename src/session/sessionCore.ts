@@ -9,7 +9,7 @@ import { logWarning } from "../util/warnings";
 import { Adoption, AdoptionHost } from "./adoption";
 import { CommitHost, CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
-import { Ledger } from "./ledger";
+import { WriteSequence } from "./writeSequence";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { OpenProfile, ProfileHost } from "./openProfile";
@@ -30,8 +30,10 @@ import { closedBy, hasEnded, isActive, isHeld, OPEN, SessionEvent, SessionState,
 import { Writer, WriterHost } from "./writer";
 
 /**
- * Holds a session's state, and tells its parts when that changes. Each part and each user sees it through an interface of
- * its own, which documents the members.
+ * Holds a session's state and connects its parts. Each part and each user sees it through an interface that documents
+ * the members.
+ *
+ * Invariant: the state changes only in `turnTo`, through the pure function `transition`.
  */
 export class SessionCore<T extends object>
 	implements Session<T>, ProfileHost<T>, CommitHost<T>, WriterHost<T>, InboxHost<T>, LockHost, AdoptionHost, RedoHost
@@ -48,7 +50,7 @@ export class SessionCore<T extends object>
 	public readonly commits: CommitSide<T>;
 	public readonly redo: RedoParticipant;
 	private readonly adoption: Adoption;
-	/** Set once edits were dropped with a commit. */
+	/** The error for edits that were dropped with a commit, if that has happened. */
 	private dropped?: BatonError;
 
 	public constructor(
@@ -58,22 +60,22 @@ export class SessionCore<T extends object>
 		{ key, userIds, data, stored, taken, lock, meta }: Loaded<T>,
 	) {
 		const { platform, name } = context.store;
-		const ledger = new Ledger(platform, context.jobId, lock, stored);
+		const sequence = new WriteSequence(platform, context.jobId, lock, stored);
 		const mailbox = new Mailbox(context.messages, key, meta, taken);
 		this.key = key;
 		this.name = { store: name, key };
-		this.redo = new RedoParticipant(this, ledger);
+		this.redo = new RedoParticipant(this, sequence);
 		this.live = new LiveData(platform, data, {
 			onLive: (latest) => {
 				this.profile.shown.data = context.gate.forGame(latest);
 				const { changeTimes } = this.writes;
 				if (changeTimes.watched !== false) changeTimes.record(changeTimes.watched);
 			},
-			onStable: (hasNewData, isLate) => {
+			onStable: (hasNewData, wasDelayed) => {
 				this.redo.onDataStable(hasNewData);
-				ledger.forgetReplaced();
+				sequence.forgetReplaced();
 				this.writes.tail.touch(hasNewData);
-				if (isLate) context.tails?.catchUp();
+				if (wasDelayed) context.tails?.catchUp();
 			},
 			onAnnounce: () => this.announce(),
 			onDropped: () => this.onDropped(),
@@ -84,8 +86,8 @@ export class SessionCore<T extends object>
 			onStuck: (cause) => this.commits.endure(cause),
 		});
 		this.profile = new OpenProfile(this, userIds);
-		this.writes = new Writer(this, ledger, this.live, mailbox);
-		this.inbox = new SessionInbox(this, ledger, mailbox);
+		this.writes = new Writer(this, sequence, this.live, mailbox);
+		this.inbox = new SessionInbox(this, sequence, mailbox);
 		this.lock = new SessionLock(this);
 		this.commits = new CommitSide(this, mailbox, owner.onBarred, meta.TransactionIds ?? []);
 		this.adoption = new Adoption(this, owner);
@@ -132,7 +134,7 @@ export class SessionCore<T extends object>
 
 	public assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void {
 		const { profile, adoption } = this;
-		// Also after a second load by hand.
+		// Keep the flag if `driver.load` assigns the session a second time.
 		adoption.isTakenOver = (adoption.isTakenOver || profile.player !== undefined) && player === undefined;
 		profile.player = player;
 		profile.userIds = userIds ?? profile.userIds;
@@ -141,9 +143,9 @@ export class SessionCore<T extends object>
 	public finishLoad({ meta, stored }: Loaded<T>, idleSeconds: number | undefined): void {
 		const { traffic, queue } = this.writes;
 		traffic.noteLoad(meta, this.live.stable, idleSeconds);
-		// Heartbeats may have failed while the lock was on its way, or may be trusted again.
+		// The heartbeat status may have changed while the load's write was in flight.
 		this.lock.correctPresence();
-		// Until their first save, the tail of migrated data is all of them.
+		// The tail of a migrated profile holds all its data until the first save, so save a large one at once.
 		const isWholeTail = stored === undefined && this.context.tails !== undefined;
 		if (isWholeTail && traffic.saveBytes(this.live.stable) > roomFor(1, false)) queue.keepUp();
 	}
@@ -152,7 +154,7 @@ export class SessionCore<T extends object>
 		this.profile.onReleaseRequested.fire(requester);
 	}
 
-	/** Edits go on top of a commit, also of an undecided one, until a release is asked for. */
+	/** During a commit, even an undecided one, edits are accepted until a release is requested. */
 	public editError(): BatonError | undefined {
 		if (this.live.commit === undefined) return this.closedError();
 		return this.profile.active ? undefined : releasedProfile(this.name);
@@ -161,8 +163,8 @@ export class SessionCore<T extends object>
 	public reserveError(): BatonError | undefined {
 		if (this.profile.isUpdating)
 			error("Baton: a trade or transaction was begun inside the function given to profile.update or edit", 5);
-		// No trade begins in an `onReleasing` handler or while a release waits: the last save would have to wait for
-		// it.
+		// Allow no commit in an `onReleasing` handler or while a release waits, since the last save would have to wait
+		// for it.
 		if (this.state.kind === "parting") return releasedProfile(this.name);
 		return (
 			this.closedError() ??
@@ -197,9 +199,9 @@ export class SessionCore<T extends object>
 		this.dispatch({ kind: "leave", hasEditsOnTop: this.live.commit?.hasEditsOnTop() });
 	}
 
-	/** The record is somebody else's: the session is over. */
+	/** Ends the session because its lock is lost, and returns the resulting error. */
 	public lose({ why, holder }: Lost): BatonError {
-		// A read and a write that was under way may both find out.
+		// A read and a write in flight may both detect the loss.
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
 		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
@@ -215,7 +217,9 @@ export class SessionCore<T extends object>
 		return problem;
 	}
 
-	/** The player is back, and the record could not be written yet: a session that was not marked goes on. */
+	/**
+	 * Handles a failed adoption write for a player who rejoined. The session continues unless its release was logged.
+	 */
 	public goOnUnsaved(): void {
 		this.dispatch({ kind: "failed" });
 		if (this.state.kind === "open")
@@ -230,17 +234,18 @@ export class SessionCore<T extends object>
 		if (event.kind === "back") this.dropped = undefined;
 		this.inbox.deliver();
 		const { state, writes } = this;
-		// Some of those who wait for a write wait in vain in the new state.
+		// If the new state allows no saves, fail the callers that wait for one.
 		const isLockOnly = state.kind === "unsure" || state.kind === "barred" || state.kind === "leaving";
 		if (isLockOnly && state.why !== undefined && writes.hasUnsaved()) writes.queue.dismiss("saves")(err(state.why));
 		if (state.kind === "unsure") this.live.dismiss(state.why);
 		this.live.announce();
 		this.writes.queue.wake();
-		// Whoever woke now would find the profile refusing every call. The next phase follows in this frame.
+		// Do not wake waiters while a commit's function runs, since the profile would reject their calls. The next
+		// phase wakes them.
 		if (state.kind !== "reserved" || state.phase !== "deciding") this.changes.tell();
 	}
 
-	/** The one place in which the state changes. Does not yield. */
+	/** Changes the state. No other method does. Does not yield. */
 	private turnTo(event: SessionEvent): void {
 		this.state = this.writes.queue.guard(() => transition(this.state, event));
 		this.writes.tail.touch();
@@ -254,14 +259,15 @@ export class SessionCore<T extends object>
 	public end(event: SessionEvent): void {
 		const lost = event.kind === "lost" ? event.why : undefined;
 		this.turnTo(event);
-		// The player may be gone, and the last warning may have said that nothing is lost.
+		// Warn of lost changes here, since the player may be gone and the last warning may have said that nothing is
+		// lost.
 		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
 		this.writes.tail.leave();
 		this.writes.unsaved.supersede();
 		const tell = this.writes.queue.dismiss("all");
-		// The driver first: whoever hears of it may load the key again at once.
+		// Tell the driver first, since the listeners below may load the key again at once.
 		this.owner.onEnded(lost);
 		this.writes.sender.decisions.giveUp();
 		this.live.announce();
@@ -282,7 +288,9 @@ export class SessionCore<T extends object>
 		if (this.state.kind === "leaving") writes.queue.wake();
 	}
 
-	/** The game has acted on edits that are gone, so the player must not play on. */
+	/**
+	 * Ends the session after edits were dropped. The game has already acted on them, so the player must not continue.
+	 */
 	private onDropped(): void {
 		this.dropped = droppedEdits(this.name);
 		logWarning(this.context.store.platform, "edits_dropped", this.dropped.message, this.name);

@@ -8,42 +8,50 @@ import { BackOff } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { SessionContext } from "./context";
 import { KeyTraffic } from "./keyTraffic";
-import { Ledger } from "./ledger";
+import { WriteSequence } from "./writeSequence";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { Profile } from "./profile";
 import { closedBy, hasEnded, SessionState } from "./state";
 
-/** What a {@link SessionInbox} asks of its session. Only `profile.save` yields. */
+/** What a {@link SessionInbox} needs from its session. Only `profile.save` yields. */
 export interface InboxHost<T extends object> {
 	readonly context: SessionContext<T>;
 	readonly state: SessionState;
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: { readonly traffic: KeyTraffic };
 	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly isUpdating: boolean };
-	/** A save is due once this version of the data is stable. */
+	/** If set, a save starts once this version of the data is stable. */
 	saveFrom?: number;
 	lose(lost: Lost): BatonError;
 }
 
-/** Brings the messages in a session's record to its live data, when those can take them. */
+/**
+ * Reads a session's inbox and applies its messages to the live data.
+ *
+ * Invariant (rule E6): no message is applied during an edit or a commit, since the edit's result or a rollback would
+ * erase its effect.
+ */
 export class SessionInbox<T extends object> {
 	private reads?: SharedCall<true>;
 	private retry?: { readonly backOff: BackOff; isPlanned: boolean };
 
 	public constructor(
 		private readonly host: InboxHost<T>,
-		private readonly ledger: Pick<Ledger, "nextId">,
+		private readonly sequence: Pick<WriteSequence, "nextId">,
 		private readonly mailbox: Mailbox<T>,
 	) {}
 
-	/** The record's inbox was read, or written. Does not yield. */
+	/** Processes the inbox that a read or write has returned. Does not yield. */
 	public receive(inbox: ReadonlyArray<StoredMessage> | undefined): void {
 		this.mailbox.receive(inbox);
 		this.deliver();
 	}
 
-	/** Reads the record's inbox. Yields for one try. If that fails, others follow: the next save may be minutes away. */
+	/**
+	 * Reads the record's inbox. Yields for one try. A failed read is retried in the background, since the next save may
+	 * be minutes away.
+	 */
 	public read(): void {
 		this.reads ??= new SharedCall<true>(this.host.context.store.platform, () => {
 			const found = this.readOnce();
@@ -54,33 +62,34 @@ export class SessionInbox<T extends object> {
 		this.reads.ask();
 	}
 
-	/** Saves the effect of a message. Yields. Returns whether the record is known to have it. */
+	/** Saves the effect of message `id`. Yields. Returns true if the record is known to include it. */
 	public store(id: string): boolean {
-		// The load may have read the record before the message came.
+		// The load may have read the record before the message arrived.
 		if (!this.mailbox.knows(id)) this.read();
 		return this.host.profile.save().success && this.mailbox.hasStored(id);
 	}
 
-	/** Whether the data have the effect of a message that may still wait in the record. Does not yield. */
+	/** Returns true if message `id` was applied in memory, and may still be in the record's inbox. Does not yield. */
 	public holds(id: string): boolean {
 		return this.mailbox.heldIds()?.includes(id) === true;
 	}
 
-	/** Whether the record may hold messages that the session has applied, or applies after a commit. Does not yield. */
+	/** See `Mailbox.hasUnsaved`. Does not yield. */
 	public hasUnsaved(): boolean {
 		return this.mailbox.hasUnsaved();
 	}
 
-	/** Applies the messages that wait, if the session takes changes now. Does not yield. */
+	/** Applies the waiting messages, unless an edit or a commit is running. Does not yield. */
 	public deliver(): void {
 		const { host, mailbox } = this;
 		const { state, live } = host;
-		// A store in memory answers at once. What the game's function returns would wipe the message.
+		// The memory backend responds at once, so this can run inside an edit, whose result would overwrite the
+		// message's effect.
 		if (host.profile.isUpdating) {
 			host.context.store.platform.task.defer(() => this.deliver());
 			return;
 		}
-		// An undo would wipe them too.
+		// A rollback of the commit would erase their effect too.
 		const isCommitting = live.commit !== undefined || (state.kind === "reserved" && state.phase !== "shared");
 		if (isCommitting || closedBy(state) !== undefined) return;
 		const data = mailbox.deliver(live.latest, live.version + 1, host.profile);
@@ -94,7 +103,7 @@ export class SessionInbox<T extends object> {
 		const retry = (this.retry ??= { backOff: new BackOff(), isPlanned: false });
 		if (retry.isPlanned || hasEnded(host.state)) return;
 		retry.isPlanned = true;
-		// A failed read may have taken quota. Half of the key's share is left to the game's own reads.
+		// A failed read may have used quota. Leave half of the key's read quota to the game.
 		const least = 2 * shareSeconds(host.writes.traffic.saveBytes(host.live.stable));
 		host.context.store.platform.task.delay(math.max(retry.backOff.next(), least), () => {
 			retry.isPlanned = false;
@@ -104,12 +113,13 @@ export class SessionInbox<T extends object> {
 
 	private readOnce(): Result<unknown> {
 		const { host } = this;
-		// From before the read: a save that is answered meanwhile may have come after it.
-		const id = this.ledger.nextId();
+		// Take the id before the read. A save that finishes meanwhile would make the result look like a restored older
+		// version.
+		const id = this.sequence.nextId();
 		const found = host.context.store.readSparing(host.profile.key, "caller");
 		if (!found.success || hasEnded(host.state)) return found;
 		const standing = standingOf(found.value?.value, id);
-		// The messages in a record that another server has are for that server.
+		// If another server holds the lock, the messages are for that server.
 		if (standing.kind !== "lost") this.receive(standing.record.Meta.Inbox);
 		else if (standing.why === "gone" || standing.why === "restored") host.lose(standing);
 		return found;

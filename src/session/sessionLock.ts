@@ -7,7 +7,7 @@ import { ProfileName } from "./profileErrors";
 import { isWrittenByTrade, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writer";
 
-/** What a {@link SessionLock} asks of its session. Nothing here yields. */
+/** What a {@link SessionLock} needs from its session. No method yields. */
 export interface LockHost {
 	readonly context: Pick<SessionContext<object>, "store" | "handoff" | "isClosing">;
 	readonly name: ProfileName;
@@ -16,93 +16,109 @@ export interface LockHost {
 	readonly live: Pick<LiveData<object>, "stable" | "isStable" | "awaitStable">;
 	readonly writes: Pick<
 		Writer<object>,
-		"ledger" | "queue" | "unsaved" | "tail" | "partOf" | "isFlaggedWrongly" | "lastLook" | "handedOn"
+		"sequence" | "queue" | "unsaved" | "tail" | "partOf" | "isFlaggedWrongly" | "finalScan" | "handedOn"
 	>;
 	dispatch(event: SessionEvent): void;
 }
 
-/** A session's lock, as handoff deals with it. A method yields only if it says so. */
+/**
+ * Keeps a session's lock in step with the server's heartbeat, and logs its release if the real release fails. Methods
+ * yield only if they say so.
+ *
+ * Invariant (rules T4a.2 and T4a.3): a logged release is final, so it is written only with the session's complete,
+ * stable data.
+ */
 export class SessionLock {
-	/** When its server last found that others had taken it for dead, on the platform's clock. */
+	/** When this server last found that other servers had taken it for dead, on the platform's clock. */
 	private doubtedAt = -math.huge;
 
 	public constructor(private readonly host: LockHost) {}
 
 	public token(): string {
-		return this.host.writes.ledger.token();
+		return this.host.writes.sequence.token();
 	}
 
-	/** Whether a token is this lock's, or that of an earlier lock of the session that may still be on the record. */
+	/** Returns true for this lock's token, and for an earlier token of the session that may still be on the record. */
 	public owns(token: string): boolean {
-		return this.host.writes.ledger.owns(token);
+		return this.host.writes.sequence.owns(token);
 	}
 
-	/** Whether a stored lock is one of those, of the very turn that was taken. */
+	/** Like {@link owns}, but also compares the turn of a stored lock. */
 	public is(stored: StoredLock): boolean {
-		return this.host.writes.ledger.holdsLock(stored);
+		return this.host.writes.sequence.holdsLock(stored);
 	}
 
-	/** Whether the stored lock says that this server beats while it does not, or the other way round. */
+	/** Returns true if the stored lock's `Presence` flag may disagree with this server's heartbeat status. */
 	public isFlaggedWrongly(): boolean {
 		return this.host.writes.isFlaggedWrongly();
 	}
 
-	/** Whether the stored lock may say that this server beats. */
+	/** Returns true if the stored lock may have `Presence` set. */
 	public maySayPresent(): boolean {
-		return this.host.writes.ledger.maySayPresent;
+		return this.host.writes.sequence.maySayPresent;
 	}
 
-	/** Writes the lock anew if it is flagged wrongly. */
+	/** Rewrites the lock if its `Presence` flag is out of date. */
 	public correctPresence(): void {
 		if (this.isFlaggedWrongly()) this.host.writes.queue.renewNow();
 	}
 
-	/** Others have taken its server for dead, and may have the lock. It is written anew, which voids their proofs. */
+	/**
+	 * Renews the lock after other servers have taken this one for dead. That invalidates their proofs, or finds the
+	 * lock lost.
+	 */
 	public doubt(): void {
 		const { context, writes } = this.host;
 		this.doubtedAt = context.store.platform.clock();
 		writes.queue.renewNow();
 	}
 
-	/** Gives up the lock in the next generation, since the release is not answered. Returns false if that cannot be. */
-	private mark(): boolean {
+	/** Adds a logged release to the next generation. Returns false if that is not possible now. */
+	private logRelease(): boolean {
 		const { state, name, context, live, writes } = this.host;
 		if (state.kind !== "leaving" || !live.isStable()) return false;
-		if (state.isMarked === true || isWrittenByTrade(state)) return state.isMarked === true;
-		writes.lastLook.hurry();
-		if (writes.lastLook.isPending()) return false;
-		// The other players of a closing server come back as of its last generation, so no mark may be newer (rule T4a.6).
+		if (state.isReleaseLogged === true || isWrittenByTrade(state)) return state.isReleaseLogged === true;
+		writes.finalScan.hurry();
+		if (writes.finalScan.isPending()) return false;
+		// A closing server's other players are recovered from its last generation, so this data must not be newer (rule
+		// T4a.6).
 		if (context.isClosing && !writes.tail.isWritten()) return false;
 		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
-		// A mark is final, so it is made only if MemoryStore can hold its whole tail.
+		// A logged release is final, so make one only if the primary log has room for its whole tail.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
-			this.host.dispatch({ kind: "mark" });
+			this.host.dispatch({ kind: "logRelease" });
 		if (this.host.state === state) return false;
-		// A generation that is answered much later may come after the lock was taken.
+		// If the log already has this data, the next holder gets it even if the next generation arrives too late.
 		if (writes.tail.isWritten()) this.handOn(live.stable);
 		return true;
 	}
 
-	/** Marks the lock if its release fails or hangs. Yields. Returns whether other servers can read the mark. */
+	/**
+	 * Logs the release if the real one fails or hangs for a second. Yields. Returns true once other servers can read
+	 * it.
+	 */
 	public giveUp(): boolean {
 		const { host } = this;
 		if (host.state.kind !== "leaving") return false;
 		host.live.awaitStable();
-		// Ends early if the try under way has ended.
-		host.changes.wait(HANDOFF.mark);
-		const { lastLook } = host.writes;
-		lastLook.hurry();
-		host.changes.until(() => !lastLook.isPending() || host.state.kind !== "leaving");
-		if (host.context.handoff?.reachesMemory() !== true || !this.mark()) return false;
-		const marked = host.live.stable;
+		// This wait ends early when the running try finishes.
+		host.changes.wait(HANDOFF.logRelease);
+		const { finalScan } = host.writes;
+		finalScan.hurry();
+		host.changes.until(() => !finalScan.isPending() || host.state.kind !== "leaving");
+		if (host.context.handoff?.reachesMemory() !== true || !this.logRelease()) return false;
+		const logged = host.live.stable;
 		if (!host.writes.tail.writeMark()) return false;
-		this.handOn(marked);
+		this.handOn(logged);
 		return true;
 	}
 
-	/** A mark gives nothing to a server that has taken the lock before it, or has found it released by a late write. */
+	/**
+	 * Records that the next holder gets `data`. That is not certain if another server may have taken the lock before,
+	 * or during an adoption.
+	 */
 	private handOn(data: object): void {
 		const { writes } = this.host;
-		if (writes.ledger.lastWritten > this.doubtedAt && !writes.ledger.isAdopting()) writes.handedOn = data;
+		if (writes.sequence.lastWritten > this.doubtedAt && !writes.sequence.isAdopting()) writes.handedOn = data;
 	}
 }

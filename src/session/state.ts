@@ -2,98 +2,104 @@ import { BatonError } from "../errors";
 import { LostReason } from "../record/write";
 import { invariant } from "../util/invariant";
 
-/** What is written in a state: the data, the lock's time only, the data without the lock, or only the lock's end. */
+/**
+ * `save` stores the data, `touch` only renews the lock, `release` stores the data and unlocks, and `releaseOnly` only
+ * unlocks.
+ */
 export type WriteKind = "save" | "touch" | "release" | "releaseOnly";
 
-/** How far the trade or transaction has come that has reserved a session. */
+/** The phase of the trade or transaction that has reserved a session. */
 export type ReservedPhase =
-	/** It waits for others, or only cleans up: saves go on. */
+	/** The commit is waiting or cleaning up, so saves continue. */
 	| "shared"
-	/** It writes the record, so saves wait. */
+	/** The commit is writing the record, so saves wait. */
 	| "frozen"
-	/** The same, while the game's own function decides. An edit would be overwritten, so it throws. */
+	/** The game's function is running. Saves wait, and edits throw, since the outcome would overwrite them. */
 	| "deciding";
 
-/** What a session is doing. What may be written and what a call answers follows from this alone. */
+/** The state of a session. It alone determines which writes are allowed and what the game's calls return. */
 export type SessionState =
-	/** It takes updates and is saved. */
+	/** The session accepts edits and is saved normally. */
 	| { readonly kind: "open" }
-	/** A trade or transaction has it to itself. */
+	/** A trade or transaction has exclusive use of the session. */
 	| {
 			readonly kind: "reserved";
 			readonly phase: ReservedPhase;
-			/** Whether a write of the trade or transaction was sent. From then on the record may get other data than memory. */
+			/** True once the commit has sent a write. From then on, the record may hold other data than memory. */
 			readonly sent: boolean;
-			/** Whether the session ends when the trade or transaction is through. */
+			/** True if the session must be released when the commit ends. */
 			readonly leaveAsked: boolean;
 	  }
-	/** It is not known whether its transaction is committed, `why` says so. Edits go on top, and only the lock is written. */
+	/** The outcome of its transaction is unknown. Edits are applied on top, and only the lock is written. */
 	| { readonly kind: "unsure"; readonly why: BatonError }
-	/** Its trade is left to the next load. Only the lock may be written. */
+	/** Its trade must be finished by the next load. Only the lock may be written. */
 	| { readonly kind: "barred"; readonly why: BatonError }
-	/** The `onReleasing` handlers run. This state never lasts beyond one step without a yield. */
+	/** The `onReleasing` handlers are running. This state never lasts across a yield. */
 	| { readonly kind: "parting"; readonly withData: boolean; readonly why?: BatonError }
-	/** The lock is being given up, with the data or alone. `why`: the data could not go with the lock. */
+	/** The lock is being released. `why` is the reason if the release cannot include the data. */
 	| {
 			readonly kind: "leaving";
 			readonly withData: boolean;
 			readonly why?: BatonError;
-			/** How often the store has refused the data for good. */
+			/** How often the store has permanently rejected the data. */
 			readonly refusals: number;
-			/** Whether the lock is given up through MemoryStore, too. Then another server may have it, with the data. */
-			readonly isMarked?: boolean;
+			/** True if the release is also logged. Another server may then take the lock and the data at any time. */
+			readonly isReleaseLogged?: boolean;
 	  }
 	/**
-	 * One write under a fresh token decides whether the session goes on: for a player who is back, or by `reacquire`.
-	 * `marked`: the player is back, and the session was marked. It goes on only if that write is answered.
+	 * The session is being resumed under a new lock token, for a player who rejoined or for `reacquire`. With `logged`,
+	 * the player rejoined after a logged release, so the session continues only if that write succeeds.
 	 */
-	| { readonly kind: "returning"; readonly by: "rejoin" | "reacquire" | "marked"; readonly leaveAsked: boolean }
-	/** The lock is given up. `why`: a trade or transaction was unfinished then, so only a load tells what is stored. */
+	| { readonly kind: "returning"; readonly by: "rejoin" | "reacquire" | "logged"; readonly leaveAsked: boolean }
+	/**
+	 * The lock is released. `why` is set if a commit was unfinished then, so that only a new load can tell what is
+	 * stored.
+	 */
 	| { readonly kind: "free"; readonly why?: BatonError }
-	/** The lock is another's, or the record is gone. `reason` is left out if nobody can tell. */
+	/** Another server has the lock, or the record is gone. `reason` is missing if it is unknown. */
 	| { readonly kind: "lost"; readonly why: BatonError; readonly reason?: LostReason };
 
-/** What happens to a session. */
+/** An event that can change a session's state. */
 export type SessionEvent =
-	/** A trade or transaction takes it. */
+	/** A trade or transaction reserves the session. */
 	| { readonly kind: "reserve" }
 	| { readonly kind: "phase"; readonly phase: ReservedPhase }
-	/** The first write of the trade or transaction is sent. */
+	/** The commit sends its first write. */
 	| { readonly kind: "send" }
-	/** The trade or transaction is through, or its outcome is known after all. */
+	/** The commit has ended, or its unknown outcome has become known. */
 	| { readonly kind: "settled" }
-	/** Whether the transaction is committed is not known. */
+	/** The transaction's outcome is unknown. */
 	| { readonly kind: "unsettled"; readonly why: BatonError }
-	/** The next load has to finish the trade. */
+	/** The trade cannot be finished here, so the next load must finish it. */
 	| { readonly kind: "barred"; readonly why: BatonError }
-	/** The player is gone, the game releases it, the server closes, or another server asks for it. */
+	/** The player has left, the game calls `release`, the server is closing, or another server requests the lock. */
 	| { readonly kind: "leave"; readonly hasEditsOnTop?: boolean }
 	/** The `onReleasing` handlers have run. */
 	| { readonly kind: "parted" }
-	/** The release is not answered, so the lock is to be given up through MemoryStore, if possible. */
-	| { readonly kind: "mark" }
-	/** The server closes and can wait no longer for a trade or transaction. */
+	/** The release is failing, so it should be logged if possible. */
+	| { readonly kind: "logRelease" }
+	/** The server is about to shut down, and cannot wait for the commit any longer. */
 	| { readonly kind: "cut"; readonly why: BatonError }
-	/** The write that `leaving` or `returning` waits for is stored. */
+	/** The write that `leaving` or `returning` waits for has succeeded. */
 	| { readonly kind: "landed" }
 	/** The write that `returning` waits for has failed. */
 	| { readonly kind: "failed" }
-	/** The store refuses the data for good. */
+	/** The store has permanently rejected the data of a release. */
 	| { readonly kind: "refused"; readonly why: BatonError }
-	/** The lock is another's. `reason` as in the state. */
+	/** A read or write has found that the session no longer holds the lock. */
 	| { readonly kind: "lost"; readonly why: BatonError; readonly reason?: LostReason }
-	/** The user is back on this server, or the game takes a released session back. */
+	/** The player has rejoined this server, or the game calls `reacquire`. */
 	| { readonly kind: "back"; readonly by: "rejoin" | "reacquire" };
 
-/** How often the store may refuse the data of a release before the lock is given up without them. */
-const MOST_REFUSALS = 2;
+/** After the store has rejected a release's data this many times, the lock is released without the data. */
+const MAX_REFUSALS = 2;
 
 export const OPEN: SessionState = { kind: "open" };
 
 const parting = (withData: boolean, why?: BatonError): SessionState => ({ kind: "parting", withData, why });
 const leaving = (withData: boolean, why?: BatonError) => ({ kind: "leaving", withData, why, refusals: 0 }) as const;
 
-/** The next state, or undefined where the event cannot happen in this one. */
+/** Returns the next state, or undefined if the event cannot happen in `state`. */
 function after(state: SessionState, event: SessionEvent): SessionState | undefined {
 	const isOver = state.kind === "leaving" || state.kind === "free" || state.kind === "lost";
 	switch (event.kind) {
@@ -101,7 +107,7 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			if (state.kind !== "open") return undefined;
 			return { kind: "reserved", phase: "shared", sent: false, leaveAsked: false };
 		case "phase":
-			// A lock that was lost, or a closing server, has ended the reservation meanwhile.
+			// A lost lock or a shutdown may have ended the reservation already.
 			if (state.kind === "reserved")
 				return { ...state, phase: event.phase, sent: state.sent && event.phase !== "shared" };
 			return isOver ? state : undefined;
@@ -126,7 +132,7 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 		case "leave":
 			if (state.kind === "open") return parting(true);
 			if (state.kind === "reserved" || state.kind === "returning") return { ...state, leaveAsked: true };
-			// The next load would abort the commit that the edits rest on.
+			// Wait for the outcome. After a release, the next load would abort the commit that the edits depend on.
 			if (state.kind === "unsure" && event.hasEditsOnTop === true) {
 				return { kind: "reserved", phase: "frozen", sent: true, leaveAsked: true };
 			}
@@ -134,10 +140,10 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			return isOver ? state : undefined;
 		case "parted":
 			return state.kind === "parting" ? leaving(state.withData, state.why) : undefined;
-		case "mark":
-			// Data that the store refuses could not be stored by another server either.
+		case "logRelease":
+			// Do not log a release with data that the store rejects, since another server could not store that either.
 			if (state.kind !== "leaving") return undefined;
-			return state.withData && state.refusals === 0 ? { ...state, isMarked: true } : state;
+			return state.withData && state.refusals === 0 ? { ...state, isReleaseLogged: true } : state;
 		case "cut":
 			if (state.kind !== "reserved") return state;
 			return state.sent ? parting(false, event.why) : parting(true);
@@ -147,15 +153,15 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			return undefined;
 		case "failed":
 			if (state.kind !== "returning") return undefined;
-			// After `reacquire` the lock may be held again or not. Either way it has to be given up.
+			// The failed write of `reacquire` may have taken the lock, so release it in any case.
 			if (state.by === "reacquire") return leaving(false);
-			// Another server may have the record.
-			if (state.by === "marked") return { ...leaving(true), isMarked: true };
+			// The release was logged, so another server may have the record.
+			if (state.by === "logged") return { ...leaving(true), isReleaseLogged: true };
 			return state.leaveAsked ? leaving(true) : OPEN;
 		case "refused": {
 			if (state.kind !== "leaving") return undefined;
 			const refusals = state.refusals + 1;
-			if (refusals < MOST_REFUSALS) return { ...state, refusals };
+			if (refusals < MAX_REFUSALS) return { ...state, refusals };
 			return { ...state, refusals, withData: false, why: state.why ?? event.why };
 		}
 		case "lost":
@@ -165,37 +171,37 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			const isFree = event.by === "reacquire" && state.kind === "free" && state.why === undefined;
 			if (isFree) return { kind: "returning", by: "reacquire", leaveAsked: false };
 			if (state.kind !== "leaving" || !state.withData) return undefined;
-			return { kind: "returning", by: state.isMarked === true ? "marked" : "rejoin", leaveAsked: false };
+			return { kind: "returning", by: state.isReleaseLogged === true ? "logged" : "rejoin", leaveAsked: false };
 		}
 	}
 }
 
-/** The state of a session after an event. Pure. Throws where the event cannot happen in this state. */
+/** Returns a session's state after an event. Throws if the event cannot happen in `state`. Pure. */
 export function transition(state: SessionState, event: SessionEvent): SessionState {
 	const following = after(state, event);
 	invariant(following !== undefined, `a session that is "${state.kind}" cannot take the event "${event.kind}"`);
 	return following;
 }
 
-/** Whether the lock is given up or lost, so that no write under it can land any more. Pure. */
+/** Returns true once the lock is released or lost, so that no write under it can be applied. Pure. */
 export function hasEnded({ kind }: SessionState): boolean {
 	return kind === "free" || kind === "lost";
 }
 
-/** Whether a commit has the session, or waits for the answer to one of its writes. Pure. */
+/** Returns true while the session is reserved by a commit, or waits for a commit's outcome. Pure. */
 export function isHeld({ kind }: SessionState): boolean {
 	return kind === "reserved" || kind === "unsure";
 }
 
-/** Whether the game may still change the profile. Pure. */
+/** Returns the value of `profile.active`. Pure. */
 export function isActive(state: SessionState): boolean {
 	if (state.kind === "reserved") return !state.leaveAsked;
 	return state.kind === "open" || state.kind === "unsure" || state.kind === "parting";
 }
 
 /**
- * The write that a state allows and asks for; undefined while it allows or needs none. `isWanted`: somebody has asked
- * for a write, or one has failed. `isDirty`: there is something to store. Pure.
+ * Returns the kind of write to make in `state`, if any. `isWanted` means that a write was requested or has failed, and
+ * `isDirty` that there are unsaved changes. Pure.
  */
 export function dueWrite(state: SessionState, isWanted: boolean, isDirty: boolean): WriteKind | undefined {
 	const kind = isDirty ? "save" : "touch";
@@ -218,7 +224,7 @@ export function dueWrite(state: SessionState, isWanted: boolean, isDirty: boolea
 	}
 }
 
-/** Why the game may not save the profile: an error, or that it was released; undefined where the game may. Pure. */
+/** Returns why the game cannot save the profile in `state`, or undefined if it can. Pure. */
 export function closedBy(state: SessionState): BatonError | "released" | undefined {
 	switch (state.kind) {
 		case "open":
@@ -237,12 +243,12 @@ export function closedBy(state: SessionState): BatonError | "released" | undefin
 	}
 }
 
-/** The error that keeps the session from storing its data; undefined if there is none. Pure. */
+/** Returns the error that keeps the session from storing its data, if any. Pure. */
 export function troubleOf(state: SessionState): BatonError | undefined {
 	return (state as { readonly why?: BatonError }).why;
 }
 
-/** Whether a trade or transaction may have written the record, so that it may hold other data than memory. Pure. */
+/** Returns true if a commit may have written the record, so that it may hold other data than memory. Pure. */
 export function isWrittenByTrade(state: SessionState): boolean {
 	return state.kind === "reserved" ? state.sent : troubleOf(state) !== undefined;
 }

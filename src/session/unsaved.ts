@@ -4,49 +4,52 @@ import { migrationsFor, requestsIn } from "../record/openRequests";
 import { carriedIn, listIn } from "../record/payload";
 import { PlayedWeek, StoredTail, withTail } from "../record/tail";
 import { Body, DataPart, lockOnly } from "../record/write";
-import { Ledger, OTHER_FORMAT } from "./ledger";
+import { WriteSequence, OTHER_FORMAT } from "./writeSequence";
 import { RedoPart } from "./redo/participant";
 import { isWrittenByTrade, SessionState } from "./state";
 
 /**
- * What a session has and its record may lack: its tail, and the data that generations hold. `now` is always what a save
- * would store at this moment. Nothing here yields.
+ * Builds one session's tail, and remembers which data each generation holds. Its methods take `now`, the data that a
+ * save would store at that moment. No method yields.
+ *
+ * Invariants: the tail's patch applies to every version that the record may hold (rule T1.4), and the tail stays frozen
+ * while a commit writes the record (rule T2.3).
  */
 export class Unsaved {
-	/** The data of the last answered generation. Never older than data that were sent to the record. */
+	/** The data in the last acknowledged generation. Cleared when newer data is sent to the record. */
 	public confirmed?: DataPart;
-	/** The same for the newest generation, answered or not. */
+	/** The data in the newest generation, acknowledged or not. */
 	private collected?: DataPart;
-	/** The data of the newest tail, which the next holder may get. */
+	/** The data of the newest tail that went to the log. The lock's next holder may get it. */
 	private offered?: unknown;
-	/** The newest tail. It stays as it is while a trade writes the record: a new one could undo the outcome. */
+	/** The newest tail. It is not rebuilt while a commit writes the record, since a new one could undo the outcome. */
 	private tail?: StoredTail;
-	/** The data that the newest tail leads to. */
+	/** The data that results from applying `tail`. */
 	private tailData?: object;
-	/** Whether it has a tail even while the record has everything. */
+	/** True if the session has a tail even while its record is up to date, so that sweeps find the record. */
 	private isListed = false;
-	/** The last patch, from which the next one is made while the bases stay the same. */
+	/** The last patch. While `bases` stays the same, the next patch is computed incrementally from it. */
 	private last?: { readonly data: object; readonly bases: ReadonlyArray<object>; readonly patch?: Patch };
 
 	public constructor(
-		private readonly ledger: Ledger,
+		private readonly sequence: WriteSequence,
 		private readonly playedWeek?: () => PlayedWeek | undefined,
 	) {}
 
-	/** Makes the patch for these data now, so that the next tail needs only what changes until then. Never throws. */
+	/** Computes the patch for `data` now, so that the next tail only has to add later changes. Never throws. */
 	public prepare(data: object): void {
-		const { bases } = this.ledger;
+		const { bases } = this.sequence;
 		if (bases.includes(OTHER_FORMAT)) return;
 		const [isMade, patch] = pcall(() => this.patchFor(data, bases));
 		if (isMade) this.last = { data, bases, patch };
 	}
 
-	/** The tail for the next generation; undefined if the record has everything. */
+	/** Returns the tail for the next generation, or undefined if the record is up to date. */
 	public collect(state: SessionState, now: DataPart): StoredTail | undefined {
 		this.collected = undefined;
 		if (isWrittenByTrade(state)) return this.tail;
 		this.collected = now;
-		this.tail = this.tailOf(now, state.kind === "leaving" && state.isMarked === true);
+		this.tail = this.tailOf(now, state.kind === "leaving" && state.isReleaseLogged === true);
 		this.tailData = now.data;
 		if (this.tail !== undefined) this.offered = now.data;
 		return this.tail;
@@ -55,88 +58,93 @@ export class Unsaved {
 	/** Adds a redo part to a tail. The part's patch also applies to whatever the commit writes, and to its own result (rule E15). */
 	public withRedoPart(tail: StoredTail | undefined, part: RedoPart, migrations: ReadonlyArray<string>): StoredTail {
 		const { data, ranges: L, size: Of, ids: Ids } = part;
-		const bases = [...this.ledger.bases];
+		const bases = [...this.sequence.bases];
 		for (const base of [...part.bases, data]) if (!bases.includes(base)) bases.push(base);
 		const isMigrated = bases.includes(OTHER_FORMAT);
 		const [isMade, patch] = isMigrated ? [false] : pcall(() => patchOf(bare(data), bases.map(bare)));
 		const P = isMade ? patch : ([bare(data)] as const);
 		const C = bare(data) !== data ? carriedIn(data) : undefined;
 		const N = { L, P, C, M: isMigrated ? migrations : undefined, Of, Ids };
-		return { ...(tail ?? { L: this.ledger.ranges(), W: this.playedWeek?.() }), N };
+		return { ...(tail ?? { L: this.sequence.ranges(), W: this.playedWeek?.() }), N };
 	}
 
-	/** From now on generations name the session, so that a sweep frees its record. Returns whether that is new. */
+	/**
+	 * Keeps the session in every later generation, so that a sweep releases its record. Returns true on the first call.
+	 */
 	public list(): boolean {
 		const { isListed } = this;
 		this.isListed = true;
 		return !isListed;
 	}
 
-	/** The generation that collected last has been answered. */
+	/** Records that the generation with the last collected tail has been acknowledged. */
 	public confirm(): void {
 		this.confirmed = this.collected;
 	}
 
-	/** Data go to the record now, so no older ones may follow. */
+	/** Call this when data is sent to the record, so that no later save takes older data from a generation. */
 	public supersede(): void {
 		this.collected = undefined;
 		this.confirmed = undefined;
 	}
 
-	/** A trade or transaction is about to write the record, and the tail of now has to last until it is through. */
+	/** Builds the tail that must last while a trade or transaction writes the record. */
 	public freeze(now: DataPart): void {
 		this.tail = this.tailOf(now, false);
 		this.tailData = now.data;
 		this.supersede();
 	}
 
-	/** What becomes of the data if the lock is lost now. */
+	/** Returns what happens to the data if the lock is lost now. */
 	public changesIn({ data, messages }: DataPart): LostChanges {
-		const changes = this.ledger.changesIn(data);
-		// The next holder may have got the tail. Messages still wait in the record.
+		const changes = this.sequence.changesIn(data);
+		// The next holder may have applied the tail, and applied messages are still in the record's inbox.
 		return changes === "lost" && (this.offered === data || messages !== undefined) ? "unsure" : changes;
 	}
 
 	/**
-	 * What a write of the lock alone does to the record. If no write of the trade or transaction has landed, none can after
-	 * this one, and the tail counts no more. So the record gets it.
+	 * Returns the body for a write that stores no new data. During a commit it applies the frozen tail, because the
+	 * write raises the sequence number and so invalidates that tail.
 	 */
 	public withoutData(state: SessionState, current: object): Body {
 		const { tail } = this;
 		const isCommitting = state.kind === "reserved" && state.sent;
-		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.ledger.mayGet(current);
+		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.sequence.mayGet(current);
 		// This renewal raises the sequence number, which invalidates the last tail, so it must store that tail.
-		else if (state.kind === "reserved" && tail !== undefined) this.ledger.mayGet(this.tailData!);
-		// Data that the store refuses would keep the lock there.
+		else if (state.kind === "reserved" && tail !== undefined) this.sequence.mayGet(this.tailData!);
+		// Leave out data that the store rejects, or the lock could never be released.
 		else if (state.kind !== "leaving" || state.refusals > 0) return lockOnly;
 		return (record) => (record.Lock !== undefined ? withTail(record, record.Lock, tail) : record);
 	}
 
-	/** The tail that turns whatever the record may hold into `now`. A marked one gives the lock up, and is never left out. */
-	public tailOf({ data, migrations, messages }: DataPart, isMarked: boolean): StoredTail | undefined {
-		const { bases } = this.ledger;
+	/**
+	 * Returns the tail that turns any version the record may hold into `now`. A logged release always gets a tail, even
+	 * an empty one.
+	 */
+	public tailOf({ data, migrations, messages }: DataPart, isReleaseLogged: boolean): StoredTail | undefined {
+		const { bases } = this.sequence;
 		const isMigrated = bases.includes(OTHER_FORMAT);
 		const [isMade, patch] = isMigrated ? [false] : pcall(() => this.patchFor(data, bases));
-		// All of the data are right for every base, only larger. A fault in the patch must not cost anybody anything.
+		// If computing the patch throws, log the whole data. That is larger, but correct for every base.
 		const P = isMade ? patch : ([bare(data)] as const);
 		this.last = { data, bases, patch: P };
-		const C = bare(data) !== data && !this.ledger.isStored(data) ? carriedIn(data) : undefined;
+		const C = bare(data) !== data && !this.sequence.isStored(data) ? carriedIn(data) : undefined;
 		const W = this.playedWeek?.();
-		// An earlier release must not take a request that only the tail has.
+		// Add the migration for open escrow requests, so that older releases reject a request that is only in the tail.
 		const isFenced = P !== undefined && requestsIn(data) !== undefined;
 		const M = isMigrated || isFenced ? migrationsFor(data, migrations) : undefined;
-		// The data may be those of the record, and yet have the effect of a message that the game has undone.
-		if (M === undefined && !isMarked && messages === undefined)
+		// Even unchanged data needs a tail if a message was applied, since the game may have reverted its effect.
+		if (M === undefined && !isReleaseLogged && messages === undefined)
 			return P !== undefined || C !== undefined || this.isListed
-				? { L: this.ledger.ranges(), P, C, W }
+				? { L: this.sequence.ranges(), P, C, W }
 				: undefined;
 		return {
-			L: this.ledger.ranges(),
+			L: this.sequence.ranges(),
 			P,
 			C,
 			M,
 			I: messages,
-			R: isMarked || undefined,
+			R: isReleaseLogged || undefined,
 			W,
 		};
 	}
@@ -149,7 +157,7 @@ export class Unsaved {
 	}
 }
 
-/** A payload as a record holds it under a lock. */
+/** Returns a payload in the form that the record stores, without the wrapper that arrays get for their attachments. */
 function bare(payload: object): object {
 	return listIn(payload) ?? payload;
 }

@@ -14,8 +14,8 @@ import { backlogOf } from "./backlog";
 import { ChangeTimes } from "./changeTimes";
 import { SessionContext } from "./context";
 import { KeyTraffic } from "./keyTraffic";
-import { LastLook } from "./lastLook";
-import { Ledger } from "./ledger";
+import { FinalScan } from "./finalScan";
+import { WriteSequence } from "./writeSequence";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { failingWrite, ProfileName, releasedWithout, supersededSave, untoldRelease } from "./profileErrors";
@@ -26,28 +26,31 @@ import { dueWrite, hasEnded, SessionEvent, SessionState, WriteKind } from "./sta
 import { TailLink } from "./tailLink";
 import { Unsaved } from "./unsaved";
 
-/** The writes of a session, as its driver may ask for them. A method yields only if it says so. */
+/** The write operations that a driver may request of a session. Methods yield only if they say so. */
 export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
-	readonly lastLook: Pick<LastLook, "plan" | "isPending">;
+	readonly finalScan: Pick<FinalScan, "plan" | "isPending">;
 	readonly changeTimes: Pick<ChangeTimes, "unprotectedSince">;
-	/** From now on the driver's tails have this session's unsaved changes. */
+	/** Adds the session to the server's log, if the driver was attached after the load. */
 	joinTails(): void;
-	/** Whether the record may lack the latest data. */
+	/** Returns true if the record may lack the latest data. */
 	hasChanges(): boolean;
-	/** The data of the last write that was answered. The record has them, or newer ones. */
+	/** Returns the data of the last acknowledged write. The record holds that or newer data. */
 	lastStored(): object;
 	/** True until a write has removed a decided `Pending`. Its marker must be kept that long. */
 	hasDecidedPending(): boolean;
-	/** Yields until no write is at the store. */
+	/** Yields until no write is in flight. */
 	awaitQuiet(patience?: Patience): void;
-	/** A load on this server waits for the release: that pauses no longer, and gives way to no commit, as loads do not. */
+	/**
+	 * Speeds up the release for a load on this server that waits for it. It skips retry pauses and no longer gives way
+	 * to commits.
+	 */
 	urge(): void;
-	/** Writes the record, also if nothing has changed. Yields until that is stored or the session has ended. */
+	/** Writes the record even if nothing has changed. Yields until that succeeds or the session ends. */
 	saveUntilStored(patience: Patience): void;
 }
 
-/** What a {@link Writer} asks of its session. Nothing here yields. */
+/** What a {@link Writer} needs from its session. No method yields. */
 export interface WriterHost<T extends object> {
 	readonly context: SessionContext<T>;
 	readonly name: ProfileName;
@@ -61,35 +64,40 @@ export interface WriterHost<T extends object> {
 	readonly redo: Pick<RedoParticipant, "issue">;
 	readonly inbox: { receive(inbox: ReadonlyArray<StoredMessage> | undefined): void };
 	dispatch(event: SessionEvent): void;
-	/** As `dispatch`, for an event that ends the session. */
+	/** Like `dispatch`, for an event that ends the session. */
 	end(event: SessionEvent): void;
 	lose(lost: Lost): BatonError;
 	goOnUnsaved(): void;
 }
 
-/** Whether the lock is still on the record after a write that has landed. Pure. */
+/** Returns true if the record is still locked after a successful write. Pure. */
 function leavesLock(landed: WriteDecision): boolean {
 	return landed.write !== undefined ? landed.write.Lock !== undefined : "seq" in landed;
 }
 
-/** Takes a session's stable data to storage: by its tail, and by saves, renewals and the release, as its state allows. */
+/**
+ * Stores a session's stable data: in the log, and through the saves, renewals and release that its state allows.
+ *
+ * Invariants: a save stores only data that the log already has (rule T3.1), and no save comes between the writes of a
+ * commit (rule E6).
+ */
 export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly queue: WriteQueue;
 	public readonly sender: Sender;
 	public readonly unsaved: Unsaved;
 	public readonly tail: TailLink;
 	public readonly traffic: KeyTraffic;
-	public readonly lastLook: LastLook;
+	public readonly finalScan: FinalScan;
 	public readonly changeTimes: ChangeTimes;
-	/** Data that the next holder is known to get: by a mark, or because its record has shown them. */
+	/** Data that the lock's next holder is known to get, from a logged release or because the record already has it. */
 	public handedOn?: object;
 	private isUrged = false;
-	/** Whether the last try has failed. */
+	/** True if the last try failed. */
 	private hasFailed = false;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
-		public readonly ledger: Ledger,
+		public readonly sequence: WriteSequence,
 		private readonly live: Pick<
 			LiveData<object>,
 			"latest" | "stable" | "stableVersion" | "isStable" | "awaitStable"
@@ -99,8 +107,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const { context } = host;
 		const { key } = host.name;
 		this.queue = new WriteQueue(context.store.platform, this, context.retry);
-		this.unsaved = new Unsaved(ledger, () => context.playedWeek?.(key, host.profile.userIds));
-		this.lastLook = new LastLook(context.store.platform, live, () => {
+		this.unsaved = new Unsaved(sequence, () => context.playedWeek?.(key, host.profile.userIds));
+		this.finalScan = new FinalScan(context.store.platform, live, () => {
 			this.queue.wake();
 			host.changes.tell();
 		});
@@ -109,7 +117,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.tail = new TailLink(context.store.place, key, {
 			prepare: () => this.unsaved.prepare(live.stable),
 			collect: () => {
-				// While tails keep the changes, the next write may be minutes away.
+				// Check the size here too, since with a working log the next save may be minutes away.
 				this.traffic.warnIfLarge(live.stable);
 				const tail = this.unsaved.collect(host.state, this.partOf(live.stable));
 				const redoPart = host.redo.issue();
@@ -128,12 +136,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			save: () => this.queue.keepUp(),
 			recordBytes: () => this.traffic.saveBytes(live.stable),
 		});
-		this.sender = new Sender(ledger, {
+		this.sender = new Sender(sequence, {
 			presence: () => context.handoff?.flag(),
 			bytesOf: (record, written) => this.traffic.recordBytes(record, written, live.latest),
 			onStored: (part, written) => this.onStored(part, written),
 			update: (waiting, transform) => {
-				// The tail names the writes that were sent and answered.
+				// The tail contains the sequence numbers of sent and acknowledged writes, so both events change it.
 				this.tail.touch();
 				const answer = this.queue.send(context.store, key, waiting, transform);
 				this.tail.touch();
@@ -147,19 +155,19 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.tail.touch(true);
 	}
 
-	/** Stores the stable data, if the record lacks something. Yields. Errors: those of `WriteQueue.save`. */
+	/** Saves the stable data unless the record is up to date. Yields. Errors: those of `WriteQueue.save`. */
 	public saveStable(): Result<undefined> {
 		return this.isRecordBehind() ? this.queue.save() : ok(undefined);
 	}
 
 	public saveUntilStored(patience: Patience): void {
-		const { host, ledger, live } = this;
+		const { host, sequence, live } = this;
 		do {
-			// A stuck commit ends the wait again and again.
+			// A stuck commit ends each wait with an error, so keep waiting.
 			while (live.awaitStable() !== undefined && !hasEnded(host.state));
 			if (hasEnded(host.state) || this.queue.save(patience).success) return;
-			const { lastWritten } = ledger;
-			host.changes.until(() => hasEnded(host.state) || ledger.lastWritten !== lastWritten);
+			const { lastWritten } = sequence;
+			host.changes.until(() => hasEnded(host.state) || sequence.lastWritten !== lastWritten);
 		} while (this.hasChanges());
 	}
 
@@ -177,12 +185,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	public lastStored(): object {
-		return this.ledger.bases[0];
+		return this.sequence.bases[0];
 	}
 
-	/** Whether its stable data are not known to be stored. */
+	/** Returns true if the stable data is not known to be stored. */
 	public hasUnsaved(): boolean {
-		return !this.ledger.isStored(this.live.stable);
+		return !this.sequence.isStored(this.live.stable);
 	}
 
 	public isDirty(): boolean {
@@ -205,17 +213,23 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		return !this.sender.decisions.noted.isEmpty();
 	}
 
-	/** Whether the lock on the record says that this server beats while it does not, or the other way round. */
+	/** Returns true if the stored lock's `Presence` flag may disagree with this server's heartbeat status. */
 	public isFlaggedWrongly(): boolean {
-		return this.ledger.maySayPresent !== (this.host.context.handoff?.flag() === true);
+		return this.sequence.maySayPresent !== (this.host.context.handoff?.flag() === true);
 	}
 
-	/** Whether tails keep its changes, and nobody waits for a write: then saves can be rare. */
+	/**
+	 * Returns true if the log protects this session's changes and nothing else needs a write, so that autosaves can be
+	 * rare.
+	 */
 	public isCovered(): boolean {
-		return this.tail.isCovered() && this.ledger.maySayPresent && !this.hasDecidedPending();
+		return this.tail.isCovered() && this.sequence.maySayPresent && !this.hasDecidedPending();
 	}
 
-	/** What a write stores of `data`, which have the effect of the same messages as the stable data. */
+	/**
+	 * Returns `data` with the migrations and message ids for a write. It must include the same messages as the stable
+	 * data.
+	 */
 	public partOf(data: object): DataPart {
 		this.changeTimes.watch(data);
 		return {
@@ -226,15 +240,18 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	public due(isWanted: boolean): WriteKind | undefined {
-		if (this.lastLook.isTaking()) return undefined;
-		// The release is the last write, so it waits for the last change.
+		if (this.finalScan.isTaking()) return undefined;
+		// The release is the last write, so it must wait until every change is stable.
 		if (this.host.state.kind === "leaving" && !this.live.isStable()) return undefined;
 		return isWanted || this.host.state.kind !== "open"
 			? dueWrite(this.host.state, isWanted, this.isDirty())
 			: undefined;
 	}
 
-	/** The steps of a save, renewal or release: write ahead, number and send, then act on the answer. Yields. */
+	/**
+	 * Makes one try of a save, renewal or release: waits for the log, sends the write, and handles the response.
+	 * Yields.
+	 */
 	public attempt(kind: WriteKind): Outcome {
 		const { context, state } = this.host;
 		const hasData = kind === "save" || kind === "release";
@@ -244,15 +261,15 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const repeated = kind === "save" ? this.sender.toRepeat() : undefined;
 		const part =
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
-		// Writing the tails has taken time, and the session may be in another state now.
+		// Waiting for the log may have yielded, so check that this write is still the right one.
 		if (this.host.state !== state && this.due(true) !== kind) return { kind: "interrupted" };
-		// All saves that have waited for the same generation start now, and may have used up the requests.
+		// All saves that waited for the same generation resume together, and may have used up the request budget.
 		if (hadRoom && budget.isShort()) return { kind: "interrupted" };
 		const plain = part !== undefined ? saving(part) : this.unsaved.withoutData(this.host.state, this.live.stable);
 		const data = part?.data ?? this.live.stable;
-		const looks = kind === "save" || (kind === "touch" && this.host.state.kind === "open");
-		const body = looks ? this.lastLook.guard(plain, data) : plain;
-		const keepsLock = kind === "release" ? this.lastLook.watch(data) : undefined;
+		const scans = kind === "save" || (kind === "touch" && this.host.state.kind === "open");
+		const body = scans ? this.finalScan.guard(plain, data) : plain;
+		const keepsLock = kind === "release" ? this.finalScan.watch(data) : undefined;
 		const { state: now } = this.host;
 		invariant(
 			!hasData || now.kind !== "reserved" || !now.sent,
@@ -269,10 +286,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.hasFailed = !answer.success;
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
-		// The store answers again, so the data of now can follow.
+		// The repeated save had old data. The store works again, so save the current data next.
 		if (repeated !== undefined && this.isDirty()) return { kind: "interrupted" };
 		// A write that timed out may have missed late changes. Write again only if this one lacks them too.
-		const isOwed = this.lastLook.takeDebt() && (this.lastLook.isTaking() || this.isDirty());
+		const isOwed = this.finalScan.takeDebt() && (this.finalScan.isTaking() || this.isDirty());
 		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
 		if (hasData) this.host.profile.onSaved.fire();
@@ -307,13 +324,17 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.host.changes.tell();
 	}
 
-	/** The data that may go to the record. For somebody who waits, they are those of now or newer. Yields. */
+	/**
+	 * Waits for the log, and returns the data that a save may store. If the save `isAwaited`, that includes all changes
+	 * so far. Yields.
+	 */
 	private writeAhead(isAwaited: boolean): DataPart {
-		const { ledger, unsaved } = this;
+		const { sequence, unsaved } = this;
 		backlogOf(this.host.context.store.platform).awaitEditor();
-		const needsNew = isAwaited || unsaved.confirmed === undefined || ledger.isStored(unsaved.confirmed.data);
-		// Data that the record may have already need not be written ahead, unless their release would end a will (rule E16).
-		const isKnown = ledger.mayHold(this.live.stable) && !this.tail.hasBequeathed();
+		const needsNew = isAwaited || unsaved.confirmed === undefined || sequence.isStored(unsaved.confirmed.data);
+		// Data that was already sent needs no new generation, unless releasing it would invalidate a redo record (rule
+		// E16).
+		const isKnown = sequence.mayHold(this.live.stable) && !this.tail.hasLoggedRedoPart();
 		const allowed = isKnown ? "current" : this.tail.writeAhead(needsNew);
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
 		unsaved.supersede();
@@ -327,12 +348,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			this.traffic.note(written.Meta);
 			this.traffic.warnIfLarge(this.live.stable);
 		}
-		// What an ended session hears late is older than its end: the user may be erased.
+		// Do not report a late response after the session has ended, since the user may have been erased.
 		if (part !== undefined && !hasEnded(this.host.state))
 			this.host.context.saved(this.host.name.key, part.data, this.host.profile.userIds);
 	}
 
-	/** A write was answered, and has changed nothing. */
+	/** Handles a write whose transform changed nothing. */
 	private kept(kept: Kept, releases: boolean): Outcome {
 		if (kept.keep === "behind") return { kind: "interrupted" };
 		if (kept.keep === "superseded") return { kind: "failed", error: supersededSave(this.host.name) };
@@ -341,10 +362,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const { state } = this.host;
 		if (sameData(kept.record?.Data, this.live.stable)) this.handedOn = this.live.stable;
 		const isPassedOn = releases && (kept.why === "taken" || kept.why === "unlocked");
-		// The mark has invited the other server, and a release that was slow or held back comes after it.
-		const isGivenUp = isPassedOn && state.kind === "leaving" && state.isMarked === true;
+		// After a logged release, another server is expected to take the lock before this slow release arrives.
+		const isGivenUp = isPassedOn && state.kind === "leaving" && state.isReleaseLogged === true;
 		if (isGivenUp && !this.hasUnsaved()) this.host.end({ kind: "landed" });
-		else if (isGivenUp || (isPassedOn && this.ledger.mayBeReleased()))
+		else if (isGivenUp || (isPassedOn && this.sequence.mayBeReleased()))
 			this.host.end({ kind: "lost", why: untoldRelease(this.host.name, kept.holder) });
 		else this.host.lose(kept);
 		return { kind: "over" };

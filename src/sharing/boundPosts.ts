@@ -8,10 +8,10 @@ import { RawRecord, updatesOf } from "./rawRecord";
 export const POST_ID_LENGTH = 8;
 
 /** `updates` with more, which get their ids. The oldest beyond `most` are dropped, as ProfileStore drops them. */
-export function withUpdates(updates: GlobalUpdates, more: ReadonlyArray<GlobalUpdate>, most: number): GlobalUpdates {
+export function withUpdates(updates: GlobalUpdates, more: ReadonlyArray<GlobalUpdate>, max: number): GlobalUpdates {
 	const [lastId, waiting] = updates;
 	const all = [...waiting, ...more.map((update, index): GlobalUpdate => [lastId + index + 1, ...update])];
-	return [lastId + more.size(), all.filter((_, index) => index >= all.size() - most)];
+	return [lastId + more.size(), all.filter((_, index) => index >= all.size() - max)];
 }
 
 /** Whether a record has the messages of a transaction, bound or freed. */
@@ -25,7 +25,7 @@ export function withPost(record: RawRecord, post: BoundPost): RawRecord | undefi
 }
 
 /** Frees the messages of a committed transaction, or takes back those of an aborted one. Undefined if none is bound. */
-export function withoutPost(record: RawRecord, tx: string, isCommitted: boolean, most: number): RawRecord | undefined {
+export function withoutPost(record: RawRecord, tx: string, isCommitted: boolean, max: number): RawRecord | undefined {
 	const post = record.CKBound?.find(({ Tx }) => Tx === tx);
 	if (post === undefined) return undefined;
 	const left = record.CKBound!.filter((each) => each !== post);
@@ -33,7 +33,7 @@ export function withoutPost(record: RawRecord, tx: string, isCommitted: boolean,
 	if (!isCommitted) return rest;
 	return {
 		...rest,
-		GlobalUpdates: withUpdates(updatesOf(record), post.Updates, most),
+		GlobalUpdates: withUpdates(updatesOf(record), post.Updates, max),
 		CKPosted: withId(record.CKPosted, tx.sub(1, POST_ID_LENGTH)),
 	};
 }

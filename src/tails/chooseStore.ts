@@ -1,5 +1,5 @@
 import { MOMENT_SECONDS } from "../util/timing";
-import { MOST_SPILL_BYTES, STEADY_SPILL_BYTES } from "./budget";
+import { MAX_SPILL_BYTES, STEADY_SPILL_BYTES } from "./budget";
 
 /** Seconds before a generation is tried again that the spill did not take. */
 export const RETRY_SECONDS = 1;
@@ -74,8 +74,8 @@ export function planSpill(facts: SpillFacts): SpillPlan {
 		if (delays.lone > MOMENT_SECONDS) return { kind: "postponed", seconds: delays.lone };
 		if (facts.canSaveDirectly) return { kind: "saveDirectly" };
 	}
-	if (bytes > MOST_SPILL_BYTES) {
-		const fitsSoon = facts.isCovered && bytes - facts.migratingBytes <= MOST_SPILL_BYTES;
+	if (bytes > MAX_SPILL_BYTES) {
+		const fitsSoon = facts.isCovered && bytes - facts.migratingBytes <= MAX_SPILL_BYTES;
 		return fitsSoon
 			? { kind: "postponed", seconds: RETRY_SECONDS, isAwaited: true }
 			: { kind: "failed", cause: "size" };

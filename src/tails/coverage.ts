@@ -7,7 +7,7 @@ import { logWarning } from "../util/warnings";
 import { LogStore } from "./chooseStore";
 
 /** After this many failed generations in a row, the log counts as down. */
-const MOST_FAILURES = 2;
+const MAX_FAILURES = 2;
 
 /** The names of the two stores in metrics and warnings. */
 const CAUSES = { primary: "entry", spill: "spill" } as const;
@@ -81,7 +81,7 @@ export class Coverage {
 
 	/** Returns true while generations keep failing. Saves then stop waiting for the log (rule T3.3). */
 	public isDown(): boolean {
-		return this.failures >= MOST_FAILURES;
+		return this.failures >= MAX_FAILURES;
 	}
 
 	/** The round that began at `roundAt` has stored all changes, or has started a direct save of them. */
@@ -132,7 +132,7 @@ export class Coverage {
 		return this.behindSince !== undefined;
 	}
 
-	/** A generation was due, and has not been stored. */
+	/** Call this when a generation was due but has not been stored. */
 	public fallBehind(): void {
 		this.behindSince ??= this.platform.clock();
 	}
@@ -141,13 +141,13 @@ export class Coverage {
 		this.behindSince = undefined;
 	}
 
-	/** Counts every gap, and warns of each cause now and then. */
+	/** Counts a gap in the metric `tails.uncovered`, and logs a warning unless this cause had one recently. */
 	public report(cause: GapCause, detail = ""): void {
 		const { platform } = this;
 		const now = platform.clock();
 		this.metric("tails.uncovered", 1, { cause });
 		if (cause === "heartbeat") return;
-		// The first two are over when they are reported, and beside an outdated copy changes always wait for the next save.
+		// `save` and `slow` are over by now, and `copy` is permanent. Only the others need repeated reminders.
 		const isLasting = cause !== "save" && cause !== "slow" && cause !== "copy";
 		if (isLasting) unprotectedReminderOf(platform).noteFailure();
 		if (now - (this.warnedAt.get(cause) ?? -math.huge) < TAILS.warning) return;

@@ -1,12 +1,12 @@
 import { Platform } from "../platform/platform";
 import { roomFor } from "./budget";
-import { EntryRead } from "./entry";
+import { PrimaryRead } from "./primaryLog";
 import { Generation } from "./generation";
 import { PeerTails } from "./peerTails";
 import { TailSlot } from "./slots";
 import { Tails, TailsContext } from "./tails";
 
-/** `Handoff.tails`, with the calls that earlier releases had there. Baton itself uses none of them. */
+/** Adds the methods that `Handoff.tails` had in earlier releases. Baton itself calls none of them. */
 export class HandoffTails extends Tails {
 	private readonly players: Platform["players"];
 
@@ -34,13 +34,13 @@ export class HandoffTails extends Tails {
 		return owner instanceof TailSlot && this.isCurrent(owner);
 	}
 
-	/** @deprecated What does not fit MemoryStore goes to the data store. */
+	/** @deprecated Generations that do not fit MemoryStore go to the spill. */
 	public hasRoomFor(bytes: number): boolean {
 		return bytes <= roomFor(math.max(1, this.players.GetPlayers().size()), false);
 	}
 
 	/** @deprecated Use `Handoff.peers.readEntry`. */
-	public read(jobId: string): EntryRead {
+	public read(jobId: string): PrimaryRead {
 		return this.peers.readEntry(jobId);
 	}
 

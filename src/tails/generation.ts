@@ -1,64 +1,73 @@
-import { isMarkOf, namesToken, shortToken, StoredTail } from "../record/tail";
+import { isLoggedReleaseOf, namesToken, shortToken, StoredTail } from "../record/tail";
 
-/** Name of the MemoryStore map that holds the entries, and of the data store that holds the spills. Keys are JobIds. */
+/** The name of the MemoryStore map of primary logs, and of the DataStore of spills. Both use JobIds as keys. */
 export const TAILS_NAME = "CKTails";
 
-/** The form that every release with tails reads. */
+/** The form of a primary log whose server has never used the spill. */
 export const PLAIN_FORM = 1;
-/** Adds notes and finer patches, and tells readers to look at the spill too. Older releases refuse to read it. */
+/** The form of spills, and of primary logs that tell readers to check the spill too. Version 0.1 cannot read it. */
 export const SPILL_FORM = 2;
 
-/** The tails of one server: by driver, then by key. */
+/** The tails of one server, by store and then by key. */
 export type ServerTails = ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 
-/** The value of an entry or a spill: all tails of a server at one instant. Field names are the stored format. */
+/** The stored value of a primary log or spill: all tails of a server as of one moment. Field names must not change. */
 export interface Generation {
-	/** The form. */
+	/** `PLAIN_FORM` or `SPILL_FORM`. */
 	readonly V: number;
-	/** The write's sequence number, from 1. A server's entry and spill share one sequence. */
+	/** The number of this write, from 1. A server's primary log and spill share one sequence. */
 	readonly G: number;
-	/** Only in a note, a write that is no new generation: the number of the generation in `T`, or 0 for none. */
+	/**
+	 * Set only by a refresh, a write that adds no new generation: the number of the generation in `T`, or 0 for none.
+	 */
 	readonly A?: number;
-	/** Only in a spill: the number of its opening, which fences the holder's writes. */
+	/** Only in a spill: how often its server has opened it. Writes that name another number are rejected. */
 	readonly O?: number;
 	/**
-	 * Only in a spill whose holder heeds it: the locks of erased profiles, each with the spill's `G` at the erasure. Writes
-	 * that may have been under way then leave their tails out.
+	 * Only in spills since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure. Writes
+	 * that were already in flight drop those tails, so that erased data does not come back.
 	 */
 	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
-	/** Only in a spill: the locks whose tail or will a load could not apply, each with the Unix seconds of its first try. */
+	/**
+	 * Only in a spill: the locks whose tail or redo record a load could not apply, each with the Unix time of the first
+	 * try.
+	 */
 	readonly W?: ReadonlyArray<readonly [driver: string, key: string, token: string, since: number]>;
 	/**
-	 * Only in an open entry: the name of the copy of Baton that wrote it, and blanks. It keeps room for a note or the closing,
-	 * since a full MemoryStore refuses a value that grows.
+	 * Only in an open primary log: the name of the copy of Baton that wrote it, plus padding. The padding reserves room
+	 * for a refresh or for closing, since a full MemoryStore rejects a value that grows.
 	 */
 	readonly Z?: string;
-	/** JobId of the server that closed it; in an entry, as much of it as fits. No write of the holder lands on a closed value. */
+	/**
+	 * The JobId of the server that closed it, shortened in a primary log. A closed value rejects its owner's writes.
+	 */
 	readonly X?: string;
-	/** Only in a closed spill that was written since: when it was closed, in Unix seconds. */
+	/** Only in a spill that was written after it was closed: the Unix time of the closing. */
 	readonly C?: number;
-	/** Only in a closed entry: the locks whose tails have been applied, so that the spill need not be rewritten. */
+	/**
+	 * Only in a closed primary log: the lock tokens whose tails were applied. This avoids rewriting the spill for each.
+	 */
 	readonly U?: ReadonlyArray<string>;
-	/** Only from large servers of older releases: how many entries the server has. */
+	/** Only from large servers of older releases: the number of keys over which the primary log is split. */
 	readonly N?: number;
 	readonly T: ServerTails;
 }
 
-/** What was found of one server's tails. */
+/** What was read of one server's log. `entry` is the primary log. */
 export interface FoundTails {
 	readonly entry?: Generation;
 	readonly spill?: Generation;
-	/** Why the newest generation may be missing here. */
+	/** The reason why the newest generation may be missing from this result. */
 	readonly gap?: string;
 }
 
-/** Names one profile among a server's tails. */
+/** Identifies a profile within a server's log. `driver` is the store's name and scope. */
 export interface TailKey {
 	readonly driver: string;
 	readonly key: string;
 }
 
-/** A profile, and one of its locks. */
+/** Identifies a profile and one of its locks. */
 export interface LockedKey extends TailKey {
 	readonly token: string;
 }
@@ -80,29 +89,29 @@ export interface Leftovers {
 	readonly redo?: RedoRecord;
 }
 
-/** Whether a stored value is an entry or a spill in a form that this build reads. Pure. */
+/** Returns true if a stored value is a primary log or spill in a form that this version reads. Pure. */
 export function isGeneration(value: unknown): value is Generation {
 	if (!typeIs(value, "table")) return false;
 	const { V, G, T } = value as Partial<Generation>;
 	return (V === PLAIN_FORM || V === SPILL_FORM) && typeIs(G, "number") && typeIs(T, "table");
 }
 
-/** One profile's tail in one place. Pure. */
+/** Returns a profile's tail in a primary log or spill. Pure. */
 export function tailIn(place: Generation | undefined, { driver, key }: TailKey): StoredTail | undefined {
 	return place?.T.get(driver)?.get(key);
 }
 
 /**
- * The tail for the lock of `token`. The place with the newer generation counts alone, since mixing two would mix two
- * instants. Only a mark goes before it. Pure.
+ * Returns the tail for the lock with `token`. Only the store with the newer generation is used, since mixing both would
+ * mix two moments. A logged release in the primary log takes precedence. Pure.
  */
 export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: string): StoredTail | undefined {
 	if (entry?.U?.includes(shortToken(token)) === true) return undefined;
-	const inEntry = tailIn(entry, profile);
-	return isMarkOf(inEntry, token) || rankOf(entry) >= rankOf(spill) ? inEntry : tailIn(spill, profile);
+	const inPrimary = tailIn(entry, profile);
+	return isLoggedReleaseOf(inPrimary, token) || rankOf(entry) >= rankOf(spill) ? inPrimary : tailIn(spill, profile);
 }
 
-/** What server `jobId` has left to whoever takes its lock of `token`. Pure. */
+/** Returns the tail and the redo record that server `jobId` has left for its lock with `token`. Pure. */
 export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Leftovers {
 	const { entry, spill, gap } = tails;
 	const tail = tailFor(tails, profile, token);
@@ -115,17 +124,17 @@ export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, toke
 	return { tail, gap, redo: { id: `${jobId}.${rankOf(place)}`, jobId, participants } };
 }
 
-/** Whether a transaction's id names a will of server `jobId`. Pure. */
-export function isWillOf(id: string, jobId: string): boolean {
+/** Returns true if a transaction id belongs to a redo record of server `jobId`. Pure. */
+export function isRedoOf(id: string, jobId: string): boolean {
 	return id.sub(1, jobId.size() + 1) === `${jobId}.`;
 }
 
-/** All profiles that have a tail in either place. Pure. */
+/** Returns all profiles that have a tail in the primary log or the spill. Pure. */
 export function profilesIn({ entry, spill }: FoundTails): ReadonlyArray<TailKey> {
 	return [...keysOf(entry), ...keysOf(spill).filter((profile) => tailIn(entry, profile) === undefined)];
 }
 
-/** `place` without one profile's tail; `place` itself if it has none. Pure. */
+/** Returns `place` without a profile's tail, or the same table if it has no such tail. Pure. */
 export function withoutTail(place: Generation, profile: TailKey): Generation {
 	if (tailIn(place, profile) === undefined) return place;
 	const T = new Map([...place.T]);
@@ -136,7 +145,7 @@ export function withoutTail(place: Generation, profile: TailKey): Generation {
 	return { ...place, T };
 }
 
-/** A spill without the tails that its `E` names. Pure. */
+/** Returns a spill without the tails of the erased profiles that its field `E` lists. Pure. */
 export function withoutErased(spill: Generation): Generation {
 	const { E = [] } = spill;
 	if (E.isEmpty()) return spill;

@@ -1,14 +1,14 @@
 import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
 import { TAILS } from "../util/timing";
-import { MOST_SPILL_BYTES, roomFor, WriteBudget } from "./budget";
+import { MAX_SPILL_BYTES, roomFor, WriteBudget } from "./budget";
 import { chooseStore, LogStore, planSpill, SpillPlan } from "./chooseStore";
 import { Coverage, Failure } from "./coverage";
-import { EntryContext, OwnEntry, TailStore } from "./entry";
+import { PrimaryContext, PrimaryLog, TailStore } from "./primaryLog";
 import { PLAIN_FORM, SPILL_FORM } from "./generation";
 import { Batch, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
-import { StandIn } from "./standIn";
+import { DirectSave } from "./directSave";
 
 /** Seconds after which a spill that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;
@@ -34,9 +34,9 @@ export type RoundOutcome =
 	| ({ readonly kind: "failed" } & Failure);
 
 /** What a {@link GenerationWriter} needs from its server. */
-export interface WriterContext extends EntryContext {
+export interface WriterContext extends PrimaryContext {
 	readonly jobId: string;
-	readonly entries: TailStore;
+	readonly primaryLogs: TailStore;
 	readonly spills: Store;
 	/** Returns true if the last heartbeat succeeded. */
 	readonly isBeating: () => boolean;
@@ -52,7 +52,7 @@ export interface WriterContext extends EntryContext {
  * T5.1). Before a generation goes to the spill, the primary log announces that, unless MemoryStore fails (rule T5.4).
  */
 export class GenerationWriter {
-	public readonly entry: OwnEntry;
+	public readonly primary: PrimaryLog;
 	public readonly spill: OwnSpill;
 	public readonly budget: WriteBudget;
 	/** False while no driver uses the log. There is no spill then, and the empty primary log only serves to prove a stop. */
@@ -78,13 +78,13 @@ export class GenerationWriter {
 		private readonly context: WriterContext,
 		private readonly slots: TailSlots,
 		private readonly coverage: Coverage,
-		private readonly standIn: StandIn,
+		private readonly directSave: DirectSave,
 		/** Called when a refresh has been stored, with the logged releases in it. */
 		private readonly onRefreshed: () => void,
 	) {
 		this.budget = new WriteBudget(platform.clock);
 		this.spill = new OwnSpill(context.spills, context.jobId);
-		this.entry = new OwnEntry(platform, context.entries, context.jobId, {
+		this.primary = new PrimaryLog(platform, context.primaryLogs, context.jobId, {
 			beat: context.beat,
 			onClosed: () => {
 				this.spill.invalidate();
@@ -97,7 +97,7 @@ export class GenerationWriter {
 
 	/** Returns true if generations may go to the spill while the primary log cannot be written (rule T5.4). */
 	public canFailOver(): boolean {
-		return this.isEnabled && (this.entry.announcesSpill || !this.context.hasOtherBackend());
+		return this.isEnabled && (this.primary.announcesSpill || !this.context.hasOtherBackend());
 	}
 
 	/** Returns true if `round` avoids the primary log because MemoryStore has failed (rule T5.8). */
@@ -112,17 +112,17 @@ export class GenerationWriter {
 
 	/** Returns true if the last acknowledged generation is known to be the one that a crash would leave. */
 	public isSettled(): boolean {
-		return !this.isInDoubt && (this.confirmed.store === "spill" || this.entry.exists);
+		return !this.isInDoubt && (this.confirmed.store === "spill" || this.primary.exists);
 	}
 
 	/** Writes the collected tails, unless the log has them already. Yields. */
 	public write(round: Round): RoundOutcome {
-		const { slots, entry } = this;
-		const isOverdue = this.standIn.takeOverdue();
+		const { slots, primary } = this;
+		const isOverdue = this.directSave.takeOverdue();
 		const isSpillDown = !this.spill.isOpen() || round.at < this.avoidedUntil.spill;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();
 		const room = roomFor(players, isSpillDown);
-		const isPrimaryDue = this.confirmed.store === "primary" && entry.isDue(room);
+		const isPrimaryDue = this.confirmed.store === "primary" && primary.isDue(room);
 		if (!slots.isChanged && !isPrimaryDue) return { kind: "unchanged" };
 		slots.isChanged = false;
 		const batch = slots.generation();
@@ -131,10 +131,10 @@ export class GenerationWriter {
 		if (chooseStore({ bytes, room, isFailingOver, isSpillDown, isBeating }) === "primary") {
 			this.built = { store: "primary", bytes, players };
 			const outcome = this.writePrimary(batch, round);
-			if (outcome.kind !== "failed" || entry.hasRival) return outcome;
+			if (outcome.kind !== "failed" || primary.hasOlderCopy) return outcome;
 			this.avoid("primary");
 			// A full MemoryStore still accepts the refresh that announces the spill.
-			if (isSpillDown || !(this.canFailOver() || entry.isFull())) return outcome;
+			if (isSpillDown || !(this.canFailOver() || primary.isFull())) return outcome;
 		}
 		this.built = { store: "spill", bytes, players };
 		return this.holdBack(round, round.isAwaited || isOverdue) ?? this.writeSpill(batch, round);
@@ -142,21 +142,21 @@ export class GenerationWriter {
 
 	/** Keeps the store up to date that did not get this round's generation (rule T5.5). Yields. */
 	public refresh(round: Round, outcome: RoundOutcome): void {
-		const { platform, slots, built, entry } = this;
+		const { platform, slots, built, primary } = this;
 		if (built.store === "spill") {
-			const hasNewReleases = outcome.kind !== "postponed" && slots.adoptMarks();
-			const isUnannounced = this.spilledAt < math.huge && !entry.announcesSpill;
-			if (!hasNewReleases && !isUnannounced && !entry.isDue(roomFor(built.players, true))) return;
+			const hasNewReleases = outcome.kind !== "postponed" && slots.adoptReleases();
+			const isUnannounced = this.spilledAt < math.huge && !primary.announcesSpill;
+			if (!hasNewReleases && !isUnannounced && !primary.isDue(roomFor(built.players, true))) return;
 			this.coverage.watchRefresh(round.at);
 			this.refreshPrimary();
 		} else if (this.confirmed.store === "primary" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
 			// While the primary log is lost, the spill has the only copy of the earlier changes.
-			if (!entry.exists) return;
+			if (!primary.exists) return;
 			const [G, at] = [this.nextNumber(), platform.clock()];
 			this.spilledAt = at;
 			platform.task.spawn(() => {
 				const put = this.spill.put({ G, A: 0, T: new Map() });
-				if (put === "closed") entry.announcesSpill = false;
+				if (put === "closed") primary.announcesSpill = false;
 				if (put === "stored" && this.spilledAt === at) this.spilledAt = math.huge;
 			});
 		}
@@ -164,20 +164,20 @@ export class GenerationWriter {
 
 	/** Removes this server's keys from both stores. Yields. Returns false if the primary log may remain. */
 	public remove(): boolean {
-		if (this.entry.hasRival || (this.G > 0 && !this.entry.remove())) return false;
+		if (this.primary.hasOlderCopy || (this.G > 0 && !this.primary.remove())) return false;
 		this.spill.remove();
 		return true;
 	}
 
 	private writePrimary({ T, bytes }: Batch, round: Round): RoundOutcome {
-		const { entry, slots } = this;
+		const { primary, slots } = this;
 		const G = this.nextNumber();
-		slots.adoptMarks();
+		slots.adoptReleases();
 		this.isInDoubt = true;
-		const put = entry.put({ V: PLAIN_FORM, G, T }, bytes, round.hasBeaten);
+		const put = primary.put({ V: PLAIN_FORM, G, T }, bytes, round.hasBeaten);
 		if (put === "lost") return { kind: "postponed", seconds: 0 };
-		if (put === "failed") return { kind: "failed", cause: "entry", detail: entry.problem };
-		slots.confirmMarks();
+		if (put === "failed") return { kind: "failed", cause: "entry", detail: primary.problem };
+		slots.confirmReleases();
 		return { kind: "stored", store: "primary", G };
 	}
 
@@ -186,17 +186,17 @@ export class GenerationWriter {
 		const { budget, slots, coverage } = this;
 		const { bytes, players } = this.built;
 		const only = players === 1 ? slots.listed.find((slot) => slot.isAhead() && slots.isAlone(slot)) : undefined;
-		const isQuiet = !this.isInDoubt && this.entry.exists;
+		const isQuiet = !this.isInDoubt && this.primary.exists;
 		const plan = planSpill({
 			bytes,
-			migratingBytes: bytes > MOST_SPILL_BYTES ? slots.migratingBytes() : 0,
+			migratingBytes: bytes > MAX_SPILL_BYTES ? slots.migratingBytes() : 0,
 			players,
 			isAllowed: this.context.isBeating() || this.canFailOver(),
 			isFailingOver: this.isFailingOver(round),
 			isUrgent,
 			failures: coverage.failures,
 			isCovered: coverage.isCovered(),
-			canSaveDirectly: maySaveDirectly && only !== undefined && isQuiet && this.standIn.isTrusted(),
+			canSaveDirectly: maySaveDirectly && only !== undefined && isQuiet && this.directSave.isTrusted(),
 			delays: {
 				failover: budget.failoverDelay(players),
 				lone: budget.loneDelay(),
@@ -217,15 +217,15 @@ export class GenerationWriter {
 	}
 
 	private writeSpill({ T, bytes }: Batch, round: Round): RoundOutcome {
-		const { entry, spill } = this;
+		const { primary, spill } = this;
 		// A logged release usually follows its generation. But a player who changes servers must not wait for a failing spill.
-		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptMarks();
+		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptReleases();
 		// In a failover the announcement follows the generation, so that a hanging MemoryStore cannot delay the generation.
-		if (hasNewReleases || !(entry.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
-		if (!entry.announcesSpill && !this.canFailOver())
-			return { kind: "failed", cause: "entry", detail: entry.problem };
+		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
+		if (!primary.announcesSpill && !this.canFailOver())
+			return { kind: "failed", cause: "entry", detail: primary.problem };
 		// From now on the primary log must outlive the spill, and only form 2 does (see `lifeOf`).
-		entry.useSpillForm();
+		primary.useSpillForm();
 		const G = this.nextNumber();
 		this.budget.spill(bytes);
 		this.spilledAt = this.platform.clock();
@@ -233,7 +233,7 @@ export class GenerationWriter {
 		const put = spill.put({ G, T });
 		if (put === "stored") return { kind: "stored", store: "spill", G };
 		// Whoever closed the spill may have closed the primary log too, or replaced it with a stub in form 1.
-		if (put === "closed") entry.announcesSpill = false;
+		if (put === "closed") primary.announcesSpill = false;
 		else this.avoid("spill");
 		// In a failover, only the spill can show that other servers have taken this one for dead (rule T4.5).
 		if (put === "closed" && this.isFailingOver(round)) this.context.onClosed();
@@ -245,15 +245,15 @@ export class GenerationWriter {
 		if (!this.context.isBeating()) return;
 		const { slots, confirmed } = this;
 		const repeats = confirmed.store === "primary";
-		const { T, bytes } = slots.note(repeats);
-		const put = this.entry.put(
+		const { T, bytes } = slots.refresh(repeats);
+		const put = this.primary.put(
 			{ V: SPILL_FORM, G: this.nextNumber(), A: repeats ? confirmed.G : 0, T },
 			bytes,
 			false,
 		);
 		if (put === "failed") this.avoid("primary");
 		if (put !== "stored") return;
-		slots.confirmMarks();
+		slots.confirmReleases();
 		this.onRefreshed();
 	}
 

@@ -2,40 +2,49 @@ import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { namesToken, shortToken } from "../record/tail";
 import { err, ok, Result } from "../result";
-import { changeEntry, EntryRead, lifeOf, readEntry, stubOf, TailStore } from "./entry";
+import { changePrimary, PrimaryRead, lifeOf, readPrimary, stubOf, TailStore } from "./primaryLog";
 import { FoundTails, Generation, LockedKey, PLAIN_FORM, tailIn, withoutTail } from "./generation";
 import { closeSpill, eraseFromSpill, readSpill } from "./spill";
 
-/** Seconds for which applied tails are gathered, so that a server's players share one write. */
+/** Seconds for which applied tails are collected before they are discarded, so that one write removes them all. */
 const GATHER_SECONDS = 1;
-/** How often a change of an entry is tried: a living holder, or another taker, may write it in between. */
+/**
+ * The tries for changing a primary log. Its owner or another recovering server may write it between read and update.
+ */
 const TRIES = 3;
 
-/** Reads, closes and clears the tails of other servers. Every method yields, unless it says otherwise. */
+/**
+ * Reads, closes and cleans up the logs of other servers. Methods yield unless they say otherwise.
+ *
+ * Invariant (rules T4.2 and T5.7): before a stopped server's tails are applied, its log is closed, so that every
+ * recovering server reads the same generation.
+ */
 export class PeerTails {
 	/**
-	 * This server's drivers that keep their records outside DataStores. Such a game must work during a DataStore outage, so
-	 * it neither writes nor waits for a spill that the entry does not announce (rule T5.4).
+	 * This server's stores that keep their records outside DataStores. Such a game must work during a DataStore outage,
+	 * so it neither writes nor waits for a spill that the primary log does not announce (rule T5.4).
 	 */
 	public readonly otherBackends = new Set<string>();
-	/** Whether a driver of this server uses DataStores. A place with only such drivers may spill unannounced. */
+	/**
+	 * True if a driver of this server uses DataStores. Servers with only such drivers may spill without announcing it.
+	 */
 	public hasDataStoreBackend = false;
-	/** By JobId: the tails that were applied here, and are yet to be discarded. */
+	/** The tails that this server has applied and not yet discarded, by the JobId of their server. */
 	private readonly applied = new Map<string, Array<LockedKey>>();
 
 	public constructor(
 		private readonly ownJobId: string,
-		private readonly entries: TailStore,
+		private readonly primaryLogs: TailStore,
 		public readonly spills: Store,
 	) {}
 
-	public readEntry(jobId: string): EntryRead {
-		return readEntry(this.entries, jobId);
+	public readEntry(jobId: string): PrimaryRead {
+		return readPrimary(this.primaryLogs, jobId);
 	}
 
 	/**
-	 * A server's newest tails, for a reader. Writes nothing. `isBeating`: its lock claims a heartbeat, so an unannounced
-	 * spill is not worth a request. Errors: `roblox` if the spill cannot be read.
+	 * Reads a server's log without closing it. Set `isBeating` if its lock claims a heartbeat, which skips a spill that
+	 * is not announced. Errors: `roblox` if the spill cannot be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);
@@ -45,21 +54,24 @@ export class PeerTails {
 	}
 
 	/**
-	 * Closes a stopped server's entry, so that all takers of its locks read the same one. Undefined if it is no longer the
-	 * write `seen`, or the call failed.
+	 * Closes a stopped server's primary log, so that none of its late writes can change it. Returns the closed value,
+	 * or undefined if it has changed since `seen` or the call failed.
 	 */
 	public closeEntry(jobId: string, seen: Generation): Generation | undefined {
 		if (seen.X !== undefined) return seen;
 		return this.change(jobId, seen, (entry) => (entry.X !== undefined ? entry : closed(entry, this.ownJobId)));
 	}
 
-	/** Gives a closed entry its whole lifetime again. */
+	/** Restarts the MemoryStore lifetime of a closed primary log. */
 	public renew(jobId: string, seen: Generation): void {
 		this.change(jobId, seen, (entry) => ({ ...entry }));
 	}
 
-	/** Closes the spill too, which may be newer than any `entry`. Errors: `roblox`; then no lock may be taken. */
-	public closeSpill(jobId: string, entry: EntryRead): Result<FoundTails> {
+	/**
+	 * Closes a server's spill, which may be newer than its primary log. Errors: `roblox`, and then no lock may be
+	 * taken.
+	 */
+	public closeSpill(jobId: string, entry: PrimaryRead): Result<FoundTails> {
 		return this.withSpill(entry, () => {
 			const spill = closeSpill(this.spills, jobId, this.ownJobId);
 			return spill.success ? ok(spill.value?.value) : spill;
@@ -67,8 +79,8 @@ export class PeerTails {
 	}
 
 	/**
-	 * An answered write has applied a tail. Discards it in the background: it takes quota, and would count again for a
-	 * record that somebody reverts. Does not yield.
+	 * Removes an applied tail from its server's log, in the background. Otherwise it would use quota, and would be
+	 * applied again if somebody reverted the record. Does not yield.
 	 */
 	public discard(jobId: string, tail: LockedKey): void {
 		const gathered = this.applied.get(jobId) ?? [];
@@ -80,7 +92,7 @@ export class PeerTails {
 		});
 	}
 
-	/** Takes a profile's tail out of both places. Errors: `roblox`. */
+	/** Erases a profile's tail from a server's primary log and spill. Errors: `roblox`. */
 	public erase(jobId: string, profile: LockedKey): Result<undefined> {
 		const erased = eraseFromSpill(this.spills, jobId, profile, this.ownJobId);
 		if (!erased.success || this.changeNewest(jobId, (entry) => withoutTail(entry, profile))) return erased;
@@ -89,15 +101,18 @@ export class PeerTails {
 		return err(new BatonError("roblox", message, { store, key, retryable: true }));
 	}
 
-	/** Replaces a closed entry by a stub. Returns false if it is no longer `seen`, or the call failed. */
+	/**
+	 * Replaces a closed primary log with an empty stub. Returns false if it has changed since `seen`, or the call
+	 * failed.
+	 */
 	public retire(jobId: string, seen: Generation): boolean {
 		return this.change(jobId, seen, (entry) => stubOf(entry, this.ownJobId)) !== undefined;
 	}
 
-	private withSpill(entry: EntryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
+	private withSpill(entry: PrimaryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
 		const others = [...this.otherBackends];
 		const fallback = others.isEmpty() ? undefined : inForm1(entry);
-		// A holder with a tail of such a driver has written no unannounced spill.
+		// A server with a driver on another backend never spills without announcing it, so the primary log is enough.
 		if (fallback !== undefined && (!this.hasDataStoreBackend || others.some((driver) => fallback.T.has(driver))))
 			return ok({ entry: fallback });
 		const spill = getSpill();
@@ -106,7 +121,7 @@ export class PeerTails {
 	}
 
 	private change(jobId: string, seen: Generation, change: (entry: Generation) => Generation): Generation | undefined {
-		return changeEntry(this.entries, jobId, seen.G, change, lifeOf(change(seen)));
+		return changePrimary(this.primaryLogs, jobId, seen.G, change, lifeOf(change(seen)));
 	}
 
 	private changeNewest(jobId: string, change: (entry: Generation) => Generation): boolean {
@@ -119,17 +134,17 @@ export class PeerTails {
 	}
 }
 
-/** No larger than before, or by as little as can be if an older release has kept no room. */
+/** Closes a primary log. `X` takes the place of the padding, since a full MemoryStore rejects a value that grows. */
 function closed(entry: Generation, closer: string): Generation {
 	return { ...entry, Z: undefined, X: closer.sub(1, entry.Z?.size() ?? 0) };
 }
 
-/** Returns the entry if it does not announce a spill. */
-function inForm1(entry: EntryRead): Generation | undefined {
+/** Returns the primary log if it exists and does not announce a spill. */
+function inForm1(entry: PrimaryRead): Generation | undefined {
 	return typeIs(entry, "table") && entry.V === PLAIN_FORM ? entry : undefined;
 }
 
-function combined(entry: EntryRead, spill: Generation | undefined): FoundTails {
+function combined(entry: PrimaryRead, spill: Generation | undefined): FoundTails {
 	if (entry === "failed") return { spill, gap: "its entry in MemoryStore cannot be read" };
 	if (entry === "none") return { spill, gap: spill && "MemoryStore no longer has its entry" };
 	return { entry, spill };

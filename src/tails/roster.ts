@@ -4,34 +4,37 @@ import { OrderedStore } from "../platform/platform";
 import { ok } from "../result";
 import { SWEEP, TAILS } from "../util/timing";
 
-/** The ordered data store of the roster. Keys are JobIds; values are the Unix seconds from which a visit is due. */
+/**
+ * The name of the roster's OrderedDataStore. Keys are JobIds, and values are the Unix time from which a visit is due.
+ */
 export const ROSTER_NAME = "CKServers";
-/** Seconds until a server's first check-in. */
+/** Seconds before a server first adds itself to the roster. */
 const FIRST_SECONDS = 2;
 const PAGE_SIZE = 100;
 
 /**
- * Lists the servers by when they are overdue, so that one request finds the crashed ones in a fleet of any size. An ordered
- * store keeps nothing of a removed key. The roster only says where to look, so a wrong or late write costs only time.
- * Every method yields, unless it says otherwise.
+ * Lists all servers by the time at which they are overdue. A running server keeps moving its time ahead, so one sorted
+ * read finds the crashed ones in a game of any size. Methods yield unless they say otherwise.
+ *
+ * Invariant: the roster only tells sweeps where to check, so a wrong or late write costs time but no data.
  */
 export class Roster {
 	private state: "new" | "running" | "stopped" = "new";
 	private mayBeListed = false;
 
-	/** @param spills Gives the calls their time limit. */
+	/** @param spills Supplies the clock and the timeouts for the roster's calls. */
 	public constructor(
 		private readonly spills: Store,
 		private readonly jobId: string,
 	) {}
 
-	/** Checks this server in, soon and every five minutes. Does not yield. */
+	/** Adds this server to the roster in 2 s, and moves its time ahead every five minutes. Does not yield. */
 	public start(): void {
 		if (this.state !== "new") return;
 		this.state = "running";
 		const { task: taskLibrary } = this.spills.platform;
 		taskLibrary.spawn(() => {
-			// The loads of the first players go first.
+			// Leave the request budget to the loads of the first players.
 			taskLibrary.wait(FIRST_SECONDS);
 			while (this.state === "running") {
 				this.mayBeListed = true;
@@ -41,18 +44,21 @@ export class Roster {
 		});
 	}
 
-	/** No check-in starts after this. Does not yield. */
+	/** Stops moving this server's time ahead. Does not yield. */
 	public stop(): void {
 		if (this.state === "running") this.state = "stopped";
 	}
 
-	/** Takes this server off, if it ever checked in. */
+	/** Removes this server from the roster, if it may be listed. */
 	public checkOut(): void {
 		if (this.mayBeListed) this.remove(this.jobId, "tails");
 	}
 
-	/** The servers that have been overdue longest, and whether the fleet fills a page. None if the call fails. */
-	public look(): { readonly overdue: Array<string>; readonly isLarge: boolean } {
+	/**
+	 * Returns the JobIds that have been overdue longest, or none if the call fails. `isLarge` means the list filled a
+	 * page.
+	 */
+	public readOverdue(): { readonly overdue: Array<string>; readonly isLarge: boolean } {
 		const latest = this.timeIn(-SWEEP.spread * this.spills.platform.random());
 		const page = this.call("", (roster) => roster.GetSortedAsync(true, PAGE_SIZE).GetCurrentPage()) ?? [];
 		return {
@@ -61,7 +67,9 @@ export class Roster {
 		};
 	}
 
-	/** Returns whether this server is the one to visit an overdue one. */
+	/**
+	 * Moves an overdue server's time ahead, so that other sweeps skip it. Returns true if this server won that race.
+	 */
 	public claim(jobId: string): boolean {
 		const [now, dueAt] = [this.timeIn(0), this.timeIn(SWEEP.claim)];
 		const isClaimed = this.call(jobId, (roster) => {
@@ -78,7 +86,7 @@ export class Roster {
 		return isClaimed === true;
 	}
 
-	/** A server is to be visited in so many seconds. Returns whether that is stored. */
+	/** Schedules a visit to server `jobId` in `seconds`. Returns true if the write succeeded. */
 	public setDue(jobId: string, seconds: number): boolean {
 		const isStored = this.call(jobId, (roster) => {
 			roster.SetAsync(jobId, this.timeIn(seconds));
@@ -87,12 +95,15 @@ export class Roster {
 		return isStored === true;
 	}
 
-	/** Every sweep is to find a server from so many seconds on. */
+	/**
+	 * Like {@link setDue}, but offsets the random margin of sweeps, so that all of them find the server after
+	 * `seconds`.
+	 */
 	public show(jobId: string, seconds = 0): void {
 		this.setDue(jobId, seconds - SWEEP.spread);
 	}
 
-	/** A sweep removes what this fails to. */
+	/** Removes a server from the roster. If this fails, a later sweep removes it. */
 	public remove(jobId: string, waiting: Waiting = "caller"): void {
 		this.call(jobId, (roster) => roster.RemoveAsync(jobId), waiting);
 	}
@@ -102,7 +113,10 @@ export class Roster {
 		return math.floor((spills.now() ?? spills.platform.time()) + seconds);
 	}
 
-	/** Undefined if it fails, also on a game's own platform that has no ordered stores. */
+	/**
+	 * Runs `body` with a timeout. Returns undefined if it fails, for example on a custom platform without ordered
+	 * stores.
+	 */
 	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
 		const answer = spills.within("the roster's call", key, waiting, () =>

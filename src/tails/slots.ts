@@ -2,53 +2,61 @@ import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { ServerTails, TailKey } from "./generation";
 
-/** JSON bytes of a generation without tails, and around each driver's name. */
+/** JSON bytes of an empty generation, and of the punctuation around each store's name. */
 const ENVELOPE_BYTES = 40;
 const DRIVER_BYTES = 6;
-/** So many players give an entry its largest room, so those who have left are counted no further. */
+/** With this many players the primary log has its largest size, so counting stops there. */
 const CROWD = 50;
 
-/** A session, as its server's tails see it. Nothing here yields. */
+/** The interface through which the log reads one session's tail. No function yields. */
 export interface TailSource {
-	/** Does the long part of `collect` beforehand, for the data of now. It changes nothing that is stored. */
+	/** Computes the patch ahead of `collect`, so that `collect` is quick. Has no effect on what is stored. */
 	readonly prepare: () => void;
-	/** The current tail, for the next generation; undefined if the record has everything. */
+	/** Returns the tail for the next generation, or undefined if the stored record is up to date. */
 	readonly collect: () => StoredTail | undefined;
-	/** A generation with what was collected last has been answered. */
+	/** Called when a generation with the last collected tail has been acknowledged. */
 	readonly confirm: () => void;
-	/** The player who brings quota for this profile, also after leaving. */
+	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
-	/** Whether a save could start now: no write is under way, and no trade has the profile. */
+	/** Returns true if a save could start now: no write is running, and the profile is in no commit. */
 	readonly canSave: () => boolean;
-	/** Starts a save that nobody waits for. */
+	/** Starts a save in the background. */
 	readonly save: () => void;
-	/** About how many bytes a save writes. */
+	/** Returns the approximate number of bytes that a save writes. */
 	readonly recordBytes: () => number;
 }
 
-/** A tail, and what it takes as JSON with its key. */
+/** A tail, and its size as JSON including its key. */
 interface SizedTail {
 	readonly tail: StoredTail;
 	readonly bytes: number;
 }
 
-/** One session's place in the generations of its server. Only this folder changes it. */
+/**
+ * The log's bookkeeping for one session. Only code in `tails` changes it.
+ *
+ * Invariant: `confirmedVersion <= collectedVersion <= version`.
+ */
 export class TailSlot implements TailKey {
-	/** Whether the tail may have changed since it was collected. */
+	/** True if the tail may have changed since it was collected. */
 	public isStale = false;
-	/** Counts the changes of the data, and says how many of them were collected and confirmed. */
+	/**
+	 * The number of changes to the data: in all, as of the last collection, and as of the last acknowledged generation.
+	 */
 	public version = 0;
 	public collectedVersion = 0;
 	public confirmedVersion = 0;
-	/** The tail as collected last, and as the last answered generation has it. */
+	/** The tail from the last collection, and the one in the last acknowledged generation. */
 	public collected?: SizedTail;
 	public confirmed?: SizedTail;
-	/** The marked tail that notes carry, and whether it is current and the entry is known to have it. */
-	public mark?: SizedTail;
-	public isMarkStored = false;
-	/** Whether it is among the slots that generations are made of. */
+	/**
+	 * The logged release that refreshes must repeat, and whether the primary log is known to hold its latest version.
+	 */
+	public loggedRelease?: SizedTail;
+	public isReleaseStored = false;
+	/** True while this slot is in `TailSlots.listed`. */
 	public isListed = false;
-	/** When the budget last started saves of it, on the platform's clock. */
+	/** When `WriteBudget` recently started saves of this profile, on the platform's clock. */
 	public savedAt?: ReadonlyArray<number>;
 
 	public constructor(
@@ -57,39 +65,49 @@ export class TailSlot implements TailKey {
 		public readonly source: TailSource,
 	) {}
 
-	/** Whether the data have changed since the last answered generation. */
+	/** Returns true if the data has changed since the last acknowledged generation. */
 	public isAhead(): boolean {
 		return this.version !== this.confirmedVersion;
 	}
 }
 
-/** The tails of one write. */
+/** The tails for one write of the log, and their size as JSON. */
 export interface Batch {
 	readonly T: ServerTails;
 	readonly bytes: number;
 }
 
-/** The tails of all sessions of a server, in memory. Nothing here yields, unless it says so. */
+/**
+ * Holds the tails of all sessions on a server, and builds generations from them. No method yields unless it says so.
+ *
+ * Invariant (rules T1.3 and T1.5): a generation has the tail of every session with unsaved changes, all collected
+ * without a yield.
+ */
 export class TailSlots {
-	/** The slots that have a tail, or may get one. */
+	/** The slots that have a tail, or may have one after the next collection. */
 	public listed = new Array<TailSlot>();
-	/** Whether the collected tails differ from the last answered generation. */
+	/** True if the collected tails differ from the last acknowledged generation. */
 	public isChanged = false;
 	private stale = new Array<TailSlot>();
 	private unconfirmed = new Set<TailSlot>();
-	/** The slots whose tail was ever marked. */
-	private readonly marked = new Set<TailSlot>();
-	/** How many slots are ahead of the last answered generation. */
+	/** The slots that have ever had a logged release. */
+	private readonly released = new Set<TailSlot>();
+	/** The number of slots for which `isAhead` is true. */
 	private ahead = 0;
 
-	/** Stands between tails in a text of many. Its first character is rare in data, so that it is found quickly. */
+	/**
+	 * Separates the tails in the JSON string that measures them. Its first character is rare, so searching for it is
+	 * fast.
+	 */
 	private readonly separator: string;
 
 	public constructor(private readonly platform: Pick<Platform, "http" | "players">) {
 		this.separator = `~${platform.http.GenerateGUID(false)}`;
 	}
 
-	/** A session's tail may have changed. `hasNewData`: not only what the tail says of the record. */
+	/**
+	 * Marks a session's tail for collection. `hasNewData` is false if only its sequence numbers or flags have changed.
+	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		if (hasNewData) {
 			if (slot.version === slot.confirmedVersion) this.ahead += 1;
@@ -102,24 +120,24 @@ export class TailSlots {
 		slot.isListed = true;
 	}
 
-	/** Forgets an ended session at once, since an outage can stop the rounds. */
+	/** Drops an ended session at once instead of in the next round, since an outage can stop the rounds. */
 	public remove(slot: TailSlot): void {
 		if (slot.isAhead()) this.ahead -= 1;
 		if (slot.collected !== undefined || slot.confirmed !== undefined) this.isChanged = true;
 		if (slot.isStale) this.stale.remove(this.stale.indexOf(slot));
 		if (slot.isListed) this.listed.remove(this.listed.indexOf(slot));
 		this.unconfirmed.delete(slot);
-		this.marked.delete(slot);
+		this.released.delete(slot);
 	}
 
-	/** Whether no profile but this one has changed since the last answered generation. */
+	/** Returns true if no other profile has changed since the last acknowledged generation. */
 	public isAlone(slot: TailSlot): boolean {
 		return this.ahead === (slot.isAhead() ? 1 : 0);
 	}
 
 	/**
-	 * Leaves {@link collect} only what changes meanwhile. Calls `pause` between sessions, which may yield, and stops if that
-	 * returns false.
+	 * Computes the patches of all changed sessions, so that {@link collect} only has to add later changes. Calls
+	 * `pause` after each session, which may yield, and stops if it returns false.
 	 */
 	public prepare(pause: () => boolean): void {
 		for (const slot of table.clone(this.stale)) {
@@ -128,7 +146,9 @@ export class TailSlots {
 		}
 	}
 
-	/** Takes the tails of all changed sessions, as of this instant. If it throws, the next call takes them again. */
+	/**
+	 * Collects the tails of all changed sessions as of this moment. If it throws, the next call collects them again.
+	 */
 	public collect(): void {
 		const { stale, separator } = this;
 		if (stale.isEmpty()) return;
@@ -139,9 +159,9 @@ export class TailSlots {
 			if (tail === undefined) continue;
 			tails.set(slot, tail);
 			parts.push(slot.key, tail, separator);
-			if (tail.R === true) this.marked.add(slot);
+			if (tail.R === true) this.released.add(slot);
 		}
-		// One call measures all: a call for each would take longer than everything else that is done for a tail.
+		// Measure all tails with one `JSONEncode`. One call for each tail would be the largest cost of a round.
 		const text = parts.isEmpty() ? "" : this.platform.http.JSONEncode(parts);
 		let from = 1;
 		for (const slot of stale) {
@@ -159,7 +179,7 @@ export class TailSlots {
 		this.stale = [];
 	}
 
-	/** The generation of the collected tails has been answered. */
+	/** Records that the generation with the collected tails has been acknowledged. */
 	public confirm(): void {
 		if (this.unconfirmed.isEmpty()) return;
 		let isShorter = false;
@@ -168,8 +188,8 @@ export class TailSlots {
 			slot.confirmedVersion = slot.collectedVersion;
 			slot.confirmed = slot.collected;
 			slot.isListed = slot.isStale || slot.collected !== undefined;
-			if (slot.collected?.tail.R !== true) slot.mark = undefined;
-			slot.isMarkStored &&= slot.mark !== undefined;
+			if (slot.collected?.tail.R !== true) slot.loggedRelease = undefined;
+			slot.isReleaseStored &&= slot.loggedRelease !== undefined;
 			isShorter ||= !slot.isListed;
 			slot.source.confirm();
 		}
@@ -177,42 +197,50 @@ export class TailSlots {
 		if (isShorter) this.listed = this.listed.filter(({ isListed }) => isListed);
 	}
 
-	/** The collected tails. */
+	/** Returns the collected tails as one generation. */
 	public generation(): Batch {
 		return this.batchOf(({ collected }) => collected);
 	}
 
-	/** The marks. With `repeats`, also the last answered generation. */
-	public note(repeats: boolean): Batch {
-		return this.batchOf(({ mark, confirmed }) => mark ?? (repeats ? confirmed : undefined));
+	/** Returns the tails for a refresh: the logged releases and, with `repeats`, the last acknowledged generation. */
+	public refresh(repeats: boolean): Batch {
+		return this.batchOf(({ loggedRelease, confirmed }) => loggedRelease ?? (repeats ? confirmed : undefined));
 	}
 
-	/** The size of such a note, if these slots had marks of so many bytes. */
-	public noteBytes(repeats: boolean, marks: ReadonlyMap<TailSlot, number>): number {
+	/** Returns the size that a refresh would have if the given slots had logged releases of the given sizes. */
+	public refreshBytes(repeats: boolean, loggedReleases: ReadonlyMap<TailSlot, number>): number {
 		let bytes = 2 * ENVELOPE_BYTES;
-		for (const slot of this.listed) bytes += marks.get(slot) ?? (repeats ? slot.confirmed?.bytes : undefined) ?? 0;
+		for (const slot of this.listed)
+			bytes += loggedReleases.get(slot) ?? (repeats ? slot.confirmed?.bytes : undefined) ?? 0;
 		return bytes;
 	}
 
-	/** From now on notes carry the marks as collected. Returns whether the entry lacks one of them. */
-	public adoptMarks(): boolean {
+	/**
+	 * Makes later refreshes include the collected logged releases. Returns true if the primary log lacks one of them.
+	 */
+	public adoptReleases(): boolean {
 		let isMissing = false;
-		for (const slot of this.marked) {
-			if (slot.collected !== slot.mark) slot.isMarkStored = false;
-			// An adopted session's mark may be the only copy of its play, until a generation is answered (rule T4a.3).
+		for (const slot of this.released) {
+			if (slot.collected !== slot.loggedRelease) slot.isReleaseStored = false;
+			// Keep an adopted session's logged release until a generation is acknowledged. It may be the only copy
+			// (rule T4a.3).
 			if (slot.collected?.tail.R !== true) continue;
-			slot.mark = slot.collected;
-			isMissing ||= !slot.isMarkStored;
+			slot.loggedRelease = slot.collected;
+			isMissing ||= !slot.isReleaseStored;
 		}
 		return isMissing;
 	}
 
-	/** A write of the entry with all adopted marks has been answered. */
-	public confirmMarks(): void {
-		for (const slot of this.marked) slot.isMarkStored = slot.mark !== undefined && slot.mark === slot.collected;
+	/** Records that the primary log now holds all logged releases. */
+	public confirmReleases(): void {
+		for (const slot of this.released)
+			slot.isReleaseStored = slot.loggedRelease !== undefined && slot.loggedRelease === slot.collected;
 	}
 
-	/** How many players bring quota, 1 or more. Those who have left count until their release is answered. */
+	/**
+	 * Returns the number of players for the log's size limit, at least 1. Players who left count until they are
+	 * released.
+	 */
 	public players(): number {
 		const present = this.platform.players.GetPlayers();
 		if (present.size() >= CROWD) return present.size();

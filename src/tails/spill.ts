@@ -8,24 +8,30 @@ import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
-/** Calls that hang share Roblox's request queue with the saves. */
-const MOST_HANGING = 2;
+/** The most spill calls that may hang at once. Hanging calls block Roblox's request queue, which saves use too. */
+const MAX_HANGING = 2;
 
-/** A spill that no write of its holder can change any more. */
+/** A spill that its server can no longer change. */
 export interface ClosedSpill {
 	readonly value: Generation;
-	/** Seconds since it was closed, by the store's clock; 0 if that is not known. */
+	/** Seconds since it was closed, by the DataStore's clock, or 0 if that is unknown. */
 	readonly age: number;
 }
 
-/** This server's spill: the data store key for generations that MemoryStore cannot take. */
+/**
+ * Writes this server's spill: the DataStore key for generations that MemoryStore cannot take.
+ *
+ * Invariants (rules T5.2 and T5.3): only opening the spill creates its key. Every other write needs the current opening
+ * number, an open spill and a lower generation number, so a late write never replaces a newer generation or revives a
+ * removed key.
+ */
 export class OwnSpill {
-	/** Why the last call failed. */
+	/** The error of the last failed call. */
 	public problem = "the spill is not open yet";
-	/** The number of the answered opening; undefined while the spill is not open. */
+	/** The number of the last successful opening, or undefined while the spill is not open. */
 	private opening?: number;
 	private lastOpening = 0;
-	/** The number of the last answered write. */
+	/** The number of the last acknowledged write. */
 	private answeredG = 0;
 	private opened?: Waiter<true>;
 	private reopenAt = -math.huge;
@@ -40,23 +46,28 @@ export class OwnSpill {
 		return this.opening !== undefined;
 	}
 
-	/** Seconds after which a write would count as unanswered now. */
+	/** Returns the current timeout for a write of the spill, in seconds. */
 	public putSeconds(): number {
 		return this.store.timeout("tails");
 	}
 
-	/** Opens the spill in the background, unless it is open or a try failed a short time ago. Does not yield. */
+	/** Opens the spill in the background, unless it is open or a try failed in the last 30 s. Does not yield. */
 	public keepOpen(): void {
 		if (this.store.platform.clock() >= this.reopenAt) this.open();
 	}
 
-	/** Another server may have closed or removed the spill. Does not yield. */
+	/**
+	 * Makes the next write open the spill again, because another server may have closed or removed it. Does not yield.
+	 */
 	public invalidate(): void {
 		this.opening = undefined;
 		this.reopenAt = -math.huge;
 	}
 
-	/** Writes `value`. Yields. After `failed` the write may still land. `closed`: by another server. */
+	/**
+	 * Writes `value`. Yields. After `failed`, the write may still be applied. `closed` means another server closed the
+	 * spill.
+	 */
 	public put(value: Omit<Generation, "V">): "stored" | "closed" | "failed" {
 		this.open()?.wait(this.putSeconds());
 		const { opening: O, answeredG } = this;
@@ -75,13 +86,13 @@ export class OwnSpill {
 		return "closed";
 	}
 
-	/** Removes the key, if this server ever tried to make it. A sweep removes what this leaves. Yields. */
+	/** Removes the key, if this server may have created it. If that fails, a sweep removes it. Yields. */
 	public remove(): void {
 		this.opened?.wait(timeoutOf("tails"));
 		if (this.lastOpening > 0) this.store.remove(this.jobId, "tails");
 	}
 
-	/** Returns the try that is under way, if the spill is not open. */
+	/** Starts opening the spill unless it is open. Returns a waiter for the running try, if there is one. */
 	private open(): Waiter<true> | undefined {
 		if (this.opening !== undefined || this.opened !== undefined) return this.opened;
 		const { platform } = this.store;
@@ -91,9 +102,9 @@ export class OwnSpill {
 		this.lastOpening = O;
 		this.reopenAt = platform.clock() + TAILS.avoid;
 		platform.task.spawn(() => {
-			// It is a server's first call, so nothing is known of the store's latency.
+			// Use the long `caller` timeout. This is often the server's first call, so the store's latency is unknown.
 			const isOpen = this.update("caller", (stored) => {
-				// What is there may be the last answered generation.
+				// Keep the stored tails, since they may be the last acknowledged generation.
 				const kept: Generation = isGeneration(stored) ? stored : emptySpill();
 				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined, C: undefined }, true);
 				return { report: kept.O === O && kept.X === undefined };
@@ -105,14 +116,14 @@ export class OwnSpill {
 		return opened;
 	}
 
-	/** Returns what `transform` reported; undefined without an answer. */
+	/** Updates the spill and returns the report of `transform`, or undefined if the call failed or timed out. */
 	private update(waiting: Waiting, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
 		this.calls = this.calls.filter(({ at }) => call.at - at < timeoutOf("nobody"));
-		if (this.calls.size() >= MOST_HANGING) return undefined;
+		if (this.calls.size() >= MAX_HANGING) return undefined;
 		this.calls.push(call);
-		// Not `store.update`, which would queue behind a call that hangs for longer than a heartbeat.
+		// `store.update` would queue behind an earlier call, which may hang for longer than a heartbeat.
 		const answer = store.within("the update", jobId, waiting, () => {
 			const updated = store.backend.update(jobId, transform);
 			if (updated.success) store.noteAnswer(updated.value, call.at);
@@ -125,7 +136,7 @@ export class OwnSpill {
 	}
 }
 
-/** Reads a server's spill; undefined if it has none. Yields. Errors: `roblox`. */
+/** Reads a server's spill, or returns undefined if it has none. Yields. Errors: `roblox`. */
 export function readSpill(store: Store, jobId: string): Result<Generation | undefined> {
 	const read = store.read(jobId, "player");
 	if (!read.success) return missingWithoutAccess(store, read);
@@ -133,7 +144,7 @@ export function readSpill(store: Store, jobId: string): Result<Generation | unde
 	return ok(isGeneration(value) ? value : undefined);
 }
 
-/** Whether a server has written a generation to its open spill within the last 30 s. False if that is not known. Yields. */
+/** Returns true if a server is known to have written a generation to its open spill in the last 30 s. Yields. */
 export function isSpilling(store: Store, jobId: string): boolean {
 	const read = store.read(jobId, "caller");
 	if (!read.success || read.value === undefined) return false;
@@ -143,8 +154,9 @@ export function isSpilling(store: Store, jobId: string): boolean {
 }
 
 /**
- * Closes a server's spill in the name of `closer`. Undefined if it has none, unless this call `makes` an empty one, to
- * count the grace by. Yields. Errors: `roblox`.
+ * Closes the spill of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there is no
+ * spill. With `makes`, creates an empty one instead, whose age then measures the sweep's grace period. Yields. Errors:
+ * `roblox`.
  */
 export function closeSpill(
 	store: Store,
@@ -173,8 +185,8 @@ export function closeSpill(
 }
 
 /**
- * Notes in a server's spill that a player waits for a server that can apply its tail or will. Yields. Returns for how many
- * seconds that has been so; undefined if that key holds no spill. Errors: `roblox`.
+ * Records in a server's spill that a load could not apply a lock's tail or redo record. Yields. Returns the seconds
+ * since the first such call, or undefined if the key holds a foreign value. Errors: `roblox`.
  */
 export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Result<number | undefined> {
 	const now = math.floor(store.now() ?? store.platform.time());
@@ -192,8 +204,8 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
 }
 
 /**
- * Takes an erased profile's tail out of a server's spill, so that no late write brings it back. For that, the spill of an
- * older release has to be closed, which costs a living holder one generation. Yields. Errors: `roblox`.
+ * Removes an erased profile's tail from a server's spill, and lists its lock in `E` so that no late write restores it.
+ * A spill from before 0.3.0 has no `E` and is closed instead. Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
 	const answer = store.update(jobId, "caller", (value): Change<undefined> => {
@@ -218,7 +230,7 @@ function writing<R>(write: Generation, report: R): Change<R> {
 	return { write, userIds: [], metadata: {}, report };
 }
 
-/** A play test on another backend may have no data stores at all, and would wait for them for ever. */
+/** Treats missing API access in Studio as "no spill". Otherwise a play test on another backend would wait forever. */
 function missingWithoutAccess({ platform }: Store, failed: Err): Result<undefined> {
 	return platform.isStudio && failed.error.kind === "noAccess" ? ok(undefined) : failed;
 }

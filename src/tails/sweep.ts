@@ -7,52 +7,70 @@ import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
 import { closeSpill, isSpilling } from "./spill";
 
-/** Servers that one sweep visits of each list, and the spills that it lists to choose them from. */
-const MOST_SERVERS = 20;
+/** The most servers that one sweep visits from each list, and the number of spill keys that it lists. */
+const MAX_SERVERS = 20;
 const PAGE_SIZE = 100;
-/** The shortest prefix to list by in a large fleet, whose servers must not all visit the same ones, and the longest. */
+/**
+ * The lengths of the key prefix for listing spills: the minimum in a large game, so that sweeps pick different servers,
+ * and the maximum.
+ */
 const LARGE_DIGITS = 2;
-const MOST_DIGITS = 6;
-/** Tails that are left stay hidden from other sweeps for this share of their time since the grace, up to so many seconds. */
-const REVISIT = { share: 0.05, most: 3600 };
-/** A proof reads MemoryStore four times a second. Resting so many times as long leaves the quota to joins and the game. */
+const MAX_DIGITS = 6;
+/**
+ * A server whose tails could not be applied is visited again after this share of its age, and at most `max` seconds.
+ */
+const REVISIT = { share: 0.05, max: 3600 };
+/**
+ * A proof reads MemoryStore four times a second. The sweep then pauses this many times as long, to leave quota for
+ * joins.
+ */
 const REST_FACTOR = 5;
 
-/** Frees a key from the lock of stopped server `jobId`, with its tail. Yields. Returns whether that is done. */
+/** Releases a key from the lock of stopped server `jobId`, and applies its tail. Yields. Returns true on success. */
 export type Finisher = (key: string, jobId: string, tails: FoundTails, isWanted?: boolean) => boolean;
 
 interface Visit {
 	readonly jobId: string;
-	/** Whether other sweeps may have found it on the roster too. */
+	/** True if it came from the roster, where other sweeps may have found it too. */
 	readonly needsClaim: boolean;
 }
 
-/** What a sweep needs of its server. The functions yield. */
+/** What a {@link Sweep} needs from its server. The functions yield. */
 export interface SweepContext {
 	readonly jobId: string;
-	/** A sweep begins. */
+	/** Called once in each sweep. */
 	readonly onSweep: () => void;
-	/** Whether one read finds no heartbeat of a server. */
+	/** Returns true if a single read finds no heartbeat of the server. */
 	readonly isSilent: (jobId: string) => boolean;
-	/** The closed tails of a server that has provably stopped; undefined without a proof. */
+	/**
+	 * Waits for a proof that the server has stopped, and returns its closed log. Returns undefined if there is no
+	 * proof.
+	 */
 	readonly prove: (jobId: string) => FoundTails | undefined;
 }
 
 /**
- * Clears away crashed servers, also if none of their players returns. The roster names them. Those of older releases are
- * not on it, and are found among the keys of the spills. Any sweep may stop at any step, and another begin again.
+ * Finds crashed servers, stores their tails and deletes their logs, even if none of their players returns. It finds
+ * them on the roster, and among the keys of the spills.
+ *
+ * Invariant (rule T5.10): a log is deleted only after all its tails are stored, or after 30 days. The spill goes last,
+ * so a sweep can stop at any step and another can resume.
  */
 export class Sweep {
-	/** By the name of each driver of this server, attached or not. */
+	/** The {@link Finisher} of each driver on this server, by its store's name and scope. */
 	public readonly finishers = new Map<string, Finisher>();
 	private state: "new" | "running" | "stopped" = "new";
-	/** How many hex digits a prefix needs for its keys to fit one page. Removed keys fill pages too, for 30 days. */
+	/**
+	 * The hex digits that a prefix needs for its keys to fit one page. Removed keys also take up pages, for 30 days.
+	 */
 	private digits = 0;
-	/** The servers for which a visit is planned or under way. */
+	/** The JobIds for which a visit is scheduled or running. */
 	private readonly planned = new Set<string>();
-	/** Those whose visit is due, in order. The first one's is under way. */
+	/** The visits that are due, in order. The first one is running. */
 	private readonly due = new Array<Visit>();
-	/** Those whose drivers this server lacks. Its claims would hide them from the servers that have them. */
+	/**
+	 * The JobIds whose drivers this server lacks. Claiming them would hide them from servers that have those drivers.
+	 */
 	private readonly foreign = new Set<string>();
 	private proofSeconds = 0;
 
@@ -63,7 +81,7 @@ export class Sweep {
 		private readonly context: SweepContext,
 	) {}
 
-	/** Sweeps from now on. Does not yield; calling it again does nothing. */
+	/** Starts the periodic sweeps. Does not yield. Further calls do nothing. */
 	public start(): void {
 		if (this.state !== "new") return;
 		this.state = "running";
@@ -76,7 +94,7 @@ export class Sweep {
 		this.roster.stop();
 	}
 
-	/** Visits a server that may have stopped, in so many seconds. Does not yield. */
+	/** Schedules a visit in `seconds` to a server that may have stopped. Does not yield. */
 	public plan(jobId: string, seconds = SWEEP.first * this.platform.random(), needsClaim = false): void {
 		if (this.state !== "running" || this.planned.has(jobId)) return;
 		this.planned.add(jobId);
@@ -85,28 +103,30 @@ export class Sweep {
 		});
 	}
 
-	/** Has the next sweep of any server visit a stopped one. Does not yield. */
+	/** Makes the next sweep of any server visit stopped server `jobId`. Does not yield. */
 	public call(jobId: string): void {
 		this.platform.task.spawn(() => this.roster.show(jobId));
 	}
 
-	/** One at a time: after a mass crash, proofs side by side would get MemoryStore to throttle them all. Yields. */
+	/**
+	 * Runs the due visits one at a time. After a mass crash, parallel proofs would get MemoryStore throttled. Yields.
+	 */
 	private visitDue(): void {
 		const { due, platform } = this;
 		while (!due.isEmpty() && this.state === "running") {
 			const [{ jobId, needsClaim }] = due;
 			this.proofSeconds = 0;
-			const [fine, again] = pcall(() =>
+			const [isOk, again] = pcall(() =>
 				!needsClaim || this.roster.claim(jobId) ? this.visit(jobId) : undefined,
 			);
 			this.planned.delete(jobId);
-			if (!fine)
+			if (!isOk)
 				logWarning(
 					platform,
 					"background_error",
 					`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`,
 				);
-			// All servers that took in its players come back, and the first one does the work.
+			// Visit again after the grace period. The random delay keeps several servers from doing the work at once.
 			else if (again !== undefined) this.plan(jobId, again + 1 + SWEEP.first * platform.random());
 			platform.task.wait(1 + this.proofSeconds * REST_FACTOR);
 			due.shift();
@@ -118,7 +138,7 @@ export class Sweep {
 		taskLibrary.delay(seconds, () => {
 			if (this.state !== "running") return;
 			this.sweepIn(SWEEP.period + SWEEP.first * (random() - 0.5));
-			const { overdue, isLarge } = this.roster.look();
+			const { overdue, isLarge } = this.roster.readOverdue();
 			this.planSome(overdue, true);
 			if (isLarge) this.digits = math.max(this.digits, LARGE_DIGITS);
 			this.planSome(this.list(), false);
@@ -126,10 +146,10 @@ export class Sweep {
 		});
 	}
 
-	/** Plans visits to a random choice of these servers. */
+	/** Schedules visits to a random selection of these servers. */
 	private planSome(jobIds: ReadonlyArray<string>, needsClaim: boolean): void {
 		const others = jobIds.filter((jobId) => jobId !== this.context.jobId && !this.foreign.has(jobId));
-		for (let place = 0; place < MOST_SERVERS && !others.isEmpty(); place++) {
+		for (let place = 0; place < MAX_SERVERS && !others.isEmpty(); place++) {
 			const index = math.floor(this.platform.random() * others.size());
 			this.plan(others.unorderedRemove(index) ?? others.pop()!, 0, needsClaim);
 		}
@@ -137,10 +157,13 @@ export class Sweep {
 
 	private passOver(jobId: string): void {
 		this.foreign.add(jobId);
-		this.platform.task.delay(REVISIT.most, () => this.foreign.delete(jobId));
+		this.platform.task.delay(REVISIT.max, () => this.foreign.delete(jobId));
 	}
 
-	/** One page of spills, by a random prefix that is about as long as whole pages need. Yields. */
+	/**
+	 * Returns the JobIds on one page of spill keys. The random prefix adapts its length so that its keys fit one page.
+	 * Yields.
+	 */
 	private list(): Array<string> {
 		const { platform, peers } = this;
 		if (this.state !== "running") return [];
@@ -149,15 +172,19 @@ export class Sweep {
 			ok(platform.dataStores.GetDataStore(TAILS_NAME).ListKeysAsync(prefix, PAGE_SIZE, "", true)),
 		);
 		if (!pages.success) return [];
-		this.digits = math.clamp(this.digits + (pages.value.IsFinished ? -1 : 1), 0, MOST_DIGITS);
+		this.digits = math.clamp(this.digits + (pages.value.IsFinished ? -1 : 1), 0, MAX_DIGITS);
 		return pages.value.GetCurrentPage().map(({ KeyName }) => KeyName);
 	}
 
-	/** Takes a server as far towards its removal as is safe now. Yields. Returns in how many seconds the rest is due. */
+	/**
+	 * Cleans up after a server as far as is safe now. Yields. Returns the seconds until the rest is due, if it must
+	 * wait.
+	 */
 	private visit(jobId: string): number | undefined {
 		const { context, peers, roster } = this;
 		const isSilent = (): boolean => this.state === "running" && context.isSilent(jobId);
-		// A server that has only lost MemoryStore keeps its log in the spill, and each closing would cost it a generation.
+		// A server that has only lost MemoryStore still writes its spill. Closing that would cost it a generation each
+		// time.
 		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
 		const proved = context.prove(jobId);
@@ -170,9 +197,13 @@ export class Sweep {
 			return undefined;
 		}
 		const { age, value: spill } = closed.value;
-		// The proof of a server on another backend leaves an unannounced spill out, and this sweep would then delete it.
+		// Use the spill that was just closed. On another backend the proof skips an unannounced one, which would then
+		// be deleted unapplied.
 		const tails: FoundTails = { ...proved, spill };
-		/** Returns the names of those that are left; undefined if the server is back. */
+		/**
+		 * Releases these profiles. Returns descriptions of those that failed, or undefined if the server is running
+		 * again.
+		 */
 		const finishAll = (profiles: ReadonlyArray<TailKey>, isWanted: boolean): Array<string> | undefined => {
 			const left = new Array<string>();
 			for (const { driver, key } of profiles) {
@@ -193,7 +224,7 @@ export class Sweep {
 		if (left === undefined || !isSilent()) return undefined;
 		if (!left.isEmpty() && age < SWEEP.abandon) {
 			if (tails.entry !== undefined) peers.renew(jobId, tails.entry);
-			roster.show(jobId, math.min((age - SWEEP.grace) * REVISIT.share, REVISIT.most));
+			roster.show(jobId, math.min((age - SWEEP.grace) * REVISIT.share, REVISIT.max));
 			if (profilesIn(tails).every(({ driver }) => !this.finishers.has(driver))) this.passOver(jobId);
 			return undefined;
 		}
@@ -206,14 +237,14 @@ export class Sweep {
 					`for 30 days no server could load these records`,
 			);
 		}
-		// Once the spill is gone, whoever takes one of its locks cannot tell that anything is missing.
+		// Warn now. Once the spill is gone, a server that takes one of the locks cannot tell that anything is missing.
 		if (tails.gap !== undefined)
 			logWarning(
 				this.platform,
 				"log_missing",
 				`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`,
 			);
-		// One try: a retry in the background could hit a spill that its living holder has opened again.
+		// Try only once. A retry in the background could remove a spill that its server has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));
 		if (removed.success) roster.remove(jobId);
 		return undefined;

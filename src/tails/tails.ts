@@ -17,11 +17,11 @@ import { Coverage } from "./coverage";
 import { GenerationWriter, Round, RoundOutcome, WriterContext } from "./generationWriter";
 import { Roster } from "./roster";
 import { TailSlot, TailSlots } from "./slots";
-import { StandIn } from "./standIn";
+import { DirectSave } from "./directSave";
 
 /** Seconds between the rounds that saves request, for each player and at most. A round costs more on a larger server. */
 const PAUSE_A_PLAYER = 0.001;
-const MOST_PAUSE_SECONDS = 0.5;
+const MAX_PAUSE_SECONDS = 0.5;
 
 /** Seconds by which a round may be delayed, so that its patches are computed over several frames. */
 const PREPARE_SECONDS = 0.15;
@@ -54,7 +54,7 @@ export class Tails {
 	private readonly slots: TailSlots;
 	private readonly writer: GenerationWriter;
 	private readonly coverage: Coverage;
-	private readonly standIn: StandIn;
+	private readonly directSave: DirectSave;
 	private readonly changes: Changes;
 	/** No save starts during `generation`. */
 	private phase: "idle" | "preparing" | "generation" | "refresh" = "idle";
@@ -64,7 +64,7 @@ export class Tails {
 	/** The last round whose tails the log is known to hold. */
 	private confirmedRound = 0;
 	/** The bytes of the primary log that are reserved for each logged release. */
-	private readonly markBytes = new Map<TailSlot, number>();
+	private readonly releaseBytes = new Map<TailSlot, number>();
 	/** The number of drivers that are closing. */
 	private hurried = 0;
 	private isStopped = false;
@@ -82,8 +82,8 @@ export class Tails {
 			isWriting: this.phase === "generation" || this.phase === "refresh",
 			inDoubt: this.writer.isInDoubt ? this.writer.built.store : undefined,
 		}));
-		this.standIn = new StandIn(platform, this.coverage, () => this.write(false));
-		this.writer = new GenerationWriter(platform, context, this.slots, this.coverage, this.standIn, () =>
+		this.directSave = new DirectSave(platform, this.coverage, () => this.write(false));
+		this.writer = new GenerationWriter(platform, context, this.slots, this.coverage, this.directSave, () =>
 			this.changes.tell(),
 		);
 	}
@@ -102,8 +102,8 @@ export class Tails {
 	/** Removes the slot of a session that has ended. Does not yield. */
 	public leave(slot: TailSlot): void {
 		this.slots.remove(slot);
-		this.standIn.forget(slot);
-		this.markBytes.delete(slot);
+		this.directSave.forget(slot);
+		this.releaseBytes.delete(slot);
 	}
 
 	/** Runs one round, or schedules one after the running round. `hasBeaten` means a heartbeat just succeeded. Yields. */
@@ -123,14 +123,14 @@ export class Tails {
 		};
 		this.round = round;
 		this.next = { at: math.huge, isAwaited: false };
-		if (writer.isEnabled && !writer.entry.hasRival) writer.spill.keepOpen();
+		if (writer.isEnabled && !writer.primary.hasOlderCopy) writer.spill.keepOpen();
 		if (writer.isEnabled) coverage.watchRound(round.at);
 		this.phase = "generation";
 		const [isOk, result] = pcall(() => this.writeGeneration());
 		const outcome: RoundOutcome = isOk ? result : { kind: "failed", cause: "error", detail: tostring(result) };
 		this.phase = "refresh";
 		this.conclude(outcome);
-		if (!this.isStopped && !writer.entry.hasRival) {
+		if (!this.isStopped && !writer.primary.hasOlderCopy) {
 			const [isRefreshed, problem] = pcall(() => writer.refresh(round, outcome));
 			if (!isRefreshed) coverage.report("error", tostring(problem));
 		}
@@ -151,7 +151,7 @@ export class Tails {
 		const { clock } = this.platform;
 		const began = clock();
 		const wanted = needsNew ? this.round.number + 1 : 0;
-		let hold = TAILS.hold.entry;
+		let hold = TAILS.hold.primary;
 		while (
 			this.phase === "generation" ||
 			!writer.isSettled() ||
@@ -159,11 +159,11 @@ export class Tails {
 		) {
 			if (this.isStopped || coverage.isDown()) return false;
 			// A lock must drop `Presence` before the heartbeat expires, so its save cannot wait long for the spill.
-			if (context.isWithdrawing()) hold = TAILS.hold.entry;
+			if (context.isWithdrawing()) hold = TAILS.hold.primary;
 			// Allow time for two writes of the spill: the one in flight, and the next.
 			else if (writer.built.store === "spill")
 				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * writer.spill.putSeconds());
-			else hold = math.max(hold, math.min(TAILS.hold.entry + 2.5 * context.lag(), TAILS.hold.spill));
+			else hold = math.max(hold, math.min(TAILS.hold.primary + 2.5 * context.lag(), TAILS.hold.spill));
 			const left = began + hold - clock();
 			if (left <= 0) {
 				coverage.reportSaveAhead(writer.built.store, hold);
@@ -198,9 +198,9 @@ export class Tails {
 
 	/** Returns true if a crash would cost this profile only seconds of progress. Does not yield. */
 	public covers(slot: TailSlot): boolean {
-		const { confirmed, entry } = this.writer;
+		const { confirmed, primary } = this.writer;
 		// Servers of 0.4.0 and earlier read the spill only if the primary log announces it.
-		const isReadable = confirmed.store === "primary" || entry.announcesSpill;
+		const isReadable = confirmed.store === "primary" || primary.announcesSpill;
 		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
 
@@ -227,18 +227,18 @@ export class Tails {
 
 	/** Returns true if the last write of the primary log failed. Does not yield. */
 	public isFailing(): boolean {
-		const { entry } = this.writer;
-		return entry.problem !== undefined && !entry.hasRival;
+		const { primary } = this.writer;
+		return primary.problem !== undefined && !primary.hasOlderCopy;
 	}
 
 	/** Reserves room in the primary log for a logged release. Returns false if it does not fit. Does not yield. */
 	public reserveMark(slot: TailSlot, bytes: number): boolean {
-		const { slots, markBytes, writer } = this;
-		if (writer.entry.hasRival) return false;
-		markBytes.set(slot, bytes);
-		if (slots.noteBytes(writer.confirmed.store === "primary", markBytes) <= roomFor(slots.players(), true))
+		const { slots, releaseBytes, writer } = this;
+		if (writer.primary.hasOlderCopy) return false;
+		releaseBytes.set(slot, bytes);
+		if (slots.refreshBytes(writer.confirmed.store === "primary", releaseBytes) <= roomFor(slots.players(), true))
 			return true;
-		markBytes.delete(slot);
+		releaseBytes.delete(slot);
 		return false;
 	}
 
@@ -247,12 +247,12 @@ export class Tails {
 		const deadline = this.platform.clock() + TAILS.hold.spill;
 		const wanted = this.round.number + 1;
 		this.request();
-		return this.changes.until(() => slot.isMarkStored && this.round.number >= wanted, deadline);
+		return this.changes.until(() => slot.isReleaseStored && this.round.number >= wanted, deadline);
 	}
 
 	/** Makes the next round rewrite the primary log, because MemoryStore may have lost it. Does not yield. */
 	public forget(): void {
-		this.writer.entry.exists = false;
+		this.writer.primary.exists = false;
 	}
 
 	/** Sends the next generations to the spill, because a heartbeat has failed. Does not yield. */
@@ -286,11 +286,11 @@ export class Tails {
 
 	/** Leaves the primary log to an older copy of Baton on this server, which cannot share it (rule T1.6). Yields. */
 	public stepAside(): void {
-		const { entry } = this.writer;
-		if (entry.hasRival) return;
-		entry.hasRival = true;
+		const { primary } = this.writer;
+		if (primary.hasOlderCopy) return;
+		primary.hasOlderCopy = true;
 		this.changes.until(() => this.phase === "idle");
-		if (entry.isOwn()) entry.remove();
+		if (primary.isOwn()) primary.remove();
 	}
 
 	/** Computes patches over several frames, so that collecting them is quick. Yields. Returns false after {@link stop}. */
@@ -312,7 +312,7 @@ export class Tails {
 		const { platform, round } = this;
 		if (this.next.isAwaited) return;
 		this.next.isAwaited = true;
-		const pause = math.min(MOST_PAUSE_SECONDS, platform.players.GetPlayers().size() * PAUSE_A_PLAYER);
+		const pause = math.min(MAX_PAUSE_SECONDS, platform.players.GetPlayers().size() * PAUSE_A_PLAYER);
 		this.schedule(round.at + pause - platform.clock());
 	}
 
@@ -333,7 +333,8 @@ export class Tails {
 	}
 
 	private writeGeneration(): RoundOutcome {
-		if (this.writer.entry.hasRival) return { kind: "failed", cause: "copy", detail: "both write the same entry" };
+		if (this.writer.primary.hasOlderCopy)
+			return { kind: "failed", cause: "copy", detail: "both write the same entry" };
 		this.onCollect.fire();
 		this.context.onCollect();
 		this.slots.collect();
@@ -350,11 +351,11 @@ export class Tails {
 			writer.isInDoubt = false;
 			coverage.onCovered(round.at, true);
 			slots.confirm();
-			this.standIn.end();
+			this.directSave.end();
 		} else {
 			slots.isChanged = true;
 			if (outcome.kind === "replaced") {
-				this.standIn.watch(outcome.slot);
+				this.directSave.watch(outcome.slot);
 				coverage.onCovered(round.at, false);
 			}
 			coverage.fallBehind();

@@ -13,29 +13,31 @@ import { StagedSend } from "./context";
 import { Participant } from "./participant";
 import { firstProblem, TwoPhaseParticipant } from "./twoPhase";
 
-/** Where a message may be stored. */
+/** The record in which a message may have been stored. */
 interface Stored {
 	readonly key: string;
 	readonly message: StoredMessage;
-	/** Set if that is its sender's record. */
+	/** Set if that is the sender's record, because the recipient's rejected the message. */
 	readonly keeper?: Keeper;
 }
 
-/** What the messages need of their transaction. */
+/** What {@link BoundMessages} needs from its transaction. */
 interface Sending {
 	readonly platform: Platform;
 	/** The marker's key. */
 	readonly id: string;
 	readonly commit: Commit;
 	readonly cleanup: Cleanup;
-	/** Gets each send that has failed, with the cause. */
+	/** Receives each send that fails, with its error. */
 	readonly failures: Map<object, BatonError>;
 }
 
 /**
- * Messages that count if their transaction is committed. Phase one stores each in the record of whoever gets it, where it
- * waits for the outcome. No lock is taken, so that nobody is kept from that record. One that is refused while edits rest
- * on the commit goes into its sender's record instead.
+ * The messages of `ctx.send`, as a participant in the two-phase commit. Phase one puts each into its recipient's inbox,
+ * where it waits for the outcome. That takes no lock, so the recipient is never blocked.
+ *
+ * Invariant (rule E11): if the recipient's record rejects a message while edits depend on the commit, it is stored with
+ * the sender instead, and never in both records.
  */
 export class BoundMessages implements TwoPhaseParticipant {
 	private readonly stored = new Map<StagedSend, Stored>();
@@ -70,7 +72,10 @@ export class BoundMessages implements TwoPhaseParticipant {
 		);
 	};
 
-	/** Whether the transaction is committed is not known, and its profiles may be closed before that is. Does not yield. */
+	/**
+	 * Stops tracking the messages of an undecided transaction, so that whoever finds them checks the marker. Does not
+	 * yield.
+	 */
 	public leave(): void {
 		for (const send of this.sends) {
 			const stored = this.stored.get(send);
@@ -82,7 +87,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 		const { id, commit, failures } = this.tx;
 		const { messenger, envelope } = send;
 		let binding: Binding = {};
-		// A message that may have landed cannot be kept as well, so it is sent again until the store answers.
+		// A message that may have been stored must not be kept by the sender too, so retry until the store responds.
 		commit.insist(() => {
 			binding = messenger.bind(envelope, id, binding.message, () => commit.mustCommit());
 			return binding.problem !== undefined && binding.message !== undefined ? err(binding.problem) : ok(true);
@@ -123,7 +128,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 			);
 			keeper.meet(key, message);
 		}
-		// Otherwise whoever meets the message needs the marker.
+		// If this fails, the marker must stay for whoever finds the message.
 		if ((keeper ?? send).messenger.settle(key, message, isCommitted)) cleanup.seenClean();
 	}
 }

@@ -1,27 +1,28 @@
 import { MarkerStore } from "../recovery/markerStore";
 
 /**
- * Removes a transaction's marker once no record can need it: after its own decision was answered and every participant
- * was seen without it since. A participant of which that cannot be told any more leaves the marker where it is, a few
- * bytes that nothing points at.
+ * Removes a transaction's marker once no record needs it.
+ *
+ * Invariant (rule 6.2): the marker is removed only after the decision is acknowledged and every participant was seen
+ * without its `Pending`. If that cannot be confirmed, the marker's few bytes stay forever.
  */
 export class Cleanup {
 	private isDecided = false;
 
-	/** @param left How many participants are to be seen clean. */
+	/** @param left The number of participants and messages that must be seen clean. */
 	public constructor(
 		private readonly markers: MarkerStore,
 		private readonly id: string,
 		private left: number,
 	) {}
 
-	/** The decision was answered. May yield. */
+	/** Call this when the marker's write is acknowledged. May yield. */
 	public decided(): void {
 		this.isDecided = true;
 		this.removeIfDone();
 	}
 
-	/** A participant was seen clean. May yield. */
+	/** Call this when one record is known to have no `Pending` or message of the transaction. May yield. */
 	public seenClean(): void {
 		this.left -= 1;
 		this.removeIfDone();

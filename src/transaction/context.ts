@@ -22,50 +22,58 @@ export interface TransactionProfile {
 	save(): Result<undefined>;
 }
 
-/** A profile of data `T` that can take part in a transaction. */
+/** A session-locked or lockless profile with data of type `T`. */
 export type Transactable<T extends object> = Profile<T> | LocklessProfile<T>;
 
-/** What the function of a transaction works with. Do not use it after that function has returned. */
+/** The argument of a transaction's function. Its methods throw once that function has returned. */
 export interface TransactionContext {
-	/** The data of the profile, with what you have `set`. The table is frozen. */
+	/** Returns a profile's frozen data, including the changes that this transaction has made so far. */
 	get<T extends object>(profile: Transactable<T>): DeepReadonly<T>;
-	/** Changes the profile's data in place, as `profile.edit` does. If `change` returns false, the transaction is cancelled. */
+	/**
+	 * Changes a profile's data in place, like `profile.edit`. If `change` returns false, the transaction is cancelled.
+	 */
 	edit<T extends object>(profile: Transactable<T>, change: (data: Draft<T>) => defined | void, path?: EditPath): void;
-	/** Sets new data for the profile. If you give the same table as before, the profile is unchanged. */
+	/** Replaces a profile's data. Passing the table that `get` returned leaves the profile unchanged. */
 	set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void;
 	/**
-	 * Sends a message to a player who may be offline or on another server. The message arrives only if the transaction is
-	 * committed. `to` is a user id or a key. If too many messages wait for that player, the transaction is aborted;
-	 * but once edits are on top of its outcome, it commits, and the message waits with its sender.
+	 * Sends a message to a player who may be offline or on another server. It is delivered only if the transaction
+	 * commits. `to` is a user id or a key. If that player's inbox is full, the transaction is aborted, unless the game
+	 * has already edited its outcome. The message is then stored with the sender and delivered later.
 	 */
 	send<M>(message: Message<M>, to: number | string | UserLike, value: M): void;
 }
 
-/** One participant's data as the function has left them. */
+/** One participant's data after the transaction's function. */
 export interface Staged {
 	readonly participant: Participant;
 	readonly data: object;
-	/** Whether it counts as changed even so, since the id is to be stored with it. */
+	/** If true, the record is written even with unchanged data, to store the transaction's id. */
 	readonly isStamped?: boolean;
 }
 
-/** A message that a transaction is to send. */
+/** A message that the transaction's function has sent with `ctx.send`. */
 export interface StagedSend extends Post {
-	/** Whose record keeps it, if the recipient's refuses it. */
+	/** The participant whose record stores the message for later delivery, if the recipient's record rejects it. */
 	readonly sender: Participant;
 }
 
-/** Collects what the function of a transaction reads and sets. Its members throw where the game misuses them. */
+/**
+ * Implements `ctx` for one run of a transaction's function. Its methods throw if the game misuses them.
+ *
+ * Invariant: it only collects changes, and changes no profile or record.
+ */
 export class Staging implements TransactionContext {
-	/** The first data that were refused. */
+	/** The first validation error, which aborts the transaction. */
 	public refused?: BatonError;
-	/** Whether the function of an `edit` has returned false. */
+	/** True if the function of a `ctx.edit` has returned false. */
 	public isCancelled = false;
-	/** The messages that are to be sent. */
 	public readonly sends = new Array<StagedSend>();
 	private readonly staged = new Map<object, object>();
 	private isOver = false;
-	/** Whether the function of an `edit` has returned what no early return does, as `(data) => (data.level = 5)`. */
+	/**
+	 * True if a `ctx.edit` function returned a value that rules out an early return, as `(data) => (data.level = 5)`
+	 * does.
+	 */
 	private hasWholeEdit = false;
 
 	public constructor(
@@ -87,7 +95,7 @@ export class Staging implements TransactionContext {
 	): void {
 		const { handle, key, context } = this.find(profile, "edit");
 		const edit = readEdit("ctx.edit", change, path);
-		// Nothing will be committed, and refused data may have a cycle.
+		// Skip the edit. Nothing will be committed, and rejected data may contain a cycle.
 		if (this.refused !== undefined || this.isCancelled) return;
 		const staged = this.staged.get(handle);
 		const call = ([draft]: Array<object>): unknown => {
@@ -99,12 +107,12 @@ export class Staging implements TransactionContext {
 		const owner = OpenProfile.ownerOf(profile);
 		let joined: JoinedDraft | undefined;
 		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
-		const [fine, changed] = pcall(() =>
+		const [isOk, changed] = pcall(() =>
 			editedTogether(edit, [this.get(profile)], owners, call, context.store.platform),
 		);
 		// The game may catch the error, and later calls must not join the discarded draft.
 		closeOpened(openBefore);
-		if (!fine) error(changed, 0);
+		if (!isOk) error(changed, 0);
 		if (this.staged.get(handle) !== staged)
 			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		joined?.linger();
@@ -115,9 +123,9 @@ export class Staging implements TransactionContext {
 	public set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void {
 		const participant = this.find(profile, "set");
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
-		const admitted = participant.admit(data, this.process);
-		if (!admitted.success) this.refused ??= admitted.error;
-		this.staged.set(participant.handle, admitted.success ? admitted.value : (data as object));
+		const validated = participant.validate(data, this.process);
+		if (!validated.success) this.refused ??= validated.error;
+		this.staged.set(participant.handle, validated.success ? validated.value : (data as object));
 	}
 
 	public send<M>(message: Message<M>, to: number | string | UserLike, value: M): void {
@@ -135,7 +143,10 @@ export class Staging implements TransactionContext {
 		else this.refused ??= envelope.error;
 	}
 
-	/** The function has ended. `returned` is false if it has thrown. */
+	/**
+	 * Call this when the function has ended, with its result or false if it threw. Warns if it seems to have returned
+	 * early.
+	 */
 	public finish(returned: unknown, hasChangedOthers: boolean): void {
 		this.isOver = true;
 		if (typeIs(returned, "boolean") || this.isCancelled || this.refused !== undefined || !this.sends.isEmpty())
@@ -147,8 +158,8 @@ export class Staging implements TransactionContext {
 	}
 
 	/**
-	 * Every participant with its data as they are to be. With `isNamed` the transaction has an id, which the first record
-	 * remembers even if no data are changed.
+	 * Returns every participant with its new data. If the transaction has an id (`isNamed`), the first record stores it
+	 * even if no data has changed.
 	 */
 	public result(isNamed: boolean): ReadonlyArray<Staged> {
 		return this.participants.map((participant, place) => ({

@@ -16,25 +16,30 @@ import { Participant, Tx } from "./participant";
 import { outcomeProblem, sizeProblem } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
-import { aborted, undecided, unlessWilled } from "./txErrors";
+import { aborted, undecided, unlessReplayable } from "./txErrors";
 
-/** The room for an outcome that is written alone, beside the data from before, or once more with a kept message. */
+/**
+ * The copies of an outcome that must fit the write quota: for a single write, for a prepare, and for a prepare plus a
+ * kept message.
+ */
 const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
 
-/** What one record gets: its data, and the game's ids of the transactions that have made them. */
+/** One record's part of a commit: its new data, and the `id` options of the transactions that changed it. */
 export type Share = Staged & Pick<Tx, "names">;
 
-/** Whether a participant has to be written: it gets new data or an id, or its data are not stored yet. */
+/** Returns true if a participant must be written: it gets new data or an id, or has unsaved changes. */
 export function isChanged({ participant, data, isStamped }: Staged): boolean {
 	return isStamped === true || data !== participant.data() || participant.hasUnsaved();
 }
 
 /**
- * Brings a transaction to its end whose data are staged and whose participants are held and locked: phase one, the
- * marker, and each participant's share in the outcome. From the first prepare on, the marker alone says how it ended.
+ * Stores a transaction whose data is staged and whose participants are reserved and locked. It prepares each record,
+ * writes the marker, and settles each record. A transaction that changes only one record needs a single write.
+ *
+ * Invariant (invariants I6 and I7): from the first prepare on, the marker alone decides the outcome.
  */
 export class Coordinator {
-	/** The participants and sends whose own step has failed, and why. */
+	/** The participants and messages whose own step failed, with their errors. */
 	public readonly failures = new Map<object, BatonError>();
 	private readonly staged: ReadonlyArray<Share>;
 	private readonly changed: ReadonlyArray<Share>;
@@ -44,9 +49,9 @@ export class Coordinator {
 	private readonly holdsUpdates: boolean;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
-	/** Resolved once the sessions may be written. */
+	/** Resolves once all earlier changes are stable and logged, so that the sessions may be written. */
 	private readonly turn: Waiter<true>;
-	/** The store refuses the marker for good. */
+	/** Set if the store has permanently rejected the marker's write. */
 	private refused?: BatonError;
 
 	public constructor(
@@ -77,12 +82,12 @@ export class Coordinator {
 		this.messages = new BoundMessages({ platform, id: tx.id, commit, cleanup, failures }, sends);
 	}
 
-	/** Why a record is too large for its writes; undefined if none is. Does not yield. */
+	/** Returns an error if a record would be too large. Does not yield. */
 	public sizeProblem(): BatonError | undefined {
 		return sizeProblem(this.changed, !this.isAlone());
 	}
 
-	/** Why a key's quota has no room for its outcome; undefined if all have. Does not yield. */
+	/** Returns an error if a key's write quota has no room for its outcome. Does not yield. */
 	public roomProblem(): BatonError | undefined {
 		const { alone, prepared, kept } = OUTCOME_COPIES;
 		return outcomeProblem(this.changed, this.isAlone() ? alone : this.sends.isEmpty() ? prepared : kept);
@@ -101,9 +106,10 @@ export class Coordinator {
 		this.extras.hand();
 		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
 		onShown?.();
-		// The game goes on with tables that it changes in place, so they count as edited.
+		// The game keeps changing drop-in tables in place, so those guests always count as having edits on top (rule
+		// E12).
 		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
-		return unlessWilled(this.commit, this.participants, this.store());
+		return unlessReplayable(this.commit, this.participants, this.store());
 	}
 
 	private store(): Result<"committed"> {
@@ -117,7 +123,7 @@ export class Coordinator {
 		return ending.outcome === "committed" ? ok("committed") : err(aborted(this.participants, problem));
 	}
 
-	/** The ids that a record has once the commit is stored. */
+	/** Returns the transaction ids that the commit adds to a record. */
 	private idsOf(share: Share): ReadonlyArray<string> | undefined {
 		if (!this.changed.includes(share)) return undefined;
 		return this.isAlone() ? withAllIds([this.tx.id], share.names ?? []) : share.names;
@@ -130,14 +136,17 @@ export class Coordinator {
 			participants.map((participant) => () => participant.awaitTurn()),
 		);
 		if (!this.isAlone()) {
-			// The tails get the data of all profiles first, in one go, so that all can prepare at the same time.
+			// Log all profiles' data in one generation first, so that the prepares can run in parallel.
 			const tails = new Set(participants.mapFiltered(({ context }) => context.tails));
 			for (const each of tails) each.writeAhead(true);
 		}
 		this.turn.resolve(true);
 	}
 
-	/** A step of phase one. A lockless key does not wait for the turn, because its lease runs. Yields. */
+	/**
+	 * Runs a step of phase one once it is the commit's turn. A lockless key does not wait, since its lock would expire.
+	 * Yields.
+	 */
 	private inTurn(participant: Participant, step: () => BatonError | undefined): BatonError | undefined {
 		if (!participant.isLockless) this.turn.wait();
 		return this.blame(participant, step());
@@ -147,7 +156,7 @@ export class Coordinator {
 		return this.changed.size() < 2 && !this.hasDependents();
 	}
 
-	/** Whether anything but its participants waits for the outcome. */
+	/** Returns true if messages or held lockless updates also depend on the outcome, so that it needs a marker. */
 	private hasDependents(): boolean {
 		return !this.sends.isEmpty() || this.holdsUpdates;
 	}
@@ -157,13 +166,13 @@ export class Coordinator {
 		return problem;
 	}
 
-	/** The marker, as its own coordinator decides it. */
+	/** Returns the functions with which `runTwoPhase` commits or aborts through the marker. */
 	private decision(): DecisionRecord {
 		const { tx, platform, cleanup } = this;
 		const { markers } = this.participants[0].context;
 		const abort = (): Result<Outcome> => {
-			// Nobody else can commit it, so it is off whether the marker says so yet or not. It is for readers of prepares
-			// that landed: without it they would wait for the transaction to expire.
+			// No other server can commit, so the abort is certain at once. The marker is only for readers of prepared
+			// records, which would otherwise wait for the transaction to expire.
 			platform.task.spawn(() => {
 				if (markers.decide(tx.id, "aborted", tx.retry).success) cleanup.decided();
 			});
@@ -176,7 +185,7 @@ export class Coordinator {
 			this.refused = decided.error;
 			return abort();
 		};
-		// Nothing is stored before the decision.
+		// A marker does not exist before the decision, so there is nothing to open.
 		return { open: () => undefined, commit, abort };
 	}
 
@@ -199,7 +208,7 @@ export class Coordinator {
 		return [...changing, ...confirming, this.messages];
 	}
 
-	/** One profile at most is changed: what the others had is confirmed first, then one write does it all. */
+	/** Commits a transaction that changes at most one profile: confirms the other locks, then makes a single write. */
 	private alone(): Result<"committed"> {
 		const confirmations = this.unchanged.map((each) => () => this.inTurn(each, () => each.confirm(this.tx)));
 		const problem = firstProblem(this.platform, this.commit, confirmations);
@@ -234,7 +243,10 @@ export class Coordinator {
 		return err(aborted(this.participants, problem));
 	}
 
-	/** The marker did not answer: it is asked until it does, and the participants wait for that. */
+	/**
+	 * Handles a marker write without a response: suspends the participants, and retries in the background until the
+	 * outcome is known.
+	 */
 	private leaveOpen(cause: BatonError): Result<"committed"> {
 		const open = undecided(this.participants, cause);
 		for (const { participant } of this.changed) participant.suspend(open);
@@ -254,7 +266,10 @@ export class Coordinator {
 		return err(open);
 	}
 
-	/** Asks in the background, until the answer is there, or every profile is closed and nothing else waits for it. */
+	/**
+	 * Calls `ask` in the background until it succeeds, or until all profiles are closed and nothing else needs the
+	 * outcome.
+	 */
 	private retry(cause: BatonError, ask: () => BatonError | undefined): void {
 		const backOff = new BackOff({ ...this.tx.retry, backgroundSeconds: COMMIT.undecided });
 		this.platform.task.spawn(() => {

@@ -21,27 +21,32 @@ import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
 
-/** How long a transaction waits for others' locks. */
+/** Limits how long a transaction waits for other servers' locks. */
 export type WaitBound = Pick<LockOptions, "deadline" | "isCancelled" | "skipsLine">;
 
-/** A lockless profile in a transaction, under a short lock of its own. */
+/**
+ * A lockless profile's part in one transaction.
+ *
+ * Invariant (rule 6.5): it is read and written only under a short transaction lock, and every ending releases that
+ * lock.
+ */
 export class LocklessParticipant<T extends object> extends ReservedParticipant<OpenLockless<T>> implements Participant {
 	public readonly isLockless = true;
 	public readonly view: CommitView = this.profile;
-	/** When its lock was answered as taken, on the platform's clock. */
+	/** When the lock was taken, on the platform's clock. */
 	public heldSince = 0;
-	/** What the earlier transactions of a shared commit have made of the locked data. */
+	/** The data after the earlier transactions of a shared commit, if they changed it. */
 	public staged?: object;
-	/** Token of the lock that this transaction takes; a fresh one for every attempt to take it. */
+	/** The token of the transaction's lock. Each attempt to take the lock uses a new one. */
 	private token = "";
-	/** Whether a write that ends its lock was answered. */
+	/** False while the lock may be on the record. */
 	private isUnlocked = true;
 
 	public constructor(private readonly given: LocklessHandle<T>) {
 		super(given.shared, given);
 	}
 
-	/** A fresh participant of the same key. */
+	/** Returns a new participant for the same key. */
 	public another(): LocklessParticipant<T> {
 		return new LocklessParticipant(this.given);
 	}
@@ -51,8 +56,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	/**
-	 * Flushes the queue, takes the lock and reads the data, in one write. Yields. `waits`: for another transaction's lock,
-	 * instead of answering `busy`, as long as `bound` allows. Errors: those of `OpenLockless.lock`.
+	 * Flushes the queued updates, takes the lock and reads the data, in one write. Yields. With `waits`, it waits for
+	 * another transaction's lock within `bound` instead of failing with `busy`. Errors: those of `OpenLockless.lock`.
 	 */
 	public lock(tx: Tx, waits: boolean, bound: WaitBound): Result<"taken"> {
 		this.token = this.context.store.platform.http.GenerateGUID(false);
@@ -82,16 +87,16 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	public hasUnsaved(): boolean {
-		// Taking the lock has flushed it.
+		// Taking the lock has flushed all updates.
 		return false;
 	}
 
 	public awaitTurn(): void {
-		// Its updates do not pass through the backlog.
+		// Lockless updates do not go through the backlog, so there is nothing to wait for.
 	}
 
 	public finish(): void {
-		// Its updates wait for the next flush in any case.
+		// Later updates just wait for the next flush.
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {
@@ -120,7 +125,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 			this.profile.rebase(outcome as DeepReadonly<T>);
 			return { kind: "committed" };
 		}
-		// On a busy key an earlier try may have landed and left no trace. The caller must not hear `aborted` then.
+		// On a busy key, an earlier try may have been applied and its id already dropped. The result is then unknown,
+		// not `aborted`.
 		const isUntraceable = seen.isIdDropped && !this.isUnanswered;
 		return this.notWritten(problem, problem.type === "tx_lock_lost" && !isUntraceable);
 	}
@@ -136,15 +142,15 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 			return cleanup.seenClean();
 		}
 		this.profile.setUndecided(false);
-		// An aborted one is ended at once: others wait for its lock, and its prepare may land yet.
+		// Clean up an abort at once, since other servers wait for the lock and a late prepare may still arrive.
 		if (result === "aborted" && this.end(tx)) return cleanup.seenClean();
 		this.profile.noteDecided(
 			decided,
 			() => this.context.store.platform.task.spawn(() => cleanup.seenClean()),
-			() => this.context.store.platform.task.spawn(() => this.look(tx, cleanup, this.token)),
+			() => this.context.store.platform.task.spawn(() => this.checkClean(tx, cleanup, this.token)),
 		);
 		if (result === "committed") this.profile.rebase(outcome as DeepReadonly<T>);
-		// Servers of version 0.1 refuse the record until a `Pending` with several ids is gone.
+		// Flush soon, since servers of 0.1 reject the record while its `Pending` has several ids.
 		if ((tx.names?.size() ?? 0) > 1) this.profile.queue.keepUp();
 	}
 
@@ -157,14 +163,14 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 		this.unlocked();
 	}
 
-	/** Takes everything of an aborted transaction off the record; whether that was answered. Yields. */
+	/** Removes the transaction's lock and aborted `Pending` from the record. Returns true if that succeeded. Yields. */
 	private end(tx: Tx): boolean {
-		// Before a prepare of it nothing else of it can be there; and a lock that was given back to be taken anew is no end:
-		// landing late, that would drop what the transaction has prepared since.
+		// Name the abort only after a prepare. An earlier release of the lock could arrive late, and would then drop a
+		// later `Pending`.
 		const aborted = this.isPrepared ? { id: tx.id, outcome: "aborted" as const } : undefined;
 		const request = { token: this.token, aborted };
 		const ended = this.profile.step(tx.retry, (value) => endLockless(value, request));
-		// Where it was not answered, the lock is an orphan from now on, which the next write of this server clears.
+		// If the write failed, the lock is now an orphan, which this server's next write removes.
 		this.unlocked();
 		return ended.success;
 	}

@@ -5,41 +5,45 @@ import { checkOptions, isA, positiveInteger, Rules, seconds, textUpTo } from "..
 import { Tx } from "./participant";
 
 /**
- * How a trade or transaction ended that did not fail:
+ * The result of a trade or transaction that did not fail:
  *
- * - `committed`: every change is stored, or was stored earlier under the same `id`.
- * - `cancelled`: your function returned false. Nothing was written.
+ * - `committed`: every change is stored, now or by an earlier call with the same `id`.
+ * - `cancelled`: your function returned false, and nothing was written.
  */
 export type TransactionOutcome = "committed" | "cancelled";
 
-/** What `transaction` takes beside the profiles and the function. */
+/** The options of `transaction`. */
 export interface TransactionOptions {
 	/**
-	 * A name for this transaction, 1 to 100 bytes. A transaction with this id is committed only once. If you ask again,
-	 * the answer is `committed`, and nothing changes. Each record remembers its last 200 ids. Default: a new id for each
-	 * call.
+	 * An idempotency key of 1 to 100 bytes. Another call with the same id returns `committed` and changes nothing. Each
+	 * record remembers its last 200 ids. Default: a new id for each call.
 	 */
 	readonly id?: string;
 	/**
-	 * Lets the function run again if a shared commit fails because of another transaction. Set it if the function has no
-	 * side effects. Default: false, and the answer is `aborted` then.
+	 * Allows the function to run again if another transaction makes their shared commit fail. Set it only if the
+	 * function has no side effects. Default: false, so the call fails with `aborted`.
 	 */
 	readonly rerun?: boolean;
-	/** How many seconds other servers wait for this transaction if they need one of its lockless profiles. Default: 60. */
+	/**
+	 * Seconds that other servers wait for this transaction before they abort it to use one of its lockless profiles.
+	 * Default: 60.
+	 */
 	readonly ttlSeconds?: number;
-	/** How many seconds a lockless profile stays locked at most. Default: 10. */
+	/** Seconds after which the transaction's lock on a lockless profile expires. Default: 10. */
 	readonly lockTtlSeconds?: number;
 	/** @deprecated Use `ttlSeconds`. */
 	readonly txTtl?: number;
 	/** @deprecated Use `lockTtlSeconds`. */
 	readonly lockTtl?: number;
-	/** How often each step is tried. Default: as the first profile's driver, 5. */
+	/** How many times each step is tried. Default: the option of the first profile's driver, normally 5. */
 	readonly retryAttempts?: number;
-	/** Seconds between the first two tries. Each further pause is twice as long. Default: as that driver, 1. */
+	/**
+	 * Seconds before the first retry. Each further pause is twice as long. Default: that driver's option, normally 1.
+	 */
 	readonly retryBase?: number;
 }
 
-/** Checked options; what is left out is the usual. */
+/** The validated options of a transaction. `once` is its `id`. */
 export interface TransactionSettings {
 	readonly once?: string;
 	readonly rerun: boolean;
@@ -65,7 +69,7 @@ export function readOptions(options: TransactionOptions, retry: Retry): Transact
 	return { once, rerun, timing: { ttlSeconds, lockTtlSeconds, retry: { attempts: retryAttempts, base: retryBase } } };
 }
 
-/** The tag `outcome` of a trade's or transaction's metric. Pure. */
+/** Returns the `outcome` tag for the metric of a trade or transaction. Pure. */
 export function outcomeTag(result: Result<TransactionOutcome>): string {
 	return result.success ? result.value : result.error.type;
 }

@@ -7,22 +7,25 @@ import { Retry } from "../util/retry";
 import { Cleanup } from "./cleanup";
 import { Reservable } from "./whileReserved";
 
-/** One transaction while it runs. */
+/** The id and settings of a running transaction. */
 export interface Tx {
 	/** A GUID: the marker's key. */
 	readonly id: string;
 	readonly retry: Retry;
-	/** The game's ids that the record at hand is to remember. Only a lockless one gets more than one. */
+	/**
+	 * The `id` options that the current record must remember. Only a lockless record in a shared commit gets more than
+	 * one.
+	 */
 	readonly names?: ReadonlyArray<string>;
-	/** Seconds that others give its `Pending`, where it is not the usual time. */
+	/** Seconds that other servers wait for its `Pending`, if that differs from the default. */
 	readonly ttlSeconds?: number;
-	/** Seconds that its lock on a lockless key lasts, where it is not the usual time. */
+	/** The lifetime in seconds of its locks on lockless keys, if that differs from the default. */
 	readonly lockTtlSeconds?: number;
 }
 
 /**
- * One side of a transaction, locked or lockless: what the transaction does to its record. Everything that yields gives
- * the problem that ends the transaction, or undefined where it went as asked.
+ * One session-locked or lockless profile in a transaction. The steps that write yield, and return the error that ends
+ * the transaction, or undefined on success.
  */
 export interface Participant extends Reservable {
 	readonly key: string;
@@ -30,52 +33,54 @@ export interface Participant extends Reservable {
 		SessionContext<object>,
 		"store" | "markers" | "gate" | "jobId" | "retry" | "tails" | "metric"
 	>;
-	/** The open profile: one for each record. */
+	/** The internal object for the record. Two participants with the same one are the same profile. */
 	readonly profile: object;
-	/** What the game has of it, by which the callback names it. */
+	/** The object that the game holds, and passes to `ctx`. */
 	readonly handle: object;
 	readonly isLockless: boolean;
-	/** Where the game sees the outcome before it is stored. */
+	/** Shows the outcome to the game before it is stored. */
 	readonly view: CommitView;
-	/** What the callback sees, once everything is locked. */
+	/** Returns the data for the transaction's function. Valid once all locks are taken. */
 	data(): object;
-	/** Ids of the trades and transactions that its record has seen committed, once everything is locked. */
+	/** Returns the ids of the commits that the record remembers. Valid once all locks are taken. */
 	ids(): ReadonlyArray<string>;
-	/** How many messages its record keeps for others, once everything is locked. */
+	/**
+	 * Returns the number of rejected messages that the record holds for other players. Valid once all locks are taken.
+	 */
 	keptCount(): number;
-	/** Checks and freezes what the callback sets. Errors: `invalid_data`. */
-	admit(data: unknown, by?: Callback): Result<object>;
-	/** Whether its data are not known to be stored, so that it counts as changed. */
+	/** Validates and freezes data that the transaction's function has set. Errors: `invalid_data`. */
+	validate(data: unknown, by?: Callback): Result<object>;
+	/** Returns true if the profile has unsaved changes, so that it must be written like a changed one. */
 	hasUnsaved(): boolean;
-	/** Seconds until its key's write quota has room for so many copies of a record with these data. */
+	/** Returns the seconds until the key's write quota has room for `copies` writes of a record with `data`. */
 	secondsUntilRoom(copies: number, data?: object): number;
-	/** Yields until no write of it is at the store. */
+	/** Yields until no write of the profile is in flight. */
 	awaitWrites(): void;
-	/** Yields until the commit may write it. */
+	/** Yields until the commit may write this profile. */
 	awaitTurn(): void;
-	/** Phase one: its outcome beside its data. */
+	/** Phase one: stores `outcome` as the record's `Pending`. */
 	prepare(tx: Tx, outcome: object): BatonError | undefined;
-	/** Phase one of one that was not changed: its lock was ours until now. */
+	/** Phase one for an unchanged participant: checks that its lock was held until now. */
 	confirm(tx: Tx): BatonError | undefined;
-	/** The whole transaction, if no other profile is changed. `unknown`: its last try was not answered; ask again. */
+	/** Commits in one write, if no other profile changes. After `unknown`, call it again to learn the result. */
 	writeAlone(tx: Tx, outcome: object): AloneAnswer;
-	/** Gives back what it holds for a transaction that is over without a change of it. */
+	/** Releases the participant's transaction lock, when the transaction ends without changing it. */
 	giveBack(tx: Tx): void;
-	/** The outcome is durable: the profile gets it, and its next writes clear the record. */
+	/** Applies the stored decision to the profile in memory. Its next write resolves the record's `Pending`. */
 	settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void;
-	/** `commit` is over for it, though others may still be settling. */
+	/** Lets this participant's later edits be stored, even while others are still settling. */
 	finish(commit: Commit): void;
-	/** The outcome is not known: nothing of the data is written until it is. */
+	/** Stops saving the profile's data while the outcome is unknown. */
 	suspend(why: BatonError): void;
-	/** {@link writeAlone} was asked again and is answered: the profile goes on. */
+	/** Ends the suspension, after a repeated {@link writeAlone} has returned a result. */
 	resume(): void;
-	/** Whether the profile is closed, so that nothing waits for the outcome any more. */
+	/** Returns true once the profile is closed, and so no longer waits for the outcome. */
 	hasEnded(): boolean;
 }
 
-/** How a transaction of one changed profile ended. */
+/** The result of {@link Participant.writeAlone}. */
 export type AloneAnswer =
 	| { readonly kind: "committed" }
-	/** It has not landed and cannot any more. */
+	/** The write was not applied, and never will be. */
 	| { readonly kind: "refused"; readonly problem: BatonError }
 	| { readonly kind: "unknown"; readonly problem: BatonError };

@@ -10,8 +10,8 @@ import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
 
 /**
- * A transaction whose function gets the data by position, and returns all next ones, or false to cancel. All profiles
- * are to be of the driver with this store; throws where one is not. Yields. Errors: those of `transaction`.
+ * Implements `driver.transaction`, whose function receives an array of data and returns the new array, or false to
+ * cancel. Throws if a profile does not belong to `store`. Yields. Errors: those of `transaction`.
  */
 export function positional<T extends object>(
 	profiles: ReadonlyArray<Transactable<T>>,

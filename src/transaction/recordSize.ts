@@ -10,12 +10,12 @@ import { COMMIT, POLL_SECONDS } from "../util/timing";
 import { Staged } from "./context";
 import { firstClosed } from "./whileReserved";
 
-/** Room for the game's data in one value, and as much in a key's writes of one minute. */
+/** The most bytes of game data in one DataStore value. A key accepts the same amount of writes in a minute. */
 const ROOM_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
 
 /**
- * Why changed participants are too large to take part; undefined if none is. A record that `prepares` holds the data from
- * before and after, and the lock of a lockless key has written those from before once more. Does not yield.
+ * Returns an error if a changed participant is too large for the transaction. A record that `prepares` holds both the
+ * old and the new data, and locking a lockless key has already written the old data once more. Does not yield.
  */
 export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): BatonError | undefined {
 	for (const { participant, data } of changed) {
@@ -39,10 +39,10 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
 }
 
 /**
- * Yields until the keys of reserved sessions have the write quota left for so many copies, and the server the requests.
- * In an edit's handler it first lets the editing thread go on. Updates and saves go on meanwhile.
+ * Yields until the reserved sessions' keys have write quota for `copies` writes, and the server has enough requests. In
+ * an `onChanged` handler, it first lets the editing thread continue. Edits and saves continue meanwhile.
  *
- * Returns why one is closed, or `busy` if those have kept a key full for over a minute.
+ * Returns an error if a session closes, or `busy` if a key's quota stays full for over a minute.
  */
 export function awaitRoom<T extends object>(
 	platform: Platform,
@@ -68,15 +68,15 @@ export function awaitRoom<T extends object>(
 	}
 }
 
-/** `busy` if the key of a session has no room for a commit now. Does not yield. */
+/** Returns `busy` if a session's key lacks the write quota for a commit now. Does not yield. */
 export function roomProblem<T extends object>(profiles: ReadonlyArray<CommitSide<T>>): BatonError | undefined {
 	const full = profiles.find((profile) => profile.secondsUntilRoom(COPIES.commit) > 0);
 	return full !== undefined ? fullKey(full) : undefined;
 }
 
 /**
- * `busy` if a key has no room for so many copies of its outcome. The wait for room knew only the data from before, which
- * may be far smaller. Does not yield.
+ * Returns `busy` if a key lacks the write quota for `copies` writes of its outcome. {@link awaitRoom} knew only the old
+ * data, which may be much smaller. Does not yield.
  */
 export function outcomeProblem(changed: ReadonlyArray<Staged>, copies: number): BatonError | undefined {
 	const full = changed.find(({ participant, data }) => participant.secondsUntilRoom(copies, data) > 0);

@@ -11,29 +11,36 @@ import { SessionParticipant } from "./sessionParticipant";
 import { busy } from "./txErrors";
 import { reserveAll } from "./whileReserved";
 
-/** The game's function of a transaction. */
+/** The function that the game passes to `transaction`. */
 export type Process = (ctx: TransactionContext) => boolean | void;
 
 /** Returns a transaction's result, or throws what its function threw. Runs in the caller's thread. */
 export type Reply = () => Result<TransactionOutcome>;
 
-/** The reply of a transaction that has failed. */
+/** Returns a reply that fails with `problem`. */
 export function failWith(problem: BatonError): Reply {
 	return () => err(problem);
 }
 
-/** One call of `transaction`, until it is answered. It reserves its sessions; its lockless keys are queued for. */
+/**
+ * One call of `transaction`, until it returns. It reserves its sessions at once, and queues for its lockless keys.
+ *
+ * Invariant (rule 6.8): its function runs at most once, unless the option `rerun` is set.
+ */
 export class TxRequest {
 	public readonly reply: Waiter<Reply>;
-	/** In the caller's order. Made anew for each attempt, since they remember what was sent. */
+	/**
+	 * The participants in the caller's order. They are recreated for each attempt, since they track which writes were
+	 * sent.
+	 */
 	public participants: ReadonlyArray<Participant> = [];
 	public sessions: ReadonlyArray<SessionParticipant<object>> = [];
 	public lockless: ReadonlyArray<LocklessParticipant<object>> = [];
-	/** Whether a commit has taken it from the queue. From then on only that commit answers it. */
+	/** True once a commit has taken it from the queue. From then on, only that commit may reply to it. */
 	public isRunning = false;
-	/** Whether its function has been called. */
+	/** True once its function has been called. */
 	public hasRun = false;
-	/** Whether it needs a commit of its own. */
+	/** True if it must not share a commit with other transactions. */
 	public isSolo = false;
 	private isReserved = false;
 
@@ -46,7 +53,9 @@ export class TxRequest {
 		this.reply = new Waiter(platform);
 	}
 
-	/** Begins an attempt. Returns why it cannot begin: `busy`, or why a profile is closed. Does not yield. */
+	/**
+	 * Begins an attempt by reserving the sessions. Returns `busy`, or the error of a closed profile. Does not yield.
+	 */
 	public reserve(): BatonError | undefined {
 		this.participants = this.makeParticipants();
 		this.sessions = this.participants.filter(
@@ -55,35 +64,37 @@ export class TxRequest {
 		this.lockless = this.participants.filter(
 			(each): each is LocklessParticipant<object> => each instanceof LocklessParticipant,
 		);
-		// Inside the function of a transaction over the same key it would wait for itself.
+		// Called inside the function of another transaction on the same key, this one would wait forever.
 		const nested = this.lockless.find(({ profile }) => profile.isDeciding());
 		const problem = nested !== undefined ? busy(nested) : reserveAll(this.sessions, busy);
 		this.isReserved = problem === undefined;
 		return problem;
 	}
 
-	/** Frees its sessions, if it has them. Does not yield. */
+	/** Ends the reservation of its sessions, if it has one. Does not yield. */
 	public unreserve(): void {
 		if (!this.isReserved) return;
 		this.isReserved = false;
 		for (const session of this.sessions) session.unreserve();
 	}
 
-	/** Why it cannot run any more; undefined while it can. Does not yield. */
+	/** Returns an error if one of its profiles can no longer take part. Does not yield. */
 	public closedError(): BatonError | undefined {
 		for (const participant of this.participants) {
 			const closed = participant.reserveError();
-			// An earlier transaction is undecided. This one has certainly written nothing.
+			// `undecided` refers to an earlier transaction. This one has written nothing, so report `busy` instead.
 			if (closed !== undefined) return closed.type === "undecided" ? busy(participant) : closed;
 		}
 	}
 
-	/** How many lockless keys both need. */
+	/** Returns the number of lockless keys that both requests use. */
 	public overlap(other: TxRequest): number {
 		return this.lockless.filter((mine) => other.lockless.some(({ profile }) => profile === mine.profile)).size();
 	}
 
-	/** Whether one commit can serve both: they need the same locks, with the same timing. */
+	/**
+	 * Returns true if both requests can share a commit, because they need the same locks with the same timing options.
+	 */
 	public canShare(other: TxRequest): boolean {
 		const count = this.overlap(other);
 		if (this.isSolo || other.isSolo || count !== this.lockless.size() || count !== other.lockless.size())
@@ -91,7 +102,9 @@ export class TxRequest {
 		return sameData(this.settings.timing, other.settings.timing);
 	}
 
-	/** Whether one commit of both would have two ids, which servers of 0.1 cannot read, while such servers may run. */
+	/**
+	 * Returns true if a commit of both would store two ids while servers of 0.1 may be running. Those cannot read that.
+	 */
 	public needsFenceWith(other: TxRequest): boolean {
 		const hasIds = this.settings.once !== undefined && other.settings.once !== undefined;
 		return hasIds && this.lockless.some(({ profile }) => profile.context.hasOldPeers === true);

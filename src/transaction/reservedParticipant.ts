@@ -8,7 +8,7 @@ import { Cleanup } from "./cleanup";
 import { Participant, AloneAnswer, Tx } from "./participant";
 import { Reservable } from "./whileReserved";
 
-/** What both kinds of open profiles have for a transaction. */
+/** The members that session-locked and lockless profiles both offer to a transaction. */
 export interface TransactionSide extends Reservable {
 	readonly key: string;
 	readonly context: Participant["context"];
@@ -17,16 +17,19 @@ export interface TransactionSide extends Reservable {
 	hasEnded(): boolean;
 }
 
-/** What the two kinds of participants have in common. */
+/**
+ * The common base of `SessionParticipant` and `LocklessParticipant`. It remembers which writes may have been applied,
+ * so that an unknown result is never reported as an abort (invariant I5).
+ */
 export abstract class ReservedParticipant<P extends TransactionSide> {
 	public readonly key: string;
 	public readonly context: Participant["context"];
-	/** Whether a prepare was sent, which may have landed. */
+	/** True once a prepare was sent, and so may have been applied. */
 	protected isPrepared = false;
-	/** Whether a single write was sent and not answered. */
+	/** True if the write of `writeAlone` failed, and may still be applied. */
 	protected isUnanswered = false;
 
-	/** `handle`: what the game has of the profile. */
+	/** @param handle The object that the game holds for the profile. */
 	public constructor(
 		public readonly profile: P,
 		public readonly handle: object,
@@ -55,7 +58,7 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 		return this.profile.secondsUntilRoom(copies, data);
 	}
 
-	/** Yields until no write of it is at the store. */
+	/** Yields until no write of the profile is in flight. */
 	public awaitWrites(): void {
 		this.profile.awaitWrites();
 	}
@@ -64,8 +67,8 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 		return this.profile.hasEnded();
 	}
 
-	public admit(data: unknown, by?: Callback): Result<object> {
-		return this.context.gate.admit(this.key, data, this.data(), undefined, by);
+	public validate(data: unknown, by?: Callback): Result<object> {
+		return this.context.gate.validate(this.key, data, this.data(), undefined, by);
 	}
 
 	public abstract data(): object;
@@ -81,7 +84,7 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 		};
 	}
 
-	/** What came of a write that is not known to have landed. `isOver`: an answer shows that it cannot land any more. */
+	/** Classifies a failed `writeAlone`. Set `isOver` if a response shows that the write can no longer be applied. */
 	protected notWritten(problem: BatonError, isOver: boolean): AloneAnswer {
 		const isRefused = isOver || (problem.retryable === false && !this.isUnanswered);
 		this.isUnanswered = !isRefused;
@@ -89,11 +92,11 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 	}
 
 	/**
-	 * The profile is closed before a write of it was seen to clear the record; somebody else may have done so. `token` is
-	 * that of a lock that may be left, under which a prepare may land yet. Yields.
+	 * Reads the record to check whether another server has resolved the transaction, after the profile closed before
+	 * doing that itself. `token` is that of a lock that may remain, under which a late prepare could arrive. Yields.
 	 */
-	protected look(tx: Tx, cleanup: Cleanup, token?: string): void {
-		// Nobody waits for it, and it may stand in Roblox's queue.
+	protected checkClean(tx: Tx, cleanup: Cleanup, token?: string): void {
+		// Use the longest timeout, since nobody waits for this read and it may sit in Roblox's queue.
 		const found = this.context.store.read(this.key, "nobody");
 		if (!found.success) return;
 		const shape = shapeOf(found.value?.value);

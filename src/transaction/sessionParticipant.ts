@@ -9,7 +9,7 @@ import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
 
-/** A session-locked profile in a transaction. */
+/** A session-locked profile's part in one transaction. All its writes go through the session's `CommitSide`. */
 export class SessionParticipant<T extends object> extends ReservedParticipant<CommitSide<T>> implements Participant {
 	public readonly isLockless = false;
 	public readonly view: CommitView = this.profile.live;
@@ -63,7 +63,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 			decision.keep === "lost" &&
 			decision.record !== undefined &&
 			hasId(decision.record, tx.id);
-		// The record holds this transaction, but the session has lost its lock since.
+		// If the record has this transaction's id, an earlier try was applied before the session lost its lock.
 		if (isStamped) this.take(tx, data);
 		const problem = this.refusal(decision);
 		if (problem !== undefined && !isStamped) return { kind: "refused", problem };
@@ -72,7 +72,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 	}
 
 	public giveBack(): void {
-		// Its lock is its session's.
+		// There is no transaction lock to release, since the session holds the lock.
 	}
 
 	public settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void {
@@ -82,8 +82,8 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		profile.noteDecided(
 			{ id: tx.id, outcome: result },
 			() => taskLibrary.spawn(() => cleanup.seenClean()),
-			// No session ends before its lock is known to be gone.
-			() => taskLibrary.spawn(() => this.look(tx, cleanup)),
+			// A session ends only once its lock is gone, so no late prepare can arrive and no token is needed.
+			() => taskLibrary.spawn(() => this.checkClean(tx, cleanup)),
 		);
 		if (result === "committed") {
 			profile.ids = withAllIds(profile.ids, tx.names ?? []);
@@ -94,7 +94,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 	}
 
 	public suspend(why: BatonError): void {
-		// A write of the marker may land as long as the server lives.
+		// The marker's write may still be applied, so the shutdown must leave the heartbeat in place.
 		this.profile.context.trades.noteUnanswered();
 		this.profile.suspend(why);
 	}

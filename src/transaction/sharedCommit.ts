@@ -14,10 +14,10 @@ import { aborted, behindStuck, busy, undecided } from "./txErrors";
 import { giveAllBack } from "./txLocks";
 import { mayBeStored, whileDeciding } from "./whileReserved";
 
-/** What each member of a commit is told. One without an entry may run again; with `solo`, in a commit of its own. */
+/** The reply for each request of a commit. A request without one may run again, and `solo` means in its own commit. */
 export type Replies = ReadonlyMap<TxRequest, Reply | "solo">;
 
-/** A member whose function has agreed to commit. */
+/** A request whose function has finished without cancelling. */
 interface Writer {
 	readonly request: TxRequest;
 	readonly sends: ReadonlyArray<StagedSend>;
@@ -31,18 +31,20 @@ function setPhase({ sessions }: TxRequest, phase: ReservedPhase): void {
 }
 
 /**
- * Group commit: runs the functions of one or more transactions under the same locks, each on the data that the one
- * before has left, and stores the result as one transaction. Nobody gets an answer that rests on uncommitted data.
+ * Group commit: runs the functions of one or more transactions under the same locks, each on the result of the previous
+ * one, and stores everything as one transaction.
+ *
+ * Invariant (rule 6.8): no caller gets a result that depends on uncommitted data.
  */
 export class SharedCommit {
-	/** What each record is to get, in the order of first use. */
+	/** The new data and ids for each record, in the order of first use. */
 	private readonly shares = new Array<Share>();
 	private readonly writers = new Array<Writer>();
 	private readonly replies = new Map<TxRequest, Reply | "solo">();
-	/** Replies that hold only if the commit succeeds, since their functions have seen its data. */
+	/** Replies that are valid only if the commit succeeds, since their functions have seen its data. */
 	private readonly provisional = new Map<TxRequest, Reply>();
 
-	/** @param keys The lockless participants, locked. */
+	/** @param keys The lockless participants, which must already be locked. */
 	public constructor(
 		private readonly platform: Platform,
 		private readonly tx: Tx,
@@ -50,10 +52,10 @@ export class SharedCommit {
 		private readonly extras: Extras,
 	) {}
 
-	/** Ends the locks in every case. Yields. */
+	/** Runs and commits the requests, and always releases the locks. Yields. */
 	public run(members: ReadonlyArray<TxRequest>): Replies {
 		for (const member of members) {
-			this.admit(member);
+			this.addMember(member);
 			// A later member's function must not edit a profile whose outcome is staged.
 			setPhase(member, this.writers.some(({ request }) => request === member) ? "deciding" : "shared");
 		}
@@ -63,7 +65,7 @@ export class SharedCommit {
 		return this.replies;
 	}
 
-	private admit(member: TxRequest): void {
+	private addMember(member: TxRequest): void {
 		const { once } = member.settings;
 		const closed = member.closedError();
 		if (closed !== undefined) {
@@ -71,7 +73,7 @@ export class SharedCommit {
 		} else if (once !== undefined && member.participants.some((each) => each.ids().includes(once))) {
 			this.replies.set(member, COMMITTED);
 		} else if (this.keys.isEmpty() && backlogOf(this.platform).isStuck()) {
-			// With a lockless key, its lock has just shown that the store answers.
+			// With a lockless key, taking its lock has just shown that the store works.
 			this.replies.set(member, failWith(behindStuck(member.participants[0])));
 		} else {
 			const reply = this.stage(member);
@@ -81,7 +83,7 @@ export class SharedCommit {
 		}
 	}
 
-	/** Runs a member's function. What it sets counts only once it has returned. Does not yield. */
+	/** Runs a request's function, and adds its changes to the commit if it succeeds. Does not yield. */
 	private stage(member: TxRequest): Reply {
 		const { participants, settings, process } = member;
 		const { once } = settings;
@@ -92,20 +94,21 @@ export class SharedCommit {
 		}
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
-		const [fine, decided] = pcall(() =>
+		const [isOk, decided] = pcall(() =>
 			whileDeciding(this.extras, participants, { what: "the function of a transaction", by: process }, () =>
 				process(staging),
 			),
 		);
-		staging.finish(fine && decided, this.extras.hasChangedOthers);
-		if (!fine) return () => error(decided, 0);
+		staging.finish(isOk && decided, this.extras.hasChangedOthers);
+		if (!isOk) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
-		// It has waited for the room of one write only, or saves have gone on while the locks were taken.
+		// Check the quota again. The request waited for only one write's worth, or saves used some while the locks were
+		// taken.
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
 		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
 		staging.refused ??= this.extras.collect();
 		const shares = staging.result(once !== undefined);
-		// Nobody has waited for a guest's quota, and its lack must not fail the other members.
+		// Check the quota of unlisted profiles now, so that a shortage fails only this request.
 		if (this.extras.hasChangedOthers)
 			staging.refused ??= new Coordinator(
 				this.platform,
@@ -140,7 +143,7 @@ export class SharedCommit {
 		const coordinator = new Coordinator(platform, tx, this.shares, this.extras, sends);
 		if (writers.size() > 1 && coordinator.sizeProblem() !== undefined) {
 			this.extras.undoAll();
-			// Some of them may fit by themselves.
+			// Together they are too large, but some may fit in commits of their own.
 			for (const { request } of writers) replies.set(request, "solo");
 			return giveAllBack(platform, tx, this.keys);
 		}
@@ -150,12 +153,15 @@ export class SharedCommit {
 		for (const [member, reply] of this.provisional) replies.set(member, reply);
 	}
 
-	/** If the commit was aborted because of some members' own profiles or messages, only those members fail. */
+	/**
+	 * Replies after a failed commit. If some requests' own profiles or messages caused the abort, only those requests
+	 * fail.
+	 */
 	private fail({ type: kind, cause }: BatonError, failures: ReadonlyMap<object, BatonError>): void {
 		const causeOf = ({ request, sends }: Writer): BatonError | undefined =>
 			[...request.sessions, ...sends].mapFiltered((part) => failures.get(part))[0];
 		const hasCulprit = this.writers.some((writer) => causeOf(writer) !== undefined);
-		// A member's step that was being retried gives up once a lockless key has failed, and is not the cause.
+		// A request's step also gives up when a lockless key fails. Then that key is the cause, not the step.
 		const isOwnFirst = this.writers.some((writer) => causeOf(writer) === cause);
 		for (const writer of this.writers) {
 			const { request } = writer;

@@ -27,38 +27,40 @@ import { outcomeTag, TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitRoom } from "./recordSize";
 import { SessionParticipant } from "./sessionParticipant";
-import { aborted, behindStuck, busy, tradeError, sameProfile, undecided, unlessWilled } from "./txErrors";
+import { aborted, behindStuck, busy, tradeError, sameProfile, undecided, unlessReplayable } from "./txErrors";
 
-/** Room in a journal for all but the two data. */
+/** The bytes reserved in a journal for everything except the two players' data. */
 const JOURNAL_ENVELOPE_BYTES = 32_768;
 
-/** What `trade` takes beside the profiles and the function. */
+/** The options of `trade`. */
 export interface TradeOptions {
 	/**
-	 * A name for this trade, 1 to 100 bytes. A trade with this id is committed only once. If you ask again, the answer is
-	 * `committed`, and nothing changes. Each record remembers its last 200 ids. Default: a new id for each call.
+	 * An idempotency key of 1 to 100 bytes. Another call with the same id returns `committed` and changes nothing. Each
+	 * record remembers its last 200 ids. Default: a new id for each call.
 	 */
 	readonly id?: string;
 }
 
-/** What a trade's function returns: the data of both after the trade, or false to cancel. */
+/** The return value of a trade's function: both players' new data, or false to cancel. */
 export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepReadonly<T> | T] | false;
 
 /**
- * Changes the data of two players together. Both get what `mutate` returns, or neither changes, even if the server
- * crashes. Both profiles must be open on this server, and belong to one driver.
+ * Changes two players' data atomically: both get what `mutate` returns, or neither changes, even if the server crashes.
+ * Both profiles must be open on this server and belong to the same driver.
  *
- * `mutate` gets the data of both players and returns the new data of both, or false to cancel. It must not yield or
- * call methods of the profiles. An edit of another profile goes with the trade. If it throws, `trade` throws the same error, and nothing is written.
+ * `mutate` receives both players' data, and returns their new data or false to cancel. It must not yield or call
+ * methods of these profiles. Its edits of other profiles become part of the trade. If it throws, `trade` throws the
+ * same error and nothing is written.
  *
- * Both profiles show the outcome as soon as `mutate` has returned, and edits go on top of it. Yields until it is stored:
- * two to three seconds, or throughout an outage if edits are on top. `mutate` may first wait a minute for write quota.
+ * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
+ * trade is stored: two to three seconds, or for a whole outage if there are edits on top. It may first wait up to a
+ * minute for write quota.
  *
  * Returns `committed` or `cancelled`. Errors:
- * - `aborted`: nobody's data changed; `cause` says why.
- * - `undecided`: nobody knows yet whether the trade is committed. Both players are kicked, and their next loads find out.
- * - `busy`: one of the profiles is in another trade or transaction, another one is stuck, or the quota stays used up.
- * - `same_profile`, or why a profile is closed (`released`, `lock_lost`, …).
+ * - `aborted`: no data changed. `cause` says why.
+ * - `undecided`: the outcome is not known yet. Both players are kicked, and their next loads finish the trade.
+ * - `busy`: a profile is in another trade or transaction, another commit is stuck, or the write quota stays used up.
+ * - `same_profile`, or the error of a closed profile, such as `released` or `lock_lost`.
  */
 export function trade<T extends object>(
 	profileA: Profile<T>,
@@ -112,14 +114,14 @@ function tradeReserved<T extends object>(
 	const { http } = context.store.platform;
 	const guid = http.GenerateGUID(false);
 	const pointer: StoredPointer = { Key: journalKey(guid), Token: http.GenerateGUID(false) };
-	const admitted = [
-		context.gate.admit(a.key, change[0], a.live.latest, undefined, mutate),
-		context.gate.admit(b.key, change[1], b.live.latest, undefined, mutate),
+	const validated = [
+		context.gate.validate(a.key, change[0], a.live.latest, undefined, mutate),
+		context.gate.validate(b.key, change[1], b.live.latest, undefined, mutate),
 	] as const;
-	for (const each of admitted) if (!each.success) return err(off([a, b], each.error));
+	for (const each of validated) if (!each.success) return err(off([a, b], each.error));
 	const participants = [
-		new TradeParticipant(a, admitted[0].unwrap()),
-		new TradeParticipant(b, admitted[1].unwrap()),
+		new TradeParticipant(a, validated[0].unwrap()),
+		new TradeParticipant(b, validated[1].unwrap()),
 	] as const;
 	const tooLarge = sizeProblem(
 		a,
@@ -133,26 +135,29 @@ function tradeReserved<T extends object>(
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
 	const byMarker = coordinatorOf(trading, guid, extras);
-	// A marker holds up the backlog for two rounds of writes, a journal for four.
+	// If the trade has to queue, prefer a marker. It blocks the backlog for two rounds of writes, and a journal for
+	// four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));
 		extras.hand();
-		return unlessWilled(trading.commit, [a, b], run(trading), "trade");
+		return unlessReplayable(trading.commit, [a, b], run(trading), "trade");
 	}
 	const result = byMarker.run();
 	return !result.success && result.error.type === "aborted" ? err(off([a, b], result.error.cause)) : result;
 }
 
-/** A journal holds both players' data, and a trade with its recovery writes it four times. */
+/**
+ * Returns true if a journal would strain its key's quota. It holds both players' data, and is written up to four times.
+ */
 function isTooLargeForJournal<T extends object>({ context, participants }: Trading<T>): boolean {
 	const exceeds = (enough: number): boolean =>
 		participants.reduce((sum, { outcome }) => sum + storedBytes(context, outcome, enough), 0) > LARGE_BYTES;
 	return context.store.traits.isDataStore && exceeds(math.huge) && exceeds(0);
 }
 
-/** The protocol of transactions: each record holds its own outcome, and the decision is a few bytes. */
+/** Returns a coordinator that stores the trade as a transaction, with a `Pending` in each record and a small marker. */
 function coordinatorOf<T extends object>(
 	{ context, id, participants }: Trading<T>,
 	guid: string,
@@ -182,13 +187,13 @@ function sizeProblem<T extends object>(
 	);
 }
 
-/** The protocol: journal, both prepares, decision, both settles, removal. */
+/** Stores a trade through a journal: creates it, prepares both records, decides, settles both, and removes it. */
 function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> {
 	const { context, participants, commit } = trading;
 	const profiles = participants.map(({ profile }) => profile);
 	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome, [trading.id]]));
 	for (const profile of profiles) profile.awaitTurn();
-	// Both may have lost their locks, or be leaving, since.
+	// Either session may have lost its lock or begun to close while waiting.
 	const closed = profiles[0].leftError() ?? profiles[1].leftError();
 	if (closed !== undefined) {
 		commit.undo();
@@ -205,7 +210,7 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
-	// One side may have given up before the first edit came, while the other was still trying.
+	// Retry the failed settles. One may have given up before the first edit arrived, while the other was still trying.
 	if (commit.hasEditsOnTop()) {
 		runAll(
 			context.store.platform,
@@ -217,12 +222,12 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	return isCommitted ? ok("committed") : err(off(profiles, problem));
 }
 
-/** Those whose records may still point at the journal. */
+/** Returns the participants whose records may still point to the journal. */
 function unsettledOf<T extends object>({ participants }: Trading<T>): ReadonlyArray<TradeParticipant<T>> {
 	return participants.filter((each) => each.isSent && !each.settled && !each.lost);
 }
 
-/** One side's share in the two phases. */
+/** Returns one participant's prepare and settle steps for `runTwoPhase`. */
 function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: TradeParticipant<T>): TwoPhaseParticipant {
 	return {
 		prepare: () => {
@@ -236,7 +241,7 @@ function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: Tra
 	};
 }
 
-/** Blocks whoever is not settled, and removes the journal once nobody can need it. */
+/** Ends the sessions that are not settled, and removes the journal once no record needs it. */
 function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
 	const { context, pointer } = trading;
 	for (const { profile } of open) profile.bar();
@@ -246,9 +251,8 @@ function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<Trade
 }
 
 /**
- * A write without an answer may have landed, or land yet: then no record points at the journal, and no load would come
- * upon it. So once every open participant has let go of its lock, after which none of those writes can land, the trade
- * itself looks whether anyone still needs it. Does not yield.
+ * Removes the journal after a failed settle. That write may still be applied, and then no load would ever find the
+ * journal. So this waits until the unsettled sessions have ended, and checks their records itself. Does not yield.
  */
 function clearUpLater<T extends object>(
 	{ context, pointer, participants }: Trading<T>,
@@ -268,7 +272,7 @@ function pending<T extends object>(trading: Trading<T>, cause: BatonError): Resu
 	return err(undecided(profiles, cause, "trade"));
 }
 
-/** The trade is off, after its function was called. */
+/** Returns the `aborted` error for a trade whose function has already run. */
 function off<T extends object>(profiles: ReadonlyArray<CommitSide<T>>, cause?: BatonError): BatonError {
 	return aborted(profiles, cause, "trade");
 }

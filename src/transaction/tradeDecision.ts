@@ -21,7 +21,7 @@ import { tradeError } from "./txErrors";
 import { TradeParticipant } from "./tradeParticipant";
 import { DecisionRecord } from "./twoPhase";
 
-/** One trade while it runs. */
+/** The state of one running trade. */
 export interface Trading<T extends object> {
 	readonly context: Pick<SessionContext<T>, "store" | "gate" | "retry" | "trades">;
 	readonly id: string;
@@ -32,7 +32,7 @@ export interface Trading<T extends object> {
 
 const OPENINGS = quickFor(COMMIT.write);
 
-/** A trade's journal, as its own coordinator decides it. */
+/** Returns the functions with which `runTwoPhase` creates, commits or aborts a trade's journal. */
 export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRecord {
 	const first = journalOf(trading);
 	let [last, tries] = [first, 0];
@@ -57,7 +57,7 @@ function open<T extends object>(trading: Trading<T>, nextTry: () => Journal): Ba
 		}),
 	);
 	if (!created.success) {
-		// Nothing points at it, whether it landed or not.
+		// No record points to the journal yet, so remove it in case the failed write was applied.
 		context.trades.noteUnanswered();
 		context.store.platform.task.spawn(() => removeJournal(context.store, pointer.Key));
 		return created.error;
@@ -82,7 +82,7 @@ function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Ou
 	return ok(State === "Committed" ? "committed" : "aborted");
 }
 
-/** Durably, before anything else: a prepare may have landed without an answer. */
+/** Stores the abort in the journal before any record is settled, since a failed prepare may still have been applied. */
 function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
 	const decided = trading.commit.insist(
 		() => decide(trading, (value) => decideJournal(value, trading.pointer.Token, "Aborted")),
@@ -116,7 +116,7 @@ function journalOf<T extends object>({ id, pointer, participants }: Trading<T>):
 	};
 }
 
-/** A journal that is gone was settled by recovery: a committed one left its id in the records. */
+/** Checks the outcome after recovery has removed the journal. A committed trade has left its id in the records. */
 function hasCommitted<T extends object>({ context, id, participants }: Trading<T>): boolean {
 	return participants.some(({ profile }) => {
 		const found = readRecord(context.store, profile.key);

@@ -10,39 +10,47 @@ import { SessionWrite } from "../session/sender";
 import { quickFor } from "../util/retry";
 import { COMMIT } from "../util/timing";
 
-/** How a participant's write ended: answered as written, or answered as refused. */
+/** The result of a participant's write, if the store responded. */
 export type ParticipantAnswer = { readonly kind: "written" } | { readonly kind: "refused"; readonly error: BatonError };
 
-/** One side of a trade while it runs: the reserved profile, and what the trade does to it. */
+/**
+ * One player's part in a trade that uses a journal.
+ *
+ * Invariant (rule 5.4): every prepare that was sent is followed by a settle, even after an abort, so that a late
+ * prepare cannot be applied.
+ */
 export class TradeParticipant<T extends object> {
-	/** Whether its prepare was sent, so that a later write has to end it. */
+	/** True once its prepare was sent. */
 	public isSent = false;
-	/** Whether a write that ends the trade for it was answered. */
+	/** True once its settle has succeeded. */
 	public settled = false;
-	/** Whether its lock was found to be gone: whoever took it has settled the trade first, and no write of it lands. */
+	/**
+	 * True if its lock was lost. The new holder has settled the trade first, and no write of this session can be
+	 * applied.
+	 */
 	public lost = false;
-	/** Whether its record has seen a trade of this id committed. */
+	/** True if a trade with the same id was already committed on its record. */
 	public isDuplicate = false;
-	/** The data of its prepare, unless the store refuses them. */
+	/** The data that its prepare carried, unless the store rejected that data. */
 	private prepared?: DataPart;
 
 	public constructor(
 		public readonly profile: CommitSide<T>,
-		/** Its data after the trade. */
+		/** The participant's data after the trade. */
 		public readonly outcome: DeepReadonly<T>,
 	) {}
 
-	/** Whether its profile was let go of before the trade was through, since the server closes. */
+	/** Returns true if the session left the trade early, because the server is shutting down. */
 	public isCut(): boolean {
 		return !this.lost && this.profile.leftError() !== undefined;
 	}
 
-	/** Its data after the trade and its ids, as the journal keeps them. */
+	/** Returns its journal entry: its data and trade ids after the trade. */
 	public entry(id: string): JournalEntry {
 		return { Data: this.outcome, Seen: withId(this.profile.ids, id) };
 	}
 
-	/** Points its record at the journal, with the data from before the trade. Yields. */
+	/** Stores the data from before the trade, with a pointer to the journal. Yields. */
 	public prepare(pointer: StoredPointer, id: string): Result<ParticipantAnswer> {
 		this.isSent = true;
 		const part = this.profile.partOf(this.profile.live.stable);
@@ -51,7 +59,7 @@ export class TradeParticipant<T extends object> {
 		return answer;
 	}
 
-	/** Ends the trade on its record. Yields. */
+	/** Applies the trade's outcome to the record, and removes the pointer. Yields. */
 	public settle(pointer: StoredPointer, id: string, committed: boolean): Result<ParticipantAnswer> {
 		const outcome = committed ? { data: this.outcome as unknown, ids: withId(this.profile.ids, id) } : undefined;
 		const { migrationNames: migrations } = this.profile.context.gate;

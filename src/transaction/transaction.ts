@@ -13,25 +13,26 @@ import { sameProfile } from "./txErrors";
 import { txQueue } from "./txQueue";
 
 /**
- * Changes several profiles together. Each gets the data that `process` sets for it, or none changes, even if the server
- * crashes. The profiles may belong to several drivers with the same option `markers`. Some may be lockless.
+ * Changes several profiles atomically: all get the data that `process` sets, or none changes, even if the server
+ * crashes. The profiles may be lockless, and may belong to several drivers with the same `markers` option.
  *
- * `process` reads with `ctx.get`, writes with `ctx.set`, and may return false to cancel. `ctx.send` gives something to
- * a player who is not here. `process` must not yield or call methods of the profiles. If it throws, `transaction`
- * throws the same error, and nothing is written.
+ * `process` reads with `ctx.get`, writes with `ctx.edit` or `ctx.set`, and returns false to cancel. `ctx.send` sends a
+ * message to a player who is not on this server. `process` must not yield or call methods of these profiles. If it
+ * throws, `transaction` throws the same error and nothing is written.
  *
- * Transactions of this server over the same lockless profile run in order, and may share one commit. `process` runs
- * at most once, unless you set the option `rerun`.
+ * This server's transactions on the same lockless profile run in order, and may share one commit. `process` runs at
+ * most once, unless you set `rerun`.
  *
- * The profiles show the outcome as soon as `process` has returned, and edits go on top of it. Yields until it is stored:
- * one to two seconds, or throughout an outage if edits are on top. It waits up to 100 s for a lockless profile.
+ * The profiles show the outcome as soon as `process` returns, and later edits apply on top of it. Yields until the
+ * transaction is stored: one to two seconds, or for a whole outage if there are edits on top. It waits up to 100 s for
+ * a lockless profile.
  *
  * Returns `committed` or `cancelled`. Errors:
- * - `aborted`: nobody's data changed; `cause` says why.
- * - `undecided`: nobody knows yet whether the transaction is committed. The profiles are not saved until Baton knows.
- * - `busy`: a player's profile is in another trade or transaction, another one is stuck, or the wait is over.
- * - `same_profile`, or why a profile is closed (`profile_closed`, `released`, `lock_lost`).
- * - `lockless_locked`, `roblox`, …: a lockless profile could not be locked.
+ * - `aborted`: no data changed. `cause` says why.
+ * - `undecided`: the outcome is not known yet. The profiles are not saved until it is.
+ * - `busy`: a player's profile is in another trade or transaction, another commit is stuck, or the wait timed out.
+ * - `same_profile`, or the error of a closed profile: `profile_closed`, `released` or `lock_lost`.
+ * - `lockless_locked`, `roblox` and others: a lockless profile could not be locked.
  */
 export function transaction(
 	profiles: ReadonlyArray<TransactionProfile>,
@@ -46,9 +47,9 @@ export function transaction(
 	);
 	if (twice !== undefined) return err(sameProfile(twice));
 	const { platform } = participants[0].context.store;
-	// A copy: the game may reuse its list while this waits.
+	// Copy the array, since the game may reuse it while this call waits.
 	const given = [...profiles];
-	// With such a profile, it is refused below.
+	// A profile that a running function is changing gets a more specific error below.
 	const isTaken = given.some((each) =>
 		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
 	);

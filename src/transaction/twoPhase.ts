@@ -5,36 +5,39 @@ import { Result } from "../result";
 import { Commit } from "../session/commit";
 import { runAll } from "../util/parallel";
 
-/** The one place where an operation over several records is decided: a trade's journal, a transaction's marker. */
+/** The record that decides a two-phase commit: a trade's journal or a transaction's marker. */
 export interface DecisionRecord {
-	/** Before any record points at it. Yields. The problem that ends the operation, with nothing begun. */
+	/** Creates it, before any prepare. Yields. Returns an error if the commit cannot begin. */
 	readonly open: () => BatonError | undefined;
-	/** Commits, in the compare-and-set in which anybody else would abort. Yields. An error: it is not known. */
+	/**
+	 * Tries to commit by compare-and-set, which races with aborts by other servers. Yields. An error means the outcome
+	 * is unknown.
+	 */
 	readonly commit: () => Result<Outcome>;
-	/** Calls off what nobody else can commit. Yields. An error: that cannot be said yet. */
+	/** Aborts after a failed prepare. Yields. An error means the abort is not stored yet. */
 	readonly abort: () => Result<Outcome>;
 }
 
-/** One record's share in such an operation. */
+/** One record's steps in a two-phase commit. */
 export interface TwoPhaseParticipant {
-	/** Phase one: the record can go either way afterwards. Yields. The problem that ends the operation, or undefined. */
+	/** Phase one: makes the record able to either commit or abort. Yields. Returns an error to abort. */
 	readonly prepare: () => BatonError | undefined;
-	/** The decision is made: the record goes that way. Yields. */
+	/** Phase two: applies the decided outcome to the record. Yields. */
 	readonly settle: (outcome: Outcome) => void;
 }
 
-/** How such an operation ended. */
+/** The result of {@link runTwoPhase}. */
 export type TwoPhaseEnding =
-	/** It was not begun. */
+	/** The commit did not begin. */
 	| { readonly kind: "refused"; readonly problem: BatonError }
-	/** Decided, durably; `problem` is what went wrong in phase one. */
+	/** The outcome is decided. `problem` is the error from phase one, if any. */
 	| { readonly kind: "decided"; readonly outcome: Outcome; readonly problem?: BatonError }
-	/** The decision did not answer: whoever needs a record finds out. */
+	/** The decision's write failed without a response. The next load of a participant finds out the outcome. */
 	| { readonly kind: "unknown"; readonly cause: BatonError };
 
 /**
- * Two phases: everybody prepares, one record decides, everybody settles; each step for all at once. A crash at any
- * moment leaves records that name the decision, and everyone who meets one asks it. Yields.
+ * Runs a two-phase commit: prepares all participants in parallel, decides in one record, and settles all in parallel.
+ * After a crash at any point, each prepared record points to the decision, which its next reader checks. Yields.
  */
 export function runTwoPhase(
 	platform: Platform,
@@ -63,7 +66,7 @@ export function runTwoPhase(
 	return { kind: "decided", outcome, problem };
 }
 
-/** Runs all at once; the first problem undoes the commit, and is returned. One that throws has a problem, too. Yields. */
+/** Runs all steps in parallel. The first error or exception undoes the commit, and is returned. Yields. */
 export function firstProblem(
 	platform: Platform,
 	commit: Pick<Commit, "undo">,
@@ -73,8 +76,8 @@ export function firstProblem(
 	runAll(
 		platform,
 		steps.map((step) => () => {
-			const [fine, found] = pcall(step);
-			problem ??= fine ? found : new BatonError("aborted", `Baton: a step threw: ${found}`);
+			const [isOk, found] = pcall(step);
+			problem ??= isOk ? found : new BatonError("aborted", `Baton: a step threw: ${found}`);
 			if (problem !== undefined) commit.undo();
 		}),
 	);

@@ -2,10 +2,10 @@ import { BatonError, ErrorType } from "../errors";
 import { Participant } from "./participant";
 import { err, Result } from "../result";
 
-/** What an error names of a profile. */
+/** The fields that identify a profile in an error. */
 type Named = Pick<Participant, "key" | "context">;
 
-/** The error of a trade or transaction that is off; without `cause` another server aborted it. */
+/** Returns the error for an aborted trade or transaction. Without `cause`, another server aborted it. */
 export function aborted(
 	participants: ReadonlyArray<Named>,
 	cause?: BatonError,
@@ -26,8 +26,11 @@ export function undecided(
 	return failure("undecided", operation, participants, what, cause);
 }
 
-/** A commit that was in a will never answers `aborted`: another server may still store it (rule E20). */
-export function unlessWilled<R>(
+/**
+ * Turns `aborted` into `undecided` if the outcome was in a redo record, since another server may still store it (rule
+ * E20).
+ */
+export function unlessReplayable<R>(
 	commit: { mayBeReplayed(): boolean },
 	participants: ReadonlyArray<Named>,
 	answer: Result<R>,
@@ -38,7 +41,7 @@ export function unlessWilled<R>(
 	return err(undecided(participants, cause, operation));
 }
 
-/** The error of a trade or transaction that was not begun, since another has one of its profiles. */
+/** Returns the error for a commit that did not begin, because one of its profiles is in another commit. */
 export function busy({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =
@@ -46,7 +49,10 @@ export function busy({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store });
 }
 
-/** The error of a trade or transaction that was not begun, since it would probably get stuck as another has. */
+/**
+ * Returns the error for a commit that did not begin, because an earlier one is stuck and this one probably would be
+ * too.
+ */
 export function behindStuck({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =
@@ -55,12 +61,12 @@ export function behindStuck({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
-/** A record that keeps so many refused messages sends no more, so that it cannot grow without end. */
-const MOST_KEPT = 3;
+/** A record that holds this many rejected messages can send no more, so that it cannot grow without limit. */
+const MAX_KEPT = 3;
 
-/** Why a sender could not keep another message; undefined if it could. */
+/** Returns an error if the sender's record could not hold another rejected message. */
 export function keptProblem(sender: Named & { keptCount(): number }): BatonError | undefined {
-	if (sender.keptCount() < MOST_KEPT) return undefined;
+	if (sender.keptCount() < MAX_KEPT) return undefined;
 	const { key, context } = sender;
 	const { name: store } = context.store;
 	const message =
@@ -69,7 +75,7 @@ export function keptProblem(sender: Named & { keptCount(): number }): BatonError
 	return new BatonError("inbox_full", message, { key, store });
 }
 
-/** Why a transaction is aborted that might have committed by itself. */
+/** Returns the error for a transaction that failed only because it shared a commit with others. */
 export function failedSharing({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =

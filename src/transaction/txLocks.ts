@@ -5,7 +5,7 @@ import { LocklessParticipant, WaitBound } from "./locklessParticipant";
 import { Participant, Tx } from "./participant";
 import { COMMIT } from "../util/timing";
 
-/** How often locks are taken anew that took so long that the first of them might expire. */
+/** The most attempts to take all locks so quickly that the first is not about to expire. */
 const LOCK_ROUNDS = 5;
 
 /** How long a transaction waits for its lockless keys, in seconds. Pure. */
@@ -14,11 +14,10 @@ export function waitSecondsOf({ lockTtlSeconds = COMMIT.lease }: Pick<Tx, "lockT
 }
 
 /**
- * Takes the locks of all lockless participants: all at once, in one round, where nobody else has one. Where somebody
- * has, those that come after it in the order (store with scope, key) are given back, and it is waited for: whoever waits
- * holds only locks that come before, so that transactions over the same keys never wait for each other in a ring.
- * Yields. Returns the problem, with every lock given back, or undefined where all are held. `isWanted` is asked after
- * every pause.
+ * Takes the locks of all lockless participants, in parallel if they are free. If one is held, it releases those that
+ * come later in the order of store and key, and waits. So a waiting transaction holds only earlier locks, and cannot
+ * deadlock. `isWanted` is called after every pause. Yields. Returns undefined once all are held, or an error after
+ * releasing them all.
  */
 export function takeLocks(
 	platform: Platform,
@@ -35,7 +34,7 @@ export function takeLocks(
 		const since = ordered.map(({ heldSince }) => platform.clock() - heldSince);
 		const isFresh = since.every((seconds) => seconds < ttl / 2);
 		if (problem === undefined && isFresh) return undefined;
-		// The first of them may expire before the transaction is through: they are taken anew.
+		// After an error, or if the first locks might expire before the commit ends, release them all.
 		giveAllBack(platform, tx, ordered);
 		if (problem !== undefined) return problem;
 		if (platform.clock() >= deadline || !isWanted()) break;
@@ -47,7 +46,7 @@ export function takeLocks(
 	return new BatonError("busy", message, { store, key, retryable: true });
 }
 
-/** The problem, or undefined where all are held. */
+/** Makes one attempt to take all locks. Returns undefined if all are held, and otherwise the error. */
 function takeInOrder(
 	platform: Platform,
 	tx: Tx,
@@ -71,14 +70,14 @@ function takeInOrder(
 			tx,
 			ordered.filter((_, index) => index > held),
 		);
-		// The locks that it holds would expire while it stands in line.
+		// Skip the key's queue if other locks are held, since they would expire while waiting.
 		const waited = ordered[held].lock(tx, true, { ...bound, skipsLine: held > 0 });
 		if (!waited.success) return waited.error;
 		held += 1;
 	}
 }
 
-/** Gives back whatever is held. Yields. */
+/** Releases the locks that these participants hold. Yields. */
 export function giveAllBack(platform: Platform, tx: Tx, participants: ReadonlyArray<Participant>): void {
 	runAll(
 		platform,
@@ -86,7 +85,7 @@ export function giveAllBack(platform: Platform, tx: Tx, participants: ReadonlyAr
 	);
 }
 
-/** Those that could not be taken, by their place. Yields. */
+/** Tries all locks in parallel without waiting. Returns the errors, each with its participant's index. Yields. */
 function takeAll(
 	platform: Platform,
 	tx: Tx,

@@ -13,14 +13,16 @@ import { aborted, busy, failedSharing } from "./txErrors";
 import { takeLocks, waitSecondsOf } from "./txLocks";
 
 /** The most transactions in one commit. Their ids take at most 5 KB of a record. */
-const MOST_SHARING = 50;
+const MAX_SHARING = 50;
 
 /**
- * The transactions of one server. Those that need the same lockless key run in the order of their calls. The first one
- * leads: its locks are taken, and all that wait for exactly these locks by then share one commit.
+ * Runs a server's transactions. The first request for a set of lockless keys takes their locks, and all requests that
+ * wait for exactly those keys by then share its commit.
+ *
+ * Invariant (rule 6.8): requests that use the same lockless key run in the order of their calls.
  */
 class TxQueue {
-	/** Those that are not answered, oldest first. */
+	/** The requests with lockless keys that have not returned yet, oldest first. */
 	private requests: ReadonlyArray<TxRequest> = [];
 	/** The lockless profiles that a commit is using. */
 	private readonly inUse = new Set<object>();
@@ -63,7 +65,7 @@ class TxQueue {
 		for (const leader of leaders) this.platform.task.spawn(() => this.lead(leader));
 	}
 
-	/** Ends the wait of a request when a profile of it closes, or its time is up. Yields. */
+	/** Fails a queued request if one of its profiles closes or its wait times out. Yields. */
 	private watch(request: TxRequest): void {
 		const deadline = this.platform.clock() + waitSecondsOf(request.settings.timing);
 		while (request.reply.wait(POLL_SECONDS) === undefined) {
@@ -76,32 +78,35 @@ class TxQueue {
 		}
 	}
 
-	/** The requests that the leader's locks serve now. None overtakes another, and the leader may have left. */
+	/**
+	 * Returns the requests that can share the leader's locks now, without overtaking any other. The leader itself may
+	 * be gone.
+	 */
 	private groupOf(leader: TxRequest): ReadonlyArray<TxRequest> {
 		if (leader.lockless.isEmpty()) return [leader];
 		const group = new Array<TxRequest>();
 		for (const request of this.requests) {
 			if (request.overlap(leader) === 0) continue;
-			if (group.size() === MOST_SHARING || (request !== leader && !request.canShare(leader))) break;
+			if (group.size() === MAX_SHARING || (request !== leader && !request.canShare(leader))) break;
 			if (group.some((member) => member.needsFenceWith(request))) break;
 			group.push(request);
 		}
 		return group;
 	}
 
-	/** One commit, from its locks to its answers. Yields. */
+	/** Runs one commit: takes its locks, stores it, and replies to its requests. Yields. */
 	private lead(leader: TxRequest): void {
 		const keys = leader.lockless.map((each) => each.another());
 		for (const key of keys) key.reserve();
 		const extras = new Extras(this.platform, leader.participants[0].context.markers);
-		const [fine, replies] = pcall(() => this.commit(leader, keys, extras));
+		const [isOk, replies] = pcall(() => this.commit(leader, keys, extras));
 		extras.end(false);
-		const members = this.groupOf(leader).filter((each) => each.isRunning || (!fine && each === leader));
+		const members = this.groupOf(leader).filter((each) => each.isRunning || (!isOk && each === leader));
 		for (const key of keys) key.unreserve();
-		// Before any answer: a caller may go on with another member's profile.
+		// Release all sessions before any reply, since a resumed caller may use another request's profile.
 		for (const member of members) member.unreserve();
 		for (const member of members) {
-			const reply = fine ? replies.get(member) : (): never => error(replies, 0);
+			const reply = isOk ? replies.get(member) : (): never => error(replies, 0);
 			if (reply === undefined || reply === "solo") this.requeue(member, reply === "solo");
 			else this.answer(member, reply);
 		}
@@ -123,11 +128,11 @@ class TxQueue {
 			if (!keys.isEmpty()) platform.task.wait();
 			return this.refuse([leader], closed);
 		}
-		// Others may keep the locks for a minute. Meanwhile sessions are updated and saved as usual.
+		// Other servers may hold the locks for a minute. Sessions are edited and saved normally meanwhile.
 		const isWanted = (): boolean => this.groupOf(leader).some((each) => each.closedError() === undefined);
 		const problem = takeLocks(platform, tx, keys, isWanted);
 		const members = this.groupOf(leader);
-		// Those that came later have time left to wait.
+		// On a timeout, fail only the leader. Later requests still have time to wait.
 		if (problem !== undefined) return this.refuse(problem.type === "busy" ? [leader] : members, problem);
 		for (const member of members) member.isRunning = true;
 		return new SharedCommit(platform, tx, keys, extras).run(members);
@@ -138,7 +143,7 @@ class TxQueue {
 		return new Map(members.map((member) => [member, failWith(member.closedError() ?? problem)]));
 	}
 
-	/** The request keeps its place for the next commit, unless that would repeat its function unasked. */
+	/** Keeps a request in the queue for the next commit, unless its function has run and `rerun` is not set. */
 	private requeue(request: TxRequest, isSolo: boolean): void {
 		if (request.hasRun && !request.settings.rerun) {
 			return this.answer(request, failWith(aborted(request.participants, failedSharing(request.lockless[0]))));

@@ -7,19 +7,19 @@ import { ReservedPhase } from "../session/state";
 import { valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
 
-/** A profile that a trade or transaction can have to itself. */
+/** A profile that a trade or transaction can reserve for its exclusive use. */
 export interface Reservable {
-	/** Why nothing can begin with it; undefined where something can. */
+	/** Returns the error that keeps this profile from joining a commit, if any. */
 	reserveError(): BatonError | undefined;
-	/** Reserves it; false where something else has it. */
+	/** Reserves the profile. Returns false if another commit has reserved it. */
 	reserve(): boolean;
-	/** How far the trade or transaction has come. */
+	/** Tells the profile which phase its commit is in. */
 	setPhase(phase: ReservedPhase): void;
-	/** The trade or transaction that reserved it is through. */
+	/** Ends the reservation. */
 	unreserve(): void;
 }
 
-/** Why one of the profiles is closed; undefined if none is. Does not yield. */
+/** Returns the error of the first profile that cannot join a commit, if any. Does not yield. */
 export function firstClosed(profiles: ReadonlyArray<Reservable>): BatonError | undefined {
 	for (const profile of profiles) {
 		const closed = profile.reserveError();
@@ -27,7 +27,7 @@ export function firstClosed(profiles: ReadonlyArray<Reservable>): BatonError | u
 	}
 }
 
-/** Reserves all profiles, or none and returns why: one is closed, or `busy`. Does not yield. */
+/** Reserves all profiles or none. Returns the error of a closed profile, or `busy`. Does not yield. */
 export function reserveAll<P extends Reservable>(
 	profiles: ReadonlyArray<P>,
 	busy: (profile: P) => BatonError,
@@ -45,10 +45,10 @@ export function reserveAll<P extends Reservable>(
 }
 
 /**
- * Reserves all profiles, then runs `body`. Where one is taken, reserves none and answers `busy`. Nobody waits while
- * holding a reservation, so two trades can never block each other. Yields. Throws what `body` throws.
+ * Reserves all profiles and runs `body`. If one is already reserved, it fails with `busy` instead of waiting, so two
+ * trades can never deadlock. Yields. Rethrows the errors of `body`.
  *
- * Errors: why a profile is closed, `busy`, those of `body`.
+ * Errors: that of a closed profile, `busy`, and those of `body`.
  */
 export function whileReserved<P extends Reservable, R>(
 	platform: Platform,
@@ -59,30 +59,30 @@ export function whileReserved<P extends Reservable, R>(
 	const problem = reserveAll(profiles, busy);
 	if (problem !== undefined) return err(problem);
 	return inOwnThread(platform, () => {
-		const [fine, result] = pcall(body);
+		const [isOk, result] = pcall(body);
 		for (const profile of profiles) profile.unreserve();
-		return fine ? result : error(result, 0);
+		return isOk ? result : error(result, 0);
 	});
 }
 
-/** Runs a commit with what its function does beside it. Yields. Throws what `body` throws. Errors: those of `body`. */
+/** Runs a commit, and then ends its `extras` with the result. Yields. Rethrows the errors of `body`. */
 export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
-	const [fine, result] = pcall(body);
-	extras.end(fine && mayBeStored(result));
-	return fine ? result : error(result, 0);
+	const [isOk, result] = pcall(body);
+	extras.end(isOk && mayBeStored(result));
+	return isOk ? result : error(result, 0);
 }
 
-/** Whether a commit that has shown its outcome, and answered this, counts or may yet. */
+/** Returns true if a commit with this result is stored, or may still be. */
 export function mayBeStored(result: Result<unknown>): boolean {
 	return result.success || result.error.type === "undecided";
 }
 
-/** What to do in place of a trade or transaction inside a function. */
+/** The advice in the error for starting a trade or transaction inside the function of another. */
 export const NESTED_CURE = "List all profiles in the outer call, or edit them there";
 
 /**
- * Runs the game's own function, which decides about reserved profiles and may not use them otherwise. Does not yield.
- * Throws if the function throws or yields.
+ * Runs the game's function of a commit, during which the reserved profiles reject direct edits. Does not yield. Throws
+ * if the function throws or yields.
  */
 export function whileDeciding<R>(
 	extras: Extras,
@@ -90,7 +90,7 @@ export function whileDeciding<R>(
 	decider: Decider,
 	decide: () => R,
 ): R {
-	// Before the function reads any data: a scan runs the game's listeners.
+	// Scan before the function reads any data, since a scan runs the game's listeners.
 	backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decider, decide);

@@ -5,7 +5,8 @@ import { Signal } from "./signal";
 import { warnOnce } from "./warnings";
 
 /**
- * Gets what a driver measures. The page "Monitoring" lists the names. Must not yield. If it throws, a warning says so.
+ * Receives a driver's metrics. The manual's "Monitoring" page lists their names. Must not yield. If it throws, Baton
+ * logs a warning.
  */
 export type MetricHandler = (name: string, value: number, tags: Readonly<Record<string, string>>) => void;
 

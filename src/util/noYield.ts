@@ -78,16 +78,16 @@ export function noYield<T>(
 	const openBefore = opened.size();
 	wanted = callback;
 	undoable = canUndo ? thread : undefined;
-	let [fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
+	let [isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	if (wanted !== undefined) {
 		// The game has resumed the idle thread meanwhile, and ended it by that. So the callback was not called.
 		thread = coroutine.create(runEach);
 		undoable = canUndo ? thread : undefined;
-		[fine, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
+		[isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
 	undoable = outer;
 	if (opened.size() > openBefore) closeOpened(openBefore);
-	if (!fine) {
+	if (!isOk) {
 		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
 		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };
 	}

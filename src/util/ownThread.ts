@@ -8,8 +8,8 @@ import { Waiter } from "./waiter";
 export function inOwnThread<R>(platform: Pick<Platform, "task">, body: () => R): R {
 	const ended = new Waiter<() => R>(platform);
 	platform.task.spawn(() => {
-		const [fine, result] = pcall(body);
-		ended.resolve(() => (fine ? result : error(result, 0)));
+		const [isOk, result] = pcall(body);
+		ended.resolve(() => (isOk ? result : error(result, 0)));
 	});
 	return ended.wait()!();
 }

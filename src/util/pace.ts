@@ -5,7 +5,7 @@ const ANSWERS = 8;
 /** A slow service gets so many times as long as it has lately needed. */
 const MARGIN = 1.5;
 /** The times of handoff stretch by no more seconds than this. */
-const MOST_LAG_SECONDS = 4;
+const MAX_LAG_SECONDS = 4;
 
 /** How long a service has lately taken to answer, also where nobody waited any more. Slow is not dead. No yields. */
 export class Pace {
@@ -34,7 +34,7 @@ export class Pace {
 
 	/** By how many seconds the slowest remembered answer was later than usual. 0 in good weather. */
 	public lag(): number {
-		return math.clamp(math.max(...this.answers) - USUAL_SECONDS, 0, MOST_LAG_SECONDS);
+		return math.clamp(math.max(...this.answers) - USUAL_SECONDS, 0, MAX_LAG_SECONDS);
 	}
 }
 

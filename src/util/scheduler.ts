@@ -2,12 +2,12 @@ import { Platform } from "../platform/platform";
 import { logWarning } from "./warnings";
 
 /**
- * Which job runs first if several are due. If the jobs of a frame take longer than
- * {@link SchedulerOptions.frameSeconds}, the others wait, each for one period at most. A `Critical` job never waits.
+ * The order in which due jobs run. Once a frame's jobs have taken {@link SchedulerOptions.frameSeconds}, the rest are
+ * postponed by up to one period. A `Critical` job is never postponed.
  */
 export type JobPriority = "Critical" | "Normal" | "Background";
 
-/** A periodic job. */
+/** The options of a periodic job. */
 export interface JobOptions {
 	/** The job's name in warnings. */
 	readonly name: string;
@@ -21,26 +21,26 @@ export interface JobOptions {
 	readonly jitterSeconds?: number;
 }
 
-/** A job that was scheduled. */
+/** A scheduled job. */
 export interface Job {
 	readonly name: string;
 	readonly cancelled: boolean;
-	/** Stops the job. A run that has started goes on. Does not yield. */
+	/** Stops the job. A run that has already started continues. Does not yield. */
 	cancel(): void;
 }
 
-/** What runs periodic jobs: Baton's {@link Scheduler}, or a game framework's own. */
+/** Runs periodic jobs. Baton's {@link Scheduler} implements it, and a game framework can supply its own. */
 export interface SchedulerLike {
 	/**
-	 * Runs `body` again and again, until you cancel the job. `body` may yield. If it is still running when the next run is
-	 * due, that run is left out. If it throws, there is a warning, and the job goes on. Does not yield.
+	 * Runs `body` periodically until the job is cancelled. `body` may yield; a run is skipped if the previous one has
+	 * not finished. If it throws, a warning is logged and the job continues. Does not yield.
 	 */
 	schedule(options: JobOptions, body: () => void): Job;
 }
 
-/** How a {@link Scheduler} behaves. */
+/** The options of a {@link Scheduler}. */
 export interface SchedulerOptions {
-	/** Seconds that jobs may take in one frame before the others wait. Default: 0.004. */
+	/** Seconds that jobs may take in one frame before the rest are postponed. Default: 0.004. */
 	readonly frameSeconds?: number;
 }
 
@@ -93,7 +93,7 @@ class PlannedJob implements Job {
 	}
 }
 
-/** Runs jobs again and again, each run in a new thread. */
+/** Runs periodic jobs, each run in a new thread. */
 export class Scheduler implements SchedulerLike {
 	private readonly frameSeconds: number;
 	/** In the order of scheduling. */

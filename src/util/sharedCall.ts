@@ -29,8 +29,8 @@ export class SharedCall<R extends defined> {
 		const asked = this.next;
 		if (asked === undefined) return false;
 		this.next = undefined;
-		const [fine, result] = pcall(this.call);
-		asked.resolve(() => (fine ? result : error(result, 0)));
+		const [isOk, result] = pcall(this.call);
+		asked.resolve(() => (isOk ? result : error(result, 0)));
 		return true;
 	}
 }

@@ -1,37 +1,37 @@
 import { TaskLibrary } from "../platform/platform";
 import { Waiter } from "./waiter";
 
-/** A handler's place on a {@link Signal}. */
+/** The connection of a handler to a {@link Signal}. */
 export interface SignalConnection {
-	/** Whether the handler can still be called. */
+	/** True until the handler is disconnected. */
 	readonly connected: boolean;
-	/** No call starts after this. Calling it again does nothing. Does not yield. */
+	/** Stops further calls of the handler. Safe to call again. Does not yield. */
 	disconnect(): void;
-	/** As `connected`. */
+	/** An alias of `connected`. */
 	readonly Connected: boolean;
-	/** As `disconnect`. */
+	/** An alias of `disconnect`. */
 	Disconnect(): void;
-	/** As `disconnect`, for maids and janitors. Every connection of Baton has it. */
+	/** An alias of `disconnect`, for maids and janitors. Every connection that Baton returns has it. */
 	Destroy?(): void;
 }
 
-/** The side of a {@link Signal} that listens. */
+/** An event that you can connect to but not fire. */
 export interface Subscribable<T extends Array<unknown>> {
-	/** Calls `callback` on every event until disconnected, each call in a thread of its own. Does not yield. */
+	/** Calls `callback` in a new thread for every event, until it is disconnected. Does not yield. */
 	connect(callback: (...args: T) => void): SignalConnection;
 	/** Calls `callback` on the next event only. Does not yield. */
 	once(callback: (...args: T) => void): SignalConnection;
-	/** As `connect`. Throws if `callback` is no function. */
+	/** An alias of `connect`. Throws if `callback` is not a function. */
 	Connect(callback: (...args: T) => void): SignalConnection;
-	/** As `once`. Throws if `callback` is no function. */
+	/** An alias of `once`. Throws if `callback` is not a function. */
 	Once(callback: (...args: T) => void): SignalConnection;
 	/** Yields until the next event, and returns its values. */
 	Wait(): LuaTuple<T>;
 }
 
 /**
- * A typed event. Each handler runs in a thread of its own, so that one that yields or throws holds up nobody: neither
- * the other handlers nor the code that fires.
+ * A typed event. Each handler runs in its own thread, so a handler that yields or throws does not affect other handlers
+ * or the code that fires the event.
  */
 export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 	private listeners: ReadonlyArray<Listener<T>> = [];
@@ -48,12 +48,12 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 		return this.add(callback, true);
 	}
 
-	/** As `connect`. */
+	/** An alias of `connect`. */
 	public Connect(callback: (...args: T) => void): SignalConnection {
 		return this.connect(checked("Connect", callback));
 	}
 
-	/** As `once`. */
+	/** An alias of `once`. */
 	public Once(callback: (...args: T) => void): SignalConnection {
 		return this.once(checked("Once", callback));
 	}
@@ -65,12 +65,15 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 		return select(1, ...event.wait()!) as unknown as LuaTuple<T>;
 	}
 
-	/** Whether a `fire` would call anybody. Does not yield. */
+	/** Returns true if any handler is connected. Does not yield. */
 	public isHeard(): boolean {
 		return !this.listeners.isEmpty();
 	}
 
-	/** Starts every handler at once. Handlers connected meanwhile wait for the next `fire`. Does not yield. */
+	/**
+	 * Starts every connected handler immediately. Handlers that connect during the call wait for the next one. Does not
+	 * yield.
+	 */
 	public fire(...args: T): void {
 		// `listeners` is replaced, never changed in place, so this walks the handlers of this very moment.
 		for (const listener of this.listeners) {

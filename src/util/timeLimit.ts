@@ -28,8 +28,8 @@ export function withinSeconds<T extends defined>(
 	call: () => T,
 ): T | undefined {
 	const outcome = answerWithin(platform, seconds, () => {
-		const [fine, value] = pcall(call);
-		return () => (fine ? value : error(value, 0));
+		const [isOk, value] = pcall(call);
+		return () => (isOk ? value : error(value, 0));
 	});
 	return outcome?.();
 }

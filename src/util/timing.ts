@@ -82,7 +82,7 @@ export const HANDOFF = {
 	/** A load over HTTP pauses for so long at most. By then the proof of a stop has woken it. */
 	httpPoll: LIFETIME + 2,
 	/** A release that takes longer gives the lock up through MemoryStore as well (rule T4a.1). */
-	mark: 1,
+	logRelease: 1,
 	/** Between two looks of a holder for requests in MemoryStore, and how long those last there. */
 	boxPoll: 6,
 	box: 30,
@@ -93,9 +93,9 @@ export const HANDOFF = {
 /** The write-ahead log. */
 export const TAILS = {
 	/** Each place holds up a save for so long at most (rule T3.3). */
-	hold: { entry: 1.2, spill: 5 },
-	/** A call of the entry takes two round trips, and so long at most with all its tries. */
-	entryCall: 6,
+	hold: { primary: 1.2, spill: 5 },
+	/** A call of the primary log takes two round trips, and so long at most with all its tries. */
+	primaryCall: 6,
 	/** Failing generations are reported once the last one that was stored is so old. */
 	lasting: 3 * PERIOD + USUAL_SECONDS,
 	/** Generations may be missing for so long before their profiles are saved every minute (rule T3.4). */
@@ -107,21 +107,21 @@ export const TAILS = {
 	/** Divided by a server's players: the time between its generations while MemoryStore fails. 7 writes a player-minute. */
 	failover: 8.5,
 	/** A lone player's save is overdue after this. A data store commonly answers within 0.6 s. */
-	standIn: 0.75,
+	directSave: 0.75,
 	/** Between two warnings of one cause. */
 	warning: 300,
-	/** An unchanged entry is written again after this, in case MemoryStore has lost it; an empty one after the second. */
+	/** An unchanged primary log is written again after this, in case MemoryStore has lost it; an empty one after the second. */
 	refresh: 30,
 	emptyRefresh: 3600,
-	/** A server leaves its entry alone for so long once MemoryStore keeps throttling: the game shares that quota. */
+	/** A server leaves its primary log alone for so long once MemoryStore keeps throttling: the game shares that quota. */
 	throttled: 12,
 	/** A tail that this version of the game refuses waits so long for a server that accepts it (rule T4.4). */
 	refused: 600,
-	/** A will that keeps failing gets its last try after this, which lets the player in within ten minutes (rule E18). */
-	failingWill: 500,
+	/** A redo record that keeps failing gets its last try after this, which lets the player in within ten minutes (rule E18). */
+	failingRedo: 500,
 };
 
-/** Clearing crashed servers away (rules T5.10 and T5.13). */
+/** The sweep of crashed servers' logs (rules T5.10 and T5.13). */
 export const SWEEP = {
 	/** A server sweeps at a random moment within this time of its start. */
 	first: 60,
@@ -189,8 +189,8 @@ export const MESSAGES = {
 export const FLUSH = {
 	/** One may be unanswered for so long before its updates are given up as unknown. */
 	unanswered: 3600,
-	/** A writer's entry in the record grows so old before anyone removes it. */
-	entry: DAY_SECONDS,
+	/** A writer's primary log in the record grows so old before anyone removes it. */
+	idle: DAY_SECONDS,
 	/** A server counts as a writer of the key for so long after its last one. */
 	recent: 300,
 };

@@ -17,7 +17,7 @@ export interface BatonWarning {
 	readonly severity: WarningSeverity;
 	/** The text in the output. Its wording may change between versions. */
 	readonly message: string;
-	/** The store and the key that it concerns, where it concerns one. */
+	/** The DataStore and the key that the warning concerns, if any. */
 	readonly store?: string;
 	readonly key?: string;
 }

@@ -4,9 +4,9 @@ import { reportBug } from "./invariant";
 /** Calls `turn` until that returns false. If it throws, a warning says so, and it is called again a second later. Yields. */
 export function keepWorking(platform: Platform, turn: () => boolean): void {
 	for (;;) {
-		const [fine, hasMore] = pcall(turn);
-		if (fine && !hasMore) return;
-		if (fine) continue;
+		const [isOk, hasMore] = pcall(turn);
+		if (isOk && !hasMore) return;
+		if (isOk) continue;
 		reportBug(platform, hasMore);
 		platform.task.wait(1);
 	}

@@ -4,7 +4,7 @@ import { DropInWait } from "../../src/frontEnd/dropInWait";
 import { FrontStore } from "../../src/frontEnd/frontStore";
 import { Handoff } from "../../src/handoff/handoff";
 import { RequestBox } from "../../src/handoff/requestBox";
-import { LastLook } from "../../src/session/lastLook";
+import { FinalScan } from "../../src/session/finalScan";
 import { SessionCore } from "../../src/session/sessionCore";
 import { ForeignWait } from "../../src/sharing/foreignWait";
 import { Coordinator } from "../../src/transaction/coordinator";
@@ -49,9 +49,10 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "a write takes no last look",
+		name: "a write takes no final scan",
 		rules: ["S26"],
-		breaks: (load) => replace(classOf<LastLook>(load, "src/session/lastLook", "LastLook"), "plan", () => () => {}),
+		breaks: (load) =>
+			replace(classOf<FinalScan>(load, "src/session/finalScan", "FinalScan"), "plan", () => () => {}),
 	},
 	{
 		name: "the drop-in never falls back",
@@ -73,7 +74,7 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "a save that has gone through without late changes is the last",
 		rules: ["S26"],
 		breaks: (load) =>
-			replace(classOf<LastLook>(load, "src/session/lastLook", "LastLook"), "takeDebt", () => () => false),
+			replace(classOf<FinalScan>(load, "src/session/finalScan", "FinalScan"), "takeDebt", () => () => false),
 	},
 	{
 		name: "a holder is asked by messages alone",

@@ -1,6 +1,6 @@
 import { RequestBudget } from "../../src/backend/requestBudget";
 import { Archive } from "../../src/escrow/archive";
-import { Clerk } from "../../src/escrow/clerk";
+import { EscrowCoordinator } from "../../src/escrow/coordinator";
 import { KeyQueue } from "../../src/escrow/keyQueue";
 import { Shards } from "../../src/escrow/shards";
 import { SharedKeys } from "../../src/escrow/sharedKeys";
@@ -35,10 +35,10 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		breaks: (load) =>
 			replace(
 				classOf<DataGate<object>>(load, "src/record/dataGate", "DataGate"),
-				"admit",
-				(admit) =>
+				"validate",
+				(validate) =>
 					(gate, key, data, before, attached = {}) =>
-						admit(gate, key, data, before, attached),
+						validate(gate, key, data, before, attached),
 			),
 	},
 	{
@@ -101,7 +101,7 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		breaks: asks((question) => ({ ...question, deadline: question.deadline !== undefined ? 1e9 : undefined })),
 	},
 	{
-		name: "an heir stores no fence",
+		name: "a successor stores no fence",
 		rules: ["X9", "X18"],
 		breaks: asks((question) => ({ ...question, needsFence: undefined })),
 	},
@@ -142,7 +142,7 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		breaks: (load) =>
 			replace(queues(load) as unknown as { nextBatch(): object }, "nextBatch", (nextBatch) => (queue) => ({
 				...nextBatch(queue),
-				mostRuns: math.huge,
+				maxRuns: math.huge,
 			})),
 	},
 	{
@@ -164,7 +164,7 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 			}),
 	},
 	{
-		name: "an heir asks only the first shard",
+		name: "a successor asks only the first shard",
 		rules: ["X18"],
 		breaks: (load) =>
 			replace(queues(load), "ask", (ask) => (queue, question) => {
@@ -203,10 +203,14 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		name: "live players trade with Studio's keys",
 		rules: ["X20"],
 		breaks: (load) =>
-			replace(classOf<Clerk>(load, "src/escrow/clerk", "Clerk"), "define", (define) => (clerk, kind) => {
-				(kind as Writable<typeof kind>).obstacle = undefined;
-				return define(clerk, kind);
-			}),
+			replace(
+				classOf<EscrowCoordinator>(load, "src/escrow/coordinator", "EscrowCoordinator"),
+				"define",
+				(define) => (coordinator, kind) => {
+					(kind as Writable<typeof kind>).obstacle = undefined;
+					return define(coordinator, kind);
+				},
+			),
 	},
 	{
 		name: "a record with an open request is open to earlier releases",

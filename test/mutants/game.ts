@@ -24,9 +24,9 @@ export function throwsNothing(path: string, name: string): Break {
 					return (arg as (...given: Array<defined>) => unknown)(...given);
 				};
 			});
-			const [fine, answer] = pcall(() => original(...watched));
-			if (!fine && hasCalled) error(answer, 0);
-			return fine ? answer : err(new BatonError("busy", tostring(answer)));
+			const [isOk, answer] = pcall(() => original(...watched));
+			if (!isOk && hasCalled) error(answer, 0);
+			return isOk ? answer : err(new BatonError("busy", tostring(answer)));
 		};
 	};
 }

@@ -15,7 +15,7 @@ import { tails } from "./tails";
 import { trades } from "./trades";
 import { transactions } from "./transactions";
 import { undone } from "./undone";
-import { wills } from "./wills";
+import { redoRecords } from "./redoRecords";
 import { writes } from "./writes";
 
 /** At least one for every numbered rule of the protocol, and one for each rule of tails that a spec can notice. */
@@ -35,7 +35,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...sharing,
 	...edits,
 	...undone,
-	...wills,
+	...redoRecords,
 	...dropIn,
 	...escrow,
 ];

@@ -182,7 +182,8 @@ export const messages: ReadonlyArray<RuleMutant> = [
 			replace(
 				unsaved,
 				"tailOf",
-				(tailOf) => (owner, now, isMarked) => tailOf(owner, { ...now, messages: undefined }, isMarked),
+				(tailOf) => (owner, now, isReleaseLogged) =>
+					tailOf(owner, { ...now, messages: undefined }, isReleaseLogged),
 			);
 		},
 	},

@@ -17,7 +17,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 			),
 	},
 	{
-		name: "a taker skips the spill beside an entry in form 1",
+		name: "a taker skips the spill beside a primary log in form 1",
 		rules: ["T5.7"],
 		breaks: (load) => {
 			const { ok } = load("src/result") as typeof import("../../src/result");
@@ -30,7 +30,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "a generation that outgrows the entry leaves its will out",
+		name: "a generation that outgrows the primary log leaves its redo record out",
 		rules: ["T1.5"],
 		breaks: (load) =>
 			replace(classOf<TailSlots>(load, "src/tails/slots", "TailSlots"), "generation", (generation) => (slots) => {
@@ -42,21 +42,21 @@ export const outages: ReadonlyArray<RuleMutant> = [
 			}),
 	},
 	{
-		name: "a closing server marks data that its log lacks",
+		name: "a closing server logs a release whose data its log lacks",
 		rules: ["T4a.6"],
 		breaks: (load) =>
 			replace(
-				classOf<{ mark(): boolean }>(load, "src/session/sessionLock", "SessionLock"),
-				"mark",
-				(mark) => (lock) => {
+				classOf<{ logRelease(): boolean }>(load, "src/session/sessionLock", "SessionLock"),
+				"logRelease",
+				(logRelease) => (lock) => {
 					const { context } = (
 						lock as unknown as { readonly host: { readonly context: { isClosing: boolean } } }
 					).host;
 					const { isClosing } = context;
 					context.isClosing = false;
-					const isMarked = mark(lock);
+					const isReleaseLogged = logRelease(lock);
 					context.isClosing = isClosing;
-					return isMarked;
+					return isReleaseLogged;
 				},
 			),
 	},

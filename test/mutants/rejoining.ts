@@ -15,8 +15,8 @@ export const rejoining: ReadonlyArray<RuleMutant> = [
 			replace(store, "UpdateAsync", (update) => (handle, key, transform) => {
 				const pause = (failedAt.get(key) ?? -math.huge) + PAUSE_SECONDS - clock();
 				if (pause > 0) taskLibrary.wait(pause);
-				const [fine, value, info] = pcall(() => update(handle, key, transform));
-				if (fine) return $tuple(value, info);
+				const [isOk, value, info] = pcall(() => update(handle, key, transform));
+				if (isOk) return $tuple(value, info);
 				failedAt.set(key, clock());
 				error(value, 0);
 			});
@@ -87,8 +87,8 @@ export const rejoining: ReadonlyArray<RuleMutant> = [
 		scriptedOnly: "Baton refuses such data itself, unless a backend has stricter rules",
 		breaks: onStores((store) => {
 			replace(store, "UpdateAsync", (update) => (handle, key, transform) => {
-				const [fine, value, info] = pcall(() => update(handle, key, transform));
-				if (!fine) error("502: API Services rejected request with error. HTTP 500 (Internal Server Error)", 0);
+				const [isOk, value, info] = pcall(() => update(handle, key, transform));
+				if (!isOk) error("502: API Services rejected request with error. HTTP 500 (Internal Server Error)", 0);
 				return $tuple(value, info);
 			});
 		}),

@@ -125,14 +125,14 @@ export function onLostAnswers(answer: (wanted: unknown, transform: Transform) =>
 	return onStores((store) => {
 		replace(store, "UpdateAsync", (update) => (handle, key, transform) => {
 			let last: unknown;
-			const [fine, value, info] = pcall(() =>
+			const [isOk, value, info] = pcall(() =>
 				update(handle, key, (stored, storedInfo) => {
 					const [wanted, userIds, metadata] = transform(stored, storedInfo);
 					last = wanted;
 					return $tuple(wanted, userIds, metadata);
 				}),
 			);
-			if (fine) return $tuple(value, info);
+			if (isOk) return $tuple(value, info);
 			const instead = last !== undefined ? answer(last, transform) : undefined;
 			if (instead === undefined) error(value, 0);
 			return $tuple(instead, undefined);

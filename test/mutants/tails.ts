@@ -20,7 +20,7 @@ function onTails(change: (map: HashMap, jobId: string) => void): Break {
 	});
 }
 
-/** What a transform makes of an entry. */
+/** What a transform makes of a primary log. */
 type Transform = (entry: Generation | undefined) => Generation | undefined;
 
 /** Lets another transform run in the place of each that is given to the map. */
@@ -58,8 +58,8 @@ function onSpills(change: (transform: Transform, spill: Generation, isOwn: boole
 	});
 }
 
-/** Changes every entry as its server writes it. */
-function writesEntries(change: (entry: Generation) => Generation): Break {
+/** Changes every primary log as its server writes it. */
+function writesPrimary(change: (entry: Generation) => Generation): Break {
 	return onTransforms((transform, key, jobId) => (before) => {
 		const entry = transform(before);
 		return entry !== undefined && key === jobId ? change(entry) : entry;
@@ -96,7 +96,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "tails that do not fit the entry are written nowhere",
+		name: "tails that do not fit the primary log are written nowhere",
 		rules: ["T1.5", "T5.1"],
 		breaks: onSpills((transform, spill) => {
 			const changed = transform(spill);
@@ -195,10 +195,10 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		name: "a tail that gives up an earlier lock gives up the current one, too",
 		rules: ["T4a.4"],
 		scriptedOnly:
-			"needs a late reply while the holder can neither write its entry nor hear requests, which no game draws",
+			"needs a late reply while the holder can neither write its primary log nor hear requests, which no game draws",
 		breaks: (load) => {
-			const module = load("src/record/tail") as { isMarkOf: (tail?: StoredTail) => boolean };
-			module.isMarkOf = (tail) => tail?.R === true;
+			const module = load("src/record/tail") as { isLoggedReleaseOf: (tail?: StoredTail) => boolean };
+			module.isLoggedReleaseOf = (tail) => tail?.R === true;
 		},
 	},
 	{
@@ -211,7 +211,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 			const { transition } = module;
 			module.transition = (state, event) => {
 				const isBack = event.kind === "back" && state.kind === "leaving";
-				return transition(isBack ? { ...state, isMarked: undefined } : state, event);
+				return transition(isBack ? { ...state, isReleaseLogged: undefined } : state, event);
 			};
 		},
 	},
@@ -228,20 +228,20 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		),
 	},
 	{
-		name: "the entry does not announce the spill",
+		name: "the primary log does not announce the spill",
 		rules: ["T5.4"],
 		scriptedOnly: "needs a taker of an earlier release or on another backend",
-		breaks: writesEntries((entry) => ({ ...entry, V: 1 })),
+		breaks: writesPrimary((entry) => ({ ...entry, V: 1 })),
 	},
 	{
-		name: "a note counts as a generation",
+		name: "a refresh counts as a generation",
 		rules: ["T5.5"],
-		breaks: writesEntries((entry) => ({ ...entry, A: undefined })),
+		breaks: writesPrimary((entry) => ({ ...entry, A: undefined })),
 	},
 	{
-		name: "a note drops the last generation",
+		name: "a refresh drops the last generation",
 		rules: ["T5.5"],
-		breaks: writesEntries((entry) => ((entry.A ?? 0) > 0 ? { ...entry, T: new Map() } : entry)),
+		breaks: writesPrimary((entry) => ((entry.A ?? 0) > 0 ? { ...entry, T: new Map() } : entry)),
 	},
 	{
 		name: "the spill of a server that has stopped is read, and not closed",
@@ -289,13 +289,13 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "a copy of an older release is kept out of the entry",
+		name: "a copy of an older release is kept out of the primary log",
 		rules: ["T1.6"],
 		scriptedOnly: "no game runs an earlier release",
 		breaks: (load) => replace(classOf<Tails>(load, "src/tails/tails", "Tails"), "stepAside", () => () => {}),
 	},
 	{
-		name: "an entry keeps no room for its closing",
+		name: "a primary log keeps no room for its closing",
 		rules: ["T4.2"],
 		breaks: onTransforms((transform) => (before) => {
 			const entry = transform(before);
@@ -315,7 +315,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 		name: "sweeps go by the keys of the spills alone",
 		rules: ["T5.13"],
 		breaks: (load) =>
-			replace(classOf<Roster>(load, "src/tails/roster", "Roster"), "look", () => () => ({
+			replace(classOf<Roster>(load, "src/tails/roster", "Roster"), "readOverdue", () => () => ({
 				overdue: [],
 				isLarge: false,
 			})),

@@ -14,7 +14,7 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "an edit of another profile is stored apart from its commit",
 		rules: ["E24"],
 		scriptedOnly,
-		breaks: (load) => replace(extras(load), "admits", () => () => false),
+		breaks: (load) => replace(extras(load), "accepts", () => () => false),
 	},
 	{
 		name: "a lockless update outlasts its aborted commit",

@@ -32,24 +32,24 @@ export function cannotTell(world: World, asker: string | undefined, jobId: strin
 
 /** The locks that servers have given up in their tails. Nobody has one of them any more, whatever is written later. */
 export class GivenUp {
-	/** When each was first marked. */
+	/** When the release of each lock was first logged. */
 	private readonly locks = new Map<string, number>();
 	private readonly keys = new Set<string>();
 
 	public constructor(private readonly world: World) {}
 
 	public has(key: string, { JobId, Token }: StoredLock): boolean {
-		return this.isMarked(JobId, key, Token);
+		return this.isReleaseLogged(JobId, key, Token);
 	}
 
-	public isMarked(jobId: string, key: string, token: string): boolean {
+	public isReleaseLogged(jobId: string, key: string, token: string): boolean {
 		return this.locks.has([jobId, key, token.sub(1, 8)].join());
 	}
 
-	/** Whether it was marked by `sentAt`, and MemoryStore still has what goes with it: it may have lost everything since. */
+	/** Returns true if the release was logged by `sentAt`, and MemoryStore has not lost the log since. */
 	public isKept(key: string, { JobId, Token }: StoredLock, sentAt: number): boolean {
-		const markedAt = this.locks.get([JobId, key, Token.sub(1, 8)].join()) ?? math.huge;
-		return markedAt <= sentAt && this.world.services.memory.memory.read(TAILS, JobId) !== undefined;
+		const releaseLoggedAt = this.locks.get([JobId, key, Token.sub(1, 8)].join()) ?? math.huge;
+		return releaseLoggedAt <= sentAt && this.world.services.memory.memory.read(TAILS, JobId) !== undefined;
 	}
 
 	/** Whether any lock of a key was given up so. */
@@ -57,7 +57,7 @@ export class GivenUp {
 		return this.keys.has(key);
 	}
 
-	/** An entry is being stored. */
+	/** A primary log is being stored. */
 	public note(jobId: string, { T }: StoredTails): void {
 		for (const [, tails] of pairs(T)) {
 			for (const [key, { L, R }] of pairs(tails)) {

@@ -83,7 +83,7 @@ export class Book {
 				for (const { L } of decodeJson(text) as Array<RequestMessage>) this.boxedTokens.add(L!);
 			if (map !== TAILS) return;
 			if (text.find('"R":', 1, true)[0] !== undefined) this.givenUp.note(jobId, decodeJson(text) as StoredTails);
-			this.tailLog.push(jobId, "entry", headOf(text));
+			this.tailLog.push(jobId, "primary", headOf(text));
 		};
 		world.dataStores.onStored = (shelf, key, version) => this.push(shelf.name, key, version);
 		this.edits = new Judge(world, { stores: [WALLETS, GUILDS], idsOf: (data: Holdings) => data.deposits }, this);

@@ -9,7 +9,7 @@ import { failureText } from "./timeline";
 import { drawWorld } from "./platforms";
 
 /**
- * One busy server crashes while its tails can be written, so that nothing excuses a loss. Saves may fail, and another
+ * One busy server crashes while its tails can be written, so that nothing exemptions a loss. Saves may fail, and another
  * server may erase one of its records: neither may cost anybody more.
  */
 export function playCalmCrash(seed: number): SideReport {
@@ -26,11 +26,11 @@ export function playCalmCrash(seed: number): SideReport {
 		bulk: random.chance(0.6) ? random.between(2000, 12000) : undefined,
 		lobbies: [],
 	};
-	const [fine, cause] = pcall(() => world.run(() => play(world, rules)));
-	const hasFailed = !fine || !book.violations.isEmpty();
+	const [isOk, cause] = pcall(() => world.run(() => play(world, rules)));
+	const hasFailed = !isOk || !book.violations.isEmpty();
 	return {
 		failure: hasFailed
-			? failureText(`seed ${seed}, its calm crash`, world, book, fine ? undefined : cause)
+			? failureText(`seed ${seed}, its calm crash`, world, book, isOk ? undefined : cause)
 			: undefined,
 		counts: book.counts,
 		trace: () => world.trace.toText(),

@@ -120,7 +120,7 @@ function judgeNames(book: Book): void {
 function judgeLeft(world: World, book: Book, { key, record, takenAt }: Page): void {
 	const lock = record?.Lock;
 	const holder = lock !== undefined ? book.serverOf(lock.JobId) : undefined;
-	// A will's prepare takes a lock, and leaves its token (rule E19).
+	// A redo record's prepare takes a lock, and leaves its token (rule E19).
 	if (lock === undefined || lock.Tx === true || lock.Seq === FENCED_SEQ || holder?.alive !== true) return;
 	const wasTold = world.trace.calls.some(({ key: called, server, at, appliedAt = 0, answeredAt = 0, outcome }) => {
 		const isTaking = called === key && server === holder.name && appliedAt === takenAt;

@@ -9,14 +9,14 @@ const SWEEP_SECONDS = 40 * 60;
 const VISIT_SECONDS = 80;
 const PRESENCE = "CKPresence";
 
-/** What a server has in either store, in words. With `tailsOnly`, an entry without tails is let be: it expires. */
+/** What a server has in either store, in words. With `tailsOnly`, a primary log without tails is let be: it expires. */
 function leftBy({ world, jobId }: Server, tailsOnly: boolean): string | undefined {
 	if (world.store(TAILS).info(jobId) !== undefined) return "its spill";
 	const entry = world.services.memory.memory.inspect(TAILS, jobId)?.value as StoredTails | undefined;
-	return entry === undefined || (tailsOnly && entry.T.isEmpty()) ? undefined : "its entry";
+	return entry === undefined || (tailsOnly && entry.T.isEmpty()) ? undefined : "its primary log";
 }
 
-/** Whether a late write has made a closed server's entry anew. No list leads to that one, and it expires. */
+/** Whether a late write has made a closed server's primary log anew. No list leads to that one, and it expires. */
 function isRemade(server: Server): boolean {
 	const { world, jobId: key } = server;
 	const calls = world.trace.select({ server, service: "MemoryStore", store: TAILS, key });

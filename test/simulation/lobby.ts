@@ -363,7 +363,7 @@ export class Lobby {
 			book.count("went on unanswered");
 			// Rule T4a.5.
 			if (
-				book.givenUp.isMarked(this.server.jobId, key, before.token) &&
+				book.givenUp.isReleaseLogged(this.server.jobId, key, before.token) &&
 				page.seenAt(tokenOf(profile)) === undefined
 			)
 				this.broken(key, "a profile whose lock was given up goes on without an answer of the store");
@@ -398,9 +398,9 @@ export class Lobby {
 		const record = this.rules.book.page(key).record;
 		this.server.world.trace.note(this.server.name, `${key} lost under ${short(token)}: ${cause.type}`);
 		// The same token under another turn is a late landing of its acquire: somebody had the record in between.
-		// A will's prepare takes a lock, and leaves its token (rule E19).
+		// A redo record's prepare takes a lock, and leaves its token (rule E19).
 		const lock = record?.Lock?.Seq !== FENCED_SEQ ? record?.Lock : undefined;
-		if (lock !== undefined && coreOf(profile).writes.ledger.holdsLock(lock))
+		if (lock !== undefined && coreOf(profile).writes.sequence.holdsLock(lock))
 			this.broken(key, "a profile whose lock is on the record was told it is lost");
 		if (record?.Lock === undefined && record?.Meta.ReleasedToken === token) {
 			this.broken(key, "a profile was told that its lock is lost, and nobody had the record since");
@@ -559,5 +559,5 @@ export function isUnsettled(profile: Profile<Holdings>): boolean {
 
 /** The token of a profile's lock. */
 export function tokenOf(profile: Profile<Holdings>): string {
-	return coreOf(profile).writes.ledger.token();
+	return coreOf(profile).writes.sequence.token();
 }

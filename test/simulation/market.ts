@@ -124,7 +124,7 @@ export class Market {
 		const operation = this.begin("transaction");
 		operation.name = options.id;
 		const whim = random.fraction();
-		const [fine, answer] = pcall(() =>
+		const [isOk, answer] = pcall(() =>
 			transaction(
 				profiles,
 				(ctx) => {
@@ -161,8 +161,8 @@ export class Market {
 				{ ...options, rerun: whim < 0.8 },
 			),
 		);
-		this.answered(operation, fine ? answer : undefined);
-		if (!fine) {
+		this.answered(operation, isOk ? answer : undefined);
+		if (!isOk) {
 			if (answer !== THROWN) error(answer, 0);
 			return this.cancelled("transaction", operation);
 		}

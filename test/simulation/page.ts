@@ -104,7 +104,7 @@ export class Page {
 		return (
 			lock !== undefined &&
 			lock.turn === this.record?.Meta.Turn &&
-			// A will's prepare takes the lock without changing its turn, and its old holder may write a message afterwards.
+			// A redo record's prepare takes the lock without changing its turn, and its old holder may write a message afterwards.
 			this.record?.Lock?.Seq !== FENCED_SEQ &&
 			this.book.serverOf(lock.jobId)?.name === (this.restampers.get(token) ?? this.writer)
 		);
@@ -137,7 +137,7 @@ export class Page {
 		if (stamp !== undefined && stamp !== after.Meta.ReleasedToken) this.restampers.set(stamp, version.writer);
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
-		// A message of the holder's server does not undo what a will's executor has prepared.
+		// A message of the holder's server does not undo what a redo record's executor has prepared.
 		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
 		if (!staysFenced || this.taken === undefined)
 			this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
@@ -212,7 +212,7 @@ export class Page {
 		const last = before?.Lock;
 		const isSame = last !== undefined && last.Token === lock.Token;
 		const holder = this.book.serverOf(lock.JobId)?.name;
-		// Rule E19: the prepare of a will takes the lock from its holder, and leaves it on the record.
+		// Rule E19: the prepare of a redo record takes the lock from its holder, and leaves it on the record.
 		if (isSame && lock.Seq === FENCED_SEQ && last.Seq < FENCED_SEQ) return this.judgeTake(last, version);
 		if (holder !== version.writer && !(isSame && lock.Seq <= last.Seq)) {
 			this.broken(`${version.writer} wrote under the lock of ${holder}`);
@@ -292,7 +292,7 @@ export class Page {
 			}
 		}
 		if (taken === undefined || !this.book.speaks(writer)) return;
-		// A taker that goes by a proof knows of no mark from after its last read of the entry.
+		// A taker that goes by a proof knows of no release that was logged after its last read of the primary log.
 		const { world, givenUp } = this.book;
 		const sentAt = landingNow(world, this.key, writer)?.at ?? world.now();
 		const read = world.trace
@@ -337,7 +337,7 @@ export class Page {
 	/** I2, no steal from the living: a server that lives and beats keeps its locks. */
 	private judgeTake(last: StoredLock, version: StoredVersion): void {
 		const { book } = this;
-		if (last.Seq === FENCED_SEQ) return book.count("taken after its will");
+		if (last.Seq === FENCED_SEQ) return book.count("taken after its redo record");
 		const age = (version.time - this.heldTime) / 1000;
 		if (last.Tx === true) {
 			const least = last.Expires ?? TX_LOCK_SECONDS;

@@ -45,7 +45,7 @@ export function playOrder(small: SmallCase, order: Order): OrderReport {
 	const gate = new OrderGate(world, order, () => {
 		rules.isCalm = false;
 	});
-	const [fine, cause] = pcall(() =>
+	const [isOk, cause] = pcall(() =>
 		world.run(() => {
 			const workload = new Workload(world, rules, size);
 			const [first, second] = [workload.startLobby(true), workload.startLobby(true)];
@@ -71,7 +71,7 @@ export function playOrder(small: SmallCase, order: Order): OrderReport {
 	);
 	const { violations } = book;
 	const report = { options: gate.options, violations, trace: () => world.trace.toText() };
-	if (fine && violations.isEmpty()) return report;
+	if (isOk && violations.isEmpty()) return report;
 	const title = `${small.name}, order ${orderText(order)}`;
-	return { ...report, failure: failureText(title, world, book, fine ? undefined : cause) };
+	return { ...report, failure: failureText(title, world, book, isOk ? undefined : cause) };
 }

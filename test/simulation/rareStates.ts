@@ -56,7 +56,7 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"payment freed by another server",
 	"payment taken back by another server",
 	"tails moved to the spill",
-	"tails moved to the entry",
+	"tails moved to the primary",
 	"taken by way of the spill",
 	REACHED.unlogged,
 	REACHED.logged,
@@ -69,5 +69,5 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"left locks of the dead",
 	"journals left",
 	"markers left",
-	"taken after its will",
+	"taken after its redo record",
 ];

@@ -109,7 +109,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	const tails = random.fork("tails");
 	const isBulky = tails.chance(0.5);
 	let weather: Weather | undefined;
-	const [fine, cause] = pcall(() =>
+	const [isOk, cause] = pcall(() =>
 		world.run(() => {
 			const drawn = makeWeather(world, random.fork("weather"), size.seconds, injections, { isRich, isBulky });
 			weather = drawn;
@@ -158,8 +158,8 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 		counts,
 		trace,
 	};
-	if (fine && violations.isEmpty()) return report;
-	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, book, fine ? undefined : cause) };
+	if (isOk && violations.isEmpty()) return report;
+	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, book, isOk ? undefined : cause) };
 }
 
 /** As {@link playSeed}; throws where a rule was broken, with the seed and a timeline. */

@@ -28,8 +28,8 @@ export class Findings implements Verdicts {
 	/** Runs the game in its world. What it throws is a broken rule too. */
 	public play(title: string, body: () => void): SideReport {
 		const { world, problems, counts } = this;
-		const [fine, cause] = pcall(() => world.run(body));
-		if (!fine) problems.push(tostring(cause));
+		const [isOk, cause] = pcall(() => world.run(body));
+		if (!isOk) problems.push(tostring(cause));
 		const failure = problems.isEmpty() ? undefined : `${title}:\n  ${problems.join("\n  ")}`;
 		return { failure, counts, trace: () => world.trace.toText() };
 	}

@@ -1,11 +1,11 @@
 import { StoredTail } from "../../src/record/tail";
 
-/** The MemoryStore map of entries, and the data store of spills. */
+/** The MemoryStore map of primary logs, and the data store of spills. */
 export const TAILS = "CKTails";
 
-export type Place = "entry" | "spill";
+export type Place = "primary" | "spill";
 
-/** The stored form of an entry or a spill, as far as the search reads it. */
+/** The stored form of a primary log or a spill, as far as the search reads it. */
 export interface StoredTails {
 	readonly G: number;
 	readonly A?: number;
@@ -13,7 +13,7 @@ export interface StoredTails {
 	readonly T: ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 }
 
-/** An entry without its tails, from its text: decoding every entry would slow the search down. */
+/** A primary log without its tails, from its text: decoding every primary log would slow the search down. */
 export function headOf(text: string): Omit<StoredTails, "T"> {
 	const field = (name: string) => text.match(`"${name}":([^,}]+)`)[0] as string | undefined;
 	return { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") };

@@ -19,9 +19,9 @@ export interface Weather {
 	readonly faults: ReadonlyArray<{ readonly name: string; readonly handle: FaultHandle }>;
 }
 
-const seconds = (random: SeededRandom, most: number): number => {
+const seconds = (random: SeededRandom, max: number): number => {
 	const roll = random.fraction();
-	return 0.05 + most * roll * roll * roll;
+	return 0.05 + max * roll * roll * roll;
 };
 
 /** The faults that can be drawn, each made anew with its own strength. */
@@ -115,7 +115,7 @@ const kinds: ReadonlyArray<(random: SeededRandom) => Fault> = [
 ];
 
 /** What may go wrong with a share of all calls in a rich game: each game draws every share, a third of them none. */
-const shares: ReadonlyArray<readonly [most: number, fault: (random: SeededRandom) => Fault]> = [
+const shares: ReadonlyArray<readonly [max: number, fault: (random: SeededRandom) => Fault]> = [
 	[0.3, () => ({ service: "Messaging", op: "Deliver", effect: "drop" })],
 	[0.5, (random) => ({ service: "Messaging", op: "Deliver", effect: "duplicate", seconds: random.between(0, 600) })],
 	[0.3, (random) => ({ service: "Messaging", op: "Deliver", effect: "delay", seconds: random.between(0, 600) })],
@@ -184,8 +184,8 @@ export function makeWeather(
 		add(`W${index + 1}`, fault);
 	}
 	if (isRich && mood !== "calm") {
-		shares.forEach(([most, fault], index) => {
-			const share = random.chance(1 / 3) ? 0 : random.between(0, most);
+		shares.forEach(([max, fault], index) => {
+			const share = random.chance(1 / 3) ? 0 : random.between(0, max);
 			if (share > 0) add(`R${index + 1}`, { ...fault(random), chance: share });
 		});
 	}

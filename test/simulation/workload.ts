@@ -245,9 +245,9 @@ export class Workload {
 	private transact(lobby: Lobby): void {
 		const { random } = this;
 		const wallets = this.shuffled(lobby.openProfiles());
-		const most = random.chance(0.7) ? 2 : 3;
+		const max = random.chance(0.7) ? 2 : 3;
 		const chosen = new Array<Profile<Holdings> | string>();
-		for (let index = 0; index < math.min(most, wallets.size()); index++) {
+		for (let index = 0; index < math.min(max, wallets.size()); index++) {
 			if (random.chance(0.8)) chosen.push(wallets[index]);
 		}
 		const guilds = this.size.guilds > 0 ? random.integer(0, math.min(2, this.size.guilds)) : 0;

@@ -42,14 +42,14 @@ export const BOUNDARIES = [
 	{
 		files: ["src/dropIn/**/*.ts"],
 		// Every game loads that file, so it must not load the front end.
-		ignores: ["src/dropIn/entry.ts"],
-		regex: "^\\.\\./(?!frontEnd/entry$)",
-		message: "The drop-in uses the core through src/frontEnd/entry.ts: export it there.",
+		ignores: ["src/dropIn/index.ts"],
+		regex: "^\\.\\./(?!frontEnd$)",
+		message: "The drop-in uses the core through src/frontEnd/index.ts: export it there.",
 	},
 	{
 		files: ["src/escrow/**/*.ts"],
-		regex: "^\\.\\./dropIn/(?!(escrowEntry|serviceTypes|storeTypes)$)",
-		message: "Escrows use the drop-in through src/dropIn/escrowEntry.ts: export it there.",
+		regex: "^\\.\\./dropIn/(?!(forEscrows|serviceTypes|storeTypes)$)",
+		message: "Escrows use the drop-in through src/dropIn/forEscrows.ts: export it there.",
 	},
 	{
 		files: ["desk/**/*.ts"],

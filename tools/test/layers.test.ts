@@ -34,10 +34,10 @@ test("a folder may import those below it", async () => {
 
 test("the drop-in, escrows and the folders beside src/ keep their boundaries", async () => {
 	for (const [file, allowed, refused] of [
-		["src/dropIn/loads.ts", "../frontEnd/entry", "../session/session"],
+		["src/dropIn/loads.ts", "../frontEnd", "../session/session"],
 		["desk/node/index.ts", "../../src/internal", "../../src/result"],
 		["desk/openCloud.ts", "./encoding/urlEncode", "../kit/cloud/json"],
-		["src/escrow/payer.ts", "../dropIn/escrowEntry", "../dropIn/profileHost"],
+		["src/escrow/payer.ts", "../dropIn/forEscrows", "../dropIn/profileHost"],
 		["bench/cpu.ts", "../story/cases/host", "../test/specs/game"],
 		["try/view/show.tsx", "../../story/results/case.ts", "../../tools/story/play.ts"],
 		["tools/story/show.ts", "../../story/results/case.ts", "../../try/cases.ts"],

@@ -53,11 +53,11 @@ test("each switch of a model has a case that is to notice it", () => {
 for (const [name, text] of [
 	["instant: onward by marker; loss 1, pass 1", "holds in 462 states"],
 	["instant: without park", "half a trade"],
-	["instant: handover by entry, onward by marker", "rejected, half a trade"],
+	["instant: handover by primary, onward by marker", "rejected, half a trade"],
 	["kept: tries 2, lose 0, late 0", "holds in 818 states"],
 	["inbox: an operator reverts", "holds in 1,345 states"],
 	["tails: transaction; generations 3, lose 2", "holds in 6,180 states"],
-	["economy: heirs 1, errors 1, tails", "holds in 1,635 states"],
+	["economy: successors 1, errors 1, tails", "holds in 1,635 states"],
 	["spill: without erase ", "an erased player's tail is in the spill"],
 	["patch: without allBases", "data that the player never had"],
 ] as const) {
@@ -73,6 +73,6 @@ test("the command runs the checks that its words select, and fails if they selec
 	const run = (...words: Array<string>) => runNode(["--import", "tsx", fromRoot("tools/cli/models.ts"), ...words]);
 	const { code, output } = await run("without", "park", "--trace");
 	assert.equal(code, 0, output);
-	assert.match(output, /MemoryStore loses the entry[^]*1 as expected, 0 not/);
+	assert.match(output, /MemoryStore loses the primary log[^]*1 as expected, 0 not/);
 	assert.equal((await run("no such model")).code, 1);
 });

@@ -21,8 +21,8 @@ function isUserIds(value: unknown): value is Array<number> {
 
 /** The fields of a JSON text; none where it is no object. */
 function decodeFields(http: HttpsService, body: string): Record<string, unknown> {
-	const [fine, decoded] = pcall(() => http.JSONDecode(body));
-	return fine && typeIs(decoded, "table") ? (decoded as Record<string, unknown>) : {};
+	const [isOk, decoded] = pcall(() => http.JSONDecode(body));
+	return isOk && typeIs(decoded, "table") ? (decoded as Record<string, unknown>) : {};
 }
 
 /** `list`, or undefined where that is no list of such elements. */
@@ -55,8 +55,8 @@ export function decodeVersions(http: HttpsService, body: string): ReadonlyArray<
 
 /** The record in a JSON text, or undefined where it is none. */
 export function decodeBody(http: HttpsService, body: string, updatedTime?: number): ReadRecord | undefined {
-	const [fine, decoded] = pcall(() => http.JSONDecode(body));
-	if (!fine || !typeIs(decoded, "table")) return undefined;
+	const [isOk, decoded] = pcall(() => http.JSONDecode(body));
+	if (!isOk || !typeIs(decoded, "table")) return undefined;
 	const {
 		value,
 		userIds = [],

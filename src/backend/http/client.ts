@@ -108,11 +108,11 @@ export class HttpClient {
 		if (left > 0) platform.task.wait(left);
 		const seconds = this.options.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
 		const answer = answerWithin(platform, seconds, (): HttpAnswer => {
-			const [fine, response] = pcall(() => platform.http.RequestAsync(request));
-			const pause = fine && response.StatusCode === 429 ? retryAfterOf(response) : undefined;
+			const [isOk, response] = pcall(() => platform.http.RequestAsync(request));
+			const pause = isOk && response.StatusCode === 429 ? retryAfterOf(response) : undefined;
 			if (pause !== undefined) this.retryAt = platform.clock() + math.min(pause, LONGEST_RETRY_AFTER);
 			const tellsTime = this.options.recordServer === true;
-			return fine ? readResponse(response, tellsTime) : readFailure(tostring(response));
+			return isOk ? readResponse(response, tellsTime) : readFailure(tostring(response));
 		});
 		if (answer?.kind !== "response") return answer ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
 		const { status } = answer;

@@ -116,8 +116,8 @@ class HttpBackend implements Backend {
 			return { kind: "done", value: { report, wrote: false, mayHaveWritten: sent.isUnanswered } };
 		}
 		const { write, userIds, metadata, report } = change;
-		const [fine, body] = pcall(() => encodeBody(this.platform.http, write, userIds, metadata));
-		if (!fine) return { kind: "rejected", text: tostring(body) };
+		const [isOk, body] = pcall(() => encodeBody(this.platform.http, write, userIds, metadata));
+		if (!isOk) return { kind: "rejected", text: tostring(body) };
 		const answer = this.client.send("PUT", call.key, body, precondition);
 		if (answer.kind === "unanswered") sent.isUnanswered = true;
 		if (answer.kind !== "response") return withoutResponse(answer);
@@ -260,9 +260,9 @@ class RecordServerBackend extends RemovingHttpBackend {
 }
 
 /**
- * Keeps records behind a web API of your own, or on Baton's record server (option `recordServer`). The page "Backends and
- * Studio" says what the API must answer. Before the first write, Baton tests whether the API checks the conditions of each
- * write. If it does not, Baton does not use it. Does not yield. Throws if an option is wrong.
+ * Stores records behind your own web API, or on Baton's record server (with `recordServer`). The manual specifies the
+ * requests that the API must support. Before its first write, Baton tests that the API enforces conditional writes, and
+ * does not use it otherwise. Does not yield. Throws if an option is invalid.
  */
 export function httpBackend(options: HttpOptions): BackendFactory {
 	checkHttpOptions(options);

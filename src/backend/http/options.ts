@@ -2,32 +2,32 @@ import { checkOptions, isNumber, mustBe, Rules } from "../../util/options";
 
 /** A header whose value is one of the experience's secrets. Your code never sees the value. */
 export interface SecretHeader {
-	/** The header, such as `Authorization`. */
+	/** The name of the header, such as `Authorization`. */
 	readonly name: string;
 	/** The secret's name in the experience's settings, as `HttpService:GetSecret` takes it. */
 	readonly secret: string;
-	/** Text in front of the secret, such as `Bearer ` with the space. */
+	/** Text to put before the secret, such as `Bearer ` including the space. */
 	readonly prefix?: string;
 }
 
-/** What `httpBackend` takes. */
+/** The options of `httpBackend`. */
 export interface HttpOptions {
-	/** How the addresses begin. A record is at `<url>/<store>/<scope>/<key>`, with each part percent-encoded. */
+	/** The base URL. A record is at `<url>/<store>/<scope>/<key>`, with each part percent-encoded. */
 	readonly url: string;
-	/** Headers of every request. For a header with a secret, use `secretHeader`. */
+	/** Headers to send with every request. For credentials, use `secretHeader`. */
 	readonly headers?: Readonly<Record<string, string>>;
 	readonly secretHeader?: SecretHeader;
-	/** After how many seconds without an answer a request has failed. Default: 15. */
+	/** Seconds to wait for a response. Default: 15. */
 	readonly timeoutSeconds?: number;
-	/** How often a failed request is sent again. Default: 2. */
+	/** The number of times to retry a failed request. Default: 2. */
 	readonly retries?: number;
-	/** Seconds between the first try and the second one. Each further pause is twice as long. Default: 0.5. */
+	/** Seconds before the first retry. The delay doubles with each retry. Default: 0.5. */
 	readonly retrySeconds?: number;
-	/** Whether the API can remove records and list keys. `driver.erase` needs that. Default: false. */
+	/** Whether the API can delete records and list keys, which `driver.erase` requires. Default: false. */
 	readonly remove?: boolean;
 	/**
-	 * Whether the API is Baton's own record server (`@rbxts/baton-server`). Then `driver.erase`, `driver.listVersions` and
-	 * `driver.restoreAt` work, too. Default: false.
+	 * Whether the API is Baton's record server (`@rbxts/baton-server`), which also supports `driver.erase`,
+	 * `driver.listVersions` and `driver.restoreAt`. Default: false.
 	 */
 	readonly recordServer?: boolean;
 }

@@ -3,7 +3,7 @@
 import { stringBytes } from "./jsonBytes";
 
 /** So many names are remembered. */
-const MOST_NAMES = 1000;
+const MAX_NAMES = 1000;
 
 /** Knows how large the names of fields are as JSON: most names come again and again. */
 export class NameSizes {
@@ -17,7 +17,7 @@ export class NameSizes {
 		const bytes = stringBytes(name);
 		if (bytes === undefined) return undefined;
 		this.count += 1;
-		if (this.count > MOST_NAMES) {
+		if (this.count > MAX_NAMES) {
 			this.names.clear();
 			this.count = 1;
 		}

@@ -8,7 +8,7 @@ type Fields = Map<defined, unknown>;
 
 const NOTHING: Fields = new Map();
 /** A list of more tables takes longer to clear than to make. */
-const MOST_KEPT = 100;
+const MAX_KEPT = 100;
 
 /** The number of its elements, if a table is a list; else 0. */
 function sizeOfList(value: unknown): number {
@@ -16,7 +16,7 @@ function sizeOfList(value: unknown): number {
 }
 
 /**
- * Walks what an update has changed, for `Admission`. Every update of the game runs it, so it does no more than it must,
+ * Walks what an update has changed, for `Validator`. Every update of the game runs it, so it does no more than it must,
  * and says nothing of what is wrong.
  *
  * It compares the new data with those before them, and looks only at what differs. So it need not remember the tables
@@ -30,7 +30,7 @@ export class QuickWalk {
 
 	/** @param maxBytes The walk gives up where a part alone takes more. */
 	public constructor(
-		private readonly admitted: WeakMap<object, SizeInfo>,
+		private readonly validated: WeakMap<object, SizeInfo>,
 		private readonly names: NameSizes,
 		private readonly maxBytes: number,
 	) {}
@@ -39,24 +39,24 @@ export class QuickWalk {
 	 * Freezes data that an update has made of `was`, which hold no buffers. Returns how many tables are new, and an upper
 	 * bound of the size. If anything is unusual, it returns nothing, and the data stay as they are.
 	 */
-	public admit(value: object, was: object): LuaTuple<[fresh?: number, bytes?: number]> {
+	public validate(value: object, was: object): LuaTuple<[fresh?: number, bytes?: number]> {
 		// Such data may be a part of other data. A size that is remembered for the part now could make that of the others
 		// too small.
-		if (table.isfrozen(value) && !this.admitted.has(value)) return $tuple();
-		const wasKnown = this.admitted.get(was)!;
+		if (table.isfrozen(value) && !this.validated.has(value)) return $tuple();
+		const wasKnown = this.validated.get(was)!;
 		this.height = heightOf(wasKnown);
 		const more = this.growth(value as Fields, was, 0);
 		const bytes = bytesOf(wasKnown) + (more ?? 0);
-		const isFine = more !== undefined && bytes <= this.maxBytes;
+		const fits = more !== undefined && bytes <= this.maxBytes;
 		const { fresh } = this;
 		const count = fresh.size();
-		if (isFine) {
+		if (fits) {
 			for (const each of fresh) if (!table.isfrozen(each)) table.freeze(each);
-			this.admitted.set(value, sizeInfo(bytes, this.height, false));
+			this.validated.set(value, sizeInfo(bytes, this.height, false));
 		}
-		if (count < MOST_KEPT) fresh.clear();
+		if (count < MAX_KEPT) fresh.clear();
 		else this.fresh = [];
-		if (!isFine) return $tuple();
+		if (!fits) return $tuple();
 		return $tuple(count, bytes);
 	}
 
@@ -68,7 +68,7 @@ export class QuickWalk {
 		if (depth >= MAX_DEPTH || getmetatable(value) !== undefined) return undefined;
 		const isFrozen = table.isfrozen(value);
 		// What is frozen may have been moved from another place of the data.
-		const seen = isFrozen ? this.admitted.get(value) : undefined;
+		const seen = isFrozen ? this.validated.get(value) : undefined;
 		if (seen !== undefined) return this.growthByKnown(seen, old, depth);
 		if (!isFrozen) this.fresh.push(value);
 		if (depth >= this.height) this.height = depth + 1;
@@ -135,7 +135,7 @@ export class QuickWalk {
 		const height = depth + heightOf(found);
 		if (height > MAX_DEPTH) return undefined;
 		if (height > this.height) this.height = height;
-		const oldKnown = type(old) === "table" ? this.admitted.get(old as Fields) : undefined;
+		const oldKnown = type(old) === "table" ? this.validated.get(old as Fields) : undefined;
 		return bytesOf(found) - (oldKnown !== undefined ? bytesOf(oldKnown) : leastLeafBytes(old));
 	}
 }

@@ -3,18 +3,18 @@
 import { HEIGHTS, SizeInfo, MAX_DEPTH, SMALL_BYTES } from "./sizeInfo";
 
 /** The most bytes that JSON takes for one byte of a string: \u0000. Weights of received data are sizes divided by it. */
-export const MOST_ESCAPED = 6;
+export const MAX_ESCAPED = 6;
 /** A pause may come after received data of this weight: a hundred small tables. */
 const PAUSE_WEIGHT = 4000;
-const SMALL_WEIGHT = SMALL_BYTES / MOST_ESCAPED;
+const SMALL_WEIGHT = SMALL_BYTES / MAX_ESCAPED;
 
 /**
- * The loop of `Admission.receive`. Every load runs it over all data, so it does no more than it must. Throws at
- * whatever it does not know: `Admission.admit` says what is wrong.
+ * The loop of `Validator.receive`. Every load runs it over all data, so it does no more than it must. Throws at
+ * whatever it does not know: `Validator.admit` says what is wrong.
  */
 export function receiveTable(
 	value: Map<string, unknown>,
-	admitted: WeakMap<object, SizeInfo>,
+	validated: WeakMap<object, SizeInfo>,
 	pause: () => void,
 	isField = false,
 ): LuaTuple<[weight: number, height: number, buffers: number]> {
@@ -35,7 +35,7 @@ export function receiveTable(
 			if (number - number !== 0) error("not finite");
 			if (!isArray || number > 999 || number < 0 || number % 1 !== 0) weight += 4;
 		} else if (kind === "table") {
-			const [inner, levels, others] = receiveTable(child as Map<string, unknown>, admitted, pause, !isArray);
+			const [inner, levels, others] = receiveTable(child as Map<string, unknown>, validated, pause, !isArray);
 			weight += inner;
 			if (levels > height) height = levels;
 			buffers += others;
@@ -56,8 +56,8 @@ export function receiveTable(
 	height += 1;
 	if (height > MAX_DEPTH) error("too deep");
 	table.freeze(value);
-	// Most tables are plain ones, see `Admission`. The rest is what `sizeInfo` does, without the call.
+	// Most tables are plain ones, see `Validator`. The rest is what `sizeInfo` does, without the call.
 	if (!isField || height > 1 || isArray || buffers > 0 || weight > SMALL_WEIGHT)
-		admitted.set(value, (weight * MOST_ESCAPED * 2 + (buffers > 0 ? 1 : 0)) * HEIGHTS + height);
+		validated.set(value, (weight * MAX_ESCAPED * 2 + (buffers > 0 ? 1 : 0)) * HEIGHTS + height);
 	return $tuple(weight, height, buffers);
 }

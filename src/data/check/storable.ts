@@ -16,12 +16,12 @@ import {
 } from "./sizeInfo";
 import { NameSizes } from "./nameSizes";
 import { QuickWalk } from "./quickWalk";
-import { MOST_ESCAPED, receiveTable } from "./received";
+import { MAX_ESCAPED, receiveTable } from "./received";
 import { Measure, TrueSizes } from "./trueSizes";
 import { stepTo, tooDeep, unstorable, wrongKey } from "./unstorable";
 
 /** A value that can be stored: it is deep-frozen now. `bytes` is an upper bound of the length of its JSON text. */
-export interface Admitted {
+export interface Validated {
 	readonly ok: true;
 	readonly bytes: number;
 	/** How many tables were walked: those that had not been admitted before. */
@@ -62,7 +62,7 @@ interface Walk {
 const GAP_BYTES = "null,".size();
 
 /** No value whose upper bound is this many times the limit is measured: a table can be in so many places that it never ends. */
-const MOST_OVERSTATED = 16;
+const MAX_OVERSTATED = 16;
 
 const noPause = () => {};
 
@@ -81,8 +81,8 @@ function pathOf(root: string, { way }: Failure): string {
  * small and plain ones: a few named fields without tables and buffers. Of what an update makes, most often only the whole is
  * remembered. Tables that hold buffers always are, and so are those around them.
  */
-export class Admission {
-	private readonly admitted = new WeakMap<object, SizeInfo>();
+export class Validator {
+	private readonly validated = new WeakMap<object, SizeInfo>();
 	/** The lengths of stored lists that have gaps. */
 	private readonly gapped = new WeakMap<object, number>();
 	/** Whether it has met buffers. Few games have any, and without them there is nothing to copy. */
@@ -100,7 +100,7 @@ export class Admission {
 		measure?: Measure,
 	) {
 		this.sizes = measure !== undefined ? new TrueSizes(measure) : undefined;
-		this.quick = new QuickWalk(this.admitted, this.names, maxBytes);
+		this.quick = new QuickWalk(this.validated, this.names, maxBytes);
 	}
 
 	/**
@@ -110,15 +110,15 @@ export class Admission {
 	 *
 	 * Nothing can freeze a buffer. So keep a {@link copy} of an admitted value, not the value itself.
 	 */
-	public admit(value: unknown, root = "data", before?: unknown): Admitted | Refused {
+	public validate(value: unknown, root = "data", before?: unknown): Validated | Refused {
 		// Copies of buffers need what is remembered of the tables around them.
-		if (!this.hasBuffers && typeIs(value, "table") && typeIs(before, "table") && this.admitted.has(before)) {
-			const [fresh, bytes] = this.quick.admit(value, before);
+		if (!this.hasBuffers && typeIs(value, "table") && typeIs(before, "table") && this.validated.has(before)) {
+			const [fresh, bytes] = this.quick.validate(value, before);
 			if (fresh !== undefined) return { ok: true, bytes: bytes!, fresh };
 		}
-		const admitted = this.walk(value, root, undefined, before);
+		const validated = this.walk(value, root, undefined, before);
 		// What is remembered of a table is an upper bound, so a closer look may find that all fits.
-		return admitted.ok || admitted.isRough !== true ? admitted : this.walk(value, root, noPause, before);
+		return validated.ok || validated.isRough !== true ? validated : this.walk(value, root, noPause, before);
 	}
 
 	/**
@@ -126,7 +126,7 @@ export class Admission {
 	 * Undefined if nothing changes, or anything is unusual. Does not yield.
 	 */
 	public withSum(data: object, field: string, amount: number): object | undefined {
-		const known = this.admitted.get(data);
+		const known = this.validated.get(data);
 		const old = (data as Map<string, unknown>).get(field);
 		if (known === undefined || this.hasBuffers || !typeIs(old, "number")) return undefined;
 		const sum = old + amount;
@@ -135,14 +135,14 @@ export class Admission {
 		if (bytes > this.maxBytes) return undefined;
 		const made = table.clone(data as Map<string, unknown>);
 		made.set(field, sum);
-		this.admitted.set(made, sizeInfo(bytes, heightOf(known), false));
+		this.validated.set(made, sizeInfo(bytes, heightOf(known), false));
 		return table.freeze(made);
 	}
 
 	/** The true size of a storable value, where that can be had; else `bound`. */
 	private measured(value: unknown, bound: number): number {
 		const { sizes } = this;
-		return sizes !== undefined && bound <= MOST_OVERSTATED * this.maxBytes
+		return sizes !== undefined && bound <= MAX_OVERSTATED * this.maxBytes
 			? math.min(bound, sizes.measure(value))
 			: bound;
 	}
@@ -162,11 +162,11 @@ export class Admission {
 	 * not remembered. `pause` is called now and then and may yield. Nobody else may have the data.
 	 */
 	public receive(value: unknown, pause: () => void = noPause): void {
-		if (!typeIs(value, "table") || this.admitted.has(value)) return;
-		const [fine, weight] = pcall(() => receiveTable(value as Map<string, unknown>, this.admitted, pause)[0]);
-		if (fine && holdsBuffers(this.admitted.get(value)!)) this.hasBuffers = true;
+		if (!typeIs(value, "table") || this.validated.has(value)) return;
+		const [isOk, weight] = pcall(() => receiveTable(value as Map<string, unknown>, this.validated, pause)[0]);
+		if (isOk && holdsBuffers(this.validated.get(value)!)) this.hasBuffers = true;
 		// Only now: an exact size takes longer.
-		if (fine && weight * MOST_ESCAPED > this.maxBytes) this.walk(value, "data", pause);
+		if (isOk && weight * MAX_ESCAPED > this.maxBytes) this.walk(value, "data", pause);
 	}
 
 	/**
@@ -195,7 +195,7 @@ export class Admission {
 	/** The JSON size of an admitted value, in bytes. It may be an upper bound if it is at most `enough`. */
 	public bytesOf(value: unknown, enough: number): number {
 		// Every save asks.
-		const known = this.admitted.get(value as object);
+		const known = this.validated.get(value as object);
 		if (known !== undefined && bytesOf(known) <= math.min(enough, this.maxBytes)) return bytesOf(known);
 		const noted = this.sizes?.noted(value);
 		if (noted !== undefined && noted <= enough) return noted;
@@ -207,7 +207,7 @@ export class Admission {
 	}
 
 	/** With `pause` it also walks what was admitted before. */
-	private walk(value: unknown, root: string, pause?: () => void, before?: unknown): Admitted | Refused {
+	private walk(value: unknown, root: string, pause?: () => void, before?: unknown): Validated | Refused {
 		const walk: Walk = { met: new Map(), buffers: 0, pause };
 		const found = typeIs(value, "table")
 			? this.visit(value, 0, walk)
@@ -232,7 +232,7 @@ export class Admission {
 		let fresh = 0;
 		for (const [each, known] of pairs(walk.met)) {
 			if (!table.isfrozen(each)) table.freeze(each);
-			this.admitted.set(each, known);
+			this.validated.set(each, known);
 			fresh += 1;
 		}
 		return { ok: true, bytes, fresh };
@@ -244,20 +244,20 @@ export class Admission {
 	 */
 	public copy<V>(value: V): V {
 		if (!this.hasBuffers) return value;
-		const found = typeIs(value, "table") ? this.admitted.get(value) : undefined;
+		const found = typeIs(value, "table") ? this.validated.get(value) : undefined;
 		if (found === undefined || !holdsBuffers(found)) return value;
 		const copy = table.clone(value as unknown as Map<unknown, unknown>);
 		for (const [key, child] of pairs(copy)) {
 			copy.set(key, typeIs(child, "buffer") ? buffer.fromstring(buffer.tostring(child)) : this.copy(child));
 		}
-		this.admitted.set(copy, found);
+		this.validated.set(copy, found);
 		return table.freeze(copy) as unknown as V;
 	}
 
 	/** Walks a table, and answers what is known of it then; undefined where it is refused. */
 	private visit(value: object, depth: number, walk: Walk): SizeInfo | undefined {
 		const { met } = walk;
-		const seen = (walk.pause === undefined ? this.admitted.get(value) : undefined) ?? met.get(value);
+		const seen = (walk.pause === undefined ? this.validated.get(value) : undefined) ?? met.get(value);
 		if (seen === OPEN) return refuse(walk, "contains itself; store a key to it instead");
 		if (seen !== undefined) {
 			if (holdsBuffers(seen)) walk.buffers += 1;
@@ -309,7 +309,7 @@ export class Admission {
 			return refuse(walk, "mixes named fields with array elements, and one kind would be lost; keep them apart");
 		}
 		// A walk for the exact size also meets stored lists that have passed before.
-		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.admitted.has(value)) {
+		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.validated.has(value)) {
 			const reason = `is an array with holes (${places} elements up to place ${last}); remove an element with table.remove, put false into an empty slot, or use strings as keys`;
 			return refuse(walk, reason);
 		}

@@ -9,7 +9,7 @@ type Fields = Map<defined, unknown>;
 export type Measure = (value: unknown) => number;
 
 /** The bytes that `value` has in places where `old` has something else, at most. Gives up above `most`. */
-function addedBytes(value: unknown, old: unknown, most: number): number {
+function addedBytes(value: unknown, old: unknown, max: number): number {
 	if (!typeIs(value, "table")) return leafBytes(value)!;
 	const isAlike = typeIs(old, "table") && 1 in old === 1 in value;
 	const before = isAlike ? (old as Fields) : undefined;
@@ -17,9 +17,9 @@ function addedBytes(value: unknown, old: unknown, most: number): number {
 	for (const [key, child] of pairs(value as Fields)) {
 		const was = before?.get(key);
 		if (rawequal(was, child)) continue;
-		bytes += addedBytes(child, was, most - bytes);
+		bytes += addedBytes(child, was, max - bytes);
 		if (was === undefined) bytes += COMMA + (typeIs(key, "string") ? stringBytes(key)! + COLON : 0);
-		if (bytes > most) break;
+		if (bytes > max) break;
 	}
 	return bytes;
 }
@@ -43,10 +43,9 @@ export class TrueSizes {
 	}
 
 	/** A size of at most `most` that a storable value does not exceed; undefined if only measuring can tell. */
-	public within(most: number, value: unknown, before: unknown): number | undefined {
+	public within(max: number, value: unknown, before: unknown): number | undefined {
 		const was = this.noted(before);
-		const bytes =
-			this.noted(value) ?? (was !== undefined ? was + addedBytes(value, before, most - was) : math.huge);
-		return bytes <= most ? bytes : undefined;
+		const bytes = this.noted(value) ?? (was !== undefined ? was + addedBytes(value, before, max - was) : math.huge);
+		return bytes <= max ? bytes : undefined;
 	}
 }

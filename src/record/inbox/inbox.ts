@@ -1,39 +1,45 @@
 import { hasRoomFor, withIds } from "./messageIds";
 import { StoredMessage, StoredRecord } from "../types";
 
-/** The most messages that wait in one record. */
-const MOST_MESSAGES = 50;
-/** The most that they take together, in bytes of JSON text. */
-const MOST_BYTES = 16_384;
+/** The most messages in one record's inbox. */
+const MAX_MESSAGES = 50;
+/** The most bytes of JSON for all messages in an inbox. */
+const MAX_BYTES = 16_384;
 
-/** Names a message that waits with its sender. Earlier releases do not know the name, and leave it in the inbox. */
+/**
+ * The name of a rejected message that is stored in its sender's inbox. Earlier releases do not know it, and leave it
+ * there.
+ */
 export const KEPT = "CKKept";
 
-/** Whether a record only keeps this message for somebody else. A game may have given the name to one of its own. Pure. */
+/**
+ * Returns true for a rejected message that waits in its sender's inbox. The name alone is not enough, since a game may
+ * use it. Pure.
+ */
 export function isKept({ Name, Value }: StoredMessage): boolean {
 	return Name === KEPT && typeIs(Value, "table") && "Place" in Value && "Key" in Value;
 }
 
-/** Data with the effect of messages. */
+/** The result of applying inbox messages to data. */
 export interface Delivered {
 	readonly data: unknown;
-	/** The messages whose effect the data have now. The others wait. */
+	/** The messages that were applied. The others stay in the inbox. */
 	readonly taken: ReadonlyArray<StoredMessage>;
 }
 
-/** The ids that a record knows, whether their messages wait or not. */
+/** Returns the ids of all messages that a record has applied or has in its inbox. */
 function idsOf({ Meta }: StoredRecord): ReadonlyArray<string> {
 	return [...(Meta.MessageIds ?? []), ...(Meta.Inbox ?? []).map(({ Id }) => Id)];
 }
 
-/** The record with these messages waiting. Pure. */
+/** Returns the record with this inbox. Pure. */
 export function withInbox(record: StoredRecord, inbox: ReadonlyArray<StoredMessage>): StoredRecord {
 	return { ...record, Meta: { ...record.Meta, Inbox: inbox.isEmpty() ? undefined : inbox } };
 }
 
 /**
- * The record once data are written that have the effect of these messages: they wait no longer, and their ids are
- * remembered. What else waits stays. Pure.
+ * Moves the messages with these ids from the inbox to the list of applied ids. Use this in the write that stores their
+ * effect. Pure.
  */
 export function withoutMessages(record: StoredRecord, ids: ReadonlyArray<string>): StoredRecord {
 	const { Inbox = [], MessageIds = [] } = record.Meta;
@@ -46,21 +52,22 @@ export function withoutMessages(record: StoredRecord, ids: ReadonlyArray<string>
 	return { ...left, Meta: { ...left.Meta, MessageIds: withIds(MessageIds, found) } };
 }
 
-/** The messages that wait, with one more; undefined if there is no room for it. */
+/** Returns the record with one more message in its inbox, or undefined if the inbox is full. */
 export function withOne(
 	record: StoredRecord,
 	message: StoredMessage,
 	bytesOf: (message: StoredMessage) => number,
 ): StoredRecord | undefined {
 	const { Inbox = [] } = record.Meta;
-	// Two players who keep messages for each other must not block each other by that.
+	// Kept messages do not count towards the limits. Otherwise two players who keep messages for each other would block
+	// each other.
 	const inbox = [...Inbox.filter((each) => !isKept(each)), message];
 	const bytes = inbox.reduce((sum, each) => sum + bytesOf(each), 0);
-	const fits = inbox.size() <= MOST_MESSAGES && bytes <= MOST_BYTES && hasRoomFor(message.Id, idsOf(record));
+	const fits = inbox.size() <= MAX_MESSAGES && bytes <= MAX_BYTES && hasRoomFor(message.Id, idsOf(record));
 	return fits ? withInbox(record, [...Inbox, message]) : undefined;
 }
 
-/** The record with data that have the effect of messages. Pure. */
+/** Returns the record with the delivered data, and without the messages that were applied. Pure. */
 export function withDelivered(record: StoredRecord, { data, taken }: Delivered): StoredRecord {
 	return {
 		...withoutMessages(

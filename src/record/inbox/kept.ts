@@ -2,30 +2,36 @@ import { recordIn } from "../shape";
 import { StoredMessage, StoredRecord } from "../types";
 import { isKept, withInbox } from "./inbox";
 
-/** The value of a kept message: the message that the recipient's record has refused. Field names are the stored format. */
+/**
+ * A message that its recipient's record rejected, stored with its sender for later delivery. Field names must not
+ * change.
+ */
 export interface KeptValue {
-	/** The recipient's store with its scope, and key. */
+	/** The recipient's store with its scope, and the recipient's key. */
 	readonly Place: string;
 	readonly Key: string;
 	readonly UserId?: number;
 	readonly Name: string;
 	readonly Value?: unknown;
-	/** The last transaction that has set out to deliver it. If its marker says committed, the message has arrived. */
+	/** The id of the last transaction that tried to deliver it. If that is committed, the message has arrived. */
 	readonly Via?: string;
 }
 
-/** A change of the sender's record, and the kept message as that leaves it: undefined if it is gone. */
+/** The result of a transform of the sender's record. `kept` is the message afterwards, or undefined if it is gone. */
 export interface KeptDecision {
 	readonly write?: StoredRecord;
 	readonly kept?: KeptValue;
 }
 
-/** How many messages an inbox keeps for others. Pure. */
+/** Returns the number of rejected messages that an inbox holds for other recipients. Pure. */
 export function countKept(inbox: ReadonlyArray<StoredMessage> | undefined): number {
 	return inbox?.filter(isKept).size() ?? 0;
 }
 
-/** Adds messages to their sender's inbox, beyond its limits, unless they are there. `isLost`: it has no record. Pure. */
+/**
+ * Adds rejected messages to their sender's inbox, ignoring its limits. Idempotent. `isLost` means the sender has no
+ * record. Pure.
+ */
 export function keep(
 	value: unknown,
 	messages: ReadonlyArray<StoredMessage>,
@@ -36,7 +42,10 @@ export function keep(
 	return Inbox.some(({ Id }) => Id === messages[0].Id) ? {} : { write: withInbox(record, [...Inbox, ...messages]) };
 }
 
-/** The compare-and-set by which transaction `via` alone may deliver a kept message. `aborted` had that right before. Pure. */
+/**
+ * Gives transaction `via` the sole right to deliver a kept message, if the `aborted` transaction still has that right.
+ * Pure.
+ */
 export function claimKept(value: unknown, id: string, aborted: string | undefined, via: string): KeptDecision {
 	const record = recordIn(value);
 	const inbox = record?.Meta.Inbox ?? [];
@@ -52,7 +61,7 @@ export function claimKept(value: unknown, id: string, aborted: string | undefine
 	};
 }
 
-/** Removes a kept message that has arrived. Pure. */
+/** Removes a kept message from its sender's inbox, once it has been delivered. Pure. */
 export function dropKept(value: unknown, id: string): KeptDecision {
 	const record = recordIn(value);
 	const inbox = record?.Meta.Inbox ?? [];

@@ -5,76 +5,81 @@ import { err, ok, Result } from "../../result";
 import { noYield } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
-import { Admission } from "../../data/check/storable";
+import { Validator } from "../../data/check/storable";
 import { Delivered, isKept } from "./inbox";
 import { detached, writableCopy } from "../../data/copies";
 import { warnOnce } from "../../util/warnings";
 import { StoredMessage, StoredRecord } from "../types";
 
-/** Largest message, in bytes of its JSON text. */
+/** The size limit for a message's value, in bytes of JSON. */
 const MESSAGE_BYTES = 4096;
-/** The other parts of a stored message, in bytes: its id, its name, its transaction. */
+/** The bytes reserved for a stored message's id, name and transaction id. */
 const FRAME_BYTES = 200;
 
-/** A message with any other field is for a newer version of Baton. */
+/** The known fields of a stored message. A message with any other field is left for a newer version of Baton. */
 const FIELDS = new Set(["Id", "Name", "Value", "Tx"]);
 
-/** `recipient` is the open profile whose data these are, if there is one. */
+/** A message handler. `recipient` is the open profile that owns `data`, if there is one. */
 type Apply = (data: object, message: unknown, recipient?: object) => object;
 
-/** What messages make of a driver's data. */
+/** The result of {@link MessageRules.deliver}. */
 export interface Delivery<T extends object> extends Delivered {
 	readonly data: DeepReadonly<T>;
-	/** Those that could not be applied. They wait, and the next load tries them again. */
+	/** The messages that could not be applied. They stay in the inbox, and the next load retries them. */
 	readonly refused: ReadonlyArray<StoredMessage>;
 }
 
-/** The data of a record. `taken` are the messages without which they would be refused. */
+/** A record's validated data. `taken` are the messages that had to be applied to make it valid. */
 export type Opened<T extends object> = GatedData<T> & Pick<Delivered, "taken">;
 
-/** The kinds of messages that a driver knows, and what each does to a player's data. */
+/**
+ * Holds a driver's message handlers, and applies inbox messages to data.
+ *
+ * Invariant: a message that is unknown, fails or is not committed stays in the inbox, and blocks no later message.
+ */
 export class MessageRules<T extends object> {
-	/** Called with a message of a transaction that a record still holds: its sender may have crashed. Does not yield. */
+	/**
+	 * Called for an inbox message that still waits for its transaction, whose sender may have crashed. Must not yield.
+	 */
 	public onBound: (key: string, message: StoredMessage) => void = () => {};
-	/** Called with a message that a record keeps for somebody else. Does not yield. */
+	/** Called for a rejected message that the record holds for another recipient. Must not yield. */
 	public onKept: (key: string, message: StoredMessage) => void = () => {};
 	private readonly kinds = new Map<string, Apply>();
-	private readonly admission: Admission;
+	private readonly validator: Validator;
 
 	public constructor(
 		private readonly gate: DataGate<T>,
 		private readonly platform: Platform,
 	) {
-		this.admission = new Admission(MESSAGE_BYTES, (value) => storedSize(platform.http, value));
+		this.validator = new Validator(MESSAGE_BYTES, (value) => storedSize(platform.http, value));
 	}
 
-	/** Adds a kind of messages; false if there is one of this name. Does not yield. */
+	/** Registers a message handler. Returns false if the name is taken. Does not yield. */
 	public define(name: string, apply: (data: never, message: never, recipient: never) => object): boolean {
 		if (this.kinds.has(name)) return false;
 		this.kinds.set(name, apply as Apply);
 		return true;
 	}
 
-	/** Checks what a message carries, and returns a frozen copy. Errors: `invalid_data`. Does not yield. */
-	public admit(key: string, store: string, value: unknown): Result<unknown> {
+	/** Validates a message's value, and returns a frozen copy. Errors: `invalid_data`. Does not yield. */
+	public validate(key: string, store: string, value: unknown): Result<unknown> {
 		if (value === undefined) return ok(undefined);
 		const copy = detached(value);
-		const admitted = this.admission.admit(copy, "message");
-		if (admitted.ok) return ok(copy);
-		const message = `Baton: a message to "${key}" in store "${store}" was not sent: ${admitted.path} ${admitted.reason}.`;
-		return err(new BatonError("invalid_data", message, { store, key, path: admitted.path }));
+		const validated = this.validator.validate(copy, "message");
+		if (validated.ok) return ok(copy);
+		const message = `Baton: a message to "${key}" in store "${store}" was not sent: ${validated.path} ${validated.reason}.`;
+		return err(new BatonError("invalid_data", message, { store, key, path: validated.path }));
 	}
 
-	/** The size of a stored message at most, in bytes. Does not yield. */
+	/** Returns an upper bound for a stored message's size, in bytes. Does not yield. */
 	public bytesOf({ Value }: StoredMessage): number {
 		if (Value === undefined) return FRAME_BYTES;
 		return FRAME_BYTES + math.min(storedSize(this.platform.http, Value), MESSAGE_BYTES);
 	}
 
 	/**
-	 * Applies messages to the data of `key`, in their order. Those that this server does not know wait, and so do those
-	 * whose function fails and those of a transaction that is not known to be committed. Later ones go past them. Pure, but
-	 * that the first failure of each is warned about. Does not yield.
+	 * Applies messages to the data of `key` in order, and skips those that must stay in the inbox. It has no side
+	 * effects except callbacks, and a warning for each handler's first failure. Does not yield.
 	 */
 	public deliver(
 		key: string,
@@ -105,7 +110,7 @@ export class MessageRules<T extends object> {
 		return { data: current, taken, refused };
 	}
 
-	/** The data of a record, with the effect of the messages that wait there. Errors: those of `gate.fromRecord`. */
+	/** Returns a record's data with its inbox messages applied. Errors: those of `gate.fromRecord`. */
 	public dataOf(key: string, record: StoredRecord): Result<Delivery<T>> {
 		const opened = this.open(key, record);
 		if (!opened.success) return opened;
@@ -119,12 +124,13 @@ export class MessageRules<T extends object> {
 	}
 
 	/**
-	 * As `gate.fromRecord`. Data that it refuses get the waiting messages, in order, until they pass: support's edit has to
-	 * reach the records that need it most. If they never pass, no message is taken. Does not yield.
+	 * Like `gate.fromRecord`, but if the data is invalid, applies the inbox messages in order until it is valid. That
+	 * lets support repair a record with a message. If the data stays invalid, no message counts as applied. Does not
+	 * yield.
 	 */
 	public open(key: string, record: StoredRecord): Result<Opened<T>> {
 		const taken = new Array<StoredMessage>();
-		const gated = this.gate.fromRecord(key, record, (refused, admit) => {
+		const gated = this.gate.fromRecord(key, record, (refused, validate) => {
 			let data = refused;
 			for (const message of record.Meta.Inbox ?? []) {
 				const kind = message.Tx === undefined ? this.kindOf(message) : undefined;
@@ -133,15 +139,15 @@ export class MessageRules<T extends object> {
 				if (!ran.ok || !typeIs(ran.value, "table")) continue;
 				data = ran.value;
 				taken.push(message);
-				const admitted = admit(data);
-				if (admitted.success) return admitted.value;
+				const validated = validate(data);
+				if (validated.success) return validated.value;
 			}
 		});
 		return gated.success ? ok({ ...gated.value, taken }) : gated;
 	}
 
 	private run(kind: Apply, data: object, value: unknown, recipient?: object) {
-		// The function may put the message into its draft and change it there, and may run again.
+		// Pass a copy of the value, since the handler may put it into its draft and change it, and may run again.
 		return noYield(
 			() => kind(this.gate.forGame(data), writableCopy(value), recipient),
 			this.platform.task.cancel,
@@ -167,8 +173,8 @@ export class MessageRules<T extends object> {
 		const ran = this.run(kind, data, Value, recipient);
 		if (!ran.ok) return this.refuse(key, Name, `its function ${ran.yielded ? "yielded" : `threw: ${ran.message}`}`);
 		const filled = this.gate.filled(ran.value);
-		const admitted = filled.success ? this.gate.admit(key, filled.value, data, undefined, kind) : filled;
-		return admitted.success ? admitted.value : this.refuse(key, Name, admitted.error.message);
+		const validated = filled.success ? this.gate.validate(key, filled.value, data, undefined, kind) : filled;
+		return validated.success ? validated.value : this.refuse(key, Name, validated.error.message);
 	}
 
 	private refuse(key: string, name: string, why: string): undefined {

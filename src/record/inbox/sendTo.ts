@@ -1,5 +1,5 @@
 import { Result } from "../../result";
-import { Entered, entryOf, Obstacle, RecordRules } from "../entry";
+import { Admitted, admissionOf, Obstacle, RecordRules } from "../admission";
 import { FoundElsewhere, LegacyKeyInfo } from "../../legacy/importLegacy";
 import { Delivered, withInbox, withOne, withDelivered } from "./inbox";
 import { compareMigrations } from "../../data/migrations";
@@ -11,86 +11,89 @@ import { KEEPS_OUT_LAPIS } from "../../legacy/fromLapis";
 import { KEEPS_OUT_PROFILE_STORE } from "../../legacy/fromProfileStore";
 import { MESSAGES } from "../../util/timing";
 
-/** A message on its way. */
+/** A message that is being sent. */
 export interface SentMessage extends StoredMessage {
 	/**
-	 * The message waits in the record already, for its transaction. That is committed, so the message counts from now on.
-	 * If the message is not there any more, somebody else has seen to that.
+	 * True if the message is already in the inbox and its transaction has committed, so it only has to be made
+	 * deliverable. If it is no longer there, another server has already done that.
 	 */
 	readonly isCommitted?: boolean;
 }
 
-/** Everything that a send goes by. */
+/** The input of {@link sendTo}. */
 export interface SendRequest extends RecordRules {
-	/** What is sent, in order. */
+	/** The messages to send, in order. */
 	readonly messages: ReadonlyArray<SentMessage>;
-	/** Whether those after a message without room wait with it, since it will be sent again. */
+	/** True if a message that does not fit will be retried. Later messages then wait too, which keeps their order. */
 	readonly isSentAgain?: boolean;
-	/** Who sends. It takes no lock, but a record of another library may be under one. */
+	/** The sender. It takes no lock, but must respect another library's lock on a value that it would import. */
 	readonly claim: Claim;
-	/** As in `Knowledge`. */
+	/** See `Knowledge.elsewhere`. */
 	readonly elsewhere?: FoundElsewhere;
 	readonly keyInfo?: LegacyKeyInfo;
 	/** The size of a message, in bytes of JSON text. Pure. */
 	readonly bytesOf: (message: StoredMessage) => number;
-	/** The data of a record, in this server's format, with the effect of the messages that wait there. Pure. */
+	/** Returns a record's migrated data with its inbox messages applied. Pure. */
 	readonly deliver: (record: StoredRecord) => Result<Delivered>;
 }
 
-/** What became of one message. `full`: it was not sent, since the record takes no more. */
+/** The result for one message. `full` means it was not sent, because the inbox is full. */
 export type SendOutcome = "applied" | "queued" | "full";
 
 export type SendDecision =
 	| {
 			readonly write?: StoredRecord;
 			readonly keep?: undefined;
-			/** The record as it is now. */
+			/** The record after this transform. */
 			readonly record: StoredRecord;
-			/** In the order of the messages. */
+			/** One outcome for each message, in order. */
 			readonly outcomes: ReadonlyArray<SendOutcome>;
 	  }
-	/** The stored value is no record of Baton, and cannot become one now. */
+	/** The stored value is not a Baton record, and cannot be imported now. */
 	| ({ readonly write?: undefined } & Obstacle);
 
-/** Whether the data of a record may be changed by whoever sends: nobody has it, is about to, or can come back to it. */
+/**
+ * Returns true if a sender may change the record's data: it has no lock or commit, and no session can still reacquire
+ * it.
+ */
 function isFree(record: StoredRecord, updatedTime: number | undefined, request: SendRequest): boolean {
 	const { Data, Lock, Pending, Meta } = record;
 	if (Data === undefined || Lock !== undefined || Pending !== undefined || Meta.PendingTransaction !== undefined)
 		return false;
-	// A gift must not migrate the record: older servers, where its player may join next, would refuse the record then.
+	// A message must not migrate the record, or older servers would reject it when its player joins one.
 	if (compareMigrations(Meta.Migrations, request.migrations) !== "same") return false;
 	const { storeNow, wallNow } = request.claim;
 	if (Meta.ReleasedToken === undefined || updatedTime === undefined) return true;
 	return (storeNow ?? wallNow) - updatedTime > MESSAGES.afterRelease;
 }
 
-/** The record with all that waits applied, if nobody has it. */
+/** Applies all inbox messages to the record, if it is free. */
 function applied(record: StoredRecord, updatedTime: number | undefined, request: SendRequest): StoredRecord {
 	if (record.Meta.Inbox === undefined || !isFree(record, updatedTime, request)) return record;
 	const delivered = request.deliver(record);
 	if (!delivered.success || delivered.value.taken.isEmpty()) return record;
 	const after = withDelivered(record, delivered.value);
-	// Nobody may go on from the data as they were before.
+	// Clear `ReleasedToken`, so that the last session cannot resume with its outdated data.
 	return { ...after, Meta: { ...after.Meta, ReleasedToken: undefined } };
 }
 
 /**
- * Sends messages to whoever has a record. They are put into its inbox. If nobody has the record, all that waits there is
- * applied in the same write. Lock, turn and number stay as they are. If nothing is stored, the record is made.
+ * Adds messages to a record's inbox, and creates the record if needed. If no session has it, the same write applies all
+ * waiting messages. The lock stays unchanged.
  *
- * Harmless when it crashes, runs again or lands late: a record knows the id of every message that it has seen.
+ * Safe to repeat or apply late: a record remembers the id of every recent message.
  */
 export function sendTo(value: unknown, updatedTime: number | undefined, request: SendRequest): SendDecision {
 	const { messages, bytesOf, claim, elsewhere, keyInfo } = request;
 	const shape = shapeOf(value);
-	// A record that is there gets its messages whatever stands in the way of its data.
-	const entry: Entered | Obstacle =
+	// An existing record accepts messages even while it is locked or in a commit.
+	const admission: Admitted | Obstacle =
 		shape.kind === "record"
 			? { record: shape.record, from: "record", isSettled: false }
-			: (entryOf(value, updatedTime, request, { claim, elsewhere, keyInfo }) as Entered | Obstacle);
-	if (entry.keep !== undefined) return entry;
-	// What waits makes room first: nobody else will, as long as the player stays away.
-	let record = applied(entry.record, updatedTime, request);
+			: (admissionOf(value, updatedTime, request, { claim, elsewhere, keyInfo }) as Admitted | Obstacle);
+	if (admission.keep !== undefined) return admission;
+	// Apply the waiting messages first to make room. Nothing else empties the inbox while the player is offline.
+	let record = applied(admission.record, updatedTime, request);
 	const full = new Set<SentMessage>();
 	for (const message of messages) {
 		const { Inbox = [], MessageIds = [] } = record.Meta;
@@ -113,19 +116,20 @@ export function sendTo(value: unknown, updatedTime: number | undefined, request:
 		if (full.has(message)) return "full";
 		return isAmong(message.Id, waiting) ? "queued" : "applied";
 	});
-	// Nothing is made for a message that is gone with its record, since the user was erased.
-	if (record === entry.record) return { record, outcomes };
+	// Write nothing if nothing has changed. That also avoids recreating an erased user's record for a committed
+	// message.
+	if (record === admission.record) return { record, outcomes };
 	return { write: record.Data === undefined ? placeholderOf(record) : record, record, outcomes };
 }
 
-/** How a message of an aborted transaction left the record. */
+/** The result of {@link withdraw}. */
 export type WithdrawDecision =
 	{ readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "notThere" };
 
 /**
- * Takes back a message whose transaction is off.
+ * Removes the message of an aborted transaction from an inbox.
  *
- * Harmless when it crashes, runs again or lands late: it removes only a message that still waits for that transaction.
+ * Safe to repeat or apply late: it removes only a message that still waits for that transaction.
  */
 export function withdraw(value: unknown, { Id, Tx }: StoredMessage): WithdrawDecision {
 	const shape = shapeOf(value);
@@ -136,11 +140,11 @@ export function withdraw(value: unknown, { Id, Tx }: StoredMessage): WithdrawDec
 }
 
 /**
- * What is stored if somebody outside the game has sent messages to a user who has never played. The sender does not know how
- * the game's data begin. The first load makes the real record, with these messages.
+ * Returns the value to store when the admin CLI sends messages to a user who has never played. The CLI does not know
+ * the game's defaults, so the first load creates the real record and takes over these messages.
  *
- * The sender does not know either whether the game moves over from another library just now. An old server that met the
- * messages would replace them with a profile of its own. So the record keeps both libraries out. Pure.
+ * The CLI also cannot know whether the game is migrating from another library, whose servers would overwrite the
+ * messages. So the value locks both ProfileStore and Lapis out. Pure.
  */
 export function placeholderOf({ Meta }: StoredRecord): StoredRecord {
 	return { ...KEEPS_OUT_PROFILE_STORE, ...KEEPS_OUT_LAPIS, Data: {}, Meta: { ...Meta, IsNew: true } };

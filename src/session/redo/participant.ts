@@ -1,7 +1,7 @@
 import { StoredTail } from "../../record/tail";
 import { Commit, CommitView } from "../commit";
 import { SessionContext } from "../context";
-import { Ledger } from "../ledger";
+import { WriteSequence } from "../writeSequence";
 import { LiveData } from "../liveData";
 import { IDLE, RedoEvent, RedoState, redoTransition } from "./state";
 import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
@@ -45,7 +45,7 @@ export class RedoParticipant {
 
 	public constructor(
 		private readonly host: RedoHost,
-		private readonly sequence: Pick<Ledger, "lastSent" | "rangesUpTo" | "skipTo">,
+		private readonly sequence: Pick<WriteSequence, "lastSent" | "rangesUpTo" | "skipTo">,
 	) {
 		this.tracker = redoTrackerOf(host.context.store.platform);
 	}

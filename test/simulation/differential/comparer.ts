@@ -78,12 +78,12 @@ export class Comparer {
 	): void {
 		const { library } = this.program;
 		const wanted = theirs.to! - theirs.from;
-		let most = wanted + SLACK_SECONDS;
+		let max = wanted + SLACK_SECONDS;
 		if (kind === "join" && this.mayMeetOtherLock(from, to))
-			most = math.max(most, AFTER_CRASH_SECONDS[library] + SLACK_SECONDS);
+			max = math.max(max, AFTER_CRASH_SECONDS[library] + SLACK_SECONDS);
 		// ProfileService confirms a purchase with its next autosave, whose phase differs between the runs.
-		if (kind === "receipt" && library === "ProfileService") most += PERIOD_SECONDS.ProfileService;
-		if (to - from <= most || this.followsFault(from + most)) return;
+		if (kind === "receipt" && library === "ProfileService") max += PERIOD_SECONDS.ProfileService;
+		if (to - from <= max || this.followsFault(from + max)) return;
 		this.alarms.push({
 			name: `${id} waits longer`,
 			detail: string.format("%.1f s, not %.1f s", to - from, wanted),

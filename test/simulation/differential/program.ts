@@ -4,7 +4,7 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { Library, STORE } from "../fleet/games";
 
 /** A listener yields for less than the quickest read at `live`, 75 ms. Beyond that, the originals lose its change too. */
-const MOST_FRAMES = 4;
+const MAX_FRAMES = 4;
 
 export const KEYS = ["Player_1", "Player_2"];
 /** Servers run in these slots. One that has ended is replaced when its slot is next used. */
@@ -236,7 +236,7 @@ export function drawProgram(seed: number): Program {
 	const traits: Omit<Program, "steps"> = {
 		library,
 		profile: random.chance(0.75) ? "live" : "fast",
-		yields: random.chance(0.3) ? { listener, frames: random.integer(1, MOST_FRAMES) } : undefined,
+		yields: random.chance(0.3) ? { listener, frames: random.integer(1, MAX_FRAMES) } : undefined,
 		cancels: random.chance(0.5),
 		hasStudio: random.chance(0.15),
 		hasOutside: random.chance(0.15),

@@ -93,7 +93,7 @@ function unsettled(stage: Stage): void {
 	server.crash();
 }
 
-/** A stuck commit gets a will. Then one more of its writes lands, and the server crashes. */
+/** A stuck commit gets a redo record. Then one more of its writes lands, and the server crashes. */
 function resumed(stage: Stage): void {
 	const { world, random, holder } = stage;
 	const { server } = holder;

@@ -30,7 +30,7 @@ export function playDrill(seed: number): SideReport {
 		awaitsSweep,
 		lobbies: [],
 	};
-	const [fine, cause] = pcall(() =>
+	const [isOk, cause] = pcall(() =>
 		world.run(() => {
 			const stage = new Stage(rules);
 			play(stage);
@@ -38,10 +38,10 @@ export function playDrill(seed: number): SideReport {
 			heal(world, rules, new Workload(world, rules, SIZE), SIZE);
 		}),
 	);
-	const hasFailed = !fine || !book.violations.isEmpty();
+	const hasFailed = !isOk || !book.violations.isEmpty();
 	return {
 		failure: hasFailed
-			? failureText(`seed ${seed}, its drill (${name})`, world, book, fine ? undefined : cause)
+			? failureText(`seed ${seed}, its drill (${name})`, world, book, isOk ? undefined : cause)
 			: undefined,
 		counts: book.counts,
 		trace: () => world.trace.toText(),

@@ -3,8 +3,8 @@ import { keyOf } from "../lobby";
 import { StoredTails, TAILS } from "../tailLog";
 import { Drill, Stage } from "./stage";
 
-/** A request, a second for the release, the mark, the reply and a load; the first request may come before the subscription. */
-const MARKED_HOP_SECONDS = 10;
+/** A request, a second for the release, the logged release, the reply and a load; the first request may come before the subscription. */
+const LOGGED_HOP_SECONDS = 10;
 
 /** MemoryStore restarts, and a holder's heartbeats need longer than the others', but less than makes it seem dead. */
 function lostMap(stage: Stage): void {
@@ -58,7 +58,7 @@ function echoes(stage: Stage): void {
 }
 
 /** A holder cannot save, and gives its locks up through MemoryStore. The user goes back and forth, also to a third server. */
-function marks(stage: Stage): void {
+function loggedReleases(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	const { server } = holder;
 	const lobbies = [holder, other, stage.open()];
@@ -68,7 +68,7 @@ function marks(stage: Stage): void {
 	stage.wait(0, 5);
 	stage.move(1, other);
 	const since = world.now();
-	while (stage.profileOf(other, 1) === undefined && world.now() - since < MARKED_HOP_SECONDS) world.wait(0.25);
+	while (stage.profileOf(other, 1) === undefined && world.now() - since < LOGGED_HOP_SECONDS) world.wait(0.25);
 	if (stage.profileOf(other, 1) === undefined)
 		stage.book.broken(keyOf(1), "a holder that cannot save keeps its player out");
 	if (random.chance(0.5)) outage.remove();
@@ -150,7 +150,7 @@ export const LOCK_DRILLS: ReadonlyArray<Drill> = [
 	{ name: "a lost map", play: lostMap },
 	{ name: "a holder without MemoryStore", play: cutOff },
 	{ name: "tools and late requests", play: echoes },
-	{ name: "marks", play: marks },
+	{ name: "logged releases", play: loggedReleases },
 	{ name: "a holder that returns", play: returning, bulkyShare: 0.5 },
 	{ name: "late tails", play: lateTails, bulkyShare: 0.7 },
 	{ name: "a sweep", play: sweep, bulkyShare: 0.6, awaitsSweep: true },

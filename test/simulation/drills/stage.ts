@@ -51,8 +51,8 @@ export class Stage {
 	}
 
 	/** Yields for a time between the two. */
-	public wait(least: number, most: number): void {
-		this.world.wait(this.random.between(least, most));
+	public wait(least: number, max: number): void {
+		this.world.wait(this.random.between(least, max));
 	}
 
 	/** Puts a fault in force for so many seconds from now. */

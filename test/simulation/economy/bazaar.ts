@@ -200,10 +200,10 @@ export class Bazaar {
 			return { user, profile, data, isActive: () => profile.active, replace, leave };
 		}
 		const key = `Player_${user}`;
-		const [fine, profile] = pcall(() =>
+		const [isOk, profile] = pcall(() =>
 			"StartSessionAsync" in players ? players.StartSessionAsync(key) : players.LoadProfileAsync(key),
 		);
-		if (!fine || profile === undefined) return leave();
+		if (!isOk || profile === undefined) return leave();
 		return {
 			user,
 			profile,

@@ -1,10 +1,10 @@
-import { Court } from "./court";
+import { CheckerContext } from "./checkerContext";
 import { droppedAt } from "./drops";
 import { describe, Edit } from "./edit";
 import { EXEMPTIONS } from "./exemptions";
 import { hasLargeLog, isTooLarge } from "./sizes";
 import { FAILING, warnsOf } from "./warnings";
-import { needsWill } from "./wills";
+import { needsRedo } from "./redoRecords";
 
 /** A timer may wake this much early. */
 const MOMENT_SECONDS = 0.05;
@@ -13,41 +13,42 @@ const HELD_SECONDS = 5;
 /** Baton reports a failing log from its second failure on, which takes up to this long. */
 const NOTICE_SECONDS = 10;
 
-/** How an edit has landed. A mark stands in for a save. */
+/** How an edit has landed. A logged release stands in for a save. */
 function wayOf({ terms, landed }: Edit): string {
 	if (terms.kind === "message") return "message";
-	return landed!.place === "record" || landed!.place === "mark" ? "save" : "generation";
+	return landed!.place === "record" || landed!.place === "logged release" ? "save" : "generation";
 }
 
 /** Whether the guarantees let `later` be stored without `edit`. */
-function isAllowed(court: Court, edit: Edit, later: Edit): boolean {
+function isAllowed(checker: CheckerContext, edit: Edit, later: Edit): boolean {
 	const { server, key, at, lapse: take = edit.take } = edit;
 	const { at: storedAt } = later.landed!;
 	// Those losses are judged by themselves.
-	if ((take !== undefined && take.at <= storedAt) || isTooLarge(court, edit)) return true;
-	if (math.min(droppedAt(court, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
-	// Its server has logged a will, and cannot know that one of its locks is gone.
+	if ((take !== undefined && take.at <= storedAt) || isTooLarge(checker, edit)) return true;
+	if (math.min(droppedAt(checker, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
+	// Its server has logged a redo record, and cannot know that one of its locks is gone.
 	if ((edit.overruledAt ?? math.huge) <= storedAt) {
-		court.exempt(edit, EXEMPTIONS.overruled);
+		checker.exempt(edit, EXEMPTIONS.overruled);
 		return true;
 	}
 	// Commits queue behind each other, and the backlog passes all of them once the first is slow.
-	const isOnTop = !court.commits.during(server, at, at, key).isEmpty();
-	const isSlow = !court.commits
+	const isOnTop = !checker.commits.during(server, at, at, key).isEmpty();
+	const isSlow = !checker.commits
 		.during(server, storedAt - HELD_SECONDS + MOMENT_SECONDS, math.min(at, storedAt - HELD_SECONDS))
 		.isEmpty();
-	if (isOnTop && isSlow && !needsWill(court, edit, storedAt) && warnsOf(server, at, ["trade"])) {
-		court.exempt(edit, EXEMPTIONS.noWill);
+	if (isOnTop && isSlow && !needsRedo(checker, edit, storedAt) && warnsOf(server, at, ["trade"])) {
+		checker.exempt(edit, EXEMPTIONS.noRedo);
 		return true;
 	}
 	if (wayOf(later) === "generation") return false;
-	const incidents = court.incidentsOf(server);
-	if (!incidents.wasLogDisturbed(at, storedAt) && !hasLargeLog(court, edit, storedAt)) return false;
-	// A mark does not wait for a failing spill, so a brief failure can end before Baton reports it.
-	const isMark = later.landed!.place === "mark";
-	const isBrief = isMark && math.min(edit.landed?.at ?? math.huge, incidents.stoppedAt) <= storedAt + NOTICE_SECONDS;
-	if (!isBrief && !warnsOf(server, at, isOnTop && isMark ? [...FAILING, "trade"] : FAILING)) return false;
-	court.exempt(edit, EXEMPTIONS.savedAhead);
+	const incidents = checker.incidentsOf(server);
+	if (!incidents.wasLogDisturbed(at, storedAt) && !hasLargeLog(checker, edit, storedAt)) return false;
+	// A logged release does not wait for a failing spill, so a brief failure can end before Baton reports it.
+	const isLoggedRelease = later.landed!.place === "logged release";
+	const isBrief =
+		isLoggedRelease && math.min(edit.landed?.at ?? math.huge, incidents.stoppedAt) <= storedAt + NOTICE_SECONDS;
+	if (!isBrief && !warnsOf(server, at, isOnTop && isLoggedRelease ? [...FAILING, "trade"] : FAILING)) return false;
+	checker.exempt(edit, EXEMPTIONS.savedAhead);
 	return true;
 }
 
@@ -63,7 +64,7 @@ function firstHalf(edits: ReadonlyArray<Edit>, index: number): Edit | undefined 
  * Checks that nothing is stored before the earlier edits of its server, since a crash then could duplicate an item.
  * `edits` are those of one server.
  */
-export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
+export function judgeAhead(checker: CheckerContext, edits: ReadonlyArray<Edit>): void {
 	/** For each way to land, the later edit that came first. An exemption for one way must not hide another. */
 	const first = new Map<string, Edit>();
 	const note = (edit: Edit | undefined): void => {
@@ -77,11 +78,11 @@ export function judgeAhead(court: Court, edits: ReadonlyArray<Edit>): void {
 		note(firstHalf(edits, index));
 		for (const way of terms.kind === "session" ? ["generation", "save", "message"] : []) {
 			const later = first.get(way);
-			if (later === undefined || later.landed!.at >= (landed?.at ?? math.huge) || isAllowed(court, edit, later))
+			if (later === undefined || later.landed!.at >= (landed?.at ?? math.huge) || isAllowed(checker, edit, later))
 				continue;
 			const { at, place } = later.landed!;
 			const text = `${describe(edit)} is in no write yet, and the later ${describe(later)} of ${later.key} is in the ${place}`;
-			court.raise({ rule: "ahead", at, key, text, server, edit });
+			checker.raise({ rule: "ahead", at, key, text, server, edit });
 		}
 		note(edit);
 	}

@@ -1,8 +1,8 @@
-import { Court } from "./court";
+import { CheckerContext } from "./checkerContext";
 import { describe, Edit, isUnawares } from "./edit";
 import { BACKOFF_SECONDS, hasLowBudget, overlaps } from "./incidents";
 import { hasLargeLog } from "./sizes";
-import { needsWill } from "./wills";
+import { needsRedo } from "./redoRecords";
 
 /** Seconds within which an edit is sent to the log, as `docs/ship.md` promises. */
 export const LOG_SECONDS = { usual: 4, alone: 5, commit: 7, dropInCommit: 9 };
@@ -21,31 +21,36 @@ export function saveDueAt({ at, terms }: Edit): number {
 }
 
 /** Whether something outside its server may have kept the edit from being saved in this interval. */
-export function isSaveBlocked(court: Court, { server, key, terms }: Edit, from: number, to: number): boolean {
-	const incidents = court.incidentsOf(server);
+export function isSaveBlocked(
+	checker: CheckerContext,
+	{ server, key, terms }: Edit,
+	from: number,
+	to: number,
+): boolean {
+	const incidents = checker.incidentsOf(server);
 	if (overlaps(incidents.ofStores, from, to) || overlaps(incidents.freezes, from, to)) return true;
 	if (terms.kind !== "lockless") return false;
-	const waits = incidents.lockWaits(key, (call) => court.trail.wasLocked(call));
+	const waits = incidents.lockWaits(key, (call) => checker.trail.wasLocked(call));
 	return overlaps(waits, from, to);
 }
 
 /** When the edit must be in the log. Infinite if it has to wait for its own commit. */
-function logDueAt(court: Court, edit: Edit): number {
+function logDueAt(checker: CheckerContext, edit: Edit): number {
 	const { server, key, at, terms } = edit;
 	const usual = at + LOG_SECONDS.usual;
-	if (court.commits.during(server, usual, at).isEmpty())
-		return overlaps(court.incidentsOf(server).alone, at, usual) ? at + LOG_SECONDS.alone : usual;
+	if (checker.commits.during(server, usual, at).isEmpty())
+		return overlaps(checker.incidentsOf(server).alone, at, usual) ? at + LOG_SECONDS.alone : usual;
 	const dueAt = at + LOG_SECONDS[terms.isDropIn === true ? "dropInCommit" : "commit"];
-	return court.commits.during(server, at, at, key).isEmpty() || needsWill(court, edit, dueAt) ? dueAt : math.huge;
+	return checker.commits.during(server, at, at, key).isEmpty() || needsRedo(checker, edit, dueAt) ? dueAt : math.huge;
 }
 
 /**
  * Checks that an edit is logged and saved on time, unless it was dropped first. It has these deadlines only while its
  * server meets no trouble.
  */
-export function checkDeadlines(court: Court, edit: Edit, droppedAt = math.huge): void {
+export function checkDeadlines(checker: CheckerContext, edit: Edit, droppedAt = math.huge): void {
 	const { server, key, at, terms, landed, saved, lapse: take = edit.take } = edit;
-	const incidents = court.incidentsOf(server);
+	const incidents = checker.incidentsOf(server);
 	const endsAt = math.min(
 		incidents.stoppedAt - (incidents.hasClosed ? server.world.switches.teardownSeconds : 0),
 		edit.overwrittenAt ?? math.huge,
@@ -55,25 +60,25 @@ export function checkDeadlines(court: Court, edit: Edit, droppedAt = math.huge):
 	const since = at - BACKOFF_SECONDS;
 	const expectBy = (dueAt: number, doneAt: number, what: string): void => {
 		if (doneAt <= dueAt || overlaps(incidents.ofLog, since, dueAt)) return;
-		if (isSaveBlocked(court, edit, since, dueAt) || hasLargeLog(court, edit, dueAt)) return;
+		if (isSaveBlocked(checker, edit, since, dueAt) || hasLargeLog(checker, edit, dueAt)) return;
 		const text = string.format("%s is in no %s by %.3f (%.3f)", describe(edit), what, dueAt, doneAt);
-		court.raise({ rule: "deadline", at: dueAt, key, text, server, edit });
+		checker.raise({ rule: "deadline", at: dueAt, key, text, server, edit });
 	};
 	const loggedAt = math.min(landed?.sentAt ?? endsAt, endsAt);
-	if (terms.hasTails && loggedAt > at + LOG_SECONDS.usual) expectBy(logDueAt(court, edit), loggedAt, "write");
+	if (terms.hasTails && loggedAt > at + LOG_SECONDS.usual) expectBy(logDueAt(checker, edit), loggedAt, "write");
 
 	const [dueAt, savedAt] = [saveDueAt(edit), math.min(saved?.sentAt ?? endsAt, endsAt)];
 	// Saves yield to commits (rules E6 and E13).
 	const yields =
-		hasLowBudget(server, dueAt) || !court.commits.during(server, dueAt, dueAt - SAVE_SECONDS.write).isEmpty();
+		hasLowBudget(server, dueAt) || !checker.commits.during(server, dueAt, dueAt - SAVE_SECONDS.write).isEmpty();
 	// A session that has lost its lock finds that out with this save, and accepts no edit afterwards.
 	const last = isUnawares(edit)
-		? court.trail
+		? checker.trail
 				.editsOf(key)
 				.filter((other) => other.take === edit.take)
 				.pop()
 		: undefined;
 	if (!yields) expectBy(dueAt, math.max(savedAt, last?.at ?? 0), "save");
 	const kind = landed?.place === "record" ? "unlogged" : "logged";
-	if (savedAt < math.min(dueAt, endsAt) && savedAt - at > LATE_SAVE_SECONDS[kind]) court.reach(REACHED[kind]);
+	if (savedAt < math.min(dueAt, endsAt) && savedAt - at > LATE_SAVE_SECONDS[kind]) checker.reach(REACHED[kind]);
 }

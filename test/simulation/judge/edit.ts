@@ -16,7 +16,7 @@ export interface Terms {
 /** A write that has stored an edit. */
 export interface Landing {
 	readonly at: number;
-	readonly place: "record" | "entry" | "spill" | "mark";
+	readonly place: "record" | "primary" | "spill" | "logged release";
 	/** When the write left its server with its value: the last run of its transform. */
 	readonly sentAt: number;
 }
@@ -35,7 +35,7 @@ export interface Take {
 	readonly young: ReadonlyArray<string>;
 	/** When that server has next had the lock. */
 	regainedAt?: number;
-	/** If it is a will's prepare: the write that has removed the fenced lock. */
+	/** If it is a redo record's prepare: the write that has removed the fenced lock. */
 	removal?: Pick<Take, "by" | "call">;
 }
 
@@ -52,22 +52,22 @@ export interface Edit {
 	saved?: Landing;
 	/** When its record's data first had it. A message waits beside them before. */
 	appliedAt?: number;
-	/** When it last landed in the entry, and which places have it now. */
+	/** When it last landed in the primary log, and which places have it now. */
 	enteredAt?: number;
 	isEntered?: boolean;
 	isSpilled?: boolean;
-	isMarked?: boolean;
+	isReleaseLogged?: boolean;
 	/** Whether a taker would find it in one of them. */
 	isKept?: boolean;
-	/** If only a will has had it: that one's keys, and when its server has taken it back. */
-	heirs?: ReadonlyArray<string>;
+	/** If only a redo record has had it: that one's keys, and when its server has taken it back. */
+	redoKeys?: ReadonlyArray<string>;
 	revokedAt?: number;
-	/** When an ordinary tail has taken it over from a will. */
-	unwilledAt?: number;
-	/** When it was first in a will that nobody could store, because one of its locks was gone. */
+	/** When an ordinary tail has taken it over from a redo record. */
+	leftRedoAt?: number;
+	/** When it was first in a redo record that nobody could store, because one of its locks was gone. */
 	overruledAt?: number;
-	/** Whether the spill has it only in a will. */
-	isSpilledInWill?: boolean;
+	/** Whether the spill has it only in a redo record. */
+	isSpilledInRedo?: boolean;
 	/** The first answered write of tails that had it, or else the last one. */
 	carrier?: TraceCall;
 	/** When its own server took it out of the last place that had it, before the record had it. */

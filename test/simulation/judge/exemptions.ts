@@ -29,14 +29,14 @@ export const EXEMPTIONS = {
 		cause: "During a commit, a participant's lock is taken, the server freezes, or a DataStore call fails or is slow.",
 		permits: "The participants' edits since the commit began are lost.",
 	},
-	noWill: {
-		name: "commit without a will",
+	noRedo: {
+		name: "commit without a redo record",
 		cause: "A slow commit has a lockless key, a message or a profile without a log; or it is aborted, loses a participant, or meets a failing log or a freeze.",
 		permits: "Other edits are stored before the participants' edits, which are lost if the server ends.",
 	},
-	failedWill: {
+	failedRedo: {
 		name: "will not applied",
-		cause: "500 s after a will was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten; or its holder returns, or saves a participant while the log fails.",
+		cause: "500 s after a redo record was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten; or its holder returns, or saves a participant while the log fails.",
 		permits: "The participants' edits since the commit began are lost.",
 	},
 	savedAhead: {

@@ -3,14 +3,14 @@ import { World } from "../../../kit/cloud/world";
 import { awaitRecovery, faultsEndedAt } from "../recovery";
 import { judgeAhead } from "./ahead";
 import { CommitSpans } from "./commitSpans";
-import { Court } from "./court";
+import { CheckerContext } from "./checkerContext";
 import { Alarm, describe, Edit, Terms } from "./edit";
 import { Exemption } from "./exemptions";
 import { Incidents } from "./incidents";
 import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
 import { checkProgress, isPending } from "./progress";
 import { Reader, Trail } from "./trail";
-import { judgeRevoked } from "./wills";
+import { judgeRevoked } from "./redoRecords";
 
 /** How the search's counts begin. */
 export const EXEMPTED = "exempted: ";
@@ -29,7 +29,7 @@ export const SESSION: Terms = { kind: "session", hasTails: true };
  * Checks every edit of a game for safety and progress. The game reports only its calls and their results; everything
  * else comes from the trace. Make it after the game's other listeners of the cloud.
  */
-export class Judge implements Court {
+export class Judge implements CheckerContext {
 	public readonly trail: Trail;
 	public readonly commits = new CommitSpans();
 	public readonly blind = new Set<Server>();

@@ -1,5 +1,5 @@
 import { LOCK_EXPIRY_SECONDS, RECOVERY_SECONDS } from "../recovery";
-import { Court } from "./court";
+import { CheckerContext } from "./checkerContext";
 import { checkDeadlines, isSaveBlocked, saveDueAt } from "./deadlines";
 import { checkDrop, droppedAt } from "./drops";
 import { describe, Edit, isUnawares } from "./edit";
@@ -35,30 +35,30 @@ export function isPending(edit: Edit, healedAt: number): boolean {
  * Checks that the edit's server has saved it, or that an exemption permits its loss. A loss also needs a report, but a
  * report alone permits nothing. `healedAt` is infinite if the faults have not ended.
  */
-export function checkProgress(court: Court, edit: Edit, healedAt: number): void {
+export function checkProgress(checker: CheckerContext, edit: Edit, healedAt: number): void {
 	if (!isAutosaved(edit)) return;
 	const { server, key, landed, saved, take } = edit;
-	const { stoppedAt, closingAt, hasClosed } = court.incidentsOf(server);
+	const { stoppedAt, closingAt, hasClosed } = checker.incidentsOf(server);
 	const dueAt = recoveryDueAt(edit, healedAt);
 	const fail = (problem: string, at = stoppedAt): void =>
-		court.raise({ rule: "progress", at, key, text: `${describe(edit)} ${problem}`, server, edit });
+		checker.raise({ rule: "progress", at, key, text: `${describe(edit)} ${problem}`, server, edit });
 	/** A logged edit is not lost yet: `kept.ts` checks that the next load has it. */
 	const permit = (exemption: Exemption, isReported = () => isReportedLost(edit)): void => {
 		if (landed !== undefined) return;
-		court.exempt(edit, exemption);
+		checker.exempt(edit, exemption);
 		if ((hasClosed || stoppedAt > dueAt) && !isReported()) fail("is lost without a warning");
 	};
-	if (isTooLarge(court, edit)) {
+	if (isTooLarge(checker, edit)) {
 		// Baton warns once in a session, so the warning may be older than the edit.
-		const since = court.trail.takeOf(server, key, edit.at)?.at ?? 0;
+		const since = checker.trail.takeOf(server, key, edit.at)?.at ?? 0;
 		return permit(
 			EXEMPTIONS.tooLarge,
 			() => hasWarned(server, since, `"${key}"`, "is larger than") || isReportedLost(edit),
 		);
 	}
-	const dropped = droppedAt(court, edit);
-	checkDeadlines(court, edit, dropped);
-	if (dropped !== undefined) return checkDrop(court, edit, dropped);
+	const dropped = droppedAt(checker, edit);
+	checkDeadlines(checker, edit, dropped);
+	if (dropped !== undefined) return checkDrop(checker, edit, dropped);
 	if (edit.overwrittenAt !== undefined || (saved?.sentAt ?? math.huge) <= math.min(dueAt, stoppedAt)) return;
 	if (isUnawares(edit) && take!.at <= stoppedAt) return permit(EXEMPTIONS.lostLock);
 	if (stoppedAt > dueAt) return fail(`is not saved ${RECOVERY_SECONDS} s after the faults have ended`, dueAt);
@@ -66,6 +66,6 @@ export function checkProgress(court: Court, edit: Edit, healedAt: number): void 
 		return fail("is left out of its release", take.at);
 	if (server.alive) return healedAt < math.huge ? fail("is given up without a cause") : undefined;
 	if (!hasClosed) return permit(EXEMPTIONS.crash);
-	if (isSaveBlocked(court, edit, closingAt!, stoppedAt)) return permit(EXEMPTIONS.shutdown);
+	if (isSaveBlocked(checker, edit, closingAt!, stoppedAt)) return permit(EXEMPTIONS.shutdown);
 	fail("is not saved at shutdown");
 }

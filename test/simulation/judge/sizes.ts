@@ -1,4 +1,4 @@
-import { Court } from "./court";
+import { CheckerContext } from "./checkerContext";
 import { Edit } from "./edit";
 
 /** Above this size, the log cannot be written with every heartbeat. */
@@ -6,7 +6,7 @@ const LARGE_LOG_BYTES = 150_000;
 const RECORD_BYTES = 4 * 1024 * 1024;
 
 /** Whether the edit's server had too many unsaved changes for its log, at some time between the edit and `to`. */
-export function hasLargeLog({ trail }: Court, { server, at: from }: Edit, to: number): boolean {
+export function hasLargeLog({ trail }: CheckerContext, { server, at: from }: Edit, to: number): boolean {
 	return trail.edits.some(
 		({ terms, server: of, at, saved, take }) =>
 			(terms.bytes ?? 0) > LARGE_LOG_BYTES &&
@@ -17,7 +17,7 @@ export function hasLargeLog({ trail }: Court, { server, at: from }: Edit, to: nu
 }
 
 /** Whether the edit's session outgrew a record before the edit was stored. */
-export function isTooLarge({ trail }: Court, { server, key, take, landed }: Edit): boolean {
+export function isTooLarge({ trail }: CheckerContext, { server, key, take, landed }: Edit): boolean {
 	const isOfSession = (other: Edit): boolean => other.server === server && other.take === take;
 	return (
 		landed === undefined &&

@@ -45,7 +45,7 @@ interface Stored {
 const OVERHEARD_SECONDS = 5;
 /** A call may find a version that has been replaced for so long. */
 const CACHE_SECONDS = 4;
-/** Rule T3.4, and the time between a will's prepare and the taking write. */
+/** Rule T3.4, and the time between a redo record's prepare and the taking write. */
 const STALE_SECONDS = { claiming: 600 + 25, other: 240 + 25 };
 const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 
@@ -88,7 +88,7 @@ export class Trail {
 		memory.onStored = (map, jobId, text) => {
 			if (map === TAILS) {
 				const { A, G } = headOf(text);
-				this.pushTails(jobId, "entry", A ?? G, () => decodeJson(text) as StoredTails);
+				this.pushTails(jobId, "primary", A ?? G, () => decodeJson(text) as StoredTails);
 			}
 			onKept?.(map, jobId, text);
 		};
@@ -96,9 +96,9 @@ export class Trail {
 		const { flush } = methods;
 		methods.flush = (owner) => {
 			this.flushes.push(world.now());
-			for (const [jobId, { spill }] of this.ranks) this.ranks.set(jobId, { entry: 0, spill });
+			for (const [jobId, { spill }] of this.ranks) this.ranks.set(jobId, { primary: 0, spill });
 			for (const edit of this.edits)
-				[edit.isEntered, edit.isMarked, edit.isKept] = [false, false, edit.isSpilled];
+				[edit.isEntered, edit.isReleaseLogged, edit.isKept] = [false, false, edit.isSpilled];
 			flush(owner);
 		};
 	}
@@ -174,8 +174,8 @@ export class Trail {
 	}
 
 	private idsOf(data: unknown): ReadonlySet<defined> {
-		const [fine, ids] = pcall(() => this.reader.idsOf(data as never));
-		return new Set(fine ? ids : []);
+		const [isOk, ids] = pcall(() => this.reader.idsOf(data as never));
+		return new Set(isOk ? ids : []);
 	}
 
 	private pushRecord(key: string, version: StoredVersion): void {
@@ -264,8 +264,8 @@ export class Trail {
 
 	/** A tail has landed with what a taker would make of it at that instant. */
 	private pushTails(jobId: string, place: Place, rank: number, read: () => StoredTails): void {
-		const earlier = { entry: 0, spill: 0, ...this.ranks.get(jobId) };
-		const isNewer = rank > math.max(earlier.entry, earlier.spill);
+		const earlier = { primary: 0, spill: 0, ...this.ranks.get(jobId) };
+		const isNewer = rank > math.max(earlier.primary, earlier.spill);
 		const ranks = { ...earlier, [place]: rank };
 		this.ranks.set(jobId, ranks);
 		const edits = this.unsaved
@@ -278,54 +278,59 @@ export class Trail {
 		const { T } = read();
 		const now = this.world.now();
 		const idsOfKey = new Map<string, ReadonlySet<defined>>();
-		const willed = this.idsInWill(jobId, T);
-		// Nobody can store a will whose server had lost one of its locks before.
-		const gone = [...willed].filter(([key]) => this.stored.get(key)?.holder?.jobId !== jobId);
+		const redone = this.idsInRedo(jobId, T);
+		// Nobody can store a redo record whose server had lost one of its locks before.
+		const gone = [...redone].filter(([key]) => this.stored.get(key)?.holder?.jobId !== jobId);
 		for (const edit of edits) {
 			const ids =
 				idsOfKey.get(edit.key) ??
 				this.idsWithTail(jobId, edit.key, [...T].mapFiltered(([, tails]) => tails.get(edit.key))[0]);
 			idsOfKey.set(edit.key, ids);
-			const isBequeathed = !ids.has(edit.id) && willed.get(edit.key)?.has(edit.id) === true;
-			const isWilled = isBequeathed && (gone.isEmpty() || edit.heirs !== undefined);
-			if (isBequeathed && !isWilled) edit.overruledAt ??= now;
-			const isThere = ids.has(edit.id) || isWilled;
-			// A will that MemoryStore has lost is taken back by the next generation that lacks it.
-			const wasKept = edit.isKept === true || (edit.heirs !== undefined && isNewer);
+			const isInRedoPart = !ids.has(edit.id) && redone.get(edit.key)?.has(edit.id) === true;
+			const isInRedo = isInRedoPart && (gone.isEmpty() || edit.redoKeys !== undefined);
+			if (isInRedoPart && !isInRedo) edit.overruledAt ??= now;
+			const isThere = ids.has(edit.id) || isInRedo;
+			// A redo record that MemoryStore has lost is taken back by the next generation that lacks it.
+			const wasKept = edit.isKept === true || (edit.redoKeys !== undefined && isNewer);
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
-			if (place === "spill") edit.isSpilledInWill = isWilled;
-			if (place === "entry")
-				edit.isMarked = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
+			if (place === "spill") edit.isSpilledInRedo = isInRedo;
+			if (place === "primary")
+				edit.isReleaseLogged = isThere && [...T].some(([, tails]) => tails.get(edit.key)?.R === true);
 			// Rule T5.7: the higher generation counts alone.
-			edit.isKept = edit.isMarked === true || (ranks.entry >= ranks.spill ? edit.isEntered : edit.isSpilled);
+			edit.isKept =
+				edit.isReleaseLogged === true || (ranks.primary >= ranks.spill ? edit.isEntered : edit.isSpilled);
 			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit, isNewer);
 			// A write that lands behind a newer generation is never read.
 			if (!isThere || edit.isKept !== true) continue;
 			edit.revokedAt = undefined;
-			if (!isWilled && edit.heirs !== undefined) edit.unwilledAt = now;
-			// A will's last keys count. The commit is over once an ordinary tail has the edit.
-			edit.heirs = isWilled ? [...willed].map(([key]) => key) : undefined;
-			if (!isWilled && edit.landed !== undefined) this.onLanded(edit);
+			if (!isInRedo && edit.redoKeys !== undefined) edit.leftRedoAt = now;
+			// A redo record's last keys count. The commit is over once an ordinary tail has the edit.
+			edit.redoKeys = isInRedo ? [...redone].map(([key]) => key) : undefined;
+			if (!isInRedo && edit.landed !== undefined) this.onLanded(edit);
 			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
-			if (place === "entry") edit.enteredAt = now;
+			if (place === "primary") edit.enteredAt = now;
 			// Its server has the lock again.
 			edit.lapse ??= edit.take;
 			edit.take = undefined;
-			const isMark = place === "entry" && edit.isMarked === true;
-			this.land(edit, { at: now, place: isMark ? "mark" : place, sentAt: call.decidedAt ?? now });
+			const isLoggedRelease = place === "primary" && edit.isReleaseLogged === true;
+			this.land(edit, {
+				at: now,
+				place: isLoggedRelease ? "logged release" : place,
+				sentAt: call.decidedAt ?? now,
+			});
 		}
 	}
 
 	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
 	private erase(edit: Edit, isByNewer: boolean): void {
-		// A newer generation without the will keeps the other edits of an unanswered one.
-		if (isAnswered(edit.carrier!) || (isByNewer && edit.heirs !== undefined)) {
-			edit[edit.heirs !== undefined ? "revokedAt" : "erasedAt"] ??= this.world.now();
+		// A newer generation without the redo record keeps the other edits of an unanswered one.
+		if (isAnswered(edit.carrier!) || (isByNewer && edit.redoKeys !== undefined)) {
+			edit[edit.redoKeys !== undefined ? "revokedAt" : "erasedAt"] ??= this.world.now();
 			return;
 		}
 		const since = edit.landed?.at ?? math.huge;
 		edit.landed = undefined;
-		edit.heirs = undefined;
+		edit.redoKeys = undefined;
 		// The edits of that generation which are saved by now have landed with their saves.
 		for (const other of this.edits) {
 			const { server, landed, saved, carrier } = other;
@@ -347,8 +352,8 @@ export class Trail {
 		return ids;
 	}
 
-	/** By key, what a whole will would give the records. */
-	private idsInWill(jobId: string, drivers: StoredTails["T"]): ReadonlyMap<string, ReadonlySet<defined>> {
+	/** By key, what a complete redo record would give the records. */
+	private idsInRedo(jobId: string, drivers: StoredTails["T"]): ReadonlyMap<string, ReadonlySet<defined>> {
 		const ids = new Map<string, ReadonlySet<defined>>();
 		let wanted = 0;
 		for (const [, tails] of drivers) {
@@ -364,7 +369,7 @@ export class Trail {
 	private land(edit: Edit, landing: Landing): Landing {
 		if (edit.landed !== undefined) return landing;
 		edit.landed = landing;
-		if (edit.heirs === undefined) this.onLanded(edit);
+		if (edit.redoKeys === undefined) this.onLanded(edit);
 		return landing;
 	}
 }

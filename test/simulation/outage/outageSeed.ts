@@ -5,7 +5,7 @@ import { missesOf, targetsOf } from "../../../bench/outages/targets";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { drawWorld } from "../platforms";
 import { Findings, SideReport } from "../sideGame";
-import { HINDRANCES, playHinderedWill } from "./hinderedWill";
+import { HINDRANCES, playHinderedRedo } from "./hinderedRedo";
 
 const ENDS: ReadonlyArray<OutageEvent> = ["crash", "shutdown"];
 /**
@@ -28,7 +28,7 @@ const TROUBLES: ReadonlyArray<readonly [trouble: Trouble, events: ReadonlyArray<
 	["MessagingService down", ["hop"], 1],
 ];
 
-/** Plays the pet game of `npm run bench -- --outages` on a small server, or a will that its next server cannot apply. */
+/** Plays the pet game of `npm run bench -- --outages` on a small server, or a redo record that its next server cannot apply. */
 export function playOutageSeed(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("outage");
 	const pick = <T extends defined>(list: ReadonlyArray<T>): T => list[random.integer(0, list.size() - 1)];
@@ -37,9 +37,9 @@ export function playOutageSeed(seed: number): SideReport {
 	const findings = new Findings(world);
 	if (random.chance(0.25)) {
 		const hindrance = pick(HINDRANCES);
-		findings.count(`outage: a will meets ${hindrance}`);
-		return findings.play(`seed ${seed}, outage: a will meets ${hindrance}`, () =>
-			playHinderedWill(world, hindrance),
+		findings.count(`outage: a redo record meets ${hindrance}`);
+		return findings.play(`seed ${seed}, outage: a redo record meets ${hindrance}`, () =>
+			playHinderedRedo(world, hindrance),
 		);
 	}
 	const [trouble, events, leastSeconds] = pick(TROUBLES);

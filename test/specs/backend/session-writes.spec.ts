@@ -2,7 +2,7 @@ import { Backend } from "../../../src/backend/backend";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { memoryBackend } from "../../../src/backend/memory";
 import { asTransform } from "../../../src/record/shape";
-import { acquire, AcquireDecision } from "../../../src/record/entry";
+import { acquire, AcquireDecision } from "../../../src/record/admission";
 import { StoredRecord } from "../../../src/record/types";
 import { WriteDecision } from "../../../src/record/write";
 import { FaultEffect } from "../../../kit/cloud/faults";

@@ -17,8 +17,8 @@ export = () => {
 					});
 				world.wait(70);
 				// Flushes leave room for five copies, so a guild has to grow beyond its old size.
-				const [most, grown] = kind === "guild" ? [8, PLOT.rep(4)] : [13, PLOT];
-				for (let saves = 0; saves < most; saves++) build(`${PLOT}${saves}`);
+				const [max, grown] = kind === "guild" ? [8, PLOT.rep(4)] : [13, PLOT];
+				for (let saves = 0; saves < max; saves++) build(`${PLOT}${saves}`);
 				build("");
 				const profiles: Array<Transactable<Pets>> = builder === bob ? [ann, bob] : [ann, bob, builder];
 				const commit = shop.start(() =>

@@ -81,14 +81,14 @@ export = () => {
 		}
 		for (const writes of [0, 2, 4, 6])
 			for (const seconds of [1.5, 3])
-				it(`a will outlasts ${seconds} s of HTTP ${status} after ${writes} writes of the next server`, () =>
+				it(`a redo record outlasts ${seconds} s of HTTP ${status} after ${writes} writes of the next server`, () =>
 					play((shop, other, refuse) => {
 						refuse(503, 60);
 						closeInCommit(shop, "trade");
 						refuse(status, seconds, writes);
 						same(state(other), WHOLE, "owners and coins");
 					}));
-		it(`a will outlasts one HTTP ${status} for a partner's record`, () =>
+		it(`a redo record outlasts one HTTP ${status} for a partner's record`, () =>
 			play((shop, other, refuse) => {
 				refuse(503, 60);
 				closeInCommit(shop, "trade");

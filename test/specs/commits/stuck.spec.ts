@@ -13,7 +13,7 @@ function takeLock(shop: PetShop, key: string): void {
 }
 
 export = () => {
-	it("rule E7: others wait 5 s for a slow commit, then Baton stores them, and warns if it has no will", () => {
+	it("rule E7: others wait 5 s for a slow commit, then Baton stores them, and warns if it has no redo record", () => {
 		const causes = new Array<string>();
 		const onMetric = (name: string, _: number, tags: Readonly<Record<string, string>>) => {
 			if (name === "tails.uncovered") causes.push(tags.cause);

@@ -411,8 +411,8 @@ export = () => {
 					const problems = new Array<defined>();
 					const send = () =>
 						shop.server.task.spawn(() => {
-							const [fine, problem] = pcall(() => shop.tip.send(DAN, 100));
-							if (!fine) problems.push(problem as defined);
+							const [isOk, problem] = pcall(() => shop.tip.send(DAN, 100));
+							if (!isOk) problems.push(problem as defined);
 						});
 					for (const answer of [false, true]) shop.run(() => commit(() => send() && answer));
 					world.wait(10);

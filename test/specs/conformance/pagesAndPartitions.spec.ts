@@ -43,8 +43,8 @@ export = () => {
 				let count = 0;
 				for (let made = 0; made < times; made++) {
 					server.spawn(() => {
-						const [fine, why] = pcall(call);
-						if (fine) return;
+						const [isOk, why] = pcall(call);
+						if (isOk) return;
 						expectText(tostring(why), "PartitionRequestsOverLimit");
 						count += 1;
 					});

@@ -56,8 +56,8 @@ export = () => {
 					}
 				}
 				const size = check(now, bases, patch);
-				const most = SLACK_BYTES * bases.size() + changes * bytes;
-				must(size <= most, `seed ${seed}: ${size} bytes, more than ${most}`);
+				const max = SLACK_BYTES * bases.size() + changes * bytes;
+				must(size <= max, `seed ${seed}: ${size} bytes, more than ${max}`);
 			}
 		});
 	}

@@ -1,5 +1,5 @@
 import { draftOf, fold, Sources } from "../../../src/data/fold";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { deepClone } from "../../../src/util/deepClone";
 import { sameData } from "../../../src/util/sameData";
 import { copyThroughJson } from "../../../kit/cloud/json";
@@ -103,13 +103,13 @@ export = () => {
 	});
 
 	it("one draft can be folded again and again", () => {
-		const [admission, sources] = [new Admission(), new WeakMap<object, object>()];
+		const [validator, sources] = [new Validator(), new WeakMap<object, object>()];
 		let data: object = table.freeze({});
 		const live = draftOf(data, sources);
 		for (const seed of $range(1, 300)) {
 			play(live, seed);
 			data = fold(live, data, sources);
-			must(admission.admit(data).ok && sameData(data, live), `seed ${seed}: the data differ`);
+			must(validator.validate(data).ok && sameData(data, live), `seed ${seed}: the data differ`);
 			must(fold(live, data, sources) === data, `seed ${seed}: a fold without a change made new data`);
 		}
 	});

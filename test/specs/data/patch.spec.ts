@@ -1,5 +1,5 @@
 import { Patch, patched, patchOf } from "../../../src/data/patch";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { sameData } from "../../../src/util/sameData";
 import { copyThroughJson } from "../../../kit/cloud/json";
 import { SeededRandom } from "../../../kit/cloud/random";
@@ -68,9 +68,9 @@ export = () => {
 	it("a patch of admitted updates, made from the last patch, is right, too [long]", () => {
 		const random = new SeededRandom(11);
 		for (let history = 0; history < 3000; history++) {
-			const admission = new Admission();
+			const validator = new Validator();
 			let now: defined = { a: valueOf(random, 3), b: valueOf(random, 3), c: 1 };
-			admission.admit(now);
+			validator.validate(now);
 			const base = now;
 			let before: defined = now;
 			let patch: Patch | undefined;
@@ -78,7 +78,7 @@ export = () => {
 				// Most often one update between two tails, sometimes several or none.
 				for (let updates = random.integer(0, 2); updates > 0; updates--) {
 					const made = changed(random, now);
-					if (!typeIs(made, "table") || !admission.admit(made, "data", now).ok) continue;
+					if (!typeIs(made, "table") || !validator.validate(made, "data", now).ok) continue;
 					now = made;
 				}
 				patch = patchOf(now, [base], before, patch);

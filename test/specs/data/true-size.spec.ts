@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { DataDriver } from "../../../src/driver/dataDriver";
 import { trade } from "../../../src/transaction/trade";
 import { failureOf, must, same } from "../assertions";
@@ -28,16 +28,16 @@ export = () => {
 		simulate({}, (world) => {
 			const { http } = world.startServer().platform;
 			let measured = 0;
-			const admission = new Admission(2000, (value) => {
+			const validator = new Validator(2000, (value) => {
 				measured += 1;
 				return http.JSONEncode(value).size();
 			});
 			let data = { coins: 0, plot: plotOf(10) };
-			must(admission.admit(data).ok && measured === 0, "small data");
+			must(validator.validate(data).ok && measured === 0, "small data");
 			for (let step = 1; ; step++) {
 				const grown = { coins: step / 3, plot: [...data.plot, ...plotOf(1)] };
 				const fits = http.JSONEncode(grown).size() <= 2000;
-				same(admission.admit(grown, "data", data).ok, fits, `step ${step}`);
+				same(validator.validate(grown, "data", data).ok, fits, `step ${step}`);
 				if (!fits) break;
 				data = grown;
 			}

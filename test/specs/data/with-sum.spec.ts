@@ -1,35 +1,35 @@
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { same, textOf } from "../assertions";
 
 export = () => {
 	it("a sum has the data and the size that the walk of an update gives", () => {
-		const admission = new Admission();
+		const validator = new Validator();
 		let data = { coins: 0, pets: [{ level: 1 }] };
-		admission.admit(data);
+		validator.validate(data);
 		for (const amount of [1, 9999, 1e9, 0.5, 1e15, -1e15, -0.5, -1e9]) {
 			const walked = { ...data, coins: data.coins + amount };
-			admission.admit(walked, "data", data);
-			data = admission.withSum(data, "coins", amount) as typeof data;
+			validator.validate(walked, "data", data);
+			data = validator.withSum(data, "coins", amount) as typeof data;
 			same(textOf(data), textOf(walked), "the data");
-			same(admission.bytesOf(data, math.huge), admission.bytesOf(walked, math.huge), `the size after ${amount}`);
+			same(validator.bytesOf(data, math.huge), validator.bytesOf(walked, math.huge), `the size after ${amount}`);
 		}
 	});
 
 	it("no sum is made of unknown data, beyond the limit, or beside buffers", () => {
-		const [admission, data] = [new Admission(20), { coins: 0 }];
-		same(admission.withSum(data, "coins", 1), undefined, "the sum of unknown data");
-		admission.admit(data);
-		same(textOf(admission.withSum(data, "coins", 1)), textOf({ coins: 1 }), "a sum that fits");
-		same(admission.withSum(data, "coins", 0.5), undefined, "a sum that may be too long");
-		const [other, withBuffer] = [new Admission(), { coins: 0, bag: buffer.create(1) }];
-		other.admit(withBuffer);
+		const [validator, data] = [new Validator(20), { coins: 0 }];
+		same(validator.withSum(data, "coins", 1), undefined, "the sum of unknown data");
+		validator.validate(data);
+		same(textOf(validator.withSum(data, "coins", 1)), textOf({ coins: 1 }), "a sum that fits");
+		same(validator.withSum(data, "coins", 0.5), undefined, "a sum that may be too long");
+		const [other, withBuffer] = [new Validator(), { coins: 0, bag: buffer.create(1) }];
+		other.validate(withBuffer);
 		same(other.withSum(withBuffer, "coins", 1), undefined, "the sum beside a buffer");
 	});
 
 	it("an update of a list is refused for a gap or another key, wherever that is", () => {
-		const admission = new Admission();
+		const validator = new Validator();
 		const data = { list: [1, 2, 3, 4, 5, 6, 7, 8] };
-		admission.admit(data);
+		validator.validate(data);
 		for (const gap of [undefined, 1, 4, 7]) {
 			for (const key of [undefined, "name", 0, 1.5, 20]) {
 				for (const isShifted of [false, true]) {
@@ -40,7 +40,7 @@ export = () => {
 					if (gap !== undefined) list.delete(gap);
 					if (key !== undefined) list.set(key, 9);
 					const isList = gap === undefined && key === undefined;
-					same(admission.admit({ list }, "data", data).ok, isList, `gap ${gap}, key ${key}`);
+					same(validator.validate({ list }, "data", data).ok, isList, `gap ${gap}, key ${key}`);
 				}
 			}
 		}

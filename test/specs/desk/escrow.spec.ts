@@ -106,7 +106,7 @@ export = () => {
 				const now = world.cloudTime();
 				for (const look of [
 					office.ask((desk) => desk.look(USER)),
-					office.ask((desk) => desk.lookAt(USER, now)),
+					office.ask((desk) => desk.readShape(USER, now)),
 				]) {
 					const { data, migrations, requests, answers } = look.unwrap();
 					same(textOf([data, migrations]), '[{"coins":70},["first"]]', "data and migrations");
@@ -141,9 +141,9 @@ export = () => {
 			withOpenRequest((office, world) => {
 				office.ask((desk) => desk.send(USER, "grant", 5)).unwrap();
 				must(isProtected(world), "the request is gone");
-				const heir = new Teller(world);
-				heir.settle();
-				same(textOf(heir.record()!.Data), '{"coins":75,"letters":["thanks"]}', "the data");
+				const successor = new Teller(world);
+				successor.settle();
+				same(textOf(successor.record()!.Data), '{"coins":75,"letters":["thanks"]}', "the data");
 			});
 		});
 
@@ -194,9 +194,9 @@ export = () => {
 					"the data of the undo",
 				);
 				must(isProtected(world), "the undo lacks the request");
-				const heir = new Teller(world);
-				heir.settle();
-				same(heir.letters(), "thanks", "the goods");
+				const successor = new Teller(world);
+				successor.settle();
+				same(successor.letters(), "thanks", "the goods");
 			}, LATE);
 		});
 

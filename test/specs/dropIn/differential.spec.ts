@@ -58,8 +58,8 @@ function play(
 			const [name, , run] = steps.find(([, weight]) => (lot -= weight) <= 0)!;
 			const n = random.integer(1, 1000);
 			server.run(() => {
-				const [fine, answer] = pcall(run, KEY, n);
-				log("answer", fine ? answer : "throws");
+				const [isOk, answer] = pcall(run, KEY, n);
+				log("answer", isOk ? answer : "throws");
 			});
 			world.wait(settleSeconds);
 			note(name);

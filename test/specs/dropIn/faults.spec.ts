@@ -15,10 +15,10 @@ function send({ server, store }: Lobby, coins: number): void {
 	server.run(() => store.MessageAsync("a", { coins }));
 }
 
-function takeGifts({ server }: Lobby, profile: StoreProfile<Data>, most = math.huge): StoreProfile<Data> {
+function takeGifts({ server }: Lobby, profile: StoreProfile<Data>, max = math.huge): StoreProfile<Data> {
 	server.run(() =>
 		profile.MessageHandler<{ coins: number }>(({ coins }, processed) => {
-			if (coins > most) return;
+			if (coins > max) return;
 			profile.Data.coins += coins;
 			processed();
 		}),

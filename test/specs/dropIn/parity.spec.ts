@@ -715,8 +715,8 @@ export = () => {
 						StoreProfile<Data> | undefined;
 					same(back?.Data.coins, 5, "coins");
 					// A write that Roblox queues cannot be taken back, so the one that asks for the record may come first.
-					const most = keyThroughput === "wait" && way === "hops without MemoryStore" ? 210 : 150;
-					must(world.now() - since < most, `${world.now() - since} s`);
+					const max = keyThroughput === "wait" && way === "hops without MemoryStore" ? 210 : 150;
+					must(world.now() - since < max, `${world.now() - since} s`);
 				});
 			});
 		}

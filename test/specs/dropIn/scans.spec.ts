@@ -4,7 +4,7 @@ import { measureScans, SCANNED_SERVERS } from "../../../bench/workloads/scans";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { unescapeOdd } from "../../../src/data/oddValues";
 import { Mirror } from "../../../src/dropIn/mirror";
 import { Scanner } from "../../../src/dropIn/scanner";
@@ -92,9 +92,9 @@ export = () => {
 		simulate({}, (world) => {
 			for (const seed of $range(1, 60)) {
 				const random = new SeededRandom(seed);
-				const admission = new Admission();
-				const admit = (data: object, before: object) => admission.admit(data, "data", before).ok;
-				const mirror = new Mirror(table.freeze({}), admit, () => {});
+				const validator = new Validator();
+				const validate = (data: object, before: object) => validator.validate(data, "data", before).ok;
+				const mirror = new Mirror(table.freeze({}), validate, () => {});
 				const live = mirror.open() as Table;
 				const tables = [live];
 				for (const step of $range(1, 60)) {

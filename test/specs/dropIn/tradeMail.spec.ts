@@ -252,7 +252,7 @@ export = () => {
 				same(owners(world), "c", "the owners");
 			}));
 
-		it("gives a stuck trade no will, which would store the payment without it", () =>
+		it("gives a stuck trade no redo record, which would store the payment without it", () =>
 			play(({ lobby, world, ann }) => {
 				world.wait(20);
 				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "loseAnswer" });

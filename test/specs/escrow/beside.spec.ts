@@ -30,9 +30,9 @@ export = () => {
 					const old = oldPlayers(world, release);
 					leaveOpen(shop);
 					same(old.arrive(1).cause?.type, "outdated", "the old server's error");
-					const heir = shop.next();
-					heir.expectDeposit(true);
-					heir.server.shutdown();
+					const successor = shop.next();
+					successor.expectDeposit(true);
+					successor.server.shutdown();
 					same(old.joinUntilIn(1).profile.data.coins, START_COINS - PAID, "coins on the old server");
 				}));
 		}
@@ -52,9 +52,9 @@ export = () => {
 							"0 outdated",
 							"requests, and the error",
 						);
-						const heir = shop.next();
-						heir.expectDeposit(false);
-						same(heir.ann.data().log.d, "tr", "the steps");
+						const successor = shop.next();
+						successor.expectDeposit(false);
+						same(successor.ann.data().log.d, "tr", "the steps");
 					},
 					{ api },
 				));
@@ -75,9 +75,9 @@ export = () => {
 					bank.update((data) => ({ ...data, lots: { hat: 1 } }));
 					bank.close().unwrap();
 				});
-				const heir = shop.next();
-				heir.expectDeposit(true);
-				same(heir.counter().lots.hat, 1, "the old server's lot");
+				const successor = shop.next();
+				successor.expectDeposit(true);
+				same(successor.counter().lots.hat, 1, "the old server's lot");
 			}));
 
 		it(`${RELEASE} finishes the trade of a partner, and carries the request`, () =>
@@ -108,9 +108,9 @@ export = () => {
 					profile.EndSession();
 					profile.OnAfterSave.Wait();
 				});
-				const heir = shop.next();
-				heir.expectDeposit(true);
-				same(heir.ann.data().items.join(), "hat", "the items");
+				const successor = shop.next();
+				successor.expectDeposit(true);
+				same(successor.ann.data().items.join(), "hat", "the items");
 			},
 			{ api: "ProfileStore" },
 		));
@@ -122,10 +122,14 @@ export = () => {
 				const { coins, log, CKEscrow } = data as Wallet & { CKEscrow?: unknown };
 				return { coins, log, items: [tostring(CKEscrow)], serials: [] };
 			};
-			const heir = new Shop(shop.world, { driver: { migrations: [{ name: "one", migrate }] } });
+			const successor = new Shop(shop.world, { driver: { migrations: [{ name: "one", migrate }] } });
 			shop.world.wait(3);
-			same(`${heir.ann.data().items.join()} ${heir.ann.data().log.d}`, "nil tg", "what it saw, and the steps");
-			heir.server.shutdown();
+			same(
+				`${successor.ann.data().items.join()} ${successor.ann.data().log.d}`,
+				"nil tg",
+				"what it saw, and the steps",
+			);
+			successor.server.shutdown();
 			same(`${openCount(shop.world)} ${recordOf(shop.world)!.Meta.Migrations.join()}`, "0 one", "the record");
 		}));
 
@@ -138,8 +142,8 @@ export = () => {
 				leaveOpen(shop);
 				const moment = world.cloudTime();
 				world.wait(HOUR);
-				const heir = shop.next();
-				heir.server.run(() => driverOf(heir).restoreAt(1, moment, { waitForLock: true })).unwrap();
+				const successor = shop.next();
+				successor.server.run(() => driverOf(successor).restoreAt(1, moment, { waitForLock: true })).unwrap();
 				same(`${openCount(world)} ${recordOf(world)!.Meta.Migrations.join()}`, "1 CKEscrow:open", "the record");
 				shop.next().expectDeposit(true);
 			}));
@@ -231,10 +235,10 @@ export = () => {
 				const bob = other.guest(2);
 				other.server.run(() => other.deposit.run(bob.profile, BANK, { tag: "b", coins: 0 })).unwrap();
 				world.wait(20);
-				const heir = new Shop(world, options);
+				const successor = new Shop(world, options);
 				world.wait(5);
-				same(`${heir.ann.data().log.d} ${heir.counter().served.d}`, "tg 1", "steps and times served");
-				same(heir.server.run(() => heir.sword.left()).unwrap(), 1, "units left");
+				same(`${successor.ann.data().log.d} ${successor.counter().served.d}`, "tg 1", "steps and times served");
+				same(successor.server.run(() => successor.sword.left()).unwrap(), 1, "units left");
 				for (const store of ["Counters", "CKStock", "CKAnswers"])
 					same(world.trace.count({ service: "DataStore", store }), 0, `calls of ${store}`);
 			}));

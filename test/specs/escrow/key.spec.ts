@@ -82,8 +82,8 @@ export = () => {
 							world.wait(330);
 							same(fault.hits, 1, `hits of write ${nth} of ${store}`);
 							const isMade = recordOf(world, "Counters", BANK) !== undefined;
-							const heir = shop.next();
-							heir.expectDeposit(isMade, `after write ${nth} of ${store}`);
+							const successor = shop.next();
+							successor.expectDeposit(isMade, `after write ${nth} of ${store}`);
 							if (running.status !== undefined) same(running.status, "committed", "the status");
 						},
 						{ api },
@@ -100,9 +100,12 @@ export = () => {
 							const running = shop.startDeposit();
 							world.wait(seconds);
 							if (ending === "shutdown") shop.server.shutdown();
-							const heir = shop.next();
+							const successor = shop.next();
 							world.wait(200);
-							heir.expectDeposit(running.status === "committed", `after a ${ending} at ${seconds} s`);
+							successor.expectDeposit(
+								running.status === "committed",
+								`after a ${ending} at ${seconds} s`,
+							);
 							if (ending === "shutdown" && seconds > 2) same(answerCount(world), 0, "answers left");
 						},
 						{ api },
@@ -172,17 +175,17 @@ export = () => {
 			}));
 	}
 
-	it("rule X4: a key that a server has loaded refunds at once, and still tells an heir its answer", () =>
+	it("rule X4: a key that a server has loaded refunds at once, and still tells a successor its answer", () =>
 		play((shop, world) => {
 			shop.crashAfter("Counters", () => shop.startDeposit());
 			const holder = new Bazaar(world);
 			const bank = holder.server.run(() => holder.counters.load(BANK)).unwrap();
-			const heir = shop.next();
-			const running = heir.startDeposit("e");
-			same(heir.statusOf(running), "aborted", "the status");
+			const successor = shop.next();
+			const running = successor.startDeposit("e");
+			same(successor.statusOf(running), "aborted", "the status");
 			must(running.seconds! < 3, `${running.seconds} s`);
 			holder.server.run(() => bank.release()).unwrap();
-			heir.expectDeposit(true);
+			successor.expectDeposit(true);
 		}));
 
 	it("rule X4: a key is migrated, and an older game version refunds instead of writing it", () =>
@@ -239,14 +242,14 @@ export = () => {
 			}));
 	}
 
-	it("rule X9: an heir fences an origin that still lives", () =>
+	it("rule X9: a successor fences an origin that still lives", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "delay", seconds: 9, count: 1 });
 			const running = shop.startDeposit();
 			world.wait(1);
-			const heir = shop.next();
+			const successor = shop.next();
 			same(shop.statusOf(running), "aborted", "the origin's status");
-			heir.expectDeposit(false);
+			successor.expectDeposit(false);
 		}));
 
 	it("rule X9: a load does not wait for the key, and a long failure is warned of", () =>
@@ -258,11 +261,11 @@ export = () => {
 				effect: "failBefore",
 				until: world.now() + 200,
 			});
-			const heir = new Shop(world);
-			same(heir.ann.data().log.d, "t", "the steps at the load");
+			const successor = new Shop(world);
+			same(successor.ann.data().log.d, "t", "the steps at the load");
 			world.wait(260);
-			same(heir.warned("cannot be settled yet"), 1, "warnings");
-			heir.expectDeposit(true);
+			same(successor.warned("cannot be settled yet"), 1, "warnings");
+			successor.expectDeposit(true);
 		}));
 
 	it("rule X10: the answer stays until the settlement is stored", () =>
@@ -278,15 +281,15 @@ export = () => {
 			shop.next().expectDeposit(true);
 		}));
 
-	it("rule X10: an heir leaves the answer, so that the origin is not granted again", () =>
+	it("rule X10: a successor leaves the answer, so that the origin is not granted again", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "loseAnswer", count: 1 });
 			shop.startDeposit();
 			world.waitUntil(() => answerCount(world) === 1);
 			shop.ann.leave();
 			const outage = shop.fault("Counters", { effect: "failBefore" });
-			const heir = shop.next();
-			heir.server.shutdown();
+			const successor = shop.next();
+			successor.server.shutdown();
 			outage.remove();
 			world.wait(20);
 			shop.next().expectDeposit(true);
@@ -354,10 +357,10 @@ export = () => {
 				shop.crashAfter("Counters", () => shop.startDeposit());
 				world.wait(200);
 				stir(world);
-				const heir = shop.next();
-				heir.server.stepClock(step);
-				heir.expectDeposit(true);
-				same(heir.pay("e"), "committed", "the next request");
+				const successor = shop.next();
+				successor.server.stepClock(step);
+				successor.expectDeposit(true);
+				same(successor.pay("e"), "committed", "the next request");
 			});
 	});
 

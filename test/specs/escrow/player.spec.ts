@@ -67,9 +67,9 @@ export = () => {
 						shop.server.run(() => shop.ann.replace((data) => data.items.push("hat")));
 						world.wait(4);
 						shop.server.crash();
-						const heir = shop.next();
-						heir.expectDeposit(true);
-						same(heir.ann.data().items.join(","), "hat", "the items");
+						const successor = shop.next();
+						successor.expectDeposit(true);
+						same(successor.ann.data().items.join(","), "hat", "the items");
 					},
 					{ api },
 				));
@@ -97,10 +97,10 @@ export = () => {
 								shop.ann.replace((data) => ((data as { CKEscrow?: unknown }).CKEscrow = own)),
 							);
 							shop.crashAfter("Counters", () => shop.startDeposit());
-							const heir = shop.next();
-							heir.expectDeposit(true);
-							same(textOf(fieldOf(heir)), textOf(own), "beside a request");
-							heir.ann.leave();
+							const successor = shop.next();
+							successor.expectDeposit(true);
+							same(textOf(fieldOf(successor)), textOf(own), "beside a request");
+							successor.ann.leave();
 							world.wait(3);
 							same(textOf(fieldOf(shop.next())), textOf(own), "without one");
 						},
@@ -295,9 +295,9 @@ export = () => {
 				same("CKEscrow" in driver.peek(1).unwrap()!, false, "whether a peek has it");
 				handle.close();
 			});
-			const heir = shop.next();
-			heir.expectDeposit(true);
-			same(heir.ann.data().items.join(","), "sent,flushed,committed", "the items");
+			const successor = shop.next();
+			successor.expectDeposit(true);
+			same(successor.ann.data().items.join(","), "sent,flushed,committed", "the items");
 		}));
 
 	it("settles a request whose answer came while the player was released for a teleport", () =>
@@ -336,9 +336,9 @@ export = () => {
 			world.wait(3);
 			same(profile.data.join(","), "coin", "while it is open");
 			shop.server.shutdown();
-			const heir = open(shop.next());
+			const successor = open(shop.next());
 			world.wait(3);
-			same(heir.profile.data.join(","), "coin,gem", "the list");
+			same(successor.profile.data.join(","), "coin,gem", "the list");
 		}));
 
 	describe("on ProfileStore's API", () => {
@@ -384,9 +384,9 @@ export = () => {
 						view.Data = { ...view.Data, items: ["prize"] };
 						view.SetAsync();
 					});
-					const heir = shop.next();
-					heir.expectDeposit(true);
-					same(heir.ann.data().items.join(","), "prize", "the items");
+					const successor = shop.next();
+					successor.expectDeposit(true);
+					same(successor.ann.data().items.join(","), "prize", "the items");
 				},
 				{ api },
 			));

@@ -39,7 +39,7 @@ function crowd(world: World, bytes: number, servers: number): Array<string> {
 }
 
 /** Pays a coin into the bank by a transaction. Yields. */
-function payByLock({ server, counters, world, ann }: Shop, mostSeconds: number): void {
+function payByLock({ server, counters, world, ann }: Shop, maxSeconds: number): void {
 	const since = world.now();
 	const result = server.run(() => {
 		const bank = counters.lockless(BANK).unwrap();
@@ -50,7 +50,7 @@ function payByLock({ server, counters, world, ann }: Shop, mostSeconds: number):
 		});
 	});
 	same(result.success ? "committed" : result.error.type, "committed", "the transaction");
-	must(world.now() - since < mostSeconds, `the transaction takes ${world.now() - since} s`);
+	must(world.now() - since < maxSeconds, `the transaction takes ${world.now() - since} s`);
 }
 
 function stocksOf({ server, players }: Shop, count: number, shards = 1) {

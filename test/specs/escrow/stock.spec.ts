@@ -98,7 +98,7 @@ export = () => {
 			{ count: 40, shards: 4 },
 		));
 
-	it("rule X18: an heir finds the grant on any shard, and writes nothing [long]", () => {
+	it("rule X18: a successor finds the grant on any shard, and writes nothing [long]", () => {
 		for (const seed of $range(1, 6))
 			play(
 				(shop, world) => {
@@ -114,7 +114,7 @@ export = () => {
 			);
 	});
 
-	it("rule X18: an heir fences the shards that have stock under the request's own count", () =>
+	it("rule X18: a successor fences the shards that have stock under the request's own count", () =>
 		play(
 			(shop, world) => {
 				buyElsewhere(shop, 2, 1);
@@ -122,8 +122,8 @@ export = () => {
 				const running = shop.startSword();
 				world.wait(1);
 				// The next version of the game has closed the sale.
-				const heir = shop.next({ count: 1, shards: 3 });
-				same(`${shop.statusOf(running)} ${heir.ann.data().log.s}`, "aborted tr", "status and steps");
+				const successor = shop.next({ count: 1, shards: 3 });
+				same(`${shop.statusOf(running)} ${successor.ann.data().log.s}`, "aborted tr", "status and steps");
 				const answers = [1, 2, 3].map((shard) => answerCount(world, "CKStock", `Sword/${shard}`));
 				same(`${answers.join(",")} ${soldSerials(world, 3).size()}`, "1,1,1 1", "answers, and units sold");
 			},

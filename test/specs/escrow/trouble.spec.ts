@@ -39,11 +39,11 @@ export = () => {
 					leaveOpen(shop);
 					const healed = world.now() + 120;
 					world.faults.add({ service: "DataStore", store: "Counters", effect: "failBefore", until: healed });
-					const heir = new Shop(world);
-					const bob = heir.guest(2);
+					const successor = new Shop(world);
+					const bob = successor.guest(2);
 					world.wait(healed + 1 - world.now());
-					const running = heir.startDeposit("b", bob);
-					heir.statusOf(running);
+					const running = successor.startDeposit("b", bob);
+					successor.statusOf(running);
 					seconds.push(math.round(running.seconds!));
 				},
 				{},
@@ -71,39 +71,39 @@ export = () => {
 		must(math.max(...seconds) <= 6, `seconds on a free key: ${seconds.join()}`);
 	});
 
-	it("rule X3: an heir that has migrated saves its settlement within 5 s", () =>
+	it("rule X3: a successor that has migrated saves its settlement within 5 s", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
-			const heir = new Shop(world, { driver: { migrations: [{ name: "one", migrate: (data) => data }] } });
+			const successor = new Shop(world, { driver: { migrations: [{ name: "one", migrate: (data) => data }] } });
 			world.wait(15);
-			same(`${heir.ann.data().log.d} ${openCount(world)}`, "tg 0", "the steps, and open requests");
+			same(`${successor.ann.data().log.d} ${openCount(world)}`, "tg 0", "the steps, and open requests");
 		}));
 
 	it("answers that were archived during a call are removed [long]", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
-			const heir = shop.next();
+			const successor = shop.next();
 			world.wait(200);
-			heir.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
-			heir.pay("a");
-			heir.fault("Counters", { effect: "delay", seconds: 3.5, count: 1, stage: "respond" });
-			heir.start(() => heir.buy.run(heir.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
+			successor.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
+			successor.pay("a");
+			successor.fault("Counters", { effect: "delay", seconds: 3.5, count: 1, stage: "respond" });
+			successor.start(() => successor.buy.run(successor.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
 			world.wait(4.9);
-			heir.ann.leave();
+			successor.ann.leave();
 			world.wait(30);
 			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
 		}));
 
-	it("an heir is refunded if the key holds no record", () =>
+	it("a successor is refunded if the key holds no record", () =>
 		play((shop, world) => {
 			world.store("Counters").set(BANK, "foreign");
 			shop.fault("Counters", { effect: "hang" });
 			shop.startDeposit();
 			world.wait(3);
 			shop.server.shutdown();
-			const heir = new Shop(world);
+			const successor = new Shop(world);
 			world.wait(200);
-			same(heir.ann.data().log.d, "tr", "the steps");
+			same(successor.ann.data().log.d, "tr", "the steps");
 		}));
 
 	it("an OnSave listener, which could undo a payment, is warned of once", () =>

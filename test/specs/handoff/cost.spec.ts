@@ -16,7 +16,7 @@ export = () => {
 				expect(world.trace.count({ service: "Messaging", op: "SubscribeAsync" })).to.equal(1);
 				expect(world.trace.count({ service: "MemoryStore", op: "SetAsync" })).to.equal(22);
 				expect(world.trace.count({ store: "CKRequests" })).to.equal(10);
-				// The entry of tails, once: nobody has changed anything. The first sweep reads the server's own beat twice.
+				// The primary log, once: nobody has changed anything. The first sweep reads the server's own beat twice.
 				expect(world.trace.count({ service: "MemoryStore" })).to.equal(35);
 			});
 		}

@@ -51,7 +51,7 @@ export = () => {
 				return map;
 			});
 			other.attach();
-			// Nor does the holder's entry show that it lives.
+			// Nor does the holder's primary log show that it lives.
 			withoutTails(holder);
 			same(other.arrive().cause?.type, "profile_locked", "the end of the join");
 			must(holder.holds(), "the holder has lost its lock");

@@ -67,7 +67,7 @@ export = () => {
 	});
 
 	// Rule 3.3.
-	it("without an entry the silence has to be as long as this very lock, and begins anew with every write of it", () => {
+	it("without a primary log the silence has to be as long as this very lock, and begins anew with every write of it", () => {
 		for (const other of [{ Token: "t2" }, { Turn: 2 }, { Seq: 1 }, { Time: 1003 }]) {
 			watching((watch, holder, pause, clock) => {
 				watch.meet(LOCK);

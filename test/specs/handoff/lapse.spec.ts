@@ -36,7 +36,7 @@ function comesBack(by: "proof" | "age", trouble: Trouble, goOn: (scene: Scene, w
 		// A server that does not know the store's time takes nothing by age.
 		taker.join(2);
 		const updates = (key: string) => world.trace.select({ server: taker.server, op: "UpdateAsync", key });
-		// A proof ends by closing the holder's entry. A lock's age is judged right after the first try.
+		// A proof ends by closing the holder's primary log. A lock's age is judged right after the first try.
 		const mayTake = () =>
 			updates(by === "proof" ? holder.server.jobId : KEY).some(({ answeredAt }) => answeredAt !== undefined);
 		let hits = 0;

@@ -93,7 +93,7 @@ export = () => {
 				const { Lock } = world.store(STORE).get(KEY) as StoredRecord;
 				world.wait(7);
 				expect(topics.join()).to.equal("CKHandoff_double");
-				// This double says each time that the map is new, so each entry of tails is followed by one more beat.
+				// This double says each time that the map is new, so each primary log is followed by one more beat.
 				expect(beats.join()).to.equal("double, double, double, double, double, double");
 				expect(flag).to.equal(true);
 				expect(Lock?.JobId).to.equal("double");

@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("lasts while the tails cannot be written: their entry may still say that the server has stopped", () => {
+		it("lasts while the tails cannot be written: their primary log may still say that the server has stopped", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				silence(lobby);
@@ -393,7 +393,7 @@ export = () => {
 			});
 		});
 
-		it("is taken after a longer silence where it has no entry and SetAsync does not tell what it did", () => {
+		it("is taken after a longer silence where it has no primary log and SetAsync does not tell what it did", () => {
 			playWith({ switches: { memorySetTellsCreation: false } }, (first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);
@@ -408,7 +408,7 @@ export = () => {
 			});
 		});
 
-		it("is not taken by a server that beats for under 13 s where it has no entry", () => {
+		it("is not taken by a server that beats for under 13 s where it has no primary log", () => {
 			play((first, world) => {
 				first.join(7);
 				first.server.crash();

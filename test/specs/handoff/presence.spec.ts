@@ -30,7 +30,7 @@ export = () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server } = beating(world);
 				world.wait(61);
-				// One more follows the first entry of tails.
+				// One more follows the first primary log.
 				const calls = beatsOf(server).filter((_, place) => place !== 1);
 				expect(calls.size()).to.equal(21);
 				calls.forEach((call, index) => {
@@ -45,14 +45,14 @@ export = () => {
 			});
 		});
 
-		it("never leave an entry of tails without a beat, which would say that the server has stopped", () => {
+		it("never leave an primary log without a beat, which would say that the server has stopped", () => {
 			simulate({ seed: 1 }, (world) => {
 				const late = { store: TAILS_NAME, effect: "delay", stage: "arrive", seconds: 0.5, count: 1 } as const;
 				world.faults.add({ service: "MemoryStore", ...late });
 				const { server } = beating(world);
 				const { memory } = world.services.memory;
 				world.wait(0.4);
-				// MemoryStore loses everything between the first beat and the entry.
+				// MemoryStore loses everything between the first beat and the primary log.
 				memory.flush();
 				world.wait(0.8);
 				expect(memory.inspect(TAILS_NAME, server.jobId)).to.be.ok();

@@ -59,7 +59,7 @@ export = () => {
 				world.wait(11);
 				s2.coming();
 				const calls = { key: s1.server.jobId, server: s2.server, since: world.now() };
-				// The first look ends with a read of the entry, and the pause is worked out then.
+				// The first look ends with a read of the primary log, and the pause is worked out then.
 				world.waitUntil(() => world.trace.count({ ...calls, store: TAILS_NAME, outcome: "ok" }) > 0, 10);
 				first.remove();
 				late(1.5 + growth);
@@ -71,7 +71,7 @@ export = () => {
 
 	for (const profile of PROFILES) {
 		describe(`rule 3.3: the proof is about this very lock, in the profile ${profile}`, () => {
-			it("one write under the lock, landed late, starts it over where the holder has no entry", () => {
+			it("one write under the lock, landed late, starts it over where the holder has no primary log", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					loseTails(servers.s1.server);
 					awaitFirstEmpty(servers, world);
@@ -87,7 +87,7 @@ export = () => {
 				});
 			});
 
-			it("without an entry, a load that comes during another's watch needs only its own silence", () => {
+			it("without a primary log, a load that comes during another's watch needs only its own silence", () => {
 				withServers({ profile }, ({ s1, s2 }, world) => {
 					for (const user of [7, 8]) s1.join(user);
 					s1.server.crash();

@@ -30,7 +30,7 @@ const withdrawing: Chaos = {
 
 /**
  * A player withdraws a coin and is gone at once, which leaves the request open. A server on which nobody has withdrawn defines
- * the escrow only after `delay` seconds, so that its heirs are slow.
+ * the escrow only after `delay` seconds, so that its successors are slow.
  */
 function bankGame(delay: number): Boot {
 	return (server) => {
@@ -85,7 +85,7 @@ export = () => {
 			}
 		});
 
-		it("lets players stay until slow heirs have settled, and tells only of the game's data [long]", () => {
+		it("lets players stay until slow successors have settled, and tells only of the game's data [long]", () => {
 			const stories = [1, 2, 3].map((seed) => {
 				const report = playChaos(seed, NOTHING, bankGame(SLOW_SECONDS));
 				expect(report.failure).to.equal(undefined);

@@ -153,8 +153,8 @@ export = () => {
 				);
 				hall.give(guild, "a").unwrap();
 				guild.setPhase("deciding");
-				const [fine, why] = pcall(() => hall.give(guild, "b"));
-				check(!fine && tostring(why).find("transaction", 1, true)[0] !== undefined, tostring(why));
+				const [isOk, why] = pcall(() => hall.give(guild, "b"));
+				check(!isOk && tostring(why).find("transaction", 1, true)[0] !== undefined, tostring(why));
 				same(guild.countQueued(), 1, "queued");
 			});
 		});

@@ -236,8 +236,8 @@ function play({ run }: Course, fault: Omit<Fault, "service">): number {
 		run(room);
 		handle.remove();
 		writes = handle.seen;
-		const [fine, cause] = pcall(() => room.judge(fault.seconds ?? 0));
-		if (!fine) error(`write ${fault.nth}: ${cause}`, 0);
+		const [isOk, cause] = pcall(() => room.judge(fault.seconds ?? 0));
+		if (!isOk) error(`write ${fault.nth}: ${cause}`, 0);
 	});
 	return writes;
 }

@@ -1,4 +1,4 @@
-import { acquire } from "../../../src/record/entry";
+import { acquire } from "../../../src/record/admission";
 import { flush } from "../../../src/record/flush";
 import { fromLapis } from "../../../src/legacy/fromLapis";
 import { fromProfileStore } from "../../../src/legacy/fromProfileStore";

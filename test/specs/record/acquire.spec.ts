@@ -1,4 +1,4 @@
-import { acquire, AcquireDecision, AcquireRequest } from "../../../src/record/entry";
+import { acquire, AcquireDecision, AcquireRequest } from "../../../src/record/admission";
 import { StoredRecord } from "../../../src/record/types";
 import { acquisition, claim, lock, record } from "./records";
 
@@ -29,7 +29,7 @@ export = () => {
 			expect(written.Lock?.Seq).to.equal(0);
 			expect(written.Lock?.Time).to.equal(1000);
 			expect(written.Lock?.Presence).to.equal(true);
-			expect(decision.write !== undefined && decision.entered.from).to.equal("nothing");
+			expect(decision.write !== undefined && decision.admitted.from).to.equal("nothing");
 		});
 	});
 
@@ -68,8 +68,8 @@ export = () => {
 			const request = acquisition({ claim: claim({ storeNow: 2000 }) });
 			const decision = acquire(record({ Lock: lock() }), 1000, request);
 			expect(writeOf(decision).Meta.Turn).to.equal(2);
-			expect(decision.write !== undefined && decision.entered.took?.verdict).to.equal("stale");
-			expect(decision.write !== undefined && decision.entered.took?.lock.Token).to.equal("t1");
+			expect(decision.write !== undefined && decision.admitted.took?.verdict).to.equal("stale");
+			expect(decision.write !== undefined && decision.admitted.took?.lock.Token).to.equal("t1");
 		});
 
 		it("recognizes its own earlier write, before any refusal, and writes nothing", () => {
@@ -130,7 +130,7 @@ export = () => {
 			expect(keepOf(orphaned, 1000, acquisition({ takeOrphan: "t9" }))).to.equal("orphan");
 			const decision = acquire(orphaned, 1000, acquisition({ takeOrphan: "t1" }));
 			expect(writeOf(decision).Lock?.Token).to.equal("t2");
-			expect(decision.write !== undefined && decision.entered.took?.verdict).to.equal("orphan");
+			expect(decision.write !== undefined && decision.admitted.took?.verdict).to.equal("orphan");
 		});
 
 		it("are reported on a record that is refused for good, so that they can be cleared", () => {
@@ -157,7 +157,7 @@ export = () => {
 			expect(written.Meta.Turn).to.equal(1);
 			expect(written.Meta.Migrations.join()).to.equal("a");
 			expect(written.Lock?.Token).to.equal("t2");
-			expect(decision.write !== undefined && decision.entered.from).to.equal("other");
+			expect(decision.write !== undefined && decision.admitted.from).to.equal("other");
 		});
 
 		it("is not asked about a record, nor about nothing", () => {

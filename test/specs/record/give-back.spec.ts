@@ -1,4 +1,4 @@
-import { acquire } from "../../../src/record/entry";
+import { acquire } from "../../../src/record/admission";
 import { clearLock, giveBack } from "../../../src/record/giveBack";
 import { StoredRecord } from "../../../src/record/types";
 

@@ -1,4 +1,4 @@
-import { acquire } from "../../../src/record/entry";
+import { acquire } from "../../../src/record/admission";
 import { shapeOf } from "../../../src/record/shape";
 import { StoredRecord } from "../../../src/record/types";
 import { acquisition, claim } from "./records";

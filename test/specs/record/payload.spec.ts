@@ -1,5 +1,5 @@
 import { SeededRandom } from "../../../kit/cloud/random";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { Attachments, SHARED_CODEC } from "../../../src/record/payload";
 import { must, same } from "../assertions";
 import { canonical } from "../dropIn/programs";
@@ -46,7 +46,7 @@ export = () => {
 			const before = canonical(parts);
 			const payload = SHARED_CODEC.pack(parts);
 			same(canonical(parts), before, `seed ${seed}: the input`);
-			must(new Admission().admit(payload).ok, `seed ${seed}: the payload is refused`);
+			must(new Validator().validate(payload).ok, `seed ${seed}: the payload is refused`);
 			same(canonical(SHARED_CODEC.unpack(payload)), before, `seed ${seed}: the round trip`);
 		}
 	});

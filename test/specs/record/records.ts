@@ -1,4 +1,4 @@
-import { AcquireRequest } from "../../../src/record/entry";
+import { AcquireRequest } from "../../../src/record/admission";
 import { Claim } from "../../../src/record/ownership";
 import { StoredLock, StoredMeta, StoredRecord } from "../../../src/record/types";
 

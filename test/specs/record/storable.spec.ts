@@ -1,5 +1,5 @@
 import { MAX_DEPTH } from "../../../src/data/check/sizeInfo";
-import { Admission } from "../../../src/data/check/storable";
+import { Validator } from "../../../src/data/check/storable";
 import { encodeJson } from "../../../kit/cloud/json";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { holds } from "../assertions";
@@ -15,7 +15,7 @@ function nested(levels: number): object {
 
 /** Asserts the refusal's path and that its reason has `word`. */
 function refused(value: unknown, path: string, word: string): void {
-	const answer = new Admission().admit(value);
+	const answer = new Validator().validate(value);
 	if (answer.ok) error(`admitted a value that must be refused at ${path}`, 2);
 	if (answer.path !== path) error(`refused at ${answer.path}, not at ${path}: ${answer.reason}`, 2);
 	if (!holds(answer.reason, word)) error(`the reason lacks "${word}": ${answer.reason}`, 2);
@@ -74,21 +74,21 @@ export = () => {
 			loop.next = { back: loop };
 			refused(loop, "data.next.back", "itself");
 			const shared = { x: 1 };
-			expect(new Admission().admit({ a: shared, b: shared }).ok).to.equal(true);
+			expect(new Validator().validate({ a: shared, b: shared }).ok).to.equal(true);
 		});
 
 		it("refuses what is nested deeper than 128 tables, also when a part of it was admitted before", () => {
-			expect(new Admission().admit(nested(MAX_DEPTH)).ok).to.equal(true);
-			expect(new Admission().admit(nested(MAX_DEPTH + 1)).ok).to.equal(false);
-			const admission = new Admission();
+			expect(new Validator().validate(nested(MAX_DEPTH)).ok).to.equal(true);
+			expect(new Validator().validate(nested(MAX_DEPTH + 1)).ok).to.equal(false);
+			const validator = new Validator();
 			const part = nested(MAX_DEPTH);
-			expect(admission.admit(part).ok).to.equal(true);
-			expect(admission.admit({ part }).ok).to.equal(false);
+			expect(validator.validate(part).ok).to.equal(true);
+			expect(validator.validate({ part }).ok).to.equal(false);
 		});
 
 		it("quotes odd names in paths", () => {
 			refused({ "my key": 0 / 0 }, 'data["my key"]', "NaN");
-			const answer = new Admission().admit({ a: 0 / 0 }, "defaults");
+			const answer = new Validator().validate({ a: 0 / 0 }, "defaults");
 			expect(!answer.ok && answer.path).to.equal("defaults.a");
 		});
 	});
@@ -96,7 +96,7 @@ export = () => {
 	describe("an admitted value is frozen, a refused one is untouched", () => {
 		it("freezes every level", () => {
 			const value = { pets: [{ name: "Rex" }], bag: {} };
-			expect(new Admission().admit(value).ok).to.equal(true);
+			expect(new Validator().validate(value).ok).to.equal(true);
 			expect(table.isfrozen(value)).to.equal(true);
 			expect(table.isfrozen(value.pets)).to.equal(true);
 			expect(table.isfrozen(value.pets[0])).to.equal(true);
@@ -104,36 +104,36 @@ export = () => {
 		});
 
 		it("freezes and remembers nothing when a later part is refused", () => {
-			const admission = new Admission();
+			const validator = new Validator();
 			const good = { inner: { n: 1 } };
 			const fields = new Map<string, unknown>();
 			for (let index = 0; index < 20; index++) fields.set(`f${index}`, index === 10 ? 0 / 0 : { good });
-			expect(admission.admit(fields).ok).to.equal(false);
+			expect(validator.validate(fields).ok).to.equal(false);
 			expect(table.isfrozen(fields)).to.equal(false);
 			expect(table.isfrozen(good)).to.equal(false);
 			expect(table.isfrozen(good.inner)).to.equal(false);
 			// Were `good` remembered, what the game writes into it now would never be looked at.
 			good.inner.n = 0 / 0;
-			expect(admission.admit(good).ok).to.equal(false);
+			expect(validator.validate(good).ok).to.equal(false);
 		});
 
 		it("freezes and remembers nothing when the whole is too large", () => {
-			const admission = new Admission(100);
+			const validator = new Validator(100);
 			const part = { n: 1 };
-			expect(admission.admit({ part, text: string.rep("x", 100) }).ok).to.equal(false);
+			expect(validator.validate({ part, text: string.rep("x", 100) }).ok).to.equal(false);
 			expect(table.isfrozen(part)).to.equal(false);
 		});
 
 		it("looks inside a frozen table that it did not freeze itself", () => {
 			const inner = { n: 0 / 0 };
 			const outer = table.freeze({ inner });
-			expect(new Admission().admit(outer).ok).to.equal(false);
+			expect(new Validator().validate(outer).ok).to.equal(false);
 		});
 	});
 
 	describe("size: an upper bound of the JSON text, escapes counted", () => {
 		const bytesOf = (value: unknown): number => {
-			const answer = new Admission().admit(value);
+			const answer = new Validator().validate(value);
 			return answer.ok ? answer.bytes : -1;
 		};
 		const atLeast = (value: unknown, json: string): void => {
@@ -159,15 +159,15 @@ export = () => {
 		});
 
 		it("counts every place of a shared table, and what was admitted before", () => {
-			const admission = new Admission(1000);
+			const validator = new Validator(1000);
 			const part = { text: string.rep("x", 400) };
-			expect(admission.admit(part).ok).to.equal(true);
-			expect(admission.admit({ a: part, b: part }).ok).to.equal(true);
-			expect(admission.admit({ a: part, b: part, c: part }).ok).to.equal(false);
+			expect(validator.validate(part).ok).to.equal(true);
+			expect(validator.validate({ a: part, b: part }).ok).to.equal(true);
+			expect(validator.validate({ a: part, b: part, c: part }).ok).to.equal(false);
 		});
 
 		it("refuses a value over 4 MB less the envelope", () => {
-			expect(new Admission().admit({ text: string.rep("x", 4_100_000) }).ok).to.equal(true);
+			expect(new Validator().validate({ text: string.rep("x", 4_100_000) }).ok).to.equal(true);
 			refused({ text: string.rep("x", 4_190_000) }, "data", "bytes");
 		});
 
@@ -182,59 +182,59 @@ export = () => {
 		const bag = () => ({ name: "bag", inner: { map: buffer.fromstring("abc") }, plain: { n: 1 } });
 
 		it("count with their base64 text", () => {
-			const answer = new Admission().admit({ map: buffer.create(4) });
+			const answer = new Validator().validate({ map: buffer.create(4) });
 			const json = `{"map":{"m":null,"t":"buffer","base64":"AAAAAA=="}}`;
 			expect(answer.ok && answer.bytes >= json.size()).to.equal(true);
 			refused({ map: buffer.create(3_200_000) }, "data", "bytes");
-			expect(new Admission().admit({ map: buffer.create(3_000_000) }).ok).to.equal(true);
+			expect(new Validator().validate({ map: buffer.create(3_000_000) }).ok).to.equal(true);
 		});
 
 		it("a copy has buffers of its own, and shares the tables that hold none", () => {
-			const admission = new Admission();
+			const validator = new Validator();
 			const value = bag();
-			expect(admission.admit(value).ok).to.equal(true);
-			const copy = admission.copy(value);
+			expect(validator.validate(value).ok).to.equal(true);
+			const copy = validator.copy(value);
 			expect(copy.plain).to.equal(value.plain);
 			expect(copy.inner).never.to.equal(value.inner);
 			expect(table.isfrozen(copy) && table.isfrozen(copy.inner)).to.equal(true);
 			buffer.writeu8(value.inner.map, 0, 122);
 			expect(buffer.tostring(copy.inner.map)).to.equal("abc");
-			expect(admission.copy(value.plain)).to.equal(value.plain);
+			expect(validator.copy(value.plain)).to.equal(value.plain);
 		});
 
 		it("a table around one that was admitted before is copied, too", () => {
-			const admission = new Admission();
+			const validator = new Validator();
 			const { inner } = bag();
-			expect(admission.admit(inner).ok).to.equal(true);
+			expect(validator.validate(inner).ok).to.equal(true);
 			const outer = { inner };
-			expect(admission.admit(outer).ok).to.equal(true);
-			expect(admission.copy(outer).inner.map).never.to.equal(inner.map);
-			const again = admission.admit(admission.copy(outer));
+			expect(validator.validate(outer).ok).to.equal(true);
+			expect(validator.copy(outer).inner.map).never.to.equal(inner.map);
+			const again = validator.validate(validator.copy(outer));
 			expect(again.ok && again.fresh).to.equal(0);
 		});
 	});
 
 	describe("data that a store has given", () => {
 		const sizeOf = (value: object): number => {
-			const admission = new Admission();
-			admission.receive(value);
-			return admission.bytesOf(value, math.huge);
+			const validator = new Validator();
+			validator.receive(value);
+			return validator.bytesOf(value, math.huge);
 		};
 
 		it("are frozen, and not walked again", () => {
-			const admission = new Admission();
+			const validator = new Validator();
 			const value = { coins: 1, pets: [{ name: "Rex", bound: true }], bag: {} };
-			admission.receive(value);
+			validator.receive(value);
 			expect(table.isfrozen(value) && table.isfrozen(value.pets) && table.isfrozen(value.pets[0])).to.equal(true);
-			const answer = admission.admit({ ...value, coins: 2 }, "data", value);
+			const answer = validator.validate({ ...value, coins: 2 }, "data", value);
 			expect(answer.ok && answer.fresh).to.equal(1);
 		});
 
 		it("are refused with the path if they hold NaN, infinity or what no store gives", () => {
 			const refusedAfter = (value: object, path: string): void => {
-				const admission = new Admission();
-				admission.receive(value);
-				const answer = admission.admit(value);
+				const validator = new Validator();
+				validator.receive(value);
+				const answer = validator.validate(value);
 				expect(!answer.ok && answer.path).to.equal(path);
 			};
 			refusedAfter({ fine: { n: 1 }, pets: [{ age: 0 / 0 }] }, "data.pets[0].age");
@@ -271,21 +271,21 @@ export = () => {
 		it("have an exact size where that decides whether they fit, and pauses come all the way", () => {
 			const items = new Array<object>();
 			for (let index = 0; index < 100; index++) items.push({ text: string.rep("x", 100) });
-			const admission = new Admission(20_000);
+			const validator = new Validator(20_000);
 			let pauses = 0;
-			admission.receive(items, () => (pauses += 1));
+			validator.receive(items, () => (pauses += 1));
 			expect(pauses > 100).to.equal(true);
-			const answer = admission.admit(items);
+			const answer = validator.validate(items);
 			expect(answer.ok && answer.fresh === 0 && answer.bytes < 12_000).to.equal(true);
-			const more = admission.admit({ items, others: items });
+			const more = validator.validate({ items, others: items });
 			expect(more.ok).to.equal(false);
 		});
 
 		it("keep their buffers apart from copies", () => {
-			const admission = new Admission();
+			const validator = new Validator();
 			const value = { inner: { map: buffer.fromstring("abc") }, plain: { n: 1 } };
-			admission.receive(value);
-			const copy = admission.copy(value);
+			validator.receive(value);
+			const copy = validator.copy(value);
 			expect(copy.plain).to.equal(value.plain);
 			expect(copy.inner.map).never.to.equal(value.inner.map);
 		});
@@ -294,9 +294,9 @@ export = () => {
 	describe("data that an update made of others", () => {
 		const items = { sword: { level: 1 }, bow: { level: 2 } };
 		const data = { coins: 5, name: "Ann", items, list: ["a", "b", "c"] };
-		const admitAfter = (changed: object, admission = new Admission()) => {
-			expect(admission.admit(data).ok).to.equal(true);
-			return admission.admit(changed, "data", data);
+		const validateAfter = (changed: object, validator = new Validator()) => {
+			expect(validator.validate(data).ok).to.equal(true);
+			return validator.validate(changed, "data", data);
 		};
 
 		it("are refused for what is new in them, wherever that is", () => {
@@ -318,7 +318,7 @@ export = () => {
 				],
 			];
 			for (const [value, path, word] of refusals) {
-				const answer = admitAfter(value);
+				const answer = validateAfter(value);
 				if (answer.ok) error(`admitted a value that must be refused at ${path}`);
 				expect(answer.path).to.equal(path);
 				expect(holds(answer.reason, word)).to.equal(true);
@@ -326,60 +326,60 @@ export = () => {
 		});
 
 		it("never have a size below their text when elements of a list shift", () => {
-			const [admission, random] = [new Admission(), new SeededRandom(5)];
+			const [validator, random] = [new Validator(), new SeededRandom(5)];
 			const element = (): defined =>
 				random.chance(0.5) ? "x".rep(100 * random.integer(0, 2)) : ["y".rep(random.integer(0, 200))];
 			for (const _ of $range(1, 500)) {
 				const before = [element(), element(), element()];
-				admission.admit(before);
+				validator.validate(before);
 				const now = before.filter(() => random.chance(0.8));
 				for (const _ of $range(1, random.integer(0, 2))) now.insert(random.integer(0, now.size()), element());
-				const answer = admission.admit(now, "data", before);
+				const answer = validator.validate(now, "data", before);
 				expect(answer.ok && answer.bytes >= encodeJson(now).size()).to.equal(true);
 			}
 		});
 
 		it("never have a size below their text, and an exact one where it decides whether they fit", () => {
-			const admission = new Admission(400);
+			const validator = new Validator(400);
 			let now: { readonly [name: string]: defined } = { a: "x", n: 1 };
-			expect(admission.admit(now).ok).to.equal(true);
+			expect(validator.validate(now).ok).to.equal(true);
 			for (let turn = 0; turn < 200; turn++) {
 				const changed = { ...now, [`f${turn % 7}`]: string.rep("y", turn % 20), n: turn * 1000.5 };
-				const answer = admission.admit(changed, "data", now);
+				const answer = validator.validate(changed, "data", now);
 				if (!answer.ok) error(`turn ${turn}: ${answer.reason}`);
 				expect(answer.bytes >= encodeJson(changed).size()).to.equal(true);
 				now = changed;
 			}
-			expect(admission.admit({ ...now, text: string.rep("z", 400) }, "data", now).ok).to.equal(false);
+			expect(validator.validate({ ...now, text: string.rep("z", 400) }, "data", now).ok).to.equal(false);
 		});
 	});
 
 	it("a table in many places ends the walk before it has taken all memory [long]", () => {
-		const admission = new Admission();
+		const validator = new Validator();
 		const before = { a: 1 };
-		admission.admit(before);
+		validator.validate(before);
 		let shared: defined = { x: 1 };
 		for (let level = 0; level < 17; level++) shared = { a: shared, b: shared };
 		const many = new Array<defined>();
 		for (let place = 0; place < 100; place++) many.push(shared);
-		expect(admission.admit({ many }, "data", before).ok).to.equal(false);
+		expect(validator.validate({ many }, "data", before).ok).to.equal(false);
 	});
 
 	it("knows the size of data although a part of them was data of its own meanwhile", () => {
-		const admission = new Admission();
+		const validator = new Validator();
 		const small = { note: "x" };
-		admission.admit(small);
+		validator.validate(small);
 		const first = { big: string.rep("b", 100000), slot: { a: 1 } as object };
-		admission.admit(first);
+		validator.validate(first);
 		const second = { ...first, slot: { a: 2 } };
-		admission.admit(second, "data", first);
-		admission.admit(second.slot, "data", second);
-		const found = admission.admit({ ...second, slot: small }, "data", second);
+		validator.validate(second, "data", first);
+		validator.validate(second.slot, "data", second);
+		const found = validator.validate({ ...second, slot: small }, "data", second);
 		expect(found.ok && found.bytes >= 100000).to.equal(true);
 	});
 
 	it("knows the size of small plain tables whatever comes in their place", () => {
-		const admission = new Admission(5000);
+		const validator = new Validator(5000);
 		const parts: ReadonlyArray<() => defined> = [
 			() => ({ name: "sword", level: 1 }),
 			() => ({ name: string.rep('"', 20), level: 1e6, bound: true }),
@@ -397,7 +397,7 @@ export = () => {
 				: parts[random.integer(0, parts.size() - 1)]();
 		};
 		let now = { a: parts[0](), b: parts[0](), c: parts[6](), list: [parts[0]()] as Array<defined> };
-		admission.receive(now);
+		validator.receive(now);
 		for (let turn = 0; turn < 3000; turn++) {
 			const [one, other] = [partOf(now), partOf(now)];
 			const changed = {
@@ -406,29 +406,29 @@ export = () => {
 				[["b", "c", "d"][random.integer(0, 2)]]: random.chance(0.5) ? one : other,
 			};
 			if (random.chance(0.3)) changed.list = [other, one];
-			const answer = admission.admit(changed, "data", now);
+			const answer = validator.validate(changed, "data", now);
 			if (!answer.ok) error(`turn ${turn}: ${answer.reason}`);
 			if (answer.bytes < encodeJson(changed).size()) error(`turn ${turn}: ${answer.bytes} bytes are too few`);
 			now = changed;
 		}
 		for (const part of [now.a, now.b]) expect(!typeIs(part, "table") || table.isfrozen(part)).to.equal(true);
-		const answer = admission.admit({ ...now, a: { level: 0 / 0 } }, "data", now);
+		const answer = validator.validate({ ...now, a: { level: 0 / 0 } }, "data", now);
 		expect(!answer.ok && answer.path).to.equal("data.a.level");
 	});
 
 	it("skips what was admitted before: an update costs what is new in it", () => {
-		const admission = new Admission();
+		const validator = new Validator();
 		const items = new Array<object>();
 		for (let index = 0; index < 1000; index++) items.push({ id: `item${index}` });
 		const data = { coins: 0, items, bag: { gold: {} } };
-		const first = admission.admit(data);
+		const first = validator.validate(data);
 		expect(first.ok && first.fresh).to.equal(1004);
-		const coins = admission.admit({ ...data, coins: 1 });
+		const coins = validator.validate({ ...data, coins: 1 });
 		expect(coins.ok && coins.fresh).to.equal(1);
-		const bag = admission.admit({ ...data, bag: { ...data.bag, silver: {} } });
+		const bag = validator.validate({ ...data, bag: { ...data.bag, silver: {} } });
 		expect(bag.ok && bag.fresh).to.equal(3);
 		expect(first.ok && coins.ok && coins.bytes === first.bytes).to.equal(true);
-		const same = admission.admit(data);
+		const same = validator.validate(data);
 		expect(same.ok && same.fresh).to.equal(0);
 	});
 };

@@ -1,9 +1,9 @@
 import { partsOf } from "../../../src/driver/dataDriver";
 import { BatonError } from "../../../src/errors";
-import { Obstacle } from "../../../src/record/entry";
+import { Obstacle } from "../../../src/record/admission";
 import { Outcome } from "../../../src/record/shape";
 import { StoredLock } from "../../../src/record/types";
-import { Clearing } from "../../../src/recovery/clearing";
+import { ConflictResolver } from "../../../src/recovery/conflictResolver";
 import { KeyMemory, Known, Purpose } from "../../../src/recovery/request";
 import { err, ok } from "../../../src/result";
 import { KEY, play } from "../game";
@@ -75,7 +75,7 @@ export = () => {
 					if (marker !== undefined) context.markers.decide("tx", marker).unwrap();
 					const seen = new Array<string>();
 					const left = [...tries];
-					const resolver = new Clearing(context, {
+					const resolver = new ConflictResolver(context, {
 						key: KEY,
 						purpose,
 						memory: new KeyMemory(context),

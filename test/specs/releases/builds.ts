@@ -15,8 +15,8 @@ export const RECENT_RELEASES = LATER_RELEASES.filter((release) => release !== "7
 /** Those that have escrows, stocks, kept messages and the roster. */
 export const ESCROW_RELEASES = RECENT_RELEASES.filter((release) => release !== "47c3ce2");
 
-/** Those that store wills, retried journals and Roblox values. */
-export const WILL_RELEASES: ReadonlyArray<Release> = ESCROW_RELEASES.filter((release) => release !== "2e3cb52");
+/** Those that store redo records, retried journals and Roblox values. */
+export const REDO_RELEASES: ReadonlyArray<Release> = ESCROW_RELEASES.filter((release) => release !== "2e3cb52");
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;

@@ -3,14 +3,14 @@ import { same } from "../assertions";
 import { playPets } from "../commits/petShop";
 import { ENDS, finish, getStuck, state, WHOLE } from "../commits/stuckShop";
 import { STORE } from "../game";
-import { WILL_RELEASES } from "./builds";
+import { REDO_RELEASES } from "./builds";
 import { Build, plus, withBuilds } from "./mixedGame";
 
 const JOURNAL_PREFIX = "CKTxn_";
 
 const PAIRS: ReadonlyArray<readonly [Build, Build]> = [
-	...WILL_RELEASES.map((release) => [release, "today"] as const),
-	...WILL_RELEASES.map((release) => ["today", release] as const),
+	...REDO_RELEASES.map((release) => [release, "today"] as const),
+	...REDO_RELEASES.map((release) => ["today", release] as const),
 ];
 
 export = () => {
@@ -20,7 +20,7 @@ export = () => {
 		describe(`${builds[1]} reads what ${builds[0]} has stored`, () => {
 			for (const kind of ["trade", "transaction", "purchase"] as const) {
 				for (const ending of ENDS) {
-					it(`the will of a stuck ${kind}, after a ${ending}`, () => {
+					it(`the redo record of a stuck ${kind}, after a ${ending}`, () => {
 						playPets(
 							(shop, other) => {
 								getStuck(shop, kind);

@@ -131,7 +131,7 @@ export = () => {
 				});
 			});
 
-			it("the tails of a large server, which exceed one entry", () => {
+			it("the tails of a large server, which exceed one primary log", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const users = new Array<number>();
 					for (const user of $range(1, 100)) users.push(user);
@@ -148,7 +148,7 @@ export = () => {
 					const entries = world.trace
 						.select({ ...sent, service: "MemoryStore" })
 						.mapFiltered(({ key }) => key);
-					// 70559e7 splits them over further entries. Later releases spill them into a data store.
+					// 70559e7 splits them over further primary logs. Later releases spill them into a data store.
 					if (release === "70559e7") must(new Set(entries).size() > 1, "the tails took one entry");
 					else must(world.trace.durableWrites(sent) > 0, "the tails were not spilled");
 					same(old.writes({ since }), 0, "the number of saves");

@@ -19,18 +19,18 @@ function loadMany(world: World, lobby: Game, count: number, spacing = 0): Array<
 }
 
 /** The most updates that were called within any one second from `since` to `till`. */
-function mostPerSecond(world: World, since: number, till = math.huge): number {
+function maxPerSecond(world: World, since: number, till = math.huge): number {
 	const times = world.trace
 		.select({ service: "DataStore", op: "UpdateAsync", store: STORE, since })
 		.map((call) => call.at)
 		.filter((at) => at < till);
-	let most = 0;
+	let max = 0;
 	times.forEach((at, index) => {
 		let count = 0;
 		for (let i = index; i < times.size() && times[i] < at + 0.95; i++) count += 1;
-		most = math.max(most, count);
+		max = math.max(max, count);
 	});
-	return most;
+	return max;
 }
 
 function earnAll(lobby: Game, profiles: ReadonlyArray<Profile<Coins>>): void {
@@ -48,8 +48,8 @@ export = () => {
 						earnAll(lobby, profiles);
 						const since = world.now();
 						world.wait(PERIOD + 2);
-						const most = mostPerSecond(world, since);
-						must(most <= 4, `${most} saves within a second, in round ${round}`);
+						const max = maxPerSecond(world, since);
+						must(max <= 4, `${max} saves within a second, in round ${round}`);
 						for (let i = 1; i <= COUNT; i++) {
 							same(lobby.writes({ key: `k${i}`, since }) <= 2, true, `few writes of k${i}`);
 							same(lobby.coins(`k${i}`), round + 1, `coins of k${i}`);
@@ -111,8 +111,8 @@ export = () => {
 				earnAll(lobby, profiles);
 				const since = world.now();
 				world.wait(PERIOD + 2);
-				const most = mostPerSecond(world, since);
-				must(most <= 4, `${most} saves within a second`);
+				const max = maxPerSecond(world, since);
+				must(max <= 4, `${max} saves within a second`);
 			});
 		});
 	});
@@ -150,8 +150,8 @@ export = () => {
 				const profiles = loadMany(world, lobby, COUNT);
 				const since = world.now() + 1;
 				world.wait(RENEW * 4);
-				const most = mostPerSecond(world, since);
-				must(most <= 4, `${most} refreshes within a second`);
+				const max = maxPerSecond(world, since);
+				must(max <= 4, `${max} refreshes within a second`);
 				for (let i = 1; i <= COUNT; i++) {
 					const calls = lobby.updates({ key: `k${i}` });
 					for (let j = 1; j < calls.size(); j++) {

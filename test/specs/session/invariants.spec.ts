@@ -45,8 +45,8 @@ export = () => {
 	});
 
 	it("it fails a spec or a search that does not expect it", () => {
-		const [fine, problem] = pcall(() => simulate({}, playBug));
-		expect(!fine && tostring(problem).find(BUG, 1, true)[0] !== undefined).to.equal(true);
+		const [isOk, problem] = pcall(() => simulate({}, playBug));
+		expect(!isOk && tostring(problem).find(BUG, 1, true)[0] !== undefined).to.equal(true);
 	});
 
 	it("no key's name makes a failed save count as one", () => {

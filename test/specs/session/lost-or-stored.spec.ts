@@ -5,7 +5,7 @@ import { DataDriver } from "../../../src/driver/dataDriver";
 import { LostChanges } from "../../../src/errors";
 import { ok, Result } from "../../../src/result";
 import { Profile } from "../../../src/session/profile";
-import { Ledger } from "../../../src/session/ledger";
+import { WriteSequence } from "../../../src/session/writeSequence";
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
@@ -76,7 +76,7 @@ export = () => {
 		});
 	}
 
-	it("a mark that a server makes after it was taken for dead hides no loss", () => {
+	it("a logged release that a server makes after it was taken for dead hides no loss", () => {
 		play((lobby, world) => {
 			const { profile } = lobby.join();
 			const elsewhere = new Game(world).attach();
@@ -117,7 +117,7 @@ export = () => {
 		return warnings;
 	}
 
-	it("no loss is told of a player who has hopped by a mark, and is back before the release is answered", () => {
+	it("no loss is told of a player who has hopped by a logged release, and is back before the release is answered", () => {
 		const trouble = (lobby: Game, till: number) => lobby.fault({ effect: "failBefore", key: KEY, until: till });
 		same(warningsAfterHop(50, trouble, true), 0, "warnings");
 	});
@@ -127,7 +127,7 @@ export = () => {
 		same(warningsAfterHop(50, trouble), 0, "warnings");
 	});
 
-	it("a loss is told if a release from before a rejoin lands after the second leave, so that the mark counts no more", () => {
+	it("a loss is told if a release from before a rejoin lands after the second leave, so that the logged release counts no more", () => {
 		play((lobby, world) => {
 			const elsewhere = new Game(world).attach();
 			const { player } = lobby.join();
@@ -145,7 +145,7 @@ export = () => {
 		});
 	});
 
-	it("a loss is told if the mark has never reached MemoryStore", () => {
+	it("a loss is told if the logged release has never reached MemoryStore", () => {
 		const trouble = (lobby: Game, till: number) => {
 			lobby.fault({ effect: "failBefore", key: KEY, until: till });
 			lobby.fault({ effect: "failBefore", store: "CKTails", until: till });
@@ -233,12 +233,12 @@ export = () => {
 		const OLD = { coins: 1 };
 		const NEW = { coins: 2 };
 
-		function renewed(): Ledger {
+		function renewed(): WriteSequence {
 			const platform = { clock: () => 0, time: () => 0, http: { GenerateGUID: () => "t2" } as never };
-			const ledger = new Ledger(platform, "s1", { token: "t1", turn: 1, seq: 0 }, OLD);
-			ledger.next({}, NEW);
-			ledger.landed(ledger.next({}), 2);
-			return ledger;
+			const sequence = new WriteSequence(platform, "s1", { token: "t1", turn: 1, seq: 0 }, OLD);
+			sequence.next({}, NEW);
+			sequence.landed(sequence.next({}), 2);
+			return sequence;
 		}
 
 		it("its changes are called unknown, not lost", () => {

@@ -3,7 +3,7 @@ import { withTail } from "../../../src/record/tail";
 import { StoredMessage, StoredRecord } from "../../../src/record/types";
 import { saving } from "../../../src/record/write";
 import { err, ok } from "../../../src/result";
-import { Ledger } from "../../../src/session/ledger";
+import { WriteSequence } from "../../../src/session/writeSequence";
 import { Mailbox } from "../../../src/session/mailbox";
 import { Sender, SessionWrite } from "../../../src/session/sender";
 import { OPEN } from "../../../src/session/state";
@@ -14,9 +14,9 @@ import { Coins, KEY, recordOf, STORE } from "../game";
 const LOCK = { JobId: "here", Token: "token", Turn: 1, Seq: 0, Time: 0 };
 const partOf = (coins: number) => ({ data: { coins }, migrations: [] });
 
-function newLedger(): Ledger {
+function newLedger(): WriteSequence {
 	const platform = { clock: () => 0, time: () => 0, http: undefined as never };
-	return new Ledger(platform, LOCK.JobId, { token: LOCK.Token, turn: 1, seq: 0 }, { coins: 0 });
+	return new WriteSequence(platform, LOCK.JobId, { token: LOCK.Token, turn: 1, seq: 0 }, { coins: 0 });
 }
 
 // The parts of a session, without a session or a cloud.
@@ -43,9 +43,9 @@ export = () => {
 	});
 
 	it("a tail fits the record whether an unanswered save has landed or not, and a later write voids it", () => {
-		const ledger = newLedger();
-		ledger.next({}, { coins: 1 });
-		const tail = new Unsaved(ledger).collect(OPEN, partOf(9));
+		const sequence = newLedger();
+		sequence.next({}, { coins: 1 });
+		const tail = new Unsaved(sequence).collect(OPEN, partOf(9));
 		const coins = [0, 1, 2].map((Seq) => (withTail(recordOf(Seq), { ...LOCK, Seq }, tail).Data as Coins).coins);
 		expect(coins.join(" ")).to.equal("9 9 2");
 	});
@@ -66,8 +66,8 @@ export = () => {
 	it("a sender repeats the last save under its number once two are unanswered", () => {
 		let record = recordOf(0, { Lock: LOCK });
 		let isDown = true;
-		const ledger = newLedger();
-		const sender = new Sender(ledger, {
+		const sequence = newLedger();
+		const sender = new Sender(sequence, {
 			presence: () => undefined,
 			onStored: (_, written) => (record = written as StoredRecord),
 			update: (_, transform) =>
@@ -81,10 +81,10 @@ export = () => {
 			isDown = coins < 5;
 			sender.send(sender.toRepeat() ?? save, { current: part.data }, "caller");
 		}
-		expect(`${record.Lock!.Seq} ${(record.Data as Coins).coins} ${ledger.bases.size()}`).to.equal("2 2 1");
+		expect(`${record.Lock!.Seq} ${(record.Data as Coins).coins} ${sequence.bases.size()}`).to.equal("2 2 1");
 	});
 
-	it("without tails, a link covers nothing, marks nothing and holds up no save", () => {
+	it("without tails, a link covers nothing, logs no release and holds up no save", () => {
 		const link = new TailLink(STORE, KEY, undefined as never);
 		link.join(undefined);
 		expect(`${link.isCovered()} ${link.reserveMark(1)} ${link.writeAhead(true)}`).to.equal("false false current");

@@ -252,16 +252,16 @@ export = () => {
 		it("a failed save does not hold up other profiles", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const broken = lobby.load("a");
-				const fine = lobby.load("b");
+				const intact = lobby.load("b");
 				lobby.fault({ key: "a", effect: "failBefore" });
-				for (const profile of [broken, fine]) lobby.earn(profile, 1).unwrap();
+				for (const profile of [broken, intact]) lobby.earn(profile, 1).unwrap();
 				const all = lobby.start(() => lobby.driver.saveAll());
 				world.wait(0.2);
 				same(lobby.coins("b"), 1, "the other profile");
 				world.wait(20);
 				same(failureOf(all.answer!).type, "roblox", "what saveAll answers");
-				lobby.earn(fine, 1).unwrap();
-				lobby.release(fine).unwrap();
+				lobby.earn(intact, 1).unwrap();
+				lobby.release(intact).unwrap();
 				same(lobby.coins("b"), 2, "the other profile, later");
 			});
 		});

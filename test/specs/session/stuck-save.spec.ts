@@ -101,8 +101,8 @@ function playAll(story: Story, length: number, judge: (scene: Scene) => void): v
 	const rows = rowsOf(length);
 	const problems = new Array<string>();
 	for (const fates of rows) {
-		const [fine, why] = pcall(() => play(story, fates, judge));
-		if (!fine) problems.push(`${fates.join(", ")}: ${tostring(why).split("\n")[0]}`);
+		const [isOk, why] = pcall(() => play(story, fates, judge));
+		if (!isOk) problems.push(`${fates.join(", ")}: ${tostring(why).split("\n")[0]}`);
 	}
 	if (problems.isEmpty()) return;
 	error(`${problems.size()} of ${rows.size()} rows of writes end wrongly:\n${problems.join("\n")}`, 0);

@@ -129,8 +129,8 @@ function run(
 	cuts: ReadonlyArray<readonly [nth: number, cut: Cut, count?: number]>,
 	what: string,
 ): void {
-	const [fine, cause] = pcall(() => simulate({ profile }, (world) => play(world, cuts)));
-	if (!fine) error(`${what} (${profile}): ${cause}`, 0);
+	const [isOk, cause] = pcall(() => simulate({ profile }, (world) => play(world, cuts)));
+	if (!isOk) error(`${what} (${profile}): ${cause}`, 0);
 }
 
 /** A profile with one coin stored and two in memory; `before` are the data that are stored. */

@@ -79,7 +79,7 @@ export = () => {
 					const { live, context } = coreOf(profile!);
 					const carry = (Cleared: Array<number>) => {
 						const CKCarried = { Cleared, MetaTags: { rank: 3 } };
-						live.change(context.gate.admit(KEY, profile!.data, live.latest, { CKCarried }).unwrap());
+						live.change(context.gate.validate(KEY, profile!.data, live.latest, { CKCarried }).unwrap());
 						// An update keeps it, and does not see it.
 						expect(textOf(profile!.update((data) => ({ ...data })).unwrap())).to.equal(
 							textOf({ log: ["a"] }),

@@ -48,7 +48,7 @@ export = () => {
 		expectText(verdictOn({ stored: ["seller"], told: "unknown" }), "pet 1 has vanished");
 	});
 
-	it("nothing excuses a false answer or half a trade", () => {
+	it("nothing exemptions a false answer or half a trade", () => {
 		expect(verdictOn({ stored: [], told: "unknown" })).to.equal("");
 		expectText(verdictOn({ stored: [], told: "committed" }), "called committed");
 		expectText(verdictOn({ stored: ["seller", "buyer"], told: "failed" }), "called failed");

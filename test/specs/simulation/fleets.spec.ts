@@ -14,7 +14,7 @@ export = () => {
 		expect([...missed].join()).to.equal("");
 	});
 
-	it("the desk frees a lock whose will a crashed taker had begun to store, and cannot warn [long]", () => {
+	it("the desk frees a lock whose redo record a crashed taker had begun to store, and cannot warn [long]", () => {
 		expect(playFleet(69742021, boot!).failure).to.equal(undefined);
 	});
 };

@@ -53,12 +53,12 @@ class Stage {
 		this.save(A, [], server);
 	}
 
-	/** With `isWill`, the log is in a will instead of the tail. */
-	public generation(key: string, log: Array<number>, isWill = false): void {
+	/** With `isRedo`, the log is in a redo record instead of the tail. */
+	public generation(key: string, log: Array<number>, isRedo = false): void {
 		const { holder } = this;
 		const { Data } = this.world.store(STORE).get<StoredRecord>(key)!;
 		const whole = { L: [[holder.name, 0, 99]], P: patchOf({ log }, [Data as defined]) };
-		const tail = isWill ? { L: whole.L, N: { ...whole, Of: 1 } } : whole;
+		const tail = isRedo ? { L: whole.L, N: { ...whole, Of: 1 } } : whole;
 		const map = holder.platform.memoryStores.GetHashMap(TAILS);
 		holder.run(() =>
 			pcall(() => map.UpdateAsync(holder.jobId, () => ({ V: 2, G: 1, T: { d: { [key]: tail } } }), 999)),
@@ -158,7 +158,7 @@ export = () => {
 			});
 		});
 
-		it("a commit holds an edit for 7 s, unless it is the edit's own and can have no will", () => {
+		it("a commit holds an edit for 7 s, unless it is the edit's own and can have no redo record", () => {
 			const during = (key: string, sends: boolean, seconds: number, stage: Stage): void => {
 				const span = stage.judge.commits.begin(stage.holder, [key], sends);
 				stage.edit();
@@ -285,7 +285,7 @@ export = () => {
 			}
 		});
 
-		it("the log passes a slow commit's edits only if it can have no will, whatever Baton warns of", () => {
+		it("the log passes a slow commit's edits only if it can have no redo record, whatever Baton warns of", () => {
 			draws(true, false, "the later edit 2", (sends, stage, world) => {
 				stage.judge.commits.begin(stage.holder, [A], sends);
 				for (const key of [A, B]) stage.edit(key);
@@ -323,7 +323,7 @@ export = () => {
 
 		it("a load has what was in a tail, once", () => {
 			for (const [log, text] of [
-				[[], "was in the entry at"],
+				[[], "was in the primary at"],
 				[[1, 1], "loads 1 twice"],
 			] as const) {
 				draws<ReadonlyArray<number>>([1], log, text, (found, stage) => {
@@ -350,15 +350,15 @@ export = () => {
 				world.services.memory.memory.flush();
 				stage.load(A, []);
 			});
-			draws(true, false, "was in the entry at", (isBlind, stage) => {
+			draws(true, false, "was in the primary at", (isBlind, stage) => {
 				if (isBlind) stage.judge.blind.add(stage.other);
 				crashed(stage);
 				stage.load(A, []);
 			});
 		});
 
-		it("a will is withdrawn only after a fault, whatever Baton warns of", () => {
-			draws(true, false, "has left the will without a cause", (fails, stage) => {
+		it("a redo record is withdrawn only after a fault, whatever Baton warns of", () => {
+			draws(true, false, "has left the redo record without a cause", (fails, stage) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
 				stage.generation(A, [1], true);
@@ -368,7 +368,7 @@ export = () => {
 			});
 		});
 
-		it("a load may lack a will only if its calls for that will still fail after 500 s", () => {
+		it("a load may lack a redo record only if its calls for it still fail after 500 s", () => {
 			const loadWithout = (seconds: number, fails: boolean, stage: Stage, world: World) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
@@ -378,12 +378,14 @@ export = () => {
 				if (fails) stage.failOnce(stage.other);
 				stage.load(A, []);
 			};
-			draws(true, false, "was in the entry at", (fails, stage, world) => loadWithout(505, fails, stage, world));
-			draws(505, 495, "was in the entry at", (seconds, stage, world) => loadWithout(seconds, true, stage, world));
+			draws(true, false, "was in the primary at", (fails, stage, world) => loadWithout(505, fails, stage, world));
+			draws(505, 495, "was in the primary at", (seconds, stage, world) =>
+				loadWithout(seconds, true, stage, world),
+			);
 		});
 
 		it("a takeover may miss what a returning holder has logged in the last 4 s", () => {
-			draws(3, 5, "was in the entry at", (seconds, stage, world) => {
+			draws(3, 5, "was in the primary at", (seconds, stage, world) => {
 				stage.failFor(10);
 				stage.edit();
 				stage.generation(A, [1]);
@@ -393,7 +395,7 @@ export = () => {
 		});
 
 		it("a failed release that lands late may lose only the edits made after it", () => {
-			draws(true, false, "was in the entry at", (editsAfter, stage, world) => {
+			draws(true, false, "was in the primary at", (editsAfter, stage, world) => {
 				if (!editsAfter) stage.edit();
 				world.wait(1);
 				world.faults.add({ service: "DataStore", effect: "landLate", count: 1 });

@@ -35,10 +35,10 @@ export = () => {
 					const {
 						outcome,
 						minSeconds = 0,
-						maxSeconds: most = math.huge,
-						fastMaxSeconds = most,
+						maxSeconds: max = math.huge,
+						fastMaxSeconds = max,
 					} = story.promised;
-					const maxSeconds = profile === "fast" ? fastMaxSeconds : most;
+					const maxSeconds = profile === "fast" ? fastMaxSeconds : max;
 					const { waitSeconds, lostSeconds = 0 } = measured;
 					const isInTime = waitSeconds >= minSeconds && waitSeconds <= maxSeconds;
 					const isKept = lostSeconds <= (story.promised.maxLostSeconds ?? math.huge);

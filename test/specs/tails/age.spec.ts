@@ -42,7 +42,7 @@ export = () => {
 			});
 		}
 
-		it("gets its warning also if the play fits into the entry by then", () => {
+		it("gets its warning also if the play fits into the primary log by then", () => {
 			withTown(1, (town, world) => {
 				worstLoss(town, 4, () => {});
 				const since = world.now();
@@ -93,7 +93,7 @@ export = () => {
 			}
 		});
 
-		it("while the entry has the tails puts no opening in the way of the next spill", () => {
+		it("while the primary log has the tails puts no opening in the way of the next spill", () => {
 			withTown(3, (town, world) => {
 				const { O } = town.spill()!;
 				const tool = new Game(world);

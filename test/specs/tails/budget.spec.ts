@@ -7,7 +7,7 @@ interface Noted {
 	readonly notes?: string;
 }
 
-// Rule T1.5: what fits into a server's entry.
+// Rule T1.5: what fits into a server's primary log.
 export = () => {
 	it("what the players of a closing server have done is kept for all of them, although they have left", () => {
 		playWith<Noted>({}, (first, world) => {
@@ -48,7 +48,7 @@ export = () => {
 		});
 	});
 
-	it("if MemoryStore has lost the entry of a large server, the next beat covers all players again [long]", () => {
+	it("if MemoryStore has lost the primary log of a large server, the next beat covers all players again [long]", () => {
 		playWith<Noted>({}, (first, world) => {
 			const users = new Array<number>();
 			for (let user = 1; user <= 80; user++) users.push(user);
@@ -95,7 +95,7 @@ export = () => {
 		});
 	});
 
-	it("a player's large changes do not give the server more and more entries", () => {
+	it("a player's large changes do not give the server more and more primary logs", () => {
 		playWith<Noted>({}, (first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);

@@ -1,4 +1,4 @@
-import { MOST_SPILL_BYTES, STEADY_SPILL_BYTES } from "../../../src/tails/budget";
+import { MAX_SPILL_BYTES, STEADY_SPILL_BYTES } from "../../../src/tails/budget";
 import { chooseStore, planSpill, SpillFacts, StoreFacts } from "../../../src/tails/chooseStore";
 
 const CALM: StoreFacts = { bytes: 1000, room: 1000, isFailingOver: false, isSpillDown: false, isBeating: true };
@@ -14,7 +14,7 @@ const STORES: ReadonlyArray<readonly [name: string, facts: Partial<StoreFacts>, 
 
 const FREE = { failover: 0, lone: 0, spill: 0 };
 const BUSY = { failover: 7, lone: 4, spill: 0 };
-const HUGE = MOST_SPILL_BYTES + 1;
+const HUGE = MAX_SPILL_BYTES + 1;
 
 const USUAL: SpillFacts = {
 	bytes: 5000,

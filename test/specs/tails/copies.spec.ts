@@ -3,7 +3,7 @@ import { Game, play } from "../game";
 
 // Rule T1.6. Two copies of this release need the real platform, and are in `test/impatient`.
 export = () => {
-	it("an entry that the older copy has written stays when this one steps aside", () => {
+	it("a primary log that the older copy has written stays when this one steps aside", () => {
 		play((newer, world) => {
 			world.wait(0.5);
 			const older = new Game(world, { on: newer.server, release: "47c3ce2", driver: { name: "Other" } }).attach();
@@ -19,7 +19,7 @@ export = () => {
 	});
 
 	for (const busier of ["older", "newer"]) {
-		it(`beside a copy of 47c3ce2, this one leaves it the entry, warns and saves, if the ${busier} is busier [long]`, () => {
+		it(`beside a copy of 47c3ce2, this one leaves it the primary log, warns and saves, if the ${busier} is busier [long]`, () => {
 			play((newer, world) => {
 				const older = new Game(world, {
 					on: newer.server,

@@ -46,7 +46,7 @@ export = () => {
 		}
 	}
 
-	it("rule T5.8: generations return to the entry after the outage", () => {
+	it("rule T5.8: generations return to the primary log after the outage", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, until: world.now() + 20 });
 			playFor(town, 130);
@@ -57,11 +57,11 @@ export = () => {
 		});
 	});
 
-	it("rule T5.5: the spill is not emptied in the round that finds the entry lost", () => {
+	it("rule T5.5: the spill is not emptied in the round that finds the primary log lost", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, store: TAILS_NAME, until: world.now() + 4 });
 			playFor(town, 45);
-			// Each write of the entry now finds it gone, and the slow heartbeat delays the one that creates it again.
+			// Each write of the primary log now finds it gone, and the slow heartbeat delays the one that creates it again.
 			const decides = () => {
 				loseTails(town.server);
 				return false;

@@ -119,7 +119,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.5: the note before the first spill keeps the last generation", () => {
+	it("rule T5.5: the refresh before the first spill keeps the last generation", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -142,7 +142,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.5: a later note in the entry does not outrank the spill", () => {
+	it("rule T5.5: a later note in the primary log does not outrank the spill", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -153,7 +153,7 @@ export = () => {
 		});
 	});
 
-	it("rules T5.5 and T5.7: while the data store is down, a note gives a lock up with its newest tail", () => {
+	it("rules T5.5 and T5.7: while the data store is down, a refresh gives a lock up with its newest tail", () => {
 		for (const effect of ["failBefore", "hang"] as const) {
 			withSpill((town, world) => {
 				const other = new Town(world);
@@ -178,7 +178,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.7: the spill counts if MemoryStore has lost the entry, with a warning", () => {
+	it("rule T5.7: the spill counts if MemoryStore has lost the primary log, with a warning", () => {
 		withSpill((town, world) => {
 			town.server.crash();
 			loseMap(world);
@@ -189,7 +189,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: while the spill fails, the entry takes all that the players bring", () => {
+	it("rule T5.8: while the spill fails, the primary log takes all that the players bring", () => {
 		withTown(20, (town, world) => {
 			world.faults.add({ service: "DataStore", server: town.server, effect: "failBefore" });
 			town.build(5, 800);
@@ -259,7 +259,7 @@ export = () => {
 			});
 		});
 
-		it("behind a spill, when MemoryStore has lost the entry", () => {
+		it("behind a spill, when MemoryStore has lost the primary log", () => {
 			withSpill((town, world) => {
 				town.build(6);
 				world.services.memory.memory.flush();
@@ -413,7 +413,7 @@ export = () => {
 					town.start(() => profile.save());
 					world.wait(10);
 				}
-				expect(coreOf(profile).writes.ledger.bases.size()).to.equal(3);
+				expect(coreOf(profile).writes.sequence.bases.size()).to.equal(3);
 				if (effect === "failBefore") {
 					outage.remove();
 					town.save(profile).unwrap();

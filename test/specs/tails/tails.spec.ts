@@ -352,7 +352,7 @@ export = () => {
 		});
 	});
 
-	it("an idle server writes its entry once, and then only every hour", () => {
+	it("an idle server writes its primary log once, and then only every hour", () => {
 		play((first, world) => {
 			first.join();
 			world.wait(SETTLE_SECONDS);
@@ -469,15 +469,15 @@ export = () => {
 			awaitBeat(first.server);
 			world.wait(1);
 			first.server.crash();
-			const prices: { most?: number } = {};
+			const prices: { max?: number } = {};
 			const check = (value: unknown) => {
 				const { coins } = value as Coins;
-				return coins === 0 || coins <= (prices.most ?? error("the prices are not there yet"));
+				return coins === 0 || coins <= (prices.max ?? error("the prices are not there yet"));
 			};
 			const second = new Game(world, { driver: { check } }).attach();
 			expect(second.arrive().cause?.type).to.equal("invalid_data");
 			expect(second.coins()).to.equal(900);
-			prices.most = 1000;
+			prices.max = 1000;
 			expect(second.joinUntilIn().profile.data.coins).to.equal(900);
 		});
 	});

@@ -126,7 +126,7 @@ export = () => {
 		});
 
 		for (const mode of ["error", "wait"] as const) {
-			for (const [megabytes, visit, most] of [
+			for (const [megabytes, visit, max] of [
 				[2.2, 100, 75],
 				[2.2, 5, 150],
 				[1.5, 20, 55],
@@ -138,7 +138,7 @@ export = () => {
 						world.wait(visit);
 						first.change(profile, (data) => plus(data, 1));
 						first.server.leave(player);
-						const arrival = second.arrive(7, most);
+						const arrival = second.arrive(7, max);
 						must(arrival.profile?.data.coins === 101, `${arrival.cause}`);
 					}, mode);
 				});

@@ -266,11 +266,11 @@ export = () => {
 				simulate({ seed: 1 }, (world) => {
 					const shop = new Shop(world, { backend, studio: "separate" }, { studio: "live" }, studio);
 					const [player, guild] = [shop.player(), shop.guild()];
-					const [fine, why] = shop.server.run(() => {
+					const [isOk, why] = shop.server.run(() => {
 						const [worked, thrown] = pcall(() => transaction([player, guild], () => {}));
 						return [worked, tostring(thrown)] as const;
 					});
-					must(!fine && holds(why, "markers"), `it did not throw: ${why}`);
+					must(!isOk && holds(why, "markers"), `it did not throw: ${why}`);
 				});
 			}
 		});

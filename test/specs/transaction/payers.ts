@@ -34,10 +34,10 @@ export class Payers extends MixedGame {
 				ctx.set(bank, plus(ctx.get(bank), 10));
 				return after?.(coins, ctx);
 			};
-			const [fine, result] = pcall(() =>
+			const [isOk, result] = pcall(() =>
 				this.baton.transaction([...purses, bank, ...others], process, { id, ttlSeconds, rerun }),
 			);
-			return fine ? wordOf(result) : `threw ${result}`;
+			return isOk ? wordOf(result) : `threw ${result}`;
 		});
 		this.started.push(started);
 		return started;

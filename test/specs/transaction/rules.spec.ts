@@ -109,8 +109,8 @@ export = () => {
 			withParties(MIXED, (parties) => {
 				const mine = new BatonError("not_found", "my own");
 				const thrown = parties.host.server.run(() => {
-					const [fine, why] = pcall(() => transaction(parties.profiles, () => error(mine, 0)));
-					must(!fine, "it did not throw");
+					const [isOk, why] = pcall(() => transaction(parties.profiles, () => error(mine, 0)));
+					must(!isOk, "it did not throw");
 					return why;
 				});
 				expect(thrown).to.equal(mine);

@@ -47,23 +47,23 @@ export = () => {
 							world.faults.add({ ...where, server: host.server, effect });
 							play(host, hasIds);
 							must(!host.server.alive, "it has not crashed");
-							const heir = new Payers(world, [1, 2, 3], build);
+							const successor = new Payers(world, [1, 2, 3], build);
 							if (build !== "today" && hasIds && stored === MARKER) {
-								const refused = flush(heir);
+								const refused = flush(successor);
 								same(refused.success || refused.error.type, "outdated", "the old server's answer");
 								flush(new Payers(world, [])).unwrap();
 								// The old server goes by its cached copy.
 								world.wait(5);
 							}
-							flush(heir).unwrap();
-							same(heir.balances(), stored >= MARKER ? ALL : NONE, "the coins");
+							flush(successor).unwrap();
+							same(successor.balances(), stored >= MARKER ? ALL : NONE, "the coins");
 							if (!hasIds) return;
 							// By other players than before, so that only the bank can know the id.
 							for (const index of [0, 1, 2]) {
-								heir.deposit((index + 1) % 3, { id: `pay ${index}` });
-								same(heir.answers(), "committed", "the repeat");
+								successor.deposit((index + 1) % 3, { id: `pay ${index}` });
+								same(successor.answers(), "committed", "the repeat");
 							}
-							same(heir.balances(), ALL, "the coins after the repeats");
+							same(successor.balances(), ALL, "the coins after the repeats");
 						});
 					}
 				});

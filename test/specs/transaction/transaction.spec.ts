@@ -23,10 +23,10 @@ function writes({ world, since }: Parties, more: { readonly store?: string } = {
 /** What `body` throws, run on the parties' server. */
 function thrownBy({ host }: Parties, body: () => void): string {
 	const thrown = host.server.run(() => {
-		const [fine, why] = pcall(body);
-		return { fine, why };
+		const [isOk, why] = pcall(body);
+		return { isOk, why };
 	});
-	must(!thrown.fine, "it did not throw");
+	must(!thrown.isOk, "it did not throw");
 	return tostring(thrown.why);
 }
 
@@ -69,8 +69,8 @@ export = () => {
 				const [a, b] = parties.profiles;
 				const result = parties.host.server.run(() =>
 					transaction([a, b], (ctx) => {
-						const [fine] = pcall(() => ((ctx.get(a) as { coins: number }).coins = 1));
-						must(!fine, "the data were not frozen");
+						const [isOk] = pcall(() => ((ctx.get(a) as { coins: number }).coins = 1));
+						must(!isOk, "the data were not frozen");
 						ctx.set(a, { coins: 1, items: [] });
 						must(ctx.get(a).coins === 1, "set was not staged");
 						ctx.set(b, ctx.get(b));

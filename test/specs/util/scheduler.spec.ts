@@ -107,11 +107,11 @@ export = () => {
 			withServer({}, (server, world) => {
 				const scheduler = new Scheduler(server.platform);
 				let running = 0;
-				let most = 0;
+				let max = 0;
 				let first = true;
 				const runs = note(world, scheduler, { name: "slow one" }, () => {
 					running += 1;
-					most = math.max(most, running);
+					max = math.max(max, running);
 					if (first) {
 						first = false;
 						server.platform.task.wait(25);
@@ -120,7 +120,7 @@ export = () => {
 				});
 				const others = note(world, scheduler, {});
 				world.wait(61);
-				expect(most).to.equal(1);
+				expect(max).to.equal(1);
 				expect(runs.map((at) => math.round(at)).join(" ")).to.equal("10 40 50 60");
 				expect(others.size()).to.equal(6);
 				expect(server.warnings.size()).to.equal(2);

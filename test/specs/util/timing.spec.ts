@@ -22,7 +22,7 @@ const STALE = staleAfter({ Presence: true } as StoredLock, {
 });
 
 /** What rests on each, and two times of which the first must not exceed the second. */
-const RELATIONS: ReadonlyArray<readonly [what: string, least: number, most: number]> = [
+const RELATIONS: ReadonlyArray<readonly [what: string, least: number, max: number]> = [
 	[
 		"rule 3.1: a silent server has withdrawn its flags when its heartbeat expires",
 		HEARTBEAT.flag + HEARTBEAT.withdrawal + USUAL_SECONDS,
@@ -30,7 +30,7 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, most: numb
 	],
 	[
 		"rule 3.1: so it has before a proof, if each of those writes waits for the entry",
-		HEARTBEAT.flag + HEARTBEAT.withdrawal + TAILS.hold.entry,
+		HEARTBEAT.flag + HEARTBEAT.withdrawal + TAILS.hold.primary,
 		HEARTBEAT.lifetime + PROOF.withdrawn,
 	],
 	["rule 3.5: the slowest heartbeat that counts keeps the flags", HEARTBEAT.period + HEARTBEAT.call, HEARTBEAT.flag],
@@ -82,7 +82,7 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, most: numb
 		SHUTDOWN.release,
 	],
 	["a late try of a send finds its id", MESSAGES.lastTry + 2 * timeoutOf("nobody"), MESSAGES.keptId],
-	["rule 6.6: a writer has given a flush up long before its entry goes", 2 * FLUSH.unanswered, FLUSH.entry],
+	["rule 6.6: a writer has given a flush up long before its entry goes", 2 * FLUSH.unanswered, FLUSH.idle],
 	[
 		"two saves that hang leave a join the time for a third",
 		timeoutOf("save") + timeoutOf("save", 0, { timeouts: 1 }) + 3,
@@ -94,7 +94,7 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, most: numb
 ];
 
 export = () => {
-	for (const [what, least, most] of RELATIONS) {
-		it(what, () => assert(least <= most, `${least} s exceed ${most} s`));
+	for (const [what, least, max] of RELATIONS) {
+		it(what, () => assert(least <= max, `${least} s exceed ${max} s`));
 	}
 };

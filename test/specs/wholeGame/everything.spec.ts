@@ -15,8 +15,8 @@ export = () => {
 				world.wait(25);
 			}
 			const longest = (name: string) => math.max(...(realm.seconds.get(name) ?? error(`no ${name}`)));
-			for (const [name, most] of pairs({ join: 14, save: 6, purchase: 6, trade: 6, deposit: 15 }))
-				must(longest(`${name} ok`) <= most, `a ${name} took ${longest(`${name} ok`)} s`);
+			for (const [name, max] of pairs({ join: 14, save: 6, purchase: 6, trade: 6, deposit: 15 }))
+				must(longest(`${name} ok`) <= max, `a ${name} took ${longest(`${name} ok`)} s`);
 			must(
 				realm.zones.every(({ server }) => server.kicks.isEmpty()),
 				"a player was kicked",

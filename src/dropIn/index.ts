@@ -7,11 +7,14 @@ interface Factory {
 	readonly create: (platform: Platform) => Record<string, unknown>;
 }
 
-/** The runtime of roblox-ts. Its `import()` would answer with a promise, and the Luau package has none. */
+/**
+ * The roblox-ts runtime. It is used directly because `import()` returns a Promise, which the Luau package does not
+ * include.
+ */
 // eslint-disable-next-line roblox-ts/no-invalid-identifier -- it declares the compiler's own local
 declare const TS: { readonly import: (from: Instance, folder: Instance | undefined, name: string) => Factory };
 
-/** Loads a library when the game first reads a member, so other games load only the entries of this folder. */
+/** Loads a drop-in when the game first reads one of its members, so that other games do not load this folder. */
 function lazy<T extends object>(load: () => Factory): T {
 	let library: Record<string, unknown> | undefined;
 	return setmetatable({} as T, {
@@ -19,11 +22,17 @@ function lazy<T extends object>(load: () => Factory): T {
 	});
 }
 
-/** ProfileStore's API, with Baton's locks and crash recovery. Servers on the original can use the same records. */
-export const ProfileStore: ProfileStoreModule = lazy(() => TS.import(script, script.Parent, "profileStore"));
+/**
+ * A drop-in replacement for ProfileStore, with Baton's session locks and crash recovery. Both can share the same
+ * records.
+ */
+export const ProfileStore: ProfileStoreModule = lazy(() => TS.import(script, script, "profileStore"));
 
-/** ProfileService's API, with Baton's locks and crash recovery. Servers on the original can use the same records. */
-export const ProfileService: ProfileServiceModule = lazy(() => TS.import(script, script.Parent, "profileService"));
+/**
+ * A drop-in replacement for ProfileService, with Baton's session locks and crash recovery. Both can share the same
+ * records.
+ */
+export const ProfileService: ProfileServiceModule = lazy(() => TS.import(script, script, "profileService"));
 
 /** The type names of `@rbxts/profile-store`. */
 // eslint-disable-next-line @typescript-eslint/no-namespace, roblox-ts/no-namespace-merging -- types only

@@ -7,7 +7,7 @@ import { CROWD, Town, withSpill, withTown } from "./town";
 
 const PROFILE = { driver: STORE, key: KEY };
 
-/** Runs `body` with 5 unsaved coins each: once in the entry, once in the spill. */
+/** Runs `body` with 5 unsaved coins each: once in the primary log, once in the spill. */
 function inBothPlaces(body: (town: Town, world: World) => void): void {
 	withSpill(body);
 	withTown(8, (town, world) => {
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("warns if MemoryStore has lost the entry, since no later load can tell [long]", () => {
+		it("warns if MemoryStore has lost the primary log, since no later load can tell [long]", () => {
 			for (const isLost of [false, true]) {
 				withTown(8, (town, world) => {
 					town.build(5, 0);

@@ -3,8 +3,14 @@ import { TAILS } from "../util/timing";
 import { Coverage } from "./coverage";
 import { TailSlot } from "./slots";
 
-/** Watches the save that a lone player gets in place of a generation. It covers nothing until it is answered. No yields. */
-export class StandIn {
+/**
+ * Watches a direct save: a save of a server's only player that replaces a spilled generation, to use fewer writes. No
+ * method yields.
+ *
+ * Invariant: the changes count as unprotected until that save succeeds. If it takes over 0.75 s, a generation is
+ * written after all, and direct saves pause for 30 s.
+ */
+export class DirectSave {
 	private watched?: { readonly slot: TailSlot; readonly answered?: string; readonly wasLate: boolean; isDue?: true };
 	private distrustedUntil = -math.huge;
 
@@ -18,11 +24,11 @@ export class StandIn {
 		return this.platform.clock() >= this.distrustedUntil;
 	}
 
-	/** The save of a profile has begun, whose tail was just collected. */
+	/** Starts watching the save that has just begun for `slot`. */
 	public watch(slot: TailSlot): void {
-		const watched: StandIn["watched"] = { slot, answered: answeredOf(slot), wasLate: this.coverage.isBehind() };
+		const watched: DirectSave["watched"] = { slot, answered: answeredOf(slot), wasLate: this.coverage.isBehind() };
 		this.watched = watched;
-		this.platform.task.delay(TAILS.standIn, () => {
+		this.platform.task.delay(TAILS.directSave, () => {
 			if (this.watched !== watched) return;
 			if (slot.source.canSave()) return this.end();
 			watched.isDue = true;
@@ -30,18 +36,21 @@ export class StandIn {
 		});
 	}
 
-	/** A session has ended, so no answer shows in its tail any more. */
+	/** Stops watching a session that has ended, since its tail can no longer show whether the save succeeded. */
 	public forget(slot: TailSlot): void {
 		if (this.watched?.slot === slot) this.watched = undefined;
 	}
 
-	/** The save or a later generation has been answered. */
+	/** Call this when the save or a later generation has succeeded. */
 	public end(): void {
 		this.watched = undefined;
 		this.coverage.catchUp();
 	}
 
-	/** Whether the generation that was just collected has to make up for the save. True once for each save at most. */
+	/**
+	 * Returns true if the save is overdue, so the generation that was just collected must be written. True once per
+	 * save.
+	 */
 	public takeOverdue(): boolean {
 		if (this.watched?.isDue === undefined) return false;
 		const { slot, answered, wasLate } = this.watched;
@@ -51,13 +60,13 @@ export class StandIn {
 		}
 		this.watched = undefined;
 		this.distrustedUntil = this.platform.clock() + TAILS.avoid;
-		// After a save that began with the heartbeat, the generation is still in time.
+		// Warn only if the save itself began late. Otherwise the generation still comes in time.
 		if (wasLate) this.coverage.report("save", `"${slot.key}" in store "${slot.driver}"`);
 		return true;
 	}
 }
 
-/** Changes with each answered write of the profile. */
+/** Returns a string that changes with each acknowledged write of the profile. */
 function answeredOf({ collected }: TailSlot): string | undefined {
 	return collected?.tail.L.map(([, answered]) => answered).join();
 }

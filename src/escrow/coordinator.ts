@@ -3,7 +3,7 @@ import { BatonError } from "../errors";
 import { StoredRequest } from "../record/openRequests";
 import { undefinedEscrow } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
-import { OTHER_FORMAT } from "../session/ledger";
+import { OTHER_FORMAT } from "../session/writeSequence";
 import { Session } from "../session/session";
 import { followOutside } from "../util/deciding";
 import { Waiter } from "../util/waiter";
@@ -18,13 +18,13 @@ import {
 	Where,
 } from "./escrowErrors";
 import { FinalVerdict } from "./keyQueue";
-import { admitValue, Found, Kind } from "./kind";
+import { validateValue, Found, Kind } from "./kind";
 import { hasStored, Payer, Payers } from "./payer";
 import { newRequestId } from "./requestId";
 import { EscrowOutcome } from "./types";
 import { workOf } from "./work";
 
-const MOST_OPEN = 50;
+const MAX_OPEN = 50;
 /** Seconds after the payment: until when the origin decides, and when `run` answers at the latest. */
 const DECIDE_SECONDS = 60;
 const ANSWER_SECONDS = 90;
@@ -44,7 +44,7 @@ interface Open {
 }
 
 /** Takes the payments of one store's players, and settles their requests, also those that earlier sessions have left. */
-export class Clerk {
+export class EscrowCoordinator {
 	private readonly kinds = new Map<string, Kind>();
 	/** The requests that a thread looks after. */
 	private readonly served = new WeakMap<Session<object>, Set<string>>();
@@ -91,15 +91,15 @@ export class Clerk {
 		const { store, gate } = this.payers.parts.context;
 		const at = this.whereOf(payer);
 		const others = payer.requests();
-		const isFull = (others as unknown as Map<string, unknown>).size() >= MOST_OPEN;
-		const obstacle = kind.obstacle ?? payer.closedError() ?? (isFull ? tooManyRequests(at, MOST_OPEN) : undefined);
+		const isFull = (others as unknown as Map<string, unknown>).size() >= MAX_OPEN;
+		const obstacle = kind.obstacle ?? payer.closedError() ?? (isFull ? tooManyRequests(at, MAX_OPEN) : undefined);
 		if (obstacle !== undefined) return err(gate.refusals.report(obstacle));
 		const id = newRequestId(store);
 		let taken: Result<Open | undefined> = ok(undefined);
 		const refused = payer.change(
 			`"take" of "${kind.name}"`,
 			(data) => {
-				const order = admitValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
+				const order = validateValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
 				if (!order.success) taken = err(gate.refusals.report(order.error));
 				if (!order.success || order.value === undefined) return undefined;
 				const request: StoredRequest = { ...target, Name: kind.name, Order: order.value };
@@ -167,7 +167,7 @@ export class Clerk {
 		}
 	}
 
-	/** An heir never decides: the origin may still live. Yields. */
+	/** A successor never decides: the origin may still live. Yields. */
 	private resolve(open: Open): void {
 		const { kind, payer, id, request } = open;
 		const { platform } = this.payers.parts.context.store;
@@ -195,7 +195,7 @@ export class Clerk {
 		delete others[id];
 		const { give, refund } = kind.steps;
 		const step = verdict.kind === "granted" ? "give" : "refund";
-		const [fine, problem] = pcall(() =>
+		const [isOk, problem] = pcall(() =>
 			payer.change(
 				`"${step}" of "${kind.name}"`,
 				(data) => {
@@ -207,7 +207,7 @@ export class Clerk {
 				kind.steps[step],
 			),
 		);
-		if (fine && problem === undefined) return true;
+		if (isOk && problem === undefined) return true;
 		logWarning(
 			this.payers.parts.context.store.platform,
 			"escrow_step_failed",

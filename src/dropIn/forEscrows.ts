@@ -1,4 +1,4 @@
-// All that escrows use of the drop-in. Every game loads this file, so it imports only types.
+// Everything that escrows use from the drop-ins. Every game loads this file, so it imports only types.
 import { ProfileHost } from "./profileHost";
 import { Session } from "./session";
 import { StoreDriver } from "./storeDriver";
@@ -12,12 +12,14 @@ function hiddenIn<H>(value: unknown): Partial<H> | undefined {
 	return typeIs(hidden, "table") ? hidden : undefined;
 }
 
-/** The driver behind a store of a drop-in; undefined for any other value. */
+/** Returns the driver behind a drop-in's store object, or undefined for any other value. */
 export function driverOf(store: unknown): StoreDriver | undefined {
 	return hiddenIn<StoreContext>(store)?.driver;
 }
 
-/** The session of one of that driver's profiles, open or not; undefined for a view, and for any other value. */
+/**
+ * Returns the session of one of that driver's profiles, even if it has ended. Undefined for a view or any other value.
+ */
 export function sessionOf(driver: StoreDriver, profile: unknown): Session | undefined {
 	const host = hiddenIn<ProfileHost>(profile);
 	return host?.context?.driver === driver ? host.session : undefined;

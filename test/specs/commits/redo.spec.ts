@@ -3,23 +3,23 @@ import { create } from "../../../src/dropIn/profileStore";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { simulate } from "../../../kit/cloud/simulate";
-import { HINDRANCES, playHinderedWill } from "../../simulation/outage/hinderedWill";
+import { HINDRANCES, playHinderedRedo } from "../../simulation/outage/hinderedRedo";
 import { must, near, same } from "../assertions";
 import { STORE } from "../game";
 import { loseTails } from "../handoff/servers";
-import { RECENT_RELEASES, WILL_RELEASES } from "../releases/builds";
+import { RECENT_RELEASES, REDO_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
 import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
-const WILLED = ["trade", "transaction", "purchase"] as const;
+const REDONE = ["trade", "transaction", "purchase"] as const;
 const SHUT_DOWN = "402: Request failed. LuaWebService is inaccessible while the experience is shutting down.";
 const JOURNALS = { keyPrefix: "CKTxn_" };
 
-/** Without the will, Ann has her pet still. */
+/** Without the redo record, Ann has her pet still. */
 const TORN = `${ANN}, ${CAT} 0`;
 
 export = () => {
-	for (const kind of WILLED) {
+	for (const kind of REDONE) {
 		it(`rule E15: the edits on top of a stuck ${kind} outlast a crash or a close`, () => {
 			for (const how of ENDS) {
 				for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
@@ -35,7 +35,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: a purchase that only the will has stored counts once", () => {
+	it("rule E15: a purchase that only the redo record has stored counts once", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "purchase");
 			shop.server.crash();
@@ -45,7 +45,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a server that returns does not call the edits lost that its will has stored", () => {
+	it("rule E15: a server that returns does not call the edits lost that its redo record has stored", () => {
 		playPets((shop, other, world) => {
 			const told = new Array<string>();
 			shop.run(() => shop.of(BOB).onLockLost.connect(({ changes }) => told.push(tostring(changes))));
@@ -61,7 +61,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: one will has all passed commits, also of two stores", () => {
+	it("rule E15: one redo record has all late commits, also of two stores", () => {
 		playPets((shop, other, world) => {
 			const banks = [shop, other].map(({ server }) =>
 				server.run(() => {
@@ -108,7 +108,7 @@ export = () => {
 	});
 
 	for (const kind of ["guild", "send"] as const) {
-		it(`rule E15: a commit with a ${kind === "guild" ? "lockless key" : "message"} gets no will, and Baton warns`, () => {
+		it(`rule E15: a commit with a ${kind === "guild" ? "lockless key" : "message"} gets no redo record, and Baton warns`, () => {
 			playPets((shop, other) => {
 				getStuck(shop, kind, { store: MARKER_STORE });
 				shop.server.crash();
@@ -117,7 +117,7 @@ export = () => {
 		});
 	}
 
-	it("rule T1.5: a will that outgrows the entry stays there as it last fitted", () => {
+	it("rule T1.5: a redo record that outgrows the primary log stays there as it last fitted", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
@@ -129,7 +129,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: Baton warns if a passed commit loses a participant before any generation had its will", () => {
+	it("rule E15: Baton warns if a late commit loses a participant before any generation had its redo record", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ service: "MemoryStore" });
 			shop.outage({ store: "CKTails" });
@@ -147,7 +147,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: the edits of a passed commit wait for no other commit once theirs is over", () => {
+	it("rule E7: the edits of a late commit wait for no other commit once theirs is over", () => {
 		playPets((shop, other, world) => {
 			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 			const outage = shop.outage({ key: keyOf(BOB) });
@@ -170,7 +170,7 @@ export = () => {
 		});
 	});
 
-	it("rule E16: a gift's receiver is not saved ahead of the will", () => {
+	it("rule E16: a gift's receiver is not saved ahead of the redo record", () => {
 		playPets((shop, other, world) => {
 			shop.outage({ key: keyOf(BOB) });
 			shop.begin("trade");
@@ -183,7 +183,7 @@ export = () => {
 		});
 	});
 
-	it("rule E16: a participant's release waits for the generation that replaces the will", () => {
+	it("rule E16: a participant's release waits for the generation that replaces the redo record", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.leave(ANN);
@@ -196,7 +196,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a partner's save of the outcome leaves the will while tails fail [long]", () => {
+	it("rule E17: a partner's save of the outcome leaves the redo record while tails fail [long]", () => {
 		playPets((shop, other, world) => {
 			const { outage, commit } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.outage({ service: "MemoryStore" });
@@ -243,7 +243,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a will outlasts the writes that its commit sends later", () => {
+	it("rule E17: a redo record outlasts the writes that its commit sends later", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop, "trade");
 			shop.fault({ ...JOURNALS, nth: 2, effect: "hang" });
@@ -255,7 +255,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a will overwrites no answered save", () => {
+	it("rule E17: a redo record overwrites no answered save", () => {
 		playPets((shop, other) => {
 			const { outage, commit } = getStuck(shop, "purchase");
 			shop.outage({ service: "MemoryStore", store: "CKTails" });
@@ -270,7 +270,7 @@ export = () => {
 	});
 
 	it("rule E18: takers may race, and crash after any write [long]", () => {
-		for (const kind of WILLED) {
+		for (const kind of REDONE) {
 			for (let nth = 1; nth <= 8; nth++) {
 				playPets((shop, other, world) => {
 					getStuck(shop, kind, kind === "purchase" ? {} : { key: keyOf(BOB), effect: "loseAnswer" });
@@ -299,7 +299,7 @@ export = () => {
 			});
 		});
 
-		it(`rule E18: if ${where.key ?? where.store} keeps failing, the will is given up within ten minutes, with a warning`, () => {
+		it(`rule E18: if ${where.key ?? where.store} keeps failing, the redo record is given up within ten minutes, with a warning`, () => {
 			playPets((shop, other, world) => {
 				getStuck(shop, "trade");
 				shop.server.crash();
@@ -315,13 +315,13 @@ export = () => {
 	}
 
 	for (const hindrance of HINDRANCES) {
-		it(`rule E18: a will outlasts ${hindrance}`, () => {
+		it(`rule E18: a redo record outlasts ${hindrance}`, () => {
 			for (const seed of $range(1, 3))
-				simulate({ seed, profile: "near" }, (world) => playHinderedWill(world, hindrance));
+				simulate({ seed, profile: "near" }, (world) => playHinderedRedo(world, hindrance));
 		});
 	}
 
-	it("rule E18: one slow request of a will costs no kick", () => {
+	it("rule E18: one slow request of a redo record costs no kick", () => {
 		for (const where of [{ store: MARKER_STORE }, JOURNALS, { key: keyOf(ANN) }]) {
 			playPets((shop, other) => {
 				getStuck(shop, "trade", { ...JOURNALS, nth: 2 });
@@ -333,7 +333,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a will that has failed before outlasts a long outage of the whole store", () => {
+	it("rule E18: a redo record that has failed before outlasts a long outage of the whole store", () => {
 		for (const seconds of [700, 705, 710, 715]) {
 			playPets((shop, other, world) => {
 				getStuck(shop, "trade");
@@ -347,7 +347,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a lockless fetch does not abort a will that waits", () => {
+	it("rule E18: a lockless fetch does not abort a redo record that waits", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -360,7 +360,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a participant gets into a place that lacks a driver of the will", () => {
+	it("rule E18: a participant gets into a place that lacks a driver of the redo record", () => {
 		playPets((shop, lobby, world) => {
 			const bank = shop.another("Banks").attach().profile(shop.of(BOB).player!);
 			shop.outage();
@@ -405,7 +405,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a will is not given up for an outage of the whole store", () => {
+	it("rule E18: a redo record is not given up for an outage of the whole store", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -418,7 +418,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a will that the next server's check refuses is given up whole after ten minutes", () => {
+	it("rule E18: a redo record that the next server's check refuses is given up whole after ten minutes", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			for (const { server } of [shop, other]) server.crash();
@@ -431,7 +431,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a refused will is stored by the next sweep of a server that accepts it", () => {
+	it("rule E18: a rejected redo record is stored by the next sweep of a server that accepts it", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -441,7 +441,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a sweep stores the will of players who never return [long]", () => {
+	it("rule E18: a sweep stores the redo record of players who never return [long]", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -452,13 +452,13 @@ export = () => {
 	});
 
 	for (const seconds of [0, 4]) {
-		it(`rule E18: an expired lock's load stores the will beside a young one, with writes ${seconds} s late`, () => {
+		it(`rule E18: an expired lock's load stores the redo record beside a young one, with writes ${seconds} s late`, () => {
 			playPets((shop, other, world) => {
 				world.wait(350);
 				shop.pay(ANN);
 				shop.run(() => shop.of(ANN).save()).unwrap();
 				getStuck(shop, "trade", { store: STORE });
-				// The will goes to the spill, so a slow store makes its proof old.
+				// The redo record goes to the spill, so a slow store makes its proof old.
 				shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
 				world.wait(8);
 				shop.server.crash();
@@ -494,7 +494,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a load warns of a will that it aborts, also if the tails are gone by then", () => {
+	it("rule E18: a load warns of a redo record that it aborts, also if the tails are gone by then", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -519,7 +519,7 @@ export = () => {
 		});
 	});
 
-	it("rules E19 and E20: a holder that returns writes nothing under its will, and does not answer aborted", () => {
+	it("rules E19 and E20: a holder that returns writes nothing under its redo record, and does not answer aborted", () => {
 		for (const kind of ["trade", "transaction"] as const) {
 			playPets((shop, other, world) => {
 				const { outage, commit } = getStuck(shop, kind);
@@ -538,7 +538,7 @@ export = () => {
 		}
 	});
 
-	it("rule E19: a will takes no lock that says that its holder may live", () => {
+	it("rule E19: a redo record takes no lock that says that its holder may live", () => {
 		playPets((shop, other) => {
 			const { outage } = getStuck(shop, "trade");
 			outage.remove();
@@ -550,7 +550,7 @@ export = () => {
 		});
 	});
 
-	it("rule E21: a closing server keeps the locks of its will, and warns", () => {
+	it("rule E21: a closing server keeps the locks of its redo record, and warns", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "trade", JOURNALS);
 			shop.desert();
@@ -559,7 +559,7 @@ export = () => {
 		});
 	});
 
-	it("rule E21: a trade gets its will also if Roblox has ended the server's requests before", () => {
+	it("rule E21: a trade gets its redo record also if Roblox has ended the server's requests before", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "trade", { message: SHUT_DOWN });
 			shop.server.crash();
@@ -567,8 +567,8 @@ export = () => {
 		});
 	});
 
-	for (const kind of WILLED) {
-		it(`rule E21: the will of a ${kind} stays when Roblox ends the closing server's requests`, () => {
+	for (const kind of REDONE) {
+		it(`rule E21: the redo record of a ${kind} stays when Roblox ends the closing server's requests`, () => {
 			playPets((shop, other, world) => {
 				const { outage } = getStuck(shop, kind);
 				shop.start(() => {
@@ -599,7 +599,7 @@ export = () => {
 		}
 	});
 
-	it("a message that waits for a participant arrives once beside the will", () => {
+	it("a message that waits for a participant arrives once beside the redo record", () => {
 		playPets((shop, other) => {
 			other.run(() => other.tip.send(BOB, 100)).unwrap();
 			shop.world.waitUntil(() => shop.of(BOB).data.coins === 100, 10);
@@ -611,7 +611,7 @@ export = () => {
 	});
 
 	for (const release of RECENT_RELEASES) {
-		const readsWills = WILL_RELEASES.includes(release);
+		const readsRedoRecords = REDO_RELEASES.includes(release);
 
 		it(`rule E21: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
 			for (const nth of [1, 2]) {
@@ -623,7 +623,7 @@ export = () => {
 						shop.desert();
 						// A record that is settled takes its edits.
 						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
-							nth === 1 && !readsWills ? `${ANN} 0` : `${BOB} 1`,
+							nth === 1 && !readsRedoRecords ? `${ANN} 0` : `${BOB} 1`,
 						);
 					},
 					{ release },
@@ -631,7 +631,7 @@ export = () => {
 			}
 		});
 
-		it(`${release} loads what a will has stored, and grants its purchase once`, () => {
+		it(`${release} loads what a redo record has stored, and grants its purchase once`, () => {
 			for (const isStored of [true, false]) {
 				playPets(
 					(shop, other, world) => {
@@ -648,7 +648,7 @@ export = () => {
 						other.joinUntilIn(ANN);
 						expect(other.answer(other.begin("purchase"))).to.equal("committed");
 						expect(`${state(other, "purchase")} ${other.owners()}`).to.equal(
-							isStored || readsWills ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
+							isStored || readsRedoRecords ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
 						);
 					},
 					{ release },

@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { FoundElsewhere } from "../legacy/importLegacy";
-import { Entered, Obstacle, ReadTrade } from "../record/entry";
+import { Admitted, Obstacle, ReadTrade } from "../record/admission";
 import { Claim } from "../record/ownership";
 import {
 	foreignFormat,
@@ -17,7 +17,7 @@ import { retried } from "../util/operation";
 import { ONE_TRY } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { logWarning } from "../util/warnings";
-import { claimOf, ClearingContext } from "./context";
+import { claimOf, ResolverContext } from "./context";
 import { findElsewhere } from "./elsewhere";
 import { entryOf, isJournal, isSettled } from "./journal";
 import { readRecord } from "./journalStore";
@@ -28,7 +28,7 @@ import { reportLegacyLock } from "./takeoverReport";
 import { txTokens } from "./txLock";
 
 /** Ends a request whose caller never gives up. Two minutes of tries with the usual pauses stay below this. */
-const MOST_TRIES = 300;
+const MAX_TRIES = 300;
 
 /**
  * Retries one request for a record, and between tries resolves what blocked it: an unfinished trade or transaction, an
@@ -37,7 +37,7 @@ const MOST_TRIES = 300;
  * Invariant: whatever it learns names one exact lock, pointer or `Pending`. The next try's transform uses that knowledge
  * only if the record still has the same one, so a stale result never changes a record (rule 6.4).
  */
-export class Clearing<T extends object> {
+export class ConflictResolver<T extends object> {
 	public readonly takeover: LockTakeover<T>;
 	/** The token of a lock that names this server but belongs to no session here. The next try may take it. */
 	public orphan?: string;
@@ -53,7 +53,7 @@ export class Clearing<T extends object> {
 	private missing?: string;
 
 	public constructor(
-		private readonly context: ClearingContext<T>,
+		private readonly context: ResolverContext<T>,
 		private readonly request: ResolveRequest,
 	) {
 		this.takeover = new LockTakeover(context, request);
@@ -67,7 +67,7 @@ export class Clearing<T extends object> {
 	}
 
 	/** Call this after a successful write, to report a lock that it has taken. Does not yield. */
-	public reportEntered({ took, tookLegacy }: Entered): void {
+	public reportAdmitted({ took, tookLegacy }: Admitted): void {
 		if (took !== undefined) this.takeover.onTaken(took);
 		if (tookLegacy !== undefined) reportLegacyLock(this.context, this.request.key, tookLegacy);
 	}
@@ -89,7 +89,7 @@ export class Clearing<T extends object> {
 			}
 			if ("failed" in step) return err(step.failed);
 			if (obstacle === undefined) this.takeover.onStoreFailed();
-			if (tries >= MOST_TRIES) return err(step.again);
+			if (tries >= MAX_TRIES) return err(step.again);
 			const ended = this.request.pause(step.again, { obstacle, atOnce: step.atOnce });
 			if (ended !== undefined) return err(ended);
 		}
@@ -180,7 +180,7 @@ export class Clearing<T extends object> {
 		return step;
 	}
 
-	/** Asks the store for its time, once. Returns whether the next try knows the time already. */
+	/** Requests the store's time, once for each request. Returns true if the next try will know it. */
 	private learnsTime(): boolean {
 		if (this.isTimeAsked) return false;
 		const { store } = this.context;
@@ -188,7 +188,8 @@ export class Clearing<T extends object> {
 			this.isTimeAsked = store.learnTime();
 			return this.isTimeAsked;
 		}
-		// Most locks are young, and their holders are to be asked without delay.
+		// Do not wait for the time. Most locks have not expired, and their holders should get the release request at
+		// once.
 		this.isTimeAsked = true;
 		store.platform.task.spawn(() => {
 			this.isTimeAsked = store.learnTime();
@@ -196,7 +197,7 @@ export class Clearing<T extends object> {
 		return false;
 	}
 
-	/** The next try names the outcome, which counts only where that very transaction is still on the record. */
+	/** Finds out how the record's pending transaction ended, so that the next try can apply or drop it. */
 	private undecided(pending: StoredPending, updatedTime: number | undefined): Step {
 		const { request, context } = this;
 		const { decisions } = request.memory;
@@ -215,7 +216,9 @@ export class Clearing<T extends object> {
 		return waits ? { again: found.error, atOnce: false } : { failed: found.error };
 	}
 
-	/** The outcome of a transaction that is not this server's own; undefined while its coordinator may still finish. */
+	/**
+	 * Reads or decides the marker of a pending transaction. Returns undefined while its coordinator may still finish.
+	 */
 	private outcomeOf(pending: StoredPending, updatedTime: number | undefined): Result<Outcome | undefined> {
 		const { context, request } = this;
 		const { markers, retry, store } = context;
@@ -228,14 +231,17 @@ export class Clearing<T extends object> {
 		const ttl = math.min(pending.Expires ?? COMMIT.coordinator, context.isClosing ? COMMIT.closing : math.huge);
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
-		// An abort tears nothing, since the marker keeps the first decision. But it drops the edits on top of the commit.
+		// Abort only after the timeout. An abort is always atomic, but it drops the edits that were made on top of the
+		// commit.
 		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}
 		return retried(store.platform, retry, reads);
 	}
 
-	/** A trade is on the record: its journal decides, before anyone sees the data. */
+	/**
+	 * Handles a record that points to a trade's journal. The journal decides the outcome before anyone sees the data.
+	 */
 	private traded(pointer: unknown, { claim, tail }: Known): Step {
 		const { context, request } = this;
 		const again = unresolvedTransaction(context.store.name, request.key);
@@ -263,7 +269,7 @@ export class Clearing<T extends object> {
 		const journal = found.value?.value;
 		const { key } = this.request;
 		const entry = isJournal(journal, pointer.Token) ? entryOf(journal, key) : undefined;
-		// The journal may have been finished and removed since the record was read: only the same pointer, met again, fails.
+		// The trade may have finished since the record was read. Fail only if the same pointer is found a second time.
 		if (!isJournal(journal, pointer.Token) || entry === undefined) {
 			const isSame = this.missing === pointer.Token;
 			this.missing = pointer.Token;

@@ -13,7 +13,7 @@ import { ANN, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./pet
 import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
 export = () => {
-	it("rule E18: a check that throws on a server that has just started costs no will", () => {
+	it("rule E18: a check that throws on a server that has just started costs no redo record", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -29,7 +29,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a sweep, for which nobody waits, gives up no will for a key that fails [long]", () => {
+	it("rule E18: a sweep, for which nobody waits, gives up no redo record for a key that fails [long]", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -55,7 +55,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: a will is not given up for an old version of a record", () => {
+	it("rule E18: a redo record is not given up for an old version of a record", () => {
 		playPets(
 			(shop, other) => {
 				getStuck(shop);
@@ -66,7 +66,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: a drop-in with an overdue lock takes no other lock of its will before that has expired [long]", () => {
+	it("rule E18: a drop-in with an overdue lock takes no other lock of its redo record before that has expired [long]", () => {
 		play(({ lobby, world, trade }) => {
 			const fault = { server: lobby.server, effect: "failBefore" } as const;
 			const silence = world.faults.add({ ...fault, service: "MemoryStore" });
@@ -81,11 +81,11 @@ export = () => {
 			fresh.start("a", { Cancel: () => false });
 			const first = world.trace.select({ server: fresh.server, key: "b" }).find(({ wrote }) => wrote)!;
 			must(first.at - since > 215, `b is written after ${first.at - since} s`);
-			must(!hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "the will is given up");
+			must(!hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "the redo record is given up");
 		});
 	});
 
-	it("rule T1.5: a will too large for the entry stops the log for everybody, so no gift is split", () => {
+	it("rule T1.5: a redo record too large for the primary log stops the log for everybody, so no gift is split", () => {
 		for (const effect of ["failBefore", "hang"] as const) {
 			for (const how of ENDS) {
 				playPets((shop, other, world) => {
@@ -121,7 +121,7 @@ export = () => {
 		}
 	});
 
-	it("rule E15: a will in the spill is stored", () => {
+	it("rule E15: a redo record in the spill is stored", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade", { key: keyOf(BOB) });
 			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
@@ -131,7 +131,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a second will of a server rests on the commit of the first", () => {
+	it("rule E15: a second redo record of a server rests on the commit of the first", () => {
 		playPets((shop, other) => {
 			const { outage, commit } = getStuck(shop);
 			outage.remove();
@@ -142,7 +142,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a migration that only the will has stored runs once", () => {
+	it("rule E15: a migration that only the redo record has stored runs once", () => {
 		const migrations = [
 			{ name: "bonus", migrate: (data: unknown) => ({ ...(data as Pets), coins: (data as Pets).coins + 10 }) },
 		];
@@ -156,7 +156,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: the will of large records keeps nobody out [long]", () => {
+	it("rule E18: the redo record of large records keeps nobody out [long]", () => {
 		for (const kilobytes of [700, 1200]) {
 			playPets(
 				(shop, other, world) => {
@@ -173,7 +173,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a will brings no erased user back", () => {
+	it("rule E18: a redo record brings no erased user back", () => {
 		playPets((shop, other) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -195,7 +195,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a will has the guests of a purchase, also those of a drop-in", () => {
+	it("rule E15: a redo record has the guests of a purchase, also those of a drop-in", () => {
 		playPets((shop, other, world) => {
 			const open = ({ server }: PetShop) =>
 				server.run(() =>
@@ -219,7 +219,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: an escrow request that only the will has stored counts once", () => {
+	it("rule E15: an escrow request that only the redo record has stored counts once", () => {
 		playPets((shop, other, world) => {
 			const [here, there] = [shop, other].map(({ server, driver }) =>
 				server.run(() => {
@@ -245,7 +245,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.17: a message that an edit on top has paid for waits for the will", () => {
+	it("rule 9.17: a message that an edit on top has paid for waits for the redo record", () => {
 		playPets((shop, other) => {
 			shop.outage({ key: keyOf(BOB) });
 			shop.begin("trade");
@@ -255,7 +255,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: over HTTP, a rejected will keeps nobody out for a DataStore outage", () => {
+	it("rule E18: over HTTP, a rejected redo record keeps nobody out for a DataStore outage", () => {
 		const url = "https://data.example.com/v1";
 		simulate({ profile: "live" }, (world) => {
 			world.services.web.serve(url, new RecordServer().handle);
@@ -273,7 +273,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a will is stored over HTTP", () => {
+	it("rule E18: a redo record is stored over HTTP", () => {
 		const url = "https://data.example.com/v1";
 		simulate({ profile: "live" }, (world) => {
 			world.services.web.serve(url, new RecordServer().handle);
@@ -287,7 +287,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a weekly board gets what only a will has stored", () => {
+	it("rule E15: a weekly board gets what only a redo record has stored", () => {
 		const midnight = SUNDAY + 3600;
 		simulate({ startTime: midnight - 100, maxSeconds: math.huge }, (world) => {
 			const arena = new Arena(world, { weekly: true });
@@ -306,7 +306,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: the will of a TradeAsync is stored", () => {
+	it("rule E15: the redo record of a TradeAsync is stored", () => {
 		for (const where of [{}, { store: MARKER_STORE }]) {
 			for (const effect of ["failBefore", "loseAnswer"] as const) {
 				play(({ lobby, world, trade }) => {
@@ -321,7 +321,7 @@ export = () => {
 	});
 
 	for (const isStuck of [true, false]) {
-		it(`${isStuck ? "a will" : "a tail"} fits a list whose committed TradeAsync carries a field`, () => {
+		it(`${isStuck ? "a redo record" : "a tail"} fits a list whose committed TradeAsync carries a field`, () => {
 			play(({ lobby, world, ann, bob, trade }) => {
 				const list = ["axe", "bow", "cap", "dagger"].map((name) => name.rep(30));
 				ann.Data = list as never;

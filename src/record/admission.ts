@@ -14,54 +14,65 @@ import { countsFor, StoredTail, withTail } from "./tail";
 import { receiptId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
 
-/** Why a load of a record would not work. */
+/** The reason why a record would fail to load. */
 export interface LoadProblem {
 	/** The reason, as a sentence. */
 	readonly text: string;
-	/** The game's `check` or `fill` threw or yielded, so it has said nothing about the data. It may pass them a moment later. */
+	/**
+	 * True if the game's `check` or `fill` threw or yielded. That says nothing about the data, which may pass on a
+	 * retry.
+	 */
 	readonly isUnsure?: boolean;
 }
 
-/** What a driver makes of stored values. */
+/** A driver's rules for turning stored values into records. */
 export interface RecordRules extends LegacyRules {
-	/** Data of a record that does not exist yet, storable. Undefined if only others know them: then they make it. */
+	/**
+	 * The data for a new record. Undefined if this caller does not know the defaults, so that a game server must create
+	 * it.
+	 */
 	readonly defaults: unknown;
 	/** Names of this server's migrations, in order. */
 	readonly migrations: ReadonlyArray<string>;
-	/** Why no load of this record would work; undefined if it would. Leaves the record as it is. */
+	/** Returns why the record would fail to load, or undefined if it would load. Does not change the record. */
 	readonly problemOf?: (record: StoredRecord) => LoadProblem | undefined;
 }
 
-/** A trade whose journal was read: the data that it gives this record, or undefined where the record's own count. */
+/** A trade whose journal was read. `data` is this record's outcome, or undefined if the record's own data counts. */
 export interface ReadTrade {
 	readonly token: string;
 	readonly data?: unknown;
 }
 
-/** What whoever enters a record knows. All of it is fixed before the store is asked, so a second run decides alike. */
+/**
+ * The caller's input to {@link admissionOf}. It is fixed before the request, so every run of the transform decides
+ * alike.
+ */
 export interface Knowledge {
-	/** Who enters, and what it knows of time and life. Left out by readers: no lock keeps them out. */
+	/** Identifies the caller, its clock and its evidence. Readers omit it, since locks do not block them. */
 	readonly claim?: Claim;
-	/** Transactions whose markers were asked, and which the record may carry as `Pending`. */
+	/** The outcomes of transactions whose `Pending` may be on the record. */
 	readonly decided?: ReadonlyArray<Decided>;
 	/** For readers: the trade whose journal was read. */
 	readonly trade?: ReadTrade;
 	/**
-	 * Token of a lock of this server that nothing here owns, as it was just seen. It is named so that an acquire that
-	 * lands late cannot take the lock of a session that began after it was sent.
+	 * The token of an orphaned lock of this server that an earlier try found. Naming it keeps a late acquire from
+	 * taking the lock of a newer session.
 	 */
 	readonly takeOrphan?: string;
-	/** Token of a trade's pointer that an operator gives up, since its journal is lost. */
+	/** The token of a trade that an operator abandons, because its journal is lost. */
 	readonly abandons?: string;
-	/** What the lock's holder had not saved when it stopped. Whoever takes the lock stores it. */
+	/** The unsaved changes of the lock's holder. The write that takes the lock stores them. */
 	readonly tail?: StoredTail;
-	/** Whether a tail that this server's check refuses keeps the lock in place, for a server that accepts it. */
+	/**
+	 * If true, a tail that this server's `check` rejects keeps the lock in place, so that another server can apply it.
+	 */
 	readonly sparesTail?: boolean;
-	/** What the old library has left of the user elsewhere. A record that is made begins with it. */
+	/** The user's data from the old library's own store. A new record starts with it. */
 	readonly elsewhere?: FoundElsewhere;
-	/** What the store has handed over with the value, for `importLegacy`. */
+	/** The key info that the store returned with the value, for `importLegacy`. */
 	readonly keyInfo?: LegacyKeyInfo;
-	/** The data are about to be replaced, so their migrations do not matter. */
+	/** If true, the record's migrations are not checked, because its data is about to be replaced. */
 	readonly anyFormat?: boolean;
 }
 
@@ -69,53 +80,55 @@ export interface Knowledge {
 export interface TakenLock {
 	readonly lock: StoredLock;
 	readonly verdict: "orphan" | "stale" | "stopped" | "givenUp";
-	/** Why the holder's tail was left out. */
+	/** The reason why the holder's tail was dropped, if it was. */
 	readonly refusedTail?: string;
-	/** The record as the holder's tail has left it, if one was applied. */
+	/** The record after the holder's tail was applied, if there was one. */
 	readonly recovered?: StoredRecord;
-	/** Whether another version of the game may accept that tail. */
+	/** True if this server's `check` or migrations rejected the tail. Another version of the game may accept it. */
 	readonly isRefusedHere?: true;
 }
 
-/** The record may be used. */
-export interface Entered {
+/** The result of {@link admissionOf} if the caller may use the record. */
+export interface Admitted {
 	readonly keep?: undefined;
-	/** As decided transactions leave it; a new one of turn 0 where none was stored. */
+	/** The record with decided transactions applied, or a new record if none was stored. */
 	readonly record: StoredRecord;
-	/** What was stored: this record, nothing, or a value of another kind. */
+	/** What the key held: this record, nothing, or a value that was imported. */
 	readonly from: "record" | "nothing" | "other";
-	/** Whether something was settled in it that is yet to be written. */
+	/** True if a transaction was resolved in `record`, and that change is not stored yet. */
 	readonly isSettled: boolean;
-	/** The lock that a write takes away. */
+	/** The lock that writing `record` takes from its holder. */
 	readonly took?: TakenLock;
-	/** The holder of the other library's lock that the value was under. That holder is dead by its age. */
+	/** The other library's session whose expired lock the imported value had. */
 	readonly tookLegacy?: string;
 }
 
-/** What stands in the way of a record; `record` is what is stored, where that is a record. */
+/** What keeps a caller from using a record. `record` is the stored record, if there is one. */
 export type Obstacle = { readonly record?: StoredRecord } & (
 	| {
-			/** Somebody else has it. */
+			/** Another session or transaction holds its lock. */
 			readonly keep: "held";
 			readonly lock: StoredLock;
-			/** The lock might be old enough, but this server has no store time to tell. */
+			/** The lock may have expired, but this server does not know the store's time yet. */
 			readonly needsStoreTime: boolean;
-			/** The lock is old enough, but its holder's presence is to be read first. */
+			/** The lock has expired, but its holder's heartbeat must be checked first. */
 			readonly needsPresence: boolean;
 	  }
-	/** A server on another library has it open. `needsStoreTime` as above. */
+	/** A server with another library holds its lock. `needsStoreTime` means the lock's age is unknown. */
 	| { readonly keep: "legacy"; readonly holder: string; readonly needsStoreTime: boolean }
-	/** Nothing is stored, and the old library may have left data elsewhere: look there, and try again with them. */
+	/**
+	 * Nothing is stored, but the old library may have data in its own store. Search there, and retry with the result.
+	 */
 	| { readonly keep: "elsewhere" }
-	/** It is under a lock of this server that nothing here owns: try again with `takeOrphan`. */
+	/** Its lock names this server, but belongs to no session here. Retry with `takeOrphan`. */
 	| { readonly keep: "orphan"; readonly lock: StoredLock }
-	/** This server refuses the tail that goes with the lock. */
+	/** This server's `check` or migrations reject the tail of the lock's holder. */
 	| { readonly keep: "tail"; readonly lock: StoredLock; readonly reason: string }
-	/** A transaction is undecided, as far as this server knows. */
+	/** It has a `Pending` whose outcome this server does not know. */
 	| { readonly keep: "pending"; readonly pending: StoredPending; readonly updatedTime?: number }
-	/** A trade has to be finished first. `pointer` is as stored and may be malformed. */
+	/** It points to a trade that must be finished first. `pointer` is the stored value, and may be malformed. */
 	| { readonly keep: "pointer"; readonly pointer: unknown }
-	/** `orphan`: it is also under a lock of this server that nothing here owns. */
+	/** Its migrations differ from this server's. `orphan` is set if it also has an orphaned lock of this server. */
 	| {
 			readonly keep: "outdated" | "mismatch";
 			readonly stored: ReadonlyArray<string>;
@@ -124,18 +137,24 @@ export type Obstacle = { readonly record?: StoredRecord } & (
 	| { readonly keep: "invalid"; readonly reason: string }
 );
 
-/** What the record says of the asker: `mine`, its lock is the asker's; `released`, the asker's token was released. */
-export type Entry =
-	Entered | Obstacle | { readonly keep: "mine"; readonly record: StoredRecord } | { readonly keep: "released" };
+/**
+ * The result of {@link admissionOf}. `mine`: the caller already holds the lock. `released`: its token was already
+ * released.
+ */
+export type Admission =
+	Admitted | Obstacle | { readonly keep: "mine"; readonly record: StoredRecord } | { readonly keep: "released" };
 
-/** A record that is yet to be made, or is made of a value of another kind. */
+/**
+ * Builds a record for a key that holds nothing, or a value from another library. `why` says why that value is not a
+ * record.
+ */
 function made(
 	value: unknown,
 	updatedTime: number | undefined,
 	why: string | undefined,
 	rules: RecordRules,
 	{ claim, elsewhere, keyInfo }: Knowledge,
-): Entry {
+): Admission {
 	const fresh = (
 		data: unknown,
 		keeps?: Readonly<Record<string, unknown>>,
@@ -152,7 +171,7 @@ function made(
 			if (elsewhere === undefined) return { keep: "elsewhere" };
 			const { value: found } = elsewhere;
 			const reason = `it is what ${format.library} has saved`;
-			// The game's function may change the value in place, and the store may run this again.
+			// Pass a copy, since the game's import function may change it in place and the transform may run again.
 			if (found !== undefined) return made(deepClone(found), undefined, reason, rules, {});
 		}
 		return { record: fresh(rules.defaults), from: "nothing", isSettled: false };
@@ -161,31 +180,31 @@ function made(
 	if (imported.data === undefined) return { keep: "invalid", reason: imported.reason };
 	const { data, lock, keeps, purchaseIds = [] } = imported;
 	const ids = purchaseIds.isEmpty() ? undefined : withAllIds(undefined, purchaseIds.map(receiptId));
-	const entered: Entered = { record: fresh(data, keeps, ids), from: "other", isSettled: false };
-	if (lock === undefined || claim === undefined) return entered;
+	const admitted: Admitted = { record: fresh(data, keeps, ids), from: "other", isSettled: false };
+	if (lock === undefined || claim === undefined) return admitted;
 	const { storeNow, hasStoreTime, anyLock } = claim;
 	const age = storeNow !== undefined && updatedTime !== undefined ? storeNow - updatedTime : undefined;
 	if ((age !== undefined && age > lock.deadAfterSeconds) || anyLock === true) {
-		return { ...entered, tookLegacy: lock.holder };
+		return { ...admitted, tookLegacy: lock.holder };
 	}
 	return { keep: "legacy", holder: lock.holder, needsStoreTime: hasStoreTime && age === undefined };
 }
 
-/** A new record with the messages that have come before it. */
+/** Adds to a new record the messages that were sent before it existed. */
 function withEarlyMessages(record: StoredRecord, placeholder: StoredMeta | undefined): StoredRecord {
 	if (placeholder === undefined) return record;
 	return { ...record, Meta: { ...record.Meta, Inbox: placeholder.Inbox, MessageIds: placeholder.MessageIds } };
 }
 
-/** A record, and the lock that a write of it takes away; no lock where there is none, or it is the asker's. */
+/** A record with its holder's tail applied, and the lock that writing it takes, if any. */
 interface Taken {
 	readonly record: StoredRecord;
 	readonly took?: TakenLock;
 }
 
 /**
- * Why no load would work with `newest`, although one would with `record`. A check that has thrown or yielded refuses
- * nothing: the difference may be minutes of play. Pure.
+ * Returns why `newest` would fail to load, if `record` would load. A `check` that throws or yields does not count as a
+ * rejection, since that could drop minutes of progress. Pure.
  */
 export function refusalOf(
 	record: StoredRecord,
@@ -198,9 +217,8 @@ export function refusalOf(
 }
 
 /**
- * What a write by this ownership makes of the record: the tail goes with the lock. If no load would work because of the
- * tail, and only because of it, the tail is left out. Nobody was told that it was saved, and the player has to get in.
- * Pure.
+ * Applies the holder's tail to a record whose lock is being taken. If the record would load only without the tail, the
+ * tail is dropped, since the player must get in and nobody was told that it was saved. Pure.
  */
 export function withTaken(
 	record: StoredRecord,
@@ -223,7 +241,9 @@ export function withTaken(
 	return { record: newest, took: isRecovered ? { ...took, recovered: newest } : took };
 }
 
-/** The record without the pointer of a trade that was read or is given up; undefined if another pointer is there. */
+/**
+ * Removes the pointer of a trade that was read or abandoned. Returns undefined if the record points to another trade.
+ */
 function withoutPointer(record: StoredRecord, { trade, abandons }: Knowledge): StoredRecord | undefined {
 	const pointer = record.Meta.PendingTransaction as unknown;
 	if (pointer === undefined) return record;
@@ -234,21 +254,26 @@ function withoutPointer(record: StoredRecord, { trade, abandons }: Knowledge): S
 }
 
 /**
- * The entry rule: the one answer to "may this record be used, and if not, what stands in the way", for loads, flushes
- * and reads alike. `updatedTime` is the record's last write in Unix seconds on the store's clock. Pure; does not yield.
+ * Decides whether a caller may use a record, and if not, what blocks it. Loads, flushes and reads all use this
+ * function. `updatedTime` is the holder's last write, in Unix seconds on the store's clock. Pure.
  */
-export function entryOf(value: unknown, updatedTime: number | undefined, rules: RecordRules, known: Knowledge): Entry {
+export function admissionOf(
+	value: unknown,
+	updatedTime: number | undefined,
+	rules: RecordRules,
+	known: Knowledge,
+): Admission {
 	const { claim } = known;
 	const shape = shapeOf(value);
 	if (shape.kind === "other") return made(value, updatedTime, shape.reason, rules, known);
 	if (shape.kind === "nothing") {
-		const entry = made(undefined, updatedTime, undefined, rules, known);
-		return entry.keep === undefined
-			? { ...entry, record: withEarlyMessages(entry.record, shape.placeholder) }
-			: entry;
+		const admission = made(undefined, updatedTime, undefined, rules, known);
+		return admission.keep === undefined
+			? { ...admission, record: withEarlyMessages(admission.record, shape.placeholder) }
+			: admission;
 	}
 	const settled = settleDecided(shape.record, known.decided);
-	// A record of before the driver knew of the other library is kept from that library from its next write on.
+	// A record from before the game set `importLegacy` locks the old library out from its next write on.
 	const record = keepingOut(settled, rules.importLegacy);
 	const { Lock } = record;
 	const owner: Ownership =
@@ -283,8 +308,8 @@ export function entryOf(value: unknown, updatedTime: number | undefined, rules: 
 }
 
 /**
- * The record with what keeps servers on the old library away from it, where the driver has such a format and the record
- * does not carry it yet. `keeps` are fields that its old form had. Pure.
+ * Adds the fields that keep servers with the old library from using the record, if the import format has any. `keeps`
+ * are fields to preserve from the old value. Pure.
  */
 export function keepingOut(
 	record: StoredRecord,
@@ -297,46 +322,46 @@ export function keepingOut(
 	}
 	if (keepOut === undefined || record.Meta.KeepsOut === library) return record;
 	const { Lock, Pending, Meta } = record;
-	// Set even if undefined: otherwise the old library's field of the same name would stay.
+	// Set `Lock` and `Pending` even if undefined, or the old library's fields with those names would stay.
 	return { ...keepOut, ...keeps, ...record, Lock, Pending, Meta: { ...Meta, KeepsOut: library } };
 }
 
-/** Everything an acquisition goes by. */
+/** The input of {@link acquire}. */
 export interface AcquireRequest extends Knowledge, RecordRules {
-	/** Who asks, under a token made for this acquisition alone. */
+	/** The caller, with a token that no other acquisition uses. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** Whether this server provably beats; undefined where it does not beat at all. */
+	/** The lock's `Presence` flag. Undefined if this server sends no heartbeats. */
 	readonly presence?: boolean;
 }
 
-/** The lock was written. */
+/** The result of {@link acquire} if it takes the lock. */
 export interface Acquired {
 	readonly write: StoredRecord;
-	readonly entered: Entered;
+	readonly admitted: Admitted;
 }
 
-export type AcquireDecision = Acquired | ({ readonly write?: undefined } & Exclude<Entry, Entered>);
+export type AcquireDecision = Acquired | ({ readonly write?: undefined } & Exclude<Admission, Admitted>);
 
-/** Under a fresh lock no write has been numbered yet. */
+/** The sequence number of a new lock. */
 const FIRST_SEQ = 0;
 
 /**
- * Takes the session lock of a record, or makes the record. Data and migrations of a record that is there stay as
- * stored: migrations run in memory, and the first save writes their result.
+ * Takes a record's session lock, and creates the record if needed. Migrations run in memory afterwards, and the first
+ * save stores their result.
  *
- * Harmless when it crashes, runs again or lands late, since its token is used only once. A second run finds the token
- * in the lock and writes nothing. A run after the release finds it in `ReleasedToken`. A write that lands after its load has
- * failed opens a new turn, in which no older write can land. This server then clears the unused lock.
+ * Safe to repeat or apply late, since each token is used once. A second run finds the token in the lock, or in
+ * `ReleasedToken`, and writes nothing. A write that arrives after its load has failed leaves an orphaned lock, which
+ * this server removes (rule 1.4).
  */
 export function acquire(value: unknown, updatedTime: number | undefined, request: AcquireRequest): AcquireDecision {
 	const { claim, time, presence } = request;
-	const entry = entryOf(value, updatedTime, request, request);
-	if (entry.keep !== undefined) return entry;
-	const { record } = entry;
+	const admission = admissionOf(value, updatedTime, request, request);
+	if (admission.keep !== undefined) return admission;
+	const { record } = admission;
 	const turn = record.Meta.Turn + 1;
 	const lock = { JobId: claim.jobId, Token: claim.token, Turn: turn, Seq: FIRST_SEQ, Time: time, Presence: presence };
 	const meta = { ...record.Meta, Turn: turn, ReleasedToken: undefined };
-	return { write: { ...record, Lock: lock, Meta: meta }, entered: entry };
+	return { write: { ...record, Lock: lock, Meta: meta }, admitted: admission };
 }

@@ -34,14 +34,14 @@ export = () => {
 						if (loaded.success) loaded.value.update(({ coins, log }) => ({ ...wallet(), coins, log }));
 					});
 				old.server.shutdown();
-				const heir = shop.next();
-				const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
+				const successor = shop.next();
+				const coins = successor.ann.data().coins + successor.guest(2).data().coins + successor.counter().coins;
 				same(coins, 2 * START_COINS, `all coins after a crash at write ${nth}`);
 			});
 	});
 
 	for (const api of APIS) {
-		it(`on ${api}, an heir gets buffers of the order and the answer as they were`, () =>
+		it(`on ${api}, a successor gets buffers of the order and the answer as they were`, () =>
 			play(
 				(shop, world) => {
 					const [made, bytes] = [ofBuffers(shop), buffer.fromstring("abc")];
@@ -50,10 +50,10 @@ export = () => {
 					buffer.writestring(bytes, 0, "xyz");
 					world.wait(3);
 					shop.server.shutdown();
-					const heir = new Shop(world, { api });
-					heir.server.run(() => ofBuffers(heir));
+					const successor = new Shop(world, { api });
+					successor.server.run(() => ofBuffers(successor));
 					world.wait(5);
-					same(heir.ann.data().items.join(), "abc abc!", "the goods");
+					same(successor.ann.data().items.join(), "abc abc!", "the goods");
 				},
 				{ api },
 			));
@@ -108,9 +108,10 @@ export = () => {
 					shop.server.spawn(() => shop.trade(shop.ann, bob, 5));
 					world.wait(200);
 					shop.server.shutdown();
-					const heir = shop.next();
-					const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
-					same(`${coins} ${heir.ann.data().log.d}`, `${2 * START_COINS} tg`, "all coins, and the steps");
+					const successor = shop.next();
+					const coins =
+						successor.ann.data().coins + successor.guest(2).data().coins + successor.counter().coins;
+					same(`${coins} ${successor.ann.data().log.d}`, `${2 * START_COINS} tg`, "all coins, and the steps");
 				},
 				{ api },
 			));
@@ -124,9 +125,10 @@ export = () => {
 					const running = shop.startDeposit("d", shop.ann, 1200);
 					const status = shop.statusOf(running);
 					shop.server.shutdown();
-					const heir = shop.next();
-					const coins = heir.ann.data().coins + heir.guest(2).data().coins + heir.counter().coins;
-					same(`${status} ${coins} ${heir.counter().coins}`, `aborted ${2 * START_COINS} 0`, "after");
+					const successor = shop.next();
+					const coins =
+						successor.ann.data().coins + successor.guest(2).data().coins + successor.counter().coins;
+					same(`${status} ${coins} ${successor.counter().coins}`, `aborted ${2 * START_COINS} 0`, "after");
 				},
 				{ api },
 			));
@@ -182,13 +184,13 @@ export = () => {
 	it("answers are removed when a slow archive has taken them [long]", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
-			const heir = shop.next();
+			const successor = shop.next();
 			world.wait(200);
-			heir.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
-			heir.pay("a");
-			heir.start(() => heir.buy.run(heir.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
+			successor.fault("CKAnswers", { effect: "delay", seconds: 3, count: 1 });
+			successor.pay("a");
+			successor.start(() => successor.buy.run(successor.ann.profile, BANK, { tag: "b", coins: 1, item: "none" }));
 			world.wait(4.9);
-			heir.ann.leave();
+			successor.ann.leave();
 			world.wait(30);
 			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
 		}));

@@ -1,4 +1,4 @@
-// All that the drop-in uses of the core. It is no public API.
+// The parts of the core that the drop-in may import. This is not a public API.
 export { cachedKeysOf } from "../backend/cachedKeys";
 export { UpdateAnswer } from "../backend/dataStore";
 export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../backend/limits";
@@ -22,7 +22,7 @@ export { MARKER_STORE } from "../recovery/markerStore";
 export { err, ok, Result } from "../result";
 export { earlierChangesOf } from "../session/earlierChanges";
 export { Extras, tableWatchOf } from "../session/extras";
-export { LateChanges } from "../session/lastLook";
+export { LateChanges } from "../session/finalScan";
 export { hasPost, POST_ID_LENGTH, withoutPost, withPost, withUpdates } from "../sharing/boundPosts";
 export { BoundPost, GlobalUpdate, GlobalUpdates, SessionTag, TIMES } from "../sharing/format";
 export {
@@ -59,5 +59,5 @@ export { logWarning, Subject, warnOnce } from "../util/warnings";
 export { Worker } from "../util/worker";
 export { collectsOf, onServerClosing, useScanner } from "./frontServer";
 export { FrontSession } from "./frontSession";
-export { FrontStore, Rewritten, MOST_DATA_BYTES } from "./frontStore";
+export { FrontStore, Rewritten, MAX_DATA_BYTES } from "./frontStore";
 export { TableChange, tradeTables } from "./frontTrade";

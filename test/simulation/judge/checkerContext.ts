@@ -6,7 +6,7 @@ import { Incidents } from "./incidents";
 import { Trail } from "./trail";
 
 /** What each rule goes by, and where its verdicts go. */
-export interface Court {
+export interface CheckerContext {
 	readonly trail: Trail;
 	readonly commits: CommitSpans;
 	/** The servers that take locks without a look at tails: Studio, the originals, and drivers without handoff. */

@@ -50,14 +50,20 @@ interface CompiledClass {
 /* eslint-disable @typescript-eslint/no-unsafe-declaration-merging, @typescript-eslint/no-unused-vars */
 declare class DriverConstructor<T extends object> extends CoreDriver<T> {}
 interface DriverConstructor<T extends object> {
-	/** Makes a driver whose trades, transactions and lockless profiles answer as in the first release. */
+	/**
+	 * Creates a driver whose trades, transactions and lockless profiles return the results that they did in version
+	 * 0.1.
+	 */
 	new <D extends object>(options: DriverOptions<D> & { readonly api: "0.1" }): Driver01<D> & CoreDriver<D>;
-	/** Makes the driver. Does not yield. Throws if an option is wrong, or the server has a driver of this name and scope. */
+	/**
+	 * Creates the driver. Does not yield. Throws if an option is invalid, or the server already has a driver with this
+	 * name and scope.
+	 */
 	new <D extends object>(options: DriverOptions<D>): CoreDriver<D>;
 }
 /* eslint-enable */
 
-/** Loads and saves the data of all players, in one data store. Connect to its events, then `attach` it. */
+/** Loads and saves player data in one DataStore, with session locking. Connect to its events, then call `attach`. */
 export const DataDriver = VersionedDriver as unknown as DriverConstructor<object>;
 export type DataDriver<T extends object> = CoreDriver<T>;
 

@@ -48,26 +48,26 @@ function stall(servers: Servers) {
 	return { ...joined, outage: servers.s1.fault({ op: "UpdateAsync", effect: "failBefore" }) };
 }
 
-/** Whether a server's entry gives the user's lock up. */
-function isMarked(world: World, { server }: Pick<Game, "server">, key = KEY): boolean {
+/** Whether a server's primary log gives the user's lock up. */
+function isReleaseLogged(world: World, { server }: Pick<Game, "server">, key = KEY): boolean {
 	const entry = world.services.memory.memory.inspect(TAILS_NAME, server.jobId)?.value as Generation | undefined;
 	const tails = entry?.T as unknown as Record<string, Record<string, { R?: true }> | undefined> | undefined;
 	return tails?.[STORE]?.[key]?.R === true;
 }
 
-/** Has a server look for a mark in the holder's entry. */
+/** Has a server look for a logged release in the holder's primary log. */
 function pretendReply(holder: Game, { server }: Game): void {
 	const reply = { T: "R", D: STORE, K: KEY, E: holder.server.jobId };
 	holder.run(() => holder.server.platform.messaging.PublishAsync(topicOf(server.jobId), reply));
 }
 
 /** The holder has given the lock up, and the player is gone from both servers again. */
-function marked(servers: Servers, world: World) {
+function released(servers: Servers, world: World) {
 	const { s1, s2 } = servers;
 	const { player, outage } = stall(servers);
 	const reply = servers.deafen(s2);
 	const coming = s2.coming();
-	world.waitUntil(() => isMarked(world, s1), 10);
+	world.waitUntil(() => isReleaseLogged(world, s1), 10);
 	s1.server.leave(player);
 	s2.server.leave(coming.player);
 	world.wait(3);
@@ -78,7 +78,7 @@ function marked(servers: Servers, world: World) {
 // Rules T4a.1, T4a.4 and T4a.5: a living server whose writes fail gives its locks up through MemoryStore.
 export = () => {
 	for (const unsaved of [0, 4]) {
-		it(`rule T4a.3: a release that its mark has overtaken is no lost lock, with ${unsaved} coins unsaved`, () => {
+		it(`rule T4a.3: a release that its logged release has overtaken is no lost lock, with ${unsaved} coins unsaved`, () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { profile } = servers.settle(s1, 5, unsaved);
@@ -229,26 +229,26 @@ export = () => {
 		});
 	});
 
-	it("the mark stays until a release is answered, and that release stores the data", () => {
+	it("the logged release stays until a release is answered, and that release stores the data", () => {
 		withServers({}, (servers, world) => {
 			const { s1 } = servers;
-			const outage = marked(servers, world);
+			const outage = released(servers, world);
 			world.wait(100);
-			expect(isMarked(world, s1)).to.equal(true);
+			expect(isReleaseLogged(world, s1)).to.equal(true);
 			outage.remove();
 			s1.waitUntilFree();
 			expect(s1.coins()).to.equal(9);
 			world.wait(4);
-			expect(isMarked(world, s1)).to.equal(false);
+			expect(isReleaseLogged(world, s1)).to.equal(false);
 		});
 	});
 
 	describe("the player is back on the holder, which has given the lock up", () => {
-		it("and plays on once the store has answered; the old mark gives nothing away then", () => {
+		it("and plays on once the store has answered; the old logged release gives nothing away then", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
-				const outage = marked(servers, world);
-				// From here on others read the old entry.
+				const outage = released(servers, world);
+				// From here on others read the old primary log.
 				withoutTails(s1);
 				const coming = s1.coming();
 				world.wait(3);
@@ -257,7 +257,7 @@ export = () => {
 				const { profile } = coming.wait();
 				expect(profile?.data.coins).to.equal(9);
 				s1.set(profile!, 12);
-				expect(isMarked(world, s1)).to.equal(true);
+				expect(isReleaseLogged(world, s1)).to.equal(true);
 				servers.deafen(s1);
 				const other = s2.coming();
 				world.wait(1);
@@ -267,18 +267,18 @@ export = () => {
 			});
 		});
 
-		it("rule T4a.3: the mark stays meanwhile, also if the spill fails and the server crashes", () => {
+		it("rule T4a.3: the logged release stays meanwhile, also if the spill fails and the server crashes", () => {
 			playPets((shop, other, world) => {
 				shop.outage({ effect: "hang", key: keyOf(ANN) });
 				shop.outage();
 				shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
 				for (const user of [ANN, BOB]) shop.pay(user);
 				const coming = other.coming(ANN);
-				world.waitUntil(() => isMarked(world, shop, keyOf(ANN)), 15);
+				world.waitUntil(() => isReleaseLogged(world, shop, keyOf(ANN)), 15);
 				other.server.leave(coming.player);
 				world.wait(25);
 				shop.coming(ANN);
-				// Another mark makes a note.
+				// Another logged release causes a refresh.
 				other.join(BOB);
 				shop.server.crash();
 				expect(other.joinUntilIn(ANN).profile.data.coins).to.equal(1);
@@ -288,7 +288,7 @@ export = () => {
 		it("and is sent away if the store does not answer in time: another server may have the record", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
-				const outage = marked(servers, world);
+				const outage = released(servers, world);
 				const { cause, seconds, player } = s1.arrive();
 				expect(cause?.type).to.equal("already_loaded");
 				expect(seconds >= 15 && seconds < 16).to.equal(true);
@@ -308,7 +308,7 @@ export = () => {
 				const fault = { store: TAILS_NAME, server: s1.server, nth: 2, effect: "loseAnswer" } as const;
 				world.faults.add({ service: "MemoryStore", ...fault });
 				const coming = s2.coming();
-				world.waitUntil(() => isMarked(world, s1), 10);
+				world.waitUntil(() => isReleaseLogged(world, s1), 10);
 				s1.server.leave(player);
 				s2.server.leave(coming.player);
 				expect(s1.arrive().cause?.type).to.equal("already_loaded");
@@ -318,7 +318,7 @@ export = () => {
 		it("no tail gives up the new lock under which the holder takes the profile back", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
-				const before = marked(servers, world);
+				const before = released(servers, world);
 				const token = s1.lock()!.Token;
 				const coming = s1.coming();
 				world.wait(0.5);
@@ -352,10 +352,10 @@ export = () => {
 		});
 	});
 
-	it("the holder crashes after the mark, and its reply is lost: the mark still counts", () => {
+	it("the holder crashes after the logged release, and its reply is lost: the logged release still counts", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
-			marked(servers, world);
+			released(servers, world);
 			s1.server.crash();
 			const arrival = s2.arrive();
 			must(arrival.seconds < 10.5, `the join took ${arrival.seconds} s`);
@@ -385,14 +385,14 @@ export = () => {
 		});
 	});
 
-	it("a server that closes marks no lock unasked, and its players come back as after a crash", () => {
+	it("a server that closes logs no release unless asked, and its players come back as after a crash", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const friend = s1.join(8);
 			s1.set(friend.profile, 6);
 			stall(servers);
 			s1.server.shutdown();
-			expect(isMarked(world, s1)).to.equal(false);
+			expect(isReleaseLogged(world, s1)).to.equal(false);
 			world.wait(10);
 			for (const [user, coins] of [
 				[7, 9],
@@ -405,32 +405,32 @@ export = () => {
 		});
 	});
 
-	it("rule T4a.1: the mark from before an adoption does not count as the next one", () => {
+	it("rule T4a.1: the logged release from before an adoption does not count as the next one", () => {
 		withServers({}, ({ s1 }) => {
 			const tails: Array<StoredTail> = [{ L: [], R: true }];
 			const source = { collect: () => tails.pop(), confirm: () => {} } as TailSource;
 			const [slots, slot] = [new TailSlots(s1.server.platform), new TailSlot(STORE, KEY, source)];
-			for (const hasMark of [true, false]) {
+			for (const hasLoggedRelease of [true, false]) {
 				slots.touch(slot, false);
 				slots.collect();
 				slots.confirm();
-				if (slots.adoptMarks()) slots.confirmMarks();
-				expect(slot.isMarkStored).to.equal(hasMark);
+				if (slots.adoptReleases()) slots.confirmReleases();
+				expect(slot.isReleaseStored).to.equal(hasLoggedRelease);
 			}
 		});
 	});
 
 	for (const effect of ["loseAnswer", "failBefore"] as const)
-		for (const marksAgain of [false, true]) {
-			if (effect === "failBefore" && !marksAgain) continue;
-			it(`rule T4a.3: a kept mark does not hide a later ${marksAgain ? "mark" : "spill"} (${effect})`, () => {
+		for (const releasesAgain of [false, true]) {
+			if (effect === "failBefore" && !releasesAgain) continue;
+			it(`rule T4a.3: a logged release does not hide a later ${releasesAgain ? "release" : "spill"} (${effect})`, () => {
 				playPets((shop, other, world) => {
 					const outage = shop.outage();
 					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));
 					for (const user of [ANN, BOB]) shop.pay(user);
 					const blocked = other.outage({ key: keyOf(ANN), durableOnly: true });
 					const coming = other.coming(ANN);
-					world.waitUntil(() => isMarked(world, shop, keyOf(ANN)), 15);
+					world.waitUntil(() => isReleaseLogged(world, shop, keyOf(ANN)), 15);
 					other.server.leave(coming.player);
 					world.wait(25);
 					shop.outage({ exceptStore: STORE, effect });
@@ -442,8 +442,8 @@ export = () => {
 					world.wait(40);
 					blocked.remove();
 					other.join(BOB);
-					same(isMarked(world, shop, keyOf(ANN)), true, "whether the mark is kept");
-					if (!marksAgain) shop.server.crash();
+					same(isReleaseLogged(world, shop, keyOf(ANN)), true, "whether the release is still logged");
+					if (!releasesAgain) shop.server.crash();
 					same(other.joinUntilIn(ANN).profile.data.coins, 2, "Ann's coins");
 				});
 			});

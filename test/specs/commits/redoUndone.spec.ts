@@ -25,7 +25,7 @@ export = () => {
 			});
 		}
 
-		it(`rule E15: an undone trade and a stuck purchase share a will at a ${how}`, () => {
+		it(`rule E15: an undone trade and a stuck purchase share a redo record at a ${how}`, () => {
 			playPets((shop, other, world) => {
 				getStuckUndoing(shop, "failBefore");
 				const process = receipts(shop.driver, { 1: (data) => ({ ...data, pets: [...data.pets, "phoenix"] }) });
@@ -64,7 +64,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: an earlier release that meets the will of an undone trade stores nothing of that trade", () => {
+	it("rule E15: an earlier release that meets the redo record of an undone trade stores nothing of that trade", () => {
 		for (const release of RECENT_RELEASES) {
 			playPets(
 				(shop, other) => {
@@ -91,7 +91,7 @@ export = () => {
 		}
 	});
 
-	it("rule E20: a trade answers aborted if its wills had only the edits after it gave up", () => {
+	it("rule E20: a trade answers aborted if its redo records had only the edits after it gave up", () => {
 		playPets((shop, other) => {
 			const { outages, commit } = getStuckUndoing(shop, "failBefore");
 			for (const outage of outages) outage.remove();

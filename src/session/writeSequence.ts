@@ -5,58 +5,65 @@ import { rangeOf, StoredTail, TailNumbers } from "../record/tail";
 import { StoredLock } from "../record/types";
 import { Adoption, WriteId, WriteRequest } from "../record/write";
 
-/** Stands for stored data in another format than the session's data. */
+/** Stands in `bases` for stored data that has not been migrated to the session's format. */
 export const OTHER_FORMAT: object = {};
 
-/** The lock that an acquire took. */
+/** The lock that a load has taken. */
 export interface HeldLock {
 	readonly token: string;
 	readonly turn: number;
 	readonly seq: number;
-	/** Whether the lock on the record says that this server beats. */
+	/** The `Presence` flag of the stored lock: whether it claims that this server sends heartbeats. */
 	readonly presence?: boolean;
 }
 
-/** One write that is sent. */
+/** A numbered write that has been sent. */
 export interface SentWrite extends WriteRequest {
 	readonly decided: ReadonlyArray<Decided>;
-	/** The data that the record holds once the write has landed; undefined: it leaves them. */
+	/** The data that the record holds after this write. Undefined if the write leaves the data unchanged. */
 	readonly data?: object;
-	/** What the record could hold before. */
+	/** The value of `WriteSequence.bases` before this write. */
 	readonly basesBefore: ReadonlyArray<object>;
 }
 
 /**
- * What a session's lock is, which writes were sent under it, and which data the record may hold. Every write gets a
- * number of its own, one higher than the last: so nothing that was sent before can land over it. Nothing here yields.
+ * Numbers the writes of one session, and tracks which versions of the data its record may hold. No method yields.
+ *
+ * Invariants: each write has a higher sequence number than all before it, so a late write never replaces a newer one
+ * (rule 1.1). The record always holds one of `bases` (rule T1.4).
  */
-export class Ledger {
-	/** On the platform's clock, the last time the store answered a write of this lock. */
+export class WriteSequence {
+	/** The time of the last acknowledged write, on the platform's clock. */
 	public lastWritten: number;
-	/** Whether the lock on the record may say that this server beats. */
+	/** True if the stored lock may have `Presence` set. */
 	public maySayPresent: boolean;
 	private seq: number;
-	/** The number of the last write that was answered as stored. */
+	/** The sequence number of the last acknowledged write. */
 	private answeredSeq: number;
-	/** The locks that this one goes on from, until a write under it was answered. */
+	/**
+	 * The earlier locks that this one replaces after an adoption, until a write under the new token is acknowledged.
+	 */
 	private adopted: ReadonlyArray<HeldLock & TailNumbers> = [];
-	/** The data of the last answered write, and of every write sent since: the record holds one of them. */
+	/** The data of the last acknowledged write, and of every write sent since. The record holds one of them. */
 	public bases: ReadonlyArray<object>;
-	/** The stored data that a trade's write has replaced. Memory still holds them until the trade ends. */
+	/**
+	 * The data that a trade's write has replaced in the record. The session's stable data stays the same until the
+	 * trade ends.
+	 */
 	private replaced?: object;
-	/** Undefined after each write that is sent or answered. */
+	/** The result of {@link ranges}. Cleared whenever a write is sent or acknowledged. */
 	private cachedRanges?: StoredTail["L"];
-	/** How many releases may have landed before the last one, and what the last one with data carried. */
+	/** The number of releases that may have been applied, and the data of the last one that carried data. */
 	private releasesSent = 0;
 	private releasedData?: object;
 	private releasesWithoutData = 0;
 
 	public constructor(
 		private readonly platform: Pick<Platform, "clock" | "time" | "http">,
-		/** This server, as locks name it. */
+		/** The JobId that this server writes into its locks. */
 		private readonly jobId: string,
 		private lock: HeldLock,
-		/** The data that the record holds; undefined where they are in another format. */
+		/** The data that the record holds. Undefined if it has not been migrated yet. */
 		stored: object | undefined,
 	) {
 		this.seq = lock.seq;
@@ -66,7 +73,7 @@ export class Ledger {
 		this.bases = [stored ?? OTHER_FORMAT];
 	}
 
-	/** The locks and writes after which a tail of now counts. */
+	/** Returns the lock tokens and sequence numbers for which a tail that is made now is valid (rule T2.1). */
 	public ranges(): StoredTail["L"] {
 		const { lock, adopted, answeredSeq, seq } = this;
 		this.cachedRanges ??= [
@@ -92,50 +99,49 @@ export class Ledger {
 		this.cachedRanges = undefined;
 	}
 
-	/** The token of the lock. */
 	public token(): string {
 		return this.lock.token;
 	}
 
-	/** Whether a token is that of the lock, or of one that it goes on from and that may still be on the record. */
+	/** Returns true for this lock's token, and for that of an adopted lock that may still be on the record. */
 	public owns(token: string): boolean {
 		return [this.lock, ...this.adopted].some((lock) => lock.token === token);
 	}
 
-	/** Whether no write under this lock was answered since it took over from another. */
+	/** Returns true after an adoption, until a write under the new token is acknowledged. */
 	public isAdopting(): boolean {
 		return !this.adopted.isEmpty();
 	}
 
-	/** Whether a stored lock is this one, or one that it goes on from, of the very turn that was taken. */
+	/** Like {@link owns}, but also compares the turn of a stored lock. */
 	public holdsLock({ Token, Turn }: StoredLock): boolean {
 		return [this.lock, ...this.adopted].some(({ token, turn }) => token === Token && turn === Turn);
 	}
 
-	/** Whether `data` were sent already, so that the record may hold them. */
+	/** Returns true if `data` was already sent, so that the record may hold it. */
 	public mayHold(data: object): boolean {
 		return this.bases.includes(data);
 	}
 
-	/** Whether the record is known to hold `data`. */
+	/** Returns true if the record is known to hold `data`. */
 	public isStored(data: object): boolean {
 		const { bases } = this;
 		return bases[0] === data && (bases.size() === 1 || bases.every((base) => base === data));
 	}
 
-	/** What became of `data`, should the lock be lost now. */
+	/** Returns what happens to `data` if the lock is lost now. */
 	public changesIn(data: object): LostChanges {
-		// They may be stored, so they are not called lost: whoever took the lock may have loaded them.
+		// With writes in doubt, the new holder may have loaded the data, so it must not be reported as lost.
 		if (this.bases.size() > 1) return "unsure";
 		return this.bases[0] === data || this.replaced === data ? "stored" : "lost";
 	}
 
-	/** Whether a release before the last one may have landed. */
+	/** Returns true if a release before the latest one may have been applied. */
 	public mayBeReleased(): boolean {
 		return this.releasesSent > 1;
 	}
 
-	/** What the next write goes by. With it a read tells, too, whether the record is still this session's. */
+	/** Returns the id of the next write. With it, a read can also check that the session still holds the lock. */
 	public nextId(): WriteId {
 		const { lock, answeredSeq: answered, seq } = this;
 		return { token: lock.token, turn: lock.turn, answered, seq: seq + 1, adopts: this.adoption() };
@@ -146,7 +152,10 @@ export class Ledger {
 		return adopted.isEmpty() ? undefined : { jobId, from: adopted };
 	}
 
-	/** Numbers the next write, which is sent now. `data` as in {@link SentWrite}; `current` are the session's own. */
+	/**
+	 * Numbers a write that is sent now. `data` is what it stores, if anything, and `current` is the session's stable
+	 * data.
+	 */
 	public next(
 		{ presence, releases, decided = [] }: Pick<WriteRequest, "presence" | "releases" | "decided">,
 		data?: object,
@@ -156,7 +165,7 @@ export class Ledger {
 		const { token, turn } = lock;
 		this.seq += 1;
 		this.cachedRanges = undefined;
-		// New data of a trade or transaction. The session's current data are stored, and must not count as unsaved now.
+		// Do not add a commit's outcome to `bases`. That would make the session's stored data count as unsaved.
 		const isOutcome = data !== current && current !== undefined && this.isStored(current);
 		if (data !== undefined && !isOutcome) this.mayGet(data);
 		if (presence === true) this.maySayPresent = true;
@@ -169,14 +178,17 @@ export class Ledger {
 		return { token, turn, answered, seq, adopts, decided, time, presence, releases, data, basesBefore: bases };
 	}
 
-	/** The last write once more. If this try is refused, the earlier ones may still land. */
+	/**
+	 * Returns the last write for another try with the same number. If this try is rejected, earlier ones may still be
+	 * applied.
+	 */
 	public again(sent: SentWrite): SentWrite {
 		return { ...sent, time: this.platform.time(), basesBefore: this.bases };
 	}
 
 	/**
-	 * The write was answered as stored: this very write or an earlier one. No earlier one can land now. `seq` is the number
-	 * that the lock has on the record, where it is known.
+	 * Records that this write, or an earlier one with the same effect, is stored. No earlier write can be applied any
+	 * more. `seq` is the stored lock's sequence number, if it is known.
 	 */
 	public landed({ data, presence }: SentWrite, seq = this.answeredSeq): void {
 		this.answeredSeq = seq;
@@ -192,43 +204,46 @@ export class Ledger {
 		this.maySayPresent = presence === true;
 	}
 
-	/** A release found the record released under this lock's token: by itself, or by a release that was sent before it. */
+	/**
+	 * Records that a release found the record already released under this token, by an earlier try or an earlier
+	 * release.
+	 */
 	public foundReleased(write: SentWrite): void {
 		const isByData = this.releasesWithoutData === (write.data === undefined ? 1 : 0);
 		this.landed({ ...write, data: isByData ? this.releasedData : undefined });
 	}
 
-	/** The store ran the write again after it may have landed: whether it has is not known. */
+	/** Records that a write's transform ran more than once, so that an earlier run may have been stored. */
 	public mayHaveLanded({ releases }: SentWrite): void {
 		if (releases === true) this.releasesSent += 1;
 	}
 
-	/** The next write may give the record these data. */
+	/** Adds `data` to `bases`, because the next write may store it. */
 	public mayGet(data: object): void {
 		if (!this.mayHold(data)) this.bases = [...this.bases, data];
 	}
 
-	/** The write has not landed, and will not. */
+	/** Records that a write was not applied, and never will be. */
 	public refused({ basesBefore }: SentWrite): void {
 		this.bases = basesBefore;
 	}
 
-	/** Memory holds these data now, and so does the record, or a marker that stands for it. */
+	/** Records that a commit has stored `data`, in the record or through a committed marker. */
 	public settled(data: object): void {
 		this.bases = [data];
 		this.replaced = undefined;
 	}
 
-	/** Memory was changed: data that a write has replaced are of no more interest. */
+	/** Call this when the stable data changes. The data that a trade replaced is then irrelevant. */
 	public forgetReplaced(): void {
 		this.replaced = undefined;
 	}
 
-	/** A fresh token that takes over from the lock so far. */
+	/** Switches to a new lock token and turn. The first write under them replaces the previous lock. */
 	public adopt(): void {
 		const { lock } = this;
 		this.adopted = [...this.adopted, { ...lock, answered: this.answeredSeq, sent: this.seq }];
-		// Never the turn of an earlier adoption, even of one that did not land.
+		// Always raise the turn, even if an earlier adoption was never stored. Its write may still arrive.
 		this.lock = { token: this.platform.http.GenerateGUID(false), turn: lock.turn + 1, seq: 0 };
 		this.seq = 0;
 		this.answeredSeq = 0;

@@ -1,10 +1,10 @@
-import { Executor } from "../../src/recovery/executor";
-import { Execution } from "../../src/recovery/takeoverPlan";
+import { Replayer } from "../../src/recovery/replayer";
+import { ReplayResult } from "../../src/recovery/takeoverPlan";
 import { Backlog } from "../../src/session/backlog";
 import { Commit } from "../../src/session/commit";
 import { CommitSide } from "../../src/session/commitSide";
 import { EarlierChanges } from "../../src/session/earlierChanges";
-import { Ledger } from "../../src/session/ledger";
+import { WriteSequence } from "../../src/session/writeSequence";
 import { RedoParticipant } from "../../src/session/redo/participant";
 import { RedoTracker } from "../../src/session/redo/tracker";
 import { Load, RuleMutant } from "./mutant";
@@ -15,42 +15,37 @@ const FENCED_SEQ = 1e9;
 
 const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
 const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
-const ledgers = (load: Load) => classOf<Ledger>(load, "src/session/ledger", "Ledger");
+const sequences = (load: Load) => classOf<WriteSequence>(load, "src/session/writeSequence", "WriteSequence");
 const participants = (load: Load) => classOf<RedoParticipant>(load, "src/session/redo/participant", "RedoParticipant");
 const trackers = (load: Load) => classOf<RedoTracker>(load, "src/session/redo/tracker", "RedoTracker");
 
-/** Takers treat these hindrances of a will as final. */
-const givesUp = (isMeant: (execution: Execution) => boolean) => (load: Load) =>
-	replace(
-		classOf<Executor>(load, "src/recovery/executor", "Executor"),
-		"execute",
-		(execute) =>
-			(executor, ...args) => {
-				const execution = execute(executor, ...args);
-				return isMeant(execution) ? "never" : execution;
-			},
-	);
+/** Takers treat these hindrances of a redo record as final. */
+const givesUp = (isMeant: (replayed: ReplayResult) => boolean) => (load: Load) =>
+	replace(classOf<Replayer>(load, "src/recovery/replayer", "Replayer"), "replay", (replay) => (replayer, ...args) => {
+		const replayed = replay(replayer, ...args);
+		return isMeant(replayed) ? "never" : replayed;
+	});
 
-/** Wills, and what else keeps a server's changes in their order. */
-export const wills: ReadonlyArray<RuleMutant> = [
+/** Redo records, and what else keeps a server's changes in their order. */
+export const redoRecords: ReadonlyArray<RuleMutant> = [
 	{
-		name: "a passed commit gets no will",
+		name: "a late commit gets no redo record",
 		rules: ["E15"],
 		breaks: (load) => replace(trackers(load), "planFor", () => () => ({ kind: "none" })),
 	},
 	{
-		name: "a will has no ids",
+		name: "a redo record has no ids",
 		rules: ["E15"],
-		scriptedOnly: "needs a receipt that Roblox repeats after only a will has stored it",
+		scriptedOnly: "needs a receipt that Roblox repeats after only a redo record has stored it",
 		breaks: (load) => replace(commits(load), "idsOf", () => () => undefined),
 	},
 	{
-		name: "a commit with a lockless key or a message gets a will",
+		name: "a commit with a lockless key or a message gets a redo record",
 		rules: ["E15"],
 		breaks: (load) => replace(commits(load), "isRedoable", () => () => true),
 	},
 	{
-		name: "a changed will counts as no change",
+		name: "a changed redo record counts as no change",
 		rules: ["E16"],
 		breaks: (load) => {
 			replace(trackers(load), "add", (add) => (tracker, member) => {
@@ -64,9 +59,9 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "a will ends with the first write after its commit",
+		name: "a redo record ends with the first write after its commit",
 		rules: ["E17"],
-		scriptedOnly: "needs a save that is due as a passed commit ends, and a crash before the next generation",
+		scriptedOnly: "needs a save that is due as a late commit ends, and a crash before the next generation",
 		breaks: (load) =>
 			replace(participants(load), "onCommitEnded", (onEnded) => (participant) => {
 				onEnded(participant);
@@ -74,56 +69,60 @@ export const wills: ReadonlyArray<RuleMutant> = [
 			}),
 	},
 	{
-		name: "a will ends with its commit's next write",
+		name: "a redo record ends with its commit's next write",
 		rules: ["E17"],
-		breaks: (load) => replace(ledgers(load), "rangesUpTo", () => (ledger) => ledger.ranges()),
+		breaks: (load) => replace(sequences(load), "rangesUpTo", () => (sequence) => sequence.ranges()),
 	},
 	{
-		name: "a will counts after its commit",
+		name: "a redo record counts after its commit",
 		rules: ["E17"],
-		scriptedOnly: "needs tails that fail from the end of a passed commit until a crash, with a save between",
-		breaks: (load) => replace(ledgers(load), "skipTo", () => () => {}),
+		scriptedOnly: "needs tails that fail from the end of a late commit until a crash, with a save between",
+		breaks: (load) => replace(sequences(load), "skipTo", () => () => {}),
 	},
 	{
-		name: "a load takes its lock without the will",
+		name: "a load takes its lock without the redo record",
 		rules: ["E18"],
 		breaks: (load) =>
-			replace(classOf<Executor>(load, "src/recovery/executor", "Executor"), "execute", () => () => "never"),
+			replace(classOf<Replayer>(load, "src/recovery/replayer", "Replayer"), "replay", () => () => "never"),
 	},
-	{ name: "a will is given up for a step that fails", rules: ["E18"], breaks: givesUp((why) => why === "failing") },
-	{ name: "a will is given up for a check", rules: ["E18"], breaks: givesUp((why) => typeIs(why, "table")) },
 	{
-		name: "a sweep gives up a will for a missing driver",
+		name: "a redo record is given up for a step that fails",
+		rules: ["E18"],
+		breaks: givesUp((why) => why === "failing"),
+	},
+	{ name: "a redo record is given up for a check", rules: ["E18"], breaks: givesUp((why) => typeIs(why, "table")) },
+	{
+		name: "a sweep gives up a redo record for a missing driver",
 		rules: ["E18"],
 		breaks: givesUp((why) => why === "notHere"),
 	},
 	{
-		name: "a will commits although a record is not prepared",
+		name: "a redo record commits although a record is not prepared",
 		rules: ["E18"],
-		scriptedOnly: "needs one record of a will that the next server cannot write, beside one that it can",
+		scriptedOnly: "needs one record of a redo record that the next server cannot write, beside one that it can",
 		breaks: (load) => {
-			const executors = classOf<{ prepare(...args: Array<unknown>): string }>(
+			const replayers = classOf<{ prepare(...args: Array<unknown>): string }>(
 				load,
-				"src/recovery/executor",
-				"Executor",
+				"src/recovery/replayer",
+				"Replayer",
 			);
-			replace(executors, "prepare", (prepare) => (executor, ...args) => {
-				const step = prepare(executor, ...args);
+			replace(replayers, "prepare", (prepare) => (replayer, ...args) => {
+				const step = prepare(replayer, ...args);
 				return step === "failing" || step === "never" ? "prepared" : step;
 			});
 		},
 	},
 	{
-		name: "the prepare of a will leaves its holder's number",
+		name: "the prepare of a redo record leaves its holder's number",
 		rules: ["E19"],
 		breaks: writesRecord((wanted, before) =>
 			wanted.Lock?.Seq === FENCED_SEQ ? { ...wanted, Lock: before?.Lock } : wanted,
 		),
 	},
 	{
-		name: "a will takes a lock whose flag is withdrawn",
+		name: "a redo record takes a lock whose flag is withdrawn",
 		rules: ["E19"],
-		scriptedOnly: "needs a living holder that has withdrawn only some flags of a will",
+		scriptedOnly: "needs a living holder that has withdrawn only some flags of a redo record",
 		breaks: seesRecord((record, { platform }) =>
 			record.Lock?.Presence === false && record.Lock.JobId !== platform.jobId
 				? { ...record, Lock: { ...record.Lock, Presence: true } }
@@ -131,13 +130,13 @@ export const wills: ReadonlyArray<RuleMutant> = [
 		),
 	},
 	{
-		name: "a commit that was in a will answers aborted",
+		name: "a commit that was in a redo record answers aborted",
 		rules: ["E20"],
-		scriptedOnly: "needs a holder that returns after another server has stored its will",
+		scriptedOnly: "needs a holder that returns after another server has stored its redo record",
 		breaks: (load) => replace(trackers(load), "addIssuedOutcome", () => () => {}),
 	},
 	{
-		name: "a closing server releases the locks of its will",
+		name: "a closing server releases the locks of its redo record",
 		rules: ["E21"],
 		breaks: (load) =>
 			replace(
@@ -150,7 +149,7 @@ export const wills: ReadonlyArray<RuleMutant> = [
 			),
 	},
 	{
-		name: "the prepare of a will drops a pointer without its journal",
+		name: "the prepare of a redo record drops a pointer without its journal",
 		rules: ["E22"],
 		breaks: seesRecord((record, { platform }) =>
 			record.Lock !== undefined && record.Lock.JobId !== platform.jobId

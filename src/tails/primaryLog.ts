@@ -5,16 +5,22 @@ import { Result } from "../result";
 import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
-/** Lifetimes in seconds. An entry that holds or outranks tails waits for a sweep; any other only proves a stop. */
+/**
+ * MemoryStore lifetimes in seconds. A primary log with tails, or one that points to a spill, must last until a sweep.
+ * An empty one only serves to prove that its server has stopped.
+ */
 const TAILS_LIFE = 7 * 24 * 3600;
 const EMPTY_LIFE = 2 * 3600;
 const STUB_LIFE = 15 * 60;
 
-/** A generation keeps room for what a note adds: the field `A`, and longer numbers. */
-const NOTE_ROOM = string.rep(" ", 14);
+/**
+ * Padding in each generation, so that a later refresh with the field `A` is no larger. A full MemoryStore rejects
+ * growth.
+ */
+const REFRESH_ROOM = string.rep(" ", 14);
 const NAME_LENGTH = 4;
 
-/** The MemoryStore map of entries. A `MemoryDriver` fits. */
+/** The MemoryStore map that holds each server's primary log. A `MemoryDriver` implements it. */
 export interface TailStore {
 	get(
 		key: string,
@@ -24,36 +30,43 @@ export interface TailStore {
 		transform: (value: Generation | undefined) => Generation | undefined,
 		ttlSeconds?: number,
 	): Result<Generation | undefined>;
-	/** Without it, a closing server leaves a stub that expires. */
+	/** If this is missing, a closing server leaves an empty value that expires. */
 	remove?(key: string): Result<undefined>;
 }
 
-/** An entry as read. `failed`: the read failed, or the entry has a form that this build does not know. */
-export type EntryRead = Generation | "none" | "failed";
+/** The result of reading a primary log. `failed` also covers a format that this version does not know. */
+export type PrimaryRead = Generation | "none" | "failed";
 
-/** What this server's entry needs of the server. */
-export interface EntryContext {
-	/** Writes a heartbeat. Yields. Returns whether it was answered. */
+/** What a {@link PrimaryLog} needs from its server. */
+export interface PrimaryContext {
+	/** Writes a heartbeat. Yields. Returns whether it succeeded. */
 	readonly beat: () => boolean;
-	/** Another server has closed the entry. */
+	/** Called when another server has closed the primary log, because it took this server for dead. */
 	readonly onClosed: () => void;
 }
 
-/** This server's entry in MemoryStore. */
-export class OwnEntry {
-	/** Whether the entry existed after the last answered write. */
+/**
+ * Writes this server's primary log: one MemoryStore key with the latest generation.
+ *
+ * Invariants: a write replaces only a lower generation number (rule T1.2), and the key is created only right after a
+ * heartbeat, since a primary log without a heartbeat proves that its server has stopped (rule T4.1).
+ */
+export class PrimaryLog {
+	/** True if the key existed at the last successful write. */
 	public exists = false;
-	/** Whether the stored entry is known to be in form 2, so that every reader looks at the spill (rule T5.4). */
+	/** True if the stored value is known to be in form 2, which makes every reader check the spill (rule T5.4). */
 	public announcesSpill = false;
 	/** The error of the last write, if that failed. */
 	public problem?: string;
-	/** Never goes back: an unanswered write may have stored the higher form. */
+	/** The form for the next write. It never decreases, since a failed write may have stored the higher form. */
 	private form: number = PLAIN_FORM;
 	private written?: { readonly bytes: number; readonly refreshAt: number };
-	/** Whether another copy of Baton on this server writes the entry. Then this one does not. */
-	public hasRival = false;
+	/** True if another copy of Baton on this server writes the same key. This copy then leaves the key alone. */
+	public hasOlderCopy = false;
 	private throttledUntil = -math.huge;
-	/** Tells this copy's writes from a rival's, as does the number of the last answered one. */
+	/**
+	 * A random name in each write. Together with `answeredG`, it tells this copy's writes from those of another copy.
+	 */
 	private readonly name: string;
 	private answeredG = 0;
 
@@ -61,31 +74,34 @@ export class OwnEntry {
 		private readonly platform: Pick<Platform, "clock" | "http">,
 		private readonly store: TailStore,
 		private readonly jobId: string,
-		private readonly context: EntryContext,
+		private readonly context: PrimaryContext,
 	) {
 		this.name = platform.http.GenerateGUID(false).sub(1, NAME_LENGTH);
 	}
 
-	/** Whether it needs a write although no tail has changed: it may be lost, or takes more than `room` bytes. */
+	/**
+	 * Returns true if the key needs a write although no tail has changed: it may be lost, or is larger than `room`
+	 * bytes.
+	 */
 	public isDue(room: number): boolean {
 		const { written } = this;
 		if (!this.exists || written === undefined) return true;
 		return written.bytes > room || this.platform.clock() >= written.refreshAt;
 	}
 
-	/** Makes every later write use form 2. */
+	/** Marks every later write as form 2, which tells readers that this server may also have a spill. */
 	public useSpillForm(): void {
 		this.form = SPILL_FORM;
 	}
 
-	/** Whether the last write failed for lack of memory, so that a smaller one may work. */
+	/** Returns true if the last write failed because MemoryStore is full. A smaller value may still be accepted. */
 	public isFull(): boolean {
 		return isMemoryFull(this.problem ?? "");
 	}
 
 	/**
-	 * Writes `value`, of so many bytes. `hasBeaten`: a heartbeat was answered just now. Yields. After `failed` the write
-	 * may still land. `lost`: the entry was gone, and the next write makes it anew.
+	 * Writes `value`, whose size is `bytes`. Set `hasBeaten` if a heartbeat has just succeeded. Yields. After `failed`,
+	 * the write may still be applied. `lost` means that the key was gone, and the next call creates it again.
 	 */
 	public put(value: Generation, bytes: number, hasBeaten: boolean): "stored" | "lost" | "failed" {
 		const { platform, context } = this;
@@ -95,50 +111,53 @@ export class OwnEntry {
 		const creates = !this.exists;
 		this.form = math.max(this.form, value.V);
 		this.written = undefined;
-		// An entry without a heartbeat says that this server has stopped.
+		// Send a heartbeat first. A primary log without one would prove to other servers that this one has stopped.
 		const isBeating = !creates || hasBeaten || context.beat();
-		const Z = value.A === undefined ? this.name + NOTE_ROOM : this.name;
+		const Z = value.A === undefined ? this.name + REFRESH_ROOM : this.name;
 		this.problem = isBeating ? this.send({ ...value, V: this.form, Z }, creates) : "the heartbeat fails";
 		if (wasThrottled && this.isThrottled()) this.throttledUntil = now + TAILS.throttled;
 		if (this.problem !== undefined) return "failed";
 		if (!this.exists) return "lost";
 		this.announcesSpill = this.form === SPILL_FORM;
 		this.written = { bytes, refreshAt: now + (value.T.isEmpty() ? TAILS.emptyRefresh : TAILS.refresh) };
-		// MemoryStore may have lost the heartbeat just before the entry was made.
+		// MemoryStore may have lost the heartbeat just before the key was created, so send another.
 		if (creates) context.beat();
 		return "stored";
 	}
 
-	/** Whether the stored entry is this copy's. Yields. */
+	/** Returns true if this copy of Baton wrote the stored value. Yields. */
 	public isOwn(): boolean {
-		const entry = readEntry(this.store, this.jobId);
-		return typeIs(entry, "table") && this.hasName(entry);
+		const primary = readPrimary(this.store, this.jobId);
+		return typeIs(primary, "table") && this.hasName(primary);
 	}
 
-	/** Yields. Returns whether its tails are gone. */
+	/** Removes the key, or empties it. Yields. Returns true if its tails are gone. */
 	public remove(): boolean {
 		const { store, jobId } = this;
 		if (store.remove !== undefined) return store.remove(jobId).success;
-		return store.update(jobId, (entry) => entry && stubOf(entry, jobId), STUB_LIFE).success;
+		return store.update(jobId, (primary) => primary && stubOf(primary, jobId), STUB_LIFE).success;
 	}
 
-	/** Returns the error, if there was one. `reopens` names the closed entry that may be replaced, and no later one. */
+	/**
+	 * Makes the update, and returns its error if it fails. A closed value is replaced only if its number is `reopens`.
+	 */
 	private send(value: Generation, creates: boolean, reopens?: number): string | undefined {
 		let found: Generation | undefined;
 		const isClosed = (): boolean => found?.X !== undefined && found.G !== reopens;
-		const isRivals = (): boolean => {
+		const isFromOlderCopy = (): boolean => {
 			if (!isGeneration(found) || found.X !== undefined || found.G === this.answeredG) return false;
 			return !this.hasName(found);
 		};
-		const transform = (entry: Generation | undefined): Generation | undefined => {
-			found = entry;
-			const isAccepted = entry === undefined ? creates : !isClosed() && !isRivals() && entry.G < value.G;
+		const transform = (primary: Generation | undefined): Generation | undefined => {
+			found = primary;
+			const isAccepted =
+				primary === undefined ? creates : !isClosed() && !isFromOlderCopy() && primary.G < value.G;
 			return isAccepted ? value : undefined;
 		};
 		const answer = this.store.update(this.jobId, transform, lifeOf(value));
 		if (!answer.success) return answer.error.message;
-		this.hasRival ||= isRivals();
-		if (this.hasRival) return "another copy of Baton writes the entry";
+		this.hasOlderCopy ||= isFromOlderCopy();
+		if (this.hasOlderCopy) return "another copy of Baton writes the entry";
 		if (answer.value !== undefined) this.answeredG = value.G;
 		this.exists = creates || found !== undefined;
 		if (answer.value !== undefined || found?.X === undefined) return undefined;
@@ -162,8 +181,8 @@ export class OwnEntry {
 	}
 }
 
-/** Reads a server's entry. Yields. */
-export function readEntry(store: TailStore, jobId: string): EntryRead {
+/** Reads the primary log of server `jobId`. Yields. */
+export function readPrimary(store: TailStore, jobId: string): PrimaryRead {
 	const parts = new Array<Generation>();
 	for (let part = 0; part < (parts[0]?.N ?? 1); part++) {
 		const read = store.get(partKey(jobId, part));
@@ -174,22 +193,23 @@ export function readEntry(store: TailStore, jobId: string): EntryRead {
 }
 
 /**
- * Changes another server's entry, if that is still write number `G`. `change` is pure, and returns its argument to write
- * nothing. Yields. Returns the entry as changed; undefined if it is another one by now, or a call failed.
+ * Applies `change` to another server's primary log, if that still has the write number `G`. `change` must be pure, and
+ * returns its argument to write nothing. Yields. Returns the new value, or undefined if the number differs or a call
+ * failed.
  */
-export function changeEntry(
+export function changePrimary(
 	store: TailStore,
 	jobId: string,
 	G: number,
-	change: (entry: Generation) => Generation,
+	change: (primary: Generation) => Generation,
 	lifeSeconds = TAILS_LIFE,
 ): Generation | undefined {
 	const parts = new Array<Generation>();
 	for (let part = 0; part < (parts[0]?.N ?? 1); part++) {
 		let changed: Generation | undefined;
-		const transform = (entry: Generation | undefined): Generation | undefined => {
-			changed = isGeneration(entry) && (part > 0 || entry.G === G) ? change(entry) : undefined;
-			return changed !== entry ? changed : undefined;
+		const transform = (primary: Generation | undefined): Generation | undefined => {
+			changed = isGeneration(primary) && (part > 0 || primary.G === G) ? change(primary) : undefined;
+			return changed !== primary ? changed : undefined;
 		};
 		if (!store.update(partKey(jobId, part), transform, lifeSeconds).success) return undefined;
 		if (changed !== undefined) parts.push(changed);
@@ -197,23 +217,28 @@ export function changeEntry(
 	return parts.isEmpty() ? undefined : joined(parts);
 }
 
-/** What stays of a finished server: the proof of its stop, for the locks of its clean profiles. Pure. */
+/**
+ * Returns the empty, closed value that replaces a swept server's log. It still proves that the server has stopped.
+ * Pure.
+ */
 export function stubOf({ G, N, X }: Generation, closer: string): Generation {
 	return { V: PLAIN_FORM, G, N, X: X ?? closer, T: new Map() };
 }
 
-/** Seconds for which MemoryStore has to keep an entry. Pure. */
+/** Returns the MemoryStore lifetime for a primary log, in seconds. Pure. */
 export function lifeOf({ V, T, X }: Generation): number {
 	if (V !== PLAIN_FORM || !T.isEmpty()) return TAILS_LIFE;
 	return X !== undefined ? STUB_LIFE : EMPTY_LIFE;
 }
 
-/** Large servers of older releases split their entry over `<JobId>`, `<JobId>/1` and so on. */
+/** Large servers of older releases split their primary log over the keys `<JobId>`, `<JobId>/1` and so on. */
 function partKey(jobId: string, part: number): string {
 	return part === 0 ? jobId : `${jobId}/${part}`;
 }
 
-/** The parts as one entry, which is closed if all are. Of two tails of one profile, the newer one counts. */
+/**
+ * Merges the parts of a split primary log. The result is closed if all parts are, and has each profile's newest tail.
+ */
 function joined(parts: ReadonlyArray<Generation>): Generation {
 	const [first] = parts;
 	if (parts.size() === 1) return first;

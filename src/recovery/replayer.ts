@@ -1,6 +1,6 @@
 import { asTransform } from "../record/shape";
 import { StoredTail } from "../record/tail";
-import { OldCommit, prepareWill, WillDecision } from "../record/will";
+import { OldCommit, prepareRedo, RedoDecision } from "../record/redo";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
 import { RedoRecord } from "../tails/generation";
@@ -11,50 +11,55 @@ import { quickFor } from "../util/retry";
 import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
-import { claimOf, ClearingContext } from "./context";
+import { claimOf, ResolverContext } from "./context";
 import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
-import { Execution, Hindrance, Takeover } from "./takeoverPlan";
+import { ReplayResult, Hindrance, Takeover } from "./takeoverPlan";
 
-/** The evidence against a will's server, and the will. */
+/** A redo record, with the evidence that its server has stopped. */
 type Case = Takeover & { readonly redo: RedoRecord };
 
-/** Longer than the timeout of one request, so that a slow request is retried. */
+/** The retry policy for each step. It lasts longer than one request's timeout, so that a slow request is retried. */
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Stores the wills of stopped servers, each by one transaction (rule E18). Any number of servers may. None aborts a will: a
- * load that goes on without it changes a lock that it needs, or has its marker aborted like any other.
+ * Stores the redo records of stopped servers, each in one transaction (rule E18).
+ *
+ * Invariants: any number of servers may replay the same record at once, and its marker is committed only after every
+ * participant is prepared. A replay never aborts a redo record. Only a load that gives up on it does, by taking one of
+ * its locks or aborting its marker.
  */
-export class Executor {
-	/** This server's drivers, by their places. */
-	public readonly drivers = new Map<string, ClearingContext<object>>();
-	/** By id. All loads of a crashed server's players share one. */
-	private readonly running = new Map<string, Waiter<Execution>>();
+export class Replayer {
+	/** This server's drivers, by their store's name and scope. */
+	public readonly drivers = new Map<string, ResolverContext<object>>();
+	/** The running replays, by redo record id. All loads of a crashed server's players share one. */
+	private readonly running = new Map<string, Waiter<ReplayResult>>();
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** Yields until the will is decided, or cannot be from here now. A step that fails is tried for 15 s. */
-	public execute(found: Case, markers: MarkerStore): Execution {
+	/**
+	 * Yields until the redo record is decided, or this server cannot decide it now. A failing step is retried for 15 s.
+	 */
+	public replay(found: Case, markers: MarkerStore): ReplayResult {
 		const { id } = found.redo;
-		const shared = this.running.get(id) ?? new Waiter<Execution>(this.platform);
+		const shared = this.running.get(id) ?? new Waiter<ReplayResult>(this.platform);
 		if (!this.running.has(id)) {
 			this.running.set(id, shared);
 			this.platform.task.spawn(() => {
-				const [fine, execution] = pcall(() => this.decide(found, markers));
+				const [isOk, replayed] = pcall(() => this.decide(found, markers));
 				this.running.delete(id);
-				if (!fine)
-					logWarning(this.platform, "background_error", `Baton: storing the will ${id} threw: ${execution}`);
-				shared.resolve(fine ? execution : "failing");
+				if (!isOk)
+					logWarning(this.platform, "background_error", `Baton: storing the will ${id} threw: ${replayed}`);
+				shared.resolve(isOk ? replayed : "failing");
 			});
 		}
 		return shared.wait()!;
 	}
 
-	private decide(found: Case, markers: MarkerStore): Execution {
+	private decide(found: Case, markers: MarkerStore): ReplayResult {
 		const { id, participants } = found.redo;
-		// First, so that no record comes to depend on a store of markers that fails.
+		// Read the marker first. If the marker store is down, prepared records would be blocked until it recovers.
 		const known = this.tried(() => markers.read(id));
 		if (!known.success) return "failing";
 		if (known.value !== undefined) return known.value;
@@ -77,7 +82,7 @@ export class Executor {
 		return decided.success ? decided.value : "failing";
 	}
 
-	/** Prepares one record, after the decision of the commit that it carries. Yields. */
+	/** Prepares one participant's record, after resolving the old commit that it may still carry. Yields. */
 	private prepare(
 		found: Case,
 		driver: string,
@@ -102,7 +107,7 @@ export class Executor {
 			isStopped,
 			problemOf,
 		};
-		const transform = asTransform((value, heldTime): WillDecision => prepareWill(value, heldTime, request));
+		const transform = asTransform((value, heldTime): RedoDecision => prepareRedo(value, heldTime, request));
 		const answer = this.tried(() => store.update(key, "caller", transform));
 		if (!answer.success) return answer.error.kind === "rejected" ? "never" : "failing";
 		const { report } = answer.value;
@@ -119,7 +124,8 @@ export class Executor {
 			if (!outcome.success) return "failing";
 			return this.prepare(found, driver, key, tail, { decided: [{ id: report.id, outcome: outcome.value }] });
 		}
-		// Rule E22.
+		// The record points to a trade's journal. Abort that if it is undecided, and apply its outcome in the prepare
+		// (rule E22).
 		const { pointer } = report;
 		if (!isPointer(pointer)) return "never";
 		const recovery = new Recovery(store);
@@ -129,7 +135,7 @@ export class Executor {
 		if (!decided.success) return "failing";
 		const journal = journalIn(decided.value);
 		const entry = journal !== undefined ? entryOf(journal, key) : undefined;
-		// Another taker may have prepared the record and removed the journal meanwhile.
+		// Another server may have prepared the record and removed the journal meanwhile.
 		if (journal === undefined || entry === undefined)
 			return this.prepare(found, driver, key, tail, { isJournalGone: true });
 		const applies = journal.State === "Committed" && !isSettled(journal, key);
@@ -143,5 +149,5 @@ export class Executor {
 	}
 }
 
-/** The executor of a server. */
-export const executorOf = perPlatform((platform) => new Executor(platform));
+/** Returns the server's only replayer. */
+export const replayerOf = perPlatform((platform) => new Replayer(platform));

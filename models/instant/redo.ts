@@ -3,26 +3,26 @@ import { drain } from "./backlog.ts";
 import { endServer, isByJournal, type Outcome, type Running, type Setup, type World } from "./state.ts";
 import { acknowledge, counts, land, resolve } from "./stores.ts";
 import type { Player } from "./stories.ts";
-import { tailsOf, willOf } from "./writes.ts";
+import { tailsOf, redoOf } from "./writes.ts";
 
-// Beside its tails, a generation has a will: the latest data of all whose commits the backlog has passed. A taker stores
-// those by one transaction, with a marker of its own. Earlier releases ignore the will, and know its `Pending`.
+// Beside its tails, a generation has a redo record: the latest data of all whose commits the backlog has passed. A taker stores
+// those by one transaction, with a marker of its own. Earlier releases ignore the redo record, and know its `Pending`.
 
 /** One that waits for long stands for a crashed taker's late write. */
-const MOST_TAKERS = 2;
+const MAX_TAKERS = 2;
 
 /** A number that no write or tail of S reaches. */
 const FENCED = 1000;
 
-/** Whether a server that knows wills has to see one decided before it loads this player. */
-export function awaitsWill({ on }: Setup, { will, records, verdicts }: World, player: Player): boolean {
-	return on.first && !records[player]!.isFree && will?.tails[player] !== undefined && !verdicts?.[will.id];
+/** Whether a server that knows redo records has to see one decided before it loads this player. */
+export function awaitsRedo({ on }: Setup, { redo, records, verdicts }: World, player: Player): boolean {
+	return on.first && !records[player]!.isFree && redo?.tails[player] !== undefined && !verdicts?.[redo.id];
 }
 
-/** S passes its backlog, has its last generation answered, and ends. `budget.cut` is a close without a will. */
+/** S passes its backlog, has its last generation answered, and ends. `budget.cut` is a close without a redo record. */
 export function closingMoves(setup: Setup, world: Running, move: Move<Running>): void {
-	if (!setup.hasWills || world.server.commits.every((commit) => commit === undefined)) return;
-	move("S closes, and leaves its will", (next) => close(setup, next, false));
+	if (!setup.hasRedoRecords || world.server.commits.every((commit) => commit === undefined)) return;
+	move("S closes, and leaves its redo record", (next) => close(setup, next, false));
 	if (world.budget.store) move("S closes, and its last writes are answered", (next) => close(setup, next, true));
 }
 
@@ -30,14 +30,14 @@ function close(setup: Setup, world: Running, isAnswered: boolean): void {
 	const { on, story } = setup;
 	const { server } = world;
 	drain(setup, world, true);
-	const [tails, will] = [tailsOf(setup, server), willOf(setup, server)];
-	land(world, { kind: "generation", tails, will });
-	for (const player of story.players.filter((each) => tails[each] && will?.tails[each])) {
+	const [tails, redo] = [tailsOf(setup, server), redoOf(setup, server)];
+	land(world, { kind: "generation", tails, redo });
+	for (const player of story.players.filter((each) => tails[each] && redo?.tails[each])) {
 		const { commit, sent } = server.sessions[player];
 		const { decision, shares, isOff } = server.commits[commit!]!;
 		const isSettled = shares.some((share) => share.player === player && share.progress === "settled");
-		// What E10 stores without a will.
-		const tail = (isSettled && (decision === "committed" || isOff) ? will!.tails : tails)[player]!;
+		// What E10 stores without a redo record.
+		const tail = (isSettled && (decision === "committed" || isOff) ? redo!.tails : tails)[player]!;
 		const write = { kind: on.stay ? "store" : "unlock", player, tail, seq: sent + 1 } as const;
 		if (isAnswered) {
 			const record = world.records[player];
@@ -51,25 +51,25 @@ function close(setup: Setup, world: Running, isAnswered: boolean): void {
 }
 
 export function takerMoves(setup: Setup, world: World, move: Move<World>): void {
-	const { will, entry, server, budget, verdicts, takers = [] } = world;
-	if (will && !verdicts?.[will.id] && takers.length < MOST_TAKERS && (server === undefined || budget.suspect)) {
+	const { redo, primary, server, budget, verdicts, takers = [] } = world;
+	if (redo && !verdicts?.[redo.id] && takers.length < MAX_TAKERS && (server === undefined || budget.suspect)) {
 		const begin = (next: World): void => {
-			(next.takers ??= []).push({ will, tails: entry!, prepared: {} });
-			if (server === undefined) return void (next.isEntryClosed = true);
+			(next.takers ??= []).push({ redo, tails: primary!, prepared: {} });
+			if (server === undefined) return void (next.isPrimaryClosed = true);
 			next.budget.suspect! -= 1;
 			next.mayTear = "forGood";
 			next.mayDrop = true;
 		};
-		move(`a taker reads the will${server ? " while S runs" : ""}`, begin, "sure");
+		move(`a taker reads the redo record${server ? " while S runs" : ""}`, begin, "sure");
 	}
 	takers.forEach((_, index) => stepMoves(setup, world, move, index));
 }
 
 function stepMoves(setup: Setup, world: World, move: Move<World>, index: number): void {
 	const { on, story } = setup;
-	const { will, tails, prepared, asked } = world.takers![index]!;
+	const { redo, tails, prepared, asked } = world.takers![index]!;
 	const end = (next: World, outcome?: Outcome): void => {
-		if (outcome !== undefined) (next.verdicts ??= {})[will.id] ??= outcome;
+		if (outcome !== undefined) (next.verdicts ??= {})[redo.id] ??= outcome;
 		next.takers!.splice(index, 1);
 		if (next.takers!.length === 0) next.takers = undefined;
 	};
@@ -81,15 +81,15 @@ function stepMoves(setup: Setup, world: World, move: Move<World>, index: number)
 		});
 	}
 
-	const missing = story.players.filter((player) => will.tails[player] && !prepared[player]);
-	if (missing.length === 0) move("a taker commits the will", (next) => end(next, "committed"), "sure");
+	const missing = story.players.filter((player) => redo.tails[player] && !prepared[player]);
+	if (missing.length === 0) move("a taker commits the redo record", (next) => end(next, "committed"), "sure");
 	for (const player of missing) {
 		const record = world.records[player];
-		const tail = will.tails[player]!;
+		const tail = redo.tails[player]!;
 		const note = (next: World): void => void (next.takers![index]!.prepared[player] = true);
-		if (record?.bequest?.will.id === will.id) {
+		if (record?.redoPart?.redo.id === redo.id) {
 			move(`a taker finds ${player} prepared`, note, "sure");
-		} else if (record !== undefined && record.bequest === undefined && counts(tail, record)) {
+		} else if (record !== undefined && record.redoPart === undefined && counts(tail, record)) {
 			const { pending } = record;
 			const hasPointer = pending !== undefined && isByJournal(setup, pending.commit);
 			if (hasPointer && on.asks && !asked?.[pending.commit]) {
@@ -107,9 +107,9 @@ function stepMoves(setup: Setup, world: World, move: Move<World>, index: number)
 					next.records[player] = { data, seq: record.seq, isFree: true };
 					return;
 				}
-				const bequest = { will, data: on.ids ? tail.data : { ...tail.data, ids: data.ids } };
+				const redoPart = { redo, data: on.ids ? tail.data : { ...tail.data, ids: data.ids } };
 				const seq = on.fence ? FENCED : record.seq;
-				next.records[player] = { data, bequest, seq, isFree: on.held ? undefined : true };
+				next.records[player] = { data, redoPart, seq, isFree: on.held ? undefined : true };
 				note(next);
 			};
 			move(`a taker prepares ${player}`, prepare, "sure");

@@ -1,5 +1,5 @@
 import { TAILS } from "../util/timing";
-import { RecordRules, refusalOf } from "./entry";
+import { RecordRules, refusalOf } from "./admission";
 import { Claim, ownershipOf, proofOf } from "./ownership";
 import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { packPending } from "./sharedPending";
@@ -7,76 +7,76 @@ import { countsFor, StoredTail, withTail } from "./tail";
 import { StoredPointer, StoredRecord } from "./types";
 import { isPointerTo } from "./write";
 
-/** How a trade has ended for one record. */
+/** The outcome of a trade for one record. */
 export interface EndedTrade {
 	readonly pointer: StoredPointer;
-	/** Given if it is committed, and not settled for this record. */
+	/** The record's journal entry, if the trade is committed and not yet applied to it. */
 	readonly entry?: { readonly Data: unknown; readonly Seen?: ReadonlyArray<string> };
 }
 
-/** What is known of the commit that a participant's record carries. */
+/** What a replay has learned about the original commit, which may still be on a participant's record. */
 export interface OldCommit {
 	readonly decided?: ReadonlyArray<Decided>;
 	readonly trade?: EndedTrade;
 	readonly isJournalGone?: boolean;
 }
 
-/** Everything that the prepare of a will goes by. */
-export interface WillRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
+/** The input of {@link prepareRedo}. */
+export interface RedoRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 	readonly id: string;
 	readonly jobId: string;
-	/** The participant's tail, with its bequest. */
+	/** The participant's tail, including its redo part. */
 	readonly tail: StoredTail;
 	readonly claim: Claim;
-	/** Whether the holder has provably stopped. Otherwise it is only silent, and its locks go by their age. */
+	/** True if the holder has provably stopped. Otherwise it is only silent, and its locks must have expired. */
 	readonly isStopped: boolean;
 }
 
-export type WillDecision =
+export type RedoDecision =
 	| { readonly write: StoredRecord }
-	/** `never`: the record cannot take its bequest. `held`: not yet. `lapsed`: the holder may be back. */
+	/** `never`: the part can never be applied. `held`: the lock cannot be taken yet. `lapsed`: the evidence has expired. */
 	| { readonly write?: undefined; readonly keep: "prepared" | "never" | "held" | "lapsed"; readonly isFinal?: true }
 	/** This server's `check` or migrations reject the result. Another version of the game may accept it. */
 	| { readonly write?: undefined; readonly keep: "refused"; readonly reason: string }
-	/** The old commit has to be decided first. */
+	/** The original commit must be decided first. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
 
-const NEVER: WillDecision = { keep: "never", isFinal: true };
+const NEVER: RedoDecision = { keep: "never", isFinal: true };
 
 /**
- * Phase one of a will (rule E19): the record gets what a load would make of it without the will, and its bequest as
- * `Pending`. The lock stays, so that other takers find the will, but its number fences the holder off.
+ * Phase one of a replay (rule E19). It applies the tail, as a load would, and adds the redo part as `Pending`. The lock
+ * stays, so that other servers find the redo record, but `FENCED_SEQ` blocks its holder's writes.
  *
- * Harmless when it crashes, runs again or lands late: it needs the holder's lock with a number that the will counts for,
- * and whoever meets the `Pending` asks a marker that is never removed.
+ * Safe to repeat or apply late: it needs the holder's lock with a sequence number in the part's range, and readers of
+ * the `Pending` check a marker that is never removed.
  */
-export function prepareWill(value: unknown, heldTime: number | undefined, request: WillRequest): WillDecision {
+export function prepareRedo(value: unknown, heldTime: number | undefined, request: RedoRequest): RedoDecision {
 	const { id, jobId, tail, claim, trade, problemOf } = request;
 	const shape = shapeOf(value);
 	if (shape.kind !== "record") return NEVER;
 	if (shape.record.Pending?.Id === id) return { keep: "prepared" };
 	const record = settleDecided(shape.record, request.decided);
 	const { Lock, Pending, Meta } = record;
-	const bequest = tail.N;
-	if (Lock?.JobId !== jobId || bequest === undefined || !countsFor(bequest, Lock)) return NEVER;
+	const redoPart = tail.N;
+	if (Lock?.JobId !== jobId || redoPart === undefined || !countsFor(redoPart, Lock)) return NEVER;
 	if (claim.holds?.() === false) return { keep: "lapsed" };
-	// It takes no lock that a load could not.
+	// A replay may only touch a lock that a load could take with the same evidence.
 	const evidence = { silentToken: Lock.Token, stoppedProof: request.isStopped ? proofOf(Lock) : undefined };
 	if (ownershipOf(Lock, heldTime, { ...claim, ...evidence }).verdict === "held") return { keep: "held" };
 	if (Pending !== undefined) return { keep: "pending", id: Pending.Id };
 	const pointer = Meta.PendingTransaction;
 	if (pointer !== undefined && (trade === undefined || !isPointerTo(pointer, trade.pointer)))
 		return request.isJournalGone === true ? NEVER : { keep: "pointer", pointer };
-	const [newest, willed] = [withTail(record, Lock, tail), withTail(record, Lock, bequest)];
+	const [newest, redone] = [withTail(record, Lock, tail), withTail(record, Lock, redoPart)];
 	// The patches no longer fit if somebody has edited the record under the lock.
-	if (willed === record || (newest === record && countsFor(tail, Lock))) return NEVER;
+	if (redone === record || (newest === record && countsFor(tail, Lock))) return NEVER;
 	const before = pointer !== undefined ? afterTrade(newest, trade!) : newest;
-	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, willed, problemOf);
+	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, redone, problemOf);
 	if (reason !== undefined) return { keep: "refused", reason };
-	const parts = packPending({ migrations: willed.Meta.Migrations, names: bequest.Ids ?? [] });
-	// Without `Expires`, a lockless fetch would abort a will that has to wait for more than a minute.
-	const prepared = { Id: id, Data: willed.Data, JobId: jobId, Expires: TAILS.refused, ...parts };
+	const parts = packPending({ migrations: redone.Meta.Migrations, names: redoPart.Ids ?? [] });
+	// Without `Expires`, a lockless fetch would abort a redo record that has to wait for more than a minute.
+	const prepared = { Id: id, Data: redone.Data, JobId: jobId, Expires: TAILS.refused, ...parts };
 	return { write: { ...before, Pending: prepared, Lock: { ...Lock, Seq: FENCED_SEQ } } };
 }
 

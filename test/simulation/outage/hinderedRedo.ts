@@ -50,7 +50,7 @@ class Place {
 }
 
 /** During a stuck commit with Bob, Ann gives Cat 50 coins and Bob gets a hat. Then their server crashes. Yields. */
-function leaveWill(world: World, needsBank: boolean): void {
+function leaveRedo(world: World, needsBank: boolean): void {
 	const place = new Place(world);
 	const { server } = place;
 	const [[ann], [bob, bank], [cat]] = [ANN, BOB, CAT].map((user) => place.join(user)!);
@@ -73,15 +73,15 @@ function leaveWill(world: World, needsBank: boolean): void {
 	server.crash();
 }
 
-/** A will meets a server that cannot apply it, at least not at once. Yields. Throws if the will is given up. */
-export function playHinderedWill(world: World, hindrance: Hindrance): void {
+/** A redo record meets a server that cannot apply it, at least not at once. Yields. Throws if the redo record is given up. */
+export function playHinderedRedo(world: World, hindrance: Hindrance): void {
 	const { random, faults } = world;
-	leaveWill(world, hindrance === "a lobby without a driver" || random.chance(0.5));
+	leaveRedo(world, hindrance === "a lobby without a driver" || random.chance(0.5));
 	if (hindrance === "a lobby without a driver") {
 		const lobby = new Place(world, [WALLETS]);
 		if (random.chance(0.5)) new Place(world);
 		world.wait(SWEPT_SECONDS);
-		assert(lobby.join(CAT, 1) !== undefined, "a player outside the will gets into the lobby");
+		assert(lobby.join(CAT, 1) !== undefined, "a player outside the redo record gets into the lobby");
 	} else if (hindrance === "an older check") {
 		const older = new Place(world, undefined, false);
 		if (random.chance(0.3)) world.wait(SWEPT_SECONDS);
@@ -99,5 +99,5 @@ export function playHinderedWill(world: World, hindrance: Hindrance): void {
 		(user) => place.join(user) ?? error(`user ${user} is locked out`),
 	);
 	const found = `${ann.data.coins} ${bob.data.coins + bank.data.coins} ${cat.data.coins} ${bob.data.hat}`;
-	assert(found === "40 210 150 true", `the will is not applied: the coins and the hat are ${found}`);
+	assert(found === "40 210 150 true", `the redo record is not applied: the coins and the hat are ${found}`);
 }
