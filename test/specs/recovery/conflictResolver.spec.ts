@@ -80,7 +80,10 @@ export = () => {
 						purpose,
 						memory: new KeyMemory(context),
 						token: "",
-						pause: (_, { atOnce }) => void seen.push(atOnce ? "at once" : "wait"),
+						pause: (_, { atOnce }) => {
+							seen.push(atOnce ? "at once" : "wait");
+							return undefined;
+						},
 					});
 					const result = resolver.run<Known>((known) => {
 						const met = left.shift();

@@ -16,7 +16,7 @@ function withCoverage(body: (setup: Setup) => void): void {
 		const status = { isEnabled: true, isStopped: false, isWriting: false };
 		const coverage = new Coverage(
 			platform,
-			(_name, _value, tags) => void causes.push(tags!.cause),
+			(_name, _value, tags) => causes.push(tags!.cause),
 			() => status,
 		);
 		const causesAfter = (seconds: number) => {
