@@ -1,4 +1,5 @@
 import { defineConfig } from "vitepress";
+import { groupCode } from "./codeGroups.ts";
 import { writeForwards } from "./forwards.ts";
 import { writeLlmsText } from "./llms.ts";
 import { labelTables } from "./tableLabels.ts";
@@ -11,16 +12,17 @@ const MANUAL = [
 			{ text: "2. Changing data", link: "/editing" },
 			{ text: "3. Purchases", link: "/receipts" },
 			{ text: "4. Trades", link: "/trades" },
-			{ text: "5. Defaults and updates", link: "/data" },
+			{ text: "5. Defaults and migrations", link: "/data" },
 			{ text: "6. Before you ship", link: "/ship" },
+			{ text: "How it works", link: "/how-it-works" },
 		],
 	},
 	{
 		text: "One player",
 		items: [
-			{ text: "Showing data", link: "/client" },
+			{ text: "Replication", link: "/client" },
 			{ text: "Edits in depth", link: "/drafts" },
-			{ text: "Values and checks", link: "/values" },
+			{ text: "Values and validation", link: "/values" },
 			{ text: "Sessions and teleports", link: "/sessions" },
 			{ text: "Recipes", link: "/recipes" },
 		],
@@ -30,7 +32,7 @@ const MANUAL = [
 		items: [
 			{ text: "Messages", link: "/reach" },
 			{ text: "Transactions", link: "/transactions" },
-			{ text: "Play during a trade", link: "/during-commits" },
+			{ text: "Edits during a trade", link: "/during-commits" },
 			{ text: "Lockless profiles", link: "/lockless" },
 			{ text: "Escrows and limited items", link: "/escrow" },
 			{ text: "Leaderboards", link: "/leaderboards" },
@@ -55,10 +57,11 @@ const MANUAL = [
 	{
 		text: "Operate",
 		items: [
+			{ text: "Outages", link: "/outages" },
 			{ text: "Monitoring", link: "/monitoring" },
-			{ text: "Support and erasure", link: "/support" },
-			{ text: "The desk", link: "/outside" },
-			{ text: "After an exploit", link: "/incidents" },
+			{ text: "Support and GDPR", link: "/support" },
+			{ text: "Admin CLI", link: "/outside" },
+			{ text: "Bulk changes", link: "/incidents" },
 			{ text: "Backends", link: "/backends" },
 			{ text: "The record server", link: "/record-server" },
 		],
@@ -68,8 +71,8 @@ const MANUAL = [
 		items: [
 			{ text: "Reference", link: "/reference" },
 			{ text: "API", link: "/api/" },
-			{ text: "Limits", link: "/guarantees" },
-			{ text: "Errors and kicks", link: "/troubleshooting" },
+			{ text: "Quotas and sizes", link: "/guarantees" },
+			{ text: "Troubleshooting", link: "/troubleshooting" },
 			{ text: "Warnings", link: "/warnings" },
 			{ text: "Benchmarks", link: "/cost" },
 			{ text: "Glossary", link: "/glossary" },
@@ -95,10 +98,11 @@ const INTERNALS = [
 			{ text: "The inbox", link: "/internals/inbox" },
 			{ text: "The escrow protocol", link: "/internals/escrow-protocol" },
 			{ text: "Shared records", link: "/internals/shared-records" },
+			{ text: "Failure bounds", link: "/internals/bounds" },
 			{ text: "Stored formats", link: "/internals/names" },
 			{ text: "Testing Baton", link: "/internals/cloud" },
 			{ text: "The random search", link: "/internals/search" },
-			{ text: "How the benchmarks measure", link: "/internals/benchmarks" },
+			{ text: "Benchmark results", link: "/internals/benchmarks" },
 			{ text: "Check on Roblox", link: "/internals/live-check" },
 			{ text: "Releasing", link: "/internals/releasing" },
 		],
@@ -110,10 +114,10 @@ const url = (process.env.BATON_SITE_URL ?? "").replace(/\/?$/, "/");
 
 export default defineConfig({
 	title: "Baton",
-	description: "Player data for Roblox servers",
+	description: "A DataStore library for Roblox player data",
 	base: new URL(url, "http://localhost").pathname,
 	lastUpdated: false,
-	markdown: { config: labelTables },
+	markdown: { config: (markdown) => markdown.use(groupCode).use(labelTables) },
 	// A signpost for readers of the repository. The site forwards that address.
 	srcExclude: ["live-check.md"],
 	buildEnd: (site) => {
@@ -121,7 +125,18 @@ export default defineConfig({
 		writeLlmsText(site, MANUAL, url);
 	},
 	themeConfig: {
-		search: { provider: "local" },
+		search: {
+			provider: "local",
+			options: {
+				miniSearch: {
+					searchOptions: {
+						// Rank the guides above generated pages and internals, which repeat the same words many times.
+						boostDocument: (id) =>
+							/\/(api\/|internals\/|reference\.|warnings\.)/.test(String(id)) ? 0.2 : 1,
+					},
+				},
+			},
+		},
 		nav: [
 			{ text: "Guide", link: "/getting-started" },
 			{ text: "API", link: "/api/" },

@@ -23,7 +23,7 @@ export function writeLlmsText(
 	const read = (page: string): string => readFileSync(join(srcDir, page), "utf8");
 	for (const page of pages) {
 		mkdirSync(dirname(join(outDir, page)), { recursive: true });
-		writeFileSync(join(outDir, page), read(page).replace(/^:::( code-group)?$\s*/gm, ""));
+		writeFileSync(join(outDir, page), read(page));
 	}
 	const sections = manual.map((section) => {
 		const lines = section.items.map(({ text, link }) => {

@@ -3,20 +3,20 @@ import { ClientReplica } from "./clientReplica";
 import type { GameServer } from "./gameServer";
 import { processReceipt } from "./processReceipt";
 
-/** How long a player is under way from one server to another. */
+/** The default seconds between leaving one server and joining the next. */
 const TRAVEL_SECONDS = 3;
 
-/** Somebody who plays. Made by {@link GameServer.join}. */
+/** An emulated player. {@link GameServer.join} creates one. */
 export class Client {
-	/** The Player, as the scripts of the server see it. Another one after each join. */
+	/** The `Player` that the server's scripts see. Each join creates a new one. */
 	public player: Player;
-	/** How many events {@link receive} has given, by remote event. */
+	/** The number of events that {@link receive} has returned, by RemoteEvent. */
 	private taken = new Map<string, number>();
 	private readonly replicas = new Map<string, ClientReplica>();
 
 	/** @internal */
 	public constructor(
-		/** Where this player plays, or did last. */
+		/** The server that the player is on, or was on last. */
 		public server: GameServer,
 		public readonly userId: number,
 		public readonly name: string,
@@ -33,7 +33,7 @@ export class Client {
 	}
 
 	/**
-	 * Whether the player is on {@link server}, and was not kicked.
+	 * Returns true if the player is on {@link server} and has not been kicked.
 	 *
 	 * ```ts
 	 * expect(ann.isPlaying()).to.equal(true);
@@ -44,7 +44,7 @@ export class Client {
 	}
 
 	/**
-	 * What the player read when a script kicked them; undefined if none has, since the last join.
+	 * Returns the message of the player's kick since the last join, or undefined.
 	 *
 	 * ```ts
 	 * expect(ann.kickMessage()).to.equal("You play on another device.");
@@ -66,7 +66,7 @@ export class Client {
 	}
 
 	/**
-	 * Joins a server: the one where the player was, or another one.
+	 * Joins `server`, which defaults to the server that the player was on.
 	 *
 	 * ```ts
 	 * ann.leave();
@@ -92,8 +92,7 @@ export class Client {
 	}
 
 	/**
-	 * Fires a RemoteEvent, as this player's LocalScript would. Name the event, or its place in `game` if several have that
-	 * name.
+	 * Fires a RemoteEvent as this player's LocalScript would. Pass its name, or its path if several have that name.
 	 *
 	 * ```ts
 	 * ann.fire("BuyPet", "Rex");
@@ -105,7 +104,7 @@ export class Client {
 	}
 
 	/**
-	 * Calls a RemoteFunction, as this player's LocalScript would. Yields until the server answers.
+	 * Calls a RemoteFunction as this player's LocalScript would. Yields until it returns.
 	 *
 	 * ```ts
 	 * const price = ann.invoke("PriceOf", "Rex");
@@ -116,8 +115,8 @@ export class Client {
 	}
 
 	/**
-	 * What the server has sent to this player with a RemoteEvent: the first event that you have not had yet. Waits for it if
-	 * there is none, for `seconds` at most (default: 60).
+	 * Returns the arguments of the next unread event that the server sent to this player, as one array, even in Luau.
+	 * Waits up to `seconds` (default: 60) for one, and then throws.
 	 *
 	 * ```ts
 	 * ann.fire("BuyPet", "Rex");
@@ -141,7 +140,7 @@ export class Client {
 	}
 
 	/**
-	 * All that the server has sent to this player with a RemoteEvent since the player joined.
+	 * Returns every event that the server has sent to this player on a RemoteEvent since the join.
 	 *
 	 * ```ts
 	 * expect(ann.received("BuyPet").size()).to.equal(0);
@@ -152,9 +151,9 @@ export class Client {
 	}
 
 	/**
-	 * What this player's client has of Baton's `replicate`: the result of `replica(name).get()` there. The first call after a
-	 * join starts that client and waits for its data, for `seconds` at most (default: 60). Later calls take no time, and a
-	 * change arrives a frame after it was made. Of a view for everybody, `replica(name, bob)` gives that of Bob.
+	 * Returns the data that `replicate` has sent to this player. The first call after a join waits up to `seconds`
+	 * (default: 60) for it. Later calls return immediately, and a change takes a frame to arrive. For a view for
+	 * everybody, `replica(name, bob)` returns Bob's.
 	 *
 	 * ```ts
 	 * expect(ann.replica<{ coins: number }>("PlayerData").coins).to.equal(10);
@@ -192,8 +191,8 @@ export class Client {
 	}
 
 	/**
-	 * Buys a developer product: calls the game's bound handler or its `ProcessReceipt`, and gives "PurchaseGranted" or
-	 * "NotProcessedYet". Roblox asks again for a purchase that was not granted, or not heard of: give the same `purchaseId`.
+	 * Buys a developer product, and returns the game's decision: "PurchaseGranted" or "NotProcessedYet". To simulate
+	 * Roblox retrying a purchase, pass the same `purchaseId` again.
 	 *
 	 * ```ts
 	 * expect(ann.buy(1234567, "P1")).to.equal("PurchaseGranted");

@@ -8,13 +8,16 @@ import { GameServer, GameServerOptions, SERVER_OPTIONS } from "./gameServer";
 import { FollowingClock, hostOfSpecs, KitHost } from "./host";
 import { warnOfUnknownOptions } from "./unknownOptions";
 
-/** Options of a {@link Cloud}. */
+/** The options of a {@link Cloud}. An unknown option is ignored with a notice that does not fail the run. */
 export interface CloudOptions {
-	/** The same seed gives the same run. Default: 1. */
+	/** The seed for all randomness, so that a run can be repeated. Default: 1. */
 	readonly seed?: number;
-	/** How long Roblox's services take: `live` as in Studio (default), `near` as measured on Roblox's servers, or `fast`. */
+	/**
+	 * The latency of Roblox's services: `live` as in Studio (default), `near` as measured on Roblox's servers, or
+	 * `fast`.
+	 */
 	readonly services?: "live" | "near" | "fast";
-	/** How Roblox's services behave where that is not known for sure, and their limits. */
+	/** Overrides for the services' limits, and for behaviour that Roblox does not document. */
 	readonly switches?: WorldOptions["switches"];
 }
 
@@ -44,8 +47,8 @@ const FAULT_FIELDS: Record<keyof Fault, true> = {
 };
 
 /**
- * Roblox for a spec: servers that run your game, players who join them, data stores with their real limits, and a clock
- * that does not let you wait.
+ * An emulated Roblox for specs, with servers that run your game, players, DataStores with their real limits, and a
+ * virtual clock.
  *
  * ```ts
  * const cloud = new Cloud();
@@ -58,9 +61,9 @@ const FAULT_FIELDS: Record<keyof Fault, true> = {
  * ```
  */
 export class Cloud {
-	/** The emulated cloud itself, for all that has no call here. */
+	/** The underlying emulator, for anything that this class has no method for. */
 	public readonly world: World;
-	/** All its servers, those too that are gone. */
+	/** Every server that has been started, including those that have ended. */
 	public readonly servers = new Array<GameServer>();
 	/** @internal */
 	public readonly host: KitHost;
@@ -91,7 +94,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Starts a server with your game on it: its server scripts run.
+	 * Starts a server and runs your game's server scripts on it.
 	 *
 	 * ```ts
 	 * const server = cloud.startServer();
@@ -104,8 +107,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Lets so many seconds pass on all servers. Takes no real time but what your game computes. Throws if a script of the
-	 * game has thrown an error meanwhile.
+	 * Advances the virtual clock on all servers. Throws if one of the game's scripts throws in that time.
 	 *
 	 * ```ts
 	 * cloud.wait(60);
@@ -120,7 +122,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Lets time pass until something is true; throws if it is not within `seconds` (default: 60).
+	 * Advances the clock until `condition` returns true. Throws after `seconds` (default: 60).
 	 *
 	 * ```ts
 	 * cloud.waitUntil(() => server.output.includes("The round begins"));
@@ -135,7 +137,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Seconds since this cloud was made.
+	 * Returns the virtual seconds since this cloud was created.
 	 *
 	 * ```ts
 	 * const began = cloud.now();
@@ -146,7 +148,8 @@ export class Cloud {
 	}
 
 	/**
-	 * What a data store holds, to look at and to change; no time passes.
+	 * Returns a DataStore's contents, with the methods `get`, `set`, `remove`, `keys`, `info` and `revert`. They take
+	 * no time.
 	 *
 	 * ```ts
 	 * cloud.store("PlayerData").set("Player_1", { coins: 5 });
@@ -159,7 +162,7 @@ export class Cloud {
 	}
 
 	/**
-	 * What an OrderedDataStore holds: numbers by key.
+	 * Returns an OrderedDataStore's values by key.
 	 *
 	 * ```ts
 	 * cloud.orderedStore("Coins").get("1");
@@ -170,7 +173,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Answers the game's web requests to URLs that begin so. Without that, nobody is there.
+	 * Handles the game's HTTP requests to URLs that start with `url`. Requests to other URLs fail.
 	 *
 	 * ```ts
 	 * cloud.serve("https://example.com/bans", () => ({ status: 200, body: "[7]" }));
@@ -181,7 +184,8 @@ export class Cloud {
 	}
 
 	/**
-	 * For so many seconds, each call of a service fails, on all servers: nothing is stored, or nobody is teleported.
+	 * Starts an outage on all servers. `service` is "DataStore", "MemoryStore", "Messaging", "Http" or "Teleport".
+	 * During a teleport outage, calls that yield throw, and the others fire `TeleportInitFailed`.
 	 *
 	 * ```ts
 	 * cloud.fail("DataStore", 60);
@@ -193,7 +197,7 @@ export class Cloud {
 	}
 
 	/**
-	 * For so many seconds, no message of MessagingService arrives; who sends one is not told.
+	 * Silently drops all MessagingService messages for `seconds`.
 	 *
 	 * ```ts
 	 * cloud.loseMessages(60);
@@ -204,7 +208,8 @@ export class Cloud {
 	}
 
 	/**
-	 * Lets something else go wrong, with the calls that you describe: answers are lost, writes land late or twice, and more.
+	 * Injects a fault into matching calls, such as a lost response or a write that is applied late or twice. Returns a
+	 * handle with `remove()` and `hits`.
 	 *
 	 * ```ts
 	 * // The second write of this key is stored, but the server hears an error.
@@ -217,7 +222,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Your game will throw an error with this text in it: it does not fail the spec.
+	 * Allows script errors that contain `text`, so that they do not fail the spec.
 	 *
 	 * ```ts
 	 * cloud.expectError("the shop is closed");
@@ -228,8 +233,8 @@ export class Cloud {
 	}
 
 	/**
-	 * A server will warn, or wait for a child, with this text: the kit does not report it, and `--strict` passes. For a
-	 * warning of Baton, the text can be its code.
+	 * Allows warnings and stuck `WaitForChild` calls that contain `text`, so that `--strict` passes. For one of Baton's
+	 * warnings, pass its code.
 	 *
 	 * ```ts
 	 * cloud.expectWarning("could not save");

@@ -8,28 +8,34 @@ import { ServerGlobals } from "./globals";
 import { BootedGame, Supplied } from "./host";
 import { travelFrom } from "./teleports";
 
-/** Options of a new server. */
+/** The options of `cloud.startServer`. */
 export interface GameServerOptions {
-	/** How it is called in errors. Default: `S1`, `S2`, … */
+	/** The server's name in errors. Default: `S1`, `S2` and so on. */
 	readonly name?: string;
 	/**
-	 * Another Rojo project for it, such as another version or place of the game: a file or its folder, from the folder of the
-	 * specs' project. Default: the specs' own.
+	 * Another Rojo project to run, such as another version or place of the game. Pass its file or folder, relative to
+	 * the specs' project. Its own specs do not run. Default: the specs' project.
 	 */
 	readonly project?: string;
-	/** A `.rbxl` or `.rbxlx` to lay the project over, from the same folder. `--place` holds only for the specs' own project. */
+	/**
+	 * A saved `.rbxl` or `.rbxlx` to sync the project into, relative to the same folder. `--place` applies only to the
+	 * specs' own project.
+	 */
 	readonly place?: string;
-	/** Its `game.PlaceId`, by which teleports find it. Default: 1. */
+	/** The server's `game.PlaceId`, which teleports use to find it. Default: 1. */
 	readonly placeId?: number;
-	/** Whether the game's server scripts run on it. Default: true. */
+	/** Whether to run the game's server scripts. Default: true. */
 	readonly scripts?: boolean;
-	/** Whether it is a play test in Studio. Default: false. */
+	/** Whether the server is a Studio play test, which also enables Studio's warnings. Default: false. */
 	readonly isStudio?: boolean;
-	/** Answers of your own for methods of services that the emulated server does not have, or not as you need them. */
+	/** Your own implementations of service methods, which add to or replace the emulated ones. */
 	readonly services?: Supplied;
-	/** The same for all instances of a class: `{ Player: { AccountAge: 30 } }`. A method gets the instance first. */
+	/**
+	 * Your own members for every instance of a class, such as `{ Player: { AccountAge: 30 } }`. A method receives the
+	 * instance first.
+	 */
 	readonly classes?: Supplied;
-	/** Globals of your own. A table adds its members to the library of that name: `{ utf8: { graphemes } }`. */
+	/** Your own globals. A table is merged into the library of that name, as in `{ utf8: { graphemes } }`. */
 	readonly globals?: Readonly<Record<string, unknown>>;
 }
 
@@ -46,17 +52,20 @@ export const SERVER_OPTIONS: Record<keyof GameServerOptions, true> = {
 	globals: true,
 };
 
-/** A server of your game. Made by {@link Cloud.startServer}. */
+/** An emulated server that runs your game. {@link Cloud.startServer} creates one. */
 export class GameServer {
-	/** `game` of this server. No other server has the same instances. */
+	/** This server's `game`. Servers share no instances. */
 	public readonly game: DataModel;
-	/** The globals of its scripts. A spec's own `game`, `os` and `task` are not this server's, not even inside {@link run}. */
+	/**
+	 * The globals that this server's scripts see, such as `game`, `workspace`, `os`, `task` and `_G`. A spec keeps its
+	 * own, even inside {@link run}.
+	 */
 	public readonly globals: ServerGlobals;
-	/** Each line that its scripts have printed or warned. */
+	/** Every line that the server's scripts have printed or warned. */
 	public readonly output = new Array<string>();
-	/** The emulated server itself, for all that has no call here. */
+	/** The underlying emulated server, for anything that this class has no method for. */
 	public readonly server: Server;
-	/** Everybody who has joined it, those too who have left. */
+	/** Every player who has joined, including those who have left. */
 	public readonly clients = new Array<Client>();
 	/** @internal */
 	public readonly booted: BootedGame;
@@ -97,7 +106,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Lets a player in.
+	 * Adds a player to the server, and returns their client.
 	 *
 	 * ```ts
 	 * const ann = server.join(1, "Ann");
@@ -108,8 +117,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Closes the server as Roblox does: its players leave, and what the game has bound to the close runs. Yields until it is
-	 * gone.
+	 * Shuts the server down as Roblox does: players leave, and `BindToClose` callbacks run. Yields until it has ended.
 	 *
 	 * ```ts
 	 * server.close();
@@ -121,7 +129,7 @@ export class GameServer {
 	}
 
 	/**
-	 * The server is gone at once: nothing more of it runs, not even `BindToClose`.
+	 * Ends the server immediately, without running `BindToClose`.
 	 *
 	 * ```ts
 	 * server.crash();
@@ -133,8 +141,8 @@ export class GameServer {
 	}
 
 	/**
-	 * The server crashes at a write to data stores: the first one from now on, or the `nth`. That write is stored, but the
-	 * server never hears so; with `"before"`, it is not stored.
+	 * Crashes the server at its next DataStore write, or the `nth` from now. The write is applied but not acknowledged,
+	 * or with `"before"` it is not applied.
 	 *
 	 * ```ts
 	 * server.crashAtWrite(3);
@@ -153,7 +161,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Cuts the server off from a service, or from all: each call fails, and no message arrives.
+	 * Disconnects the server from one service or all of them, so that calls fail and no messages arrive.
 	 *
 	 * ```ts
 	 * server.cutOff("DataStore");
@@ -166,7 +174,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Ends {@link cutOff}.
+	 * Undoes {@link cutOff}.
 	 *
 	 * ```ts
 	 * server.reconnect("DataStore");
@@ -177,7 +185,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Whether the server is there.
+	 * Returns true until the server has ended.
 	 *
 	 * ```ts
 	 * cloud.waitUntil(() => !server.isRunning());
@@ -188,8 +196,8 @@ export class GameServer {
 	}
 
 	/**
-	 * Requires a module on this server: the very one that the game's scripts have there. Name its place in `game`, or give the
-	 * ModuleScript of the spec.
+	 * Returns the same module value that this server's scripts get. Pass its path in `game`, or the spec's
+	 * ModuleScript.
 	 *
 	 * ```ts
 	 * const { buy } = server.require<typeof import("server/shop")>("ServerScriptService/Game/shop");
@@ -201,7 +209,7 @@ export class GameServer {
 	}
 
 	/**
-	 * Fires an event of an instance, as Roblox does when something happens in the world.
+	 * Fires an instance's event, such as `Touched`, as the engine would.
 	 *
 	 * ```ts
 	 * server.trigger("Workspace/Shop/ProximityPrompt", "Triggered", ann.player);
@@ -212,8 +220,8 @@ export class GameServer {
 	}
 
 	/**
-	 * Runs a function in a thread of this server. Yields until it is done; gives what it returns. The function keeps the
-	 * spec's globals: take the server's from {@link globals}.
+	 * Runs a function in a thread of this server, and returns its result. Yields. The function keeps the spec's
+	 * globals, so use {@link globals} for the server's.
 	 *
 	 * ```ts
 	 * const coins = server.run(() => coinsOf(ann.player));

@@ -1,8 +1,8 @@
 import { Supplied } from "../api/host";
 
 /**
- * What `npx baton-kit chaos` plays, and what has to be true in the end. A game has it in a module named `chaos`, which
- * may use the game's other modules:
+ * The actions and rules for `npx baton-kit chaos`. Export them from a module named `chaos`, which may require the
+ * game's other modules:
  *
  * ```ts
  * import type { Chaos } from "@rbxts/baton-kit";
@@ -25,68 +25,75 @@ import { Supplied } from "../api/host";
  */
 export interface Chaos {
 	/**
-	 * What players can do, by name. Each action runs on the server where its player is. Joining, leaving and going to
-	 * another server need no action: players do that by themselves.
+	 * What players can do, by name. Each action runs on its player's server. Players join, leave and change servers
+	 * without an action.
 	 */
 	readonly actions: Readonly<Record<string, (player: ChaosPlayer) => void>>;
 	/**
-	 * What must be true, by name. A rule runs on a server of the game after the faults have ended, each player has been in
-	 * the game once more, and all have left. It returns what is wrong, or nothing; an error that it throws is wrong, too. It may yield.
+	 * What must always be true, by name. A rule runs on one of the game's servers after the faults have ended and every
+	 * player has rejoined and left. It fails by returning a string or false, or by throwing. It may yield.
 	 */
 	readonly rules: Readonly<Record<string, (calm: Calm) => string | boolean | undefined>>;
 	/**
-	 * A player's data as the game has them now, or nothing until they are loaded. With it, the tally counts waits, lost play
-	 * and torn gifts. It is called ten times a second, and must neither yield nor change anything.
+	 * Returns a player's current data, or nothing until it has loaded. It enables the summary's waits, lost progress
+	 * and transfers. It is called ten times a second and around each action, and must not yield or have side effects.
+	 * An error counts as no data.
 	 */
 	readonly dataOf?: (player: Player) => object | undefined;
-	/** The ids of developer products that players buy. */
+	/** The ids of developer products for players to buy. */
 	readonly products?: ReadonlyArray<number>;
-	/** How many players take part at most. Default 5. */
+	/** The maximum number of players in a game. Default: 5. */
 	readonly players?: number;
-	/** Parts of the messages of script errors that are no finding. */
+	/** Script errors that contain one of these strings are allowed. */
 	readonly expectedErrors?: ReadonlyArray<string>;
-	/** A search fails if no server ever loads a player. `false` is for a game that keeps no data by player. */
+	/** Set it to false if the game stores no data per player. Otherwise a search fails if no player is ever loaded. */
 	readonly loadsPlayers?: boolean;
 	/**
-	 * Answers of your own for what the kit does not emulate, as for `cloud.startServer`. With any of these three, each server
-	 * loads this module before its scripts start.
+	 * Your own implementations of service methods, as for `cloud.startServer`. With `services`, `classes` or `globals`,
+	 * each server loads this module before its scripts start, and they apply once it returns. If one of your modules
+	 * needs them while loading, require it inside an action or rule.
 	 */
 	readonly services?: Supplied;
+	/** Your own members for every instance of a class. */
 	readonly classes?: Supplied;
+	/** Your own globals. */
 	readonly globals?: Readonly<Record<string, unknown>>;
 }
 
-/** A player, as an action gets it. What is drawn here is the same each time that the same seed is played. */
+/** The player that an action receives. Its random values repeat with the seed. */
 export interface ChaosPlayer {
+	/** The player's user id. */
 	readonly userId: number;
+	/** The player's name. */
 	readonly name: string;
-	/** The `Player` on the server, to call the game's own functions with. */
+	/** The `Player` on the server, for calling the game's own functions. */
 	readonly player: Player;
 	/**
-	 * Fires a `RemoteEvent` as the player's LocalScript would. Name the event, or its place in `game` if several have that
-	 * name: `player.fire("ReplicatedStorage/Remotes/Give", 2, 10)`. A player who has left sends nothing.
+	 * Fires a RemoteEvent as the player's LocalScript would. Pass its name, or its path if several have that name. A
+	 * player who has left sends nothing.
 	 */
 	fire(remote: string, ...args: Array<defined>): void;
-	/** Calls a `RemoteFunction` in the same way. Yields until the server answers, and returns the answer. */
+	/** Calls a RemoteFunction, and returns its result. Yields. */
 	invoke(remote: string, ...args: Array<defined>): unknown;
 	/**
-	 * The arguments of the next event that the server sends to this player with a `RemoteEvent`, counted from the action's
-	 * start. Yields for 0.1 s at least. Returns nothing after `seconds` (default: 5), or once the player has left.
+	 * Returns the arguments of the next event that the server has sent to this player since the action began. Yields
+	 * for at least 0.1 s, during which faults can occur. Returns nothing after `seconds` (default: 5), or once the
+	 * player has left.
 	 */
 	receive(remote: string, seconds?: number): Array<unknown> | undefined;
-	/** All that the server has sent to this player with a `RemoteEvent` since the join. */
+	/** Returns every event that the server has sent to this player on a RemoteEvent since the join. */
 	received(remote: string): Array<Array<unknown>>;
-	/** What this player's client has of Baton's `replicate`. Yields and gives up as {@link receive} does. */
+	/** Returns the data that `replicate` has sent to this player. Yields and times out like {@link receive}. */
 	replica<T extends object = Readonly<Record<string, unknown>>>(name: string, seconds?: number): T | undefined;
-	/** Another player on this server, for whom the action can act too; nothing while the player is alone. */
+	/** Returns another player on this server for the action to control, or nothing if there is none. */
 	partner(): ChaosPlayer | undefined;
-	/** The user id of another player, who is on this server, on another one, or offline. */
+	/** Returns the user id of any other player, online or offline. */
 	friend(): number;
-	/** The user id of another player on this server; that of a {@link friend} while the player is alone. */
+	/** Returns the user id of another player on this server, or a {@link friend} if there is none. */
 	neighbour(): number;
-	/** A whole number from `low` to `high`, both included. */
+	/** Returns a random integer from `low` to `high`, inclusive. */
 	number(low: number, high: number): number;
-	/** One of a list. */
+	/** Returns a random element of `list`. */
 	pick<T extends defined>(list: ReadonlyArray<T>): T;
 }
 
@@ -108,21 +115,23 @@ export interface StoredData<T> {
 	readonly data: T;
 }
 
-/** The game when nothing happens any more, as a rule sees it. */
+/** The settled state of the game, which a rule receives. */
 export interface Calm {
-	/** Everybody who has played, or whom an action has named with `friend` or `neighbour`. */
+	/** Everyone who played, or whom an action picked with `friend` or `neighbour`. */
 	readonly userIds: ReadonlyArray<number>;
-	/** What players have bought: all of it is granted by now. */
+	/** The `userId` and `productId` of every purchase. All have been granted. */
 	readonly purchases: ReadonlyArray<Purchase>;
 	/**
-	 * All data of a Baton driver, with their keys. Yields.
-	 *
-	 * With the name of a data store instead: what is stored there. Of the records of Baton and ProfileStore, their `Data`.
+	 * Returns the `key` and `data` of every record of a driver. You can also pass a DataStore's name, in which case
+	 * Baton's and ProfileStore's records are unwrapped to their `Data`. Yields.
 	 */
 	all<T>(source: DataSource<T>): ReadonlyArray<StoredData<T>>;
 	all(store: string): ReadonlyArray<StoredData<unknown>>;
-	/** What servers have sent to players with a `RemoteEvent`, in that order: a game may have to keep what it has said. */
+	/**
+	 * Returns every event that servers sent to players on a RemoteEvent, in order, so that you can check what the game
+	 * told them.
+	 */
 	heard(remote: string): ReadonlyArray<{ readonly userId: number; readonly args: ReadonlyArray<unknown> }>;
-	/** Nothing if both are the same, else a text that says so: for a rule to return. */
+	/** Returns nothing if the values are equal, or else a description for the rule to return. */
 	same(what: string, actual: unknown, expected: unknown): string | undefined;
 }

@@ -30,10 +30,10 @@ export const SESSION_END_MESSAGES: Readonly<Record<SessionEndReason, string>> = 
 	load_failed: "Your data could not be loaded. Nothing was changed. Please rejoin in a minute.",
 	profile_locked: "Your data is still in use on another server. Nothing was changed. Please rejoin in a minute.",
 	lock_lost: "Your data was opened on another server. Please rejoin.",
-	restored: "Your data were restored to an earlier state. Please rejoin.",
-	erased: "Your data were erased.",
+	restored: "Your data was restored to an earlier state. Please rejoin.",
+	erased: "Your data was erased.",
 	handed_over: "You joined another server.",
-	maintenance: "Your data are being looked after. Please rejoin in a minute.",
+	maintenance: "Your data is being updated. Please rejoin in a minute.",
 	transaction_unfinished: "Your trade is being finished. Please rejoin.",
 };
 

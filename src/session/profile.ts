@@ -43,15 +43,17 @@ export interface Profile<T extends object> {
 
 	/**
 	 * Adds `amount`, which may be negative, to a top-level number field. It copies no other data, so use it for
-	 * frequent changes. Does not yield. Throws if an argument has the wrong type. Errors: as {@link update}, and
+	 * frequent changes. The field must already have a value, except that a driver with empty `defaults` counts a new
+	 * one from 0. Does not yield. Throws if an argument has the wrong type. Errors: as {@link update}, and
 	 * `invalid_data` if the field is unknown or not a number.
 	 */
 	increment<D>(this: { readonly data: D }, field: NumberFieldOf<D>, amount: number): Result<DeepReadonly<T>>;
 
 	/**
-	 * Sets a top-level field to a new value of the same type. A table value is copied. Does not yield. Throws if
-	 * `field` is not a string. Errors: as {@link update}, and `invalid_data` if the field is unknown or has another
-	 * type.
+	 * Sets an existing top-level field to a new value of the same type. A field whose default is `false` accepts any
+	 * type, and a driver with empty `defaults` accepts any field. Use `edit` to add or remove a field. A table value is
+	 * copied. Does not yield. Throws if `field` is not a string. Errors: as {@link update}, and `invalid_data` if the
+	 * field is unknown or has another type.
 	 */
 	set<D, K extends FieldOf<D>>(this: { readonly data: D }, field: K, value: D[K]): Result<DeepReadonly<T>>;
 
@@ -70,7 +72,7 @@ export interface Profile<T extends object> {
 	 * nothing, except for writes to its buffers. Baton saves the change later; call `save` to save it now.
 	 *
 	 * `change` must not yield or call methods of this profile. If it throws, `update` throws and nothing changes. Does
-	 * not yield: during a trade, transaction or purchase, the change is applied on top of the outcome.
+	 * not yield: during a trade, transaction or purchase, the change is applied to its outcome.
 	 *
 	 * Errors, each of which also logs a warning:
 	 * - `invalid_data`: the data cannot be stored, or the driver's `check` rejects it. The profile keeps its old data.
@@ -130,8 +132,9 @@ export interface Profile<T extends object> {
 	onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void;
 
 	/**
-	 * Calls `handler` before the last save, as the last chance to edit the data. It must not yield. If it throws, Baton
-	 * logs a warning and still saves. Returns a function that removes the handler.
+	 * Calls `handler` before the last save, as the last chance to edit the data. `driver.profileOf` still returns the
+	 * profile there. It must not yield. If it throws, Baton logs a warning and still saves. Returns a function that
+	 * removes the handler.
 	 */
 	onReleasing(handler: (profile: Profile<T>) => void): () => void;
 }

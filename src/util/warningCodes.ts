@@ -15,7 +15,7 @@ const STUDIO = {
 	 */
 	unknown_field: "warning",
 	/**
-	 * Your [`check`](values.md#check-the-data) rejects unknown fields, so reverting an update that adds one would lock
+	 * Your [`check`](values.md#validate-the-data) rejects unknown fields, so reverting an update that adds one would lock
 	 * players out. Only Studio tests this.
 	 * @fix Accept unknown fields, as `t.interface` does.
 	 */
@@ -61,7 +61,7 @@ const GAME_CODE = {
 	 */
 	return_ignored: "warning",
 	/**
-	 * A function seems to cancel its call, but [that return value does not cancel](drafts.md#how-to-refuse). The edit,
+	 * A function seems to cancel its call, but [that return value does not cancel](drafts.md#how-to-cancel). The edit,
 	 * trade or message went through.
 	 * @fix Check before you write, and cancel as the message says. Check what the player paid and received.
 	 */
@@ -144,7 +144,7 @@ const GAME_CODE = {
 const SESSIONS = {
 	/**
 	 * A profile could not be loaded. Its record is unchanged.
-	 * @fix Look up the type under [Errors of calls](troubleshooting.md#errors-of-calls).
+	 * @fix Look up the type under [Errors](reference.md#errors).
 	 */
 	load_failed: "error",
 	/**
@@ -156,7 +156,7 @@ const SESSIONS = {
 	save_failing: "error",
 	/**
 	 * This server [lost a session lock](sessions.md#when-the-lock-is-lost) while it had unsaved changes. This follows a
-	 * freeze, an [outage](guarantees.md#outages), or an overwrite of an open profile.
+	 * freeze, an [outage](outages.md), or an overwrite of an open profile.
 	 * @fix Check that player's data. A transfer among those changes can be duplicated or lost.
 	 */
 	session_lost: "error",
@@ -206,14 +206,14 @@ const SESSIONS = {
 const LOCKS = {
 	/**
 	 * The previous server crashed, froze or lost its connection, and the player gets the last state that it logged or
-	 * saved. That state is normally [a few seconds old](ship.md#what-your-players-get). After an outage it can be as
+	 * saved. That state is normally [a few seconds old](ship.md#guarantees). After an outage it can be as
 	 * old as the outage, which this server cannot see.
 	 * @fix If this is frequent, find out why your servers crash.
 	 */
 	lock_taken: "info",
 	/**
 	 * A crashed server's write-ahead log is missing or unreadable, so its players may be back at [their last
-	 * saves](guarantees.md#crashes).
+	 * saves](outages.md#exceptions).
 	 * @fix Check whether those players lost anything.
 	 */
 	log_missing: "error",
@@ -224,12 +224,12 @@ const LOCKS = {
 	old_library_crashed: "warning",
 	/**
 	 * MemoryStore is down, or your experience has used up its quota. Baton saves more often, and [logs changes to a
-	 * DataStore](guarantees.md#outages) until it works again.
+	 * DataStore](outages.md) until it works again.
 	 * @fix Check [Roblox's status](https://status.roblox.com) and [your quota](guarantees.md#quotas).
 	 */
 	heartbeat_failing: "error",
 	/**
-	 * MessagingService is [failing](guarantees.md#outages), or this server has used up its messages or subscriptions.
+	 * MessagingService is [failing](outages.md), or this server has used up its messages or subscriptions.
 	 * Server hops are slower, and a server on ProfileStore may take a record without its unsaved changes.
 	 * @fix If Roblox has no outage, check how many messages and subscriptions your own code uses.
 	 */
@@ -270,7 +270,7 @@ const PROTECTION = {
 	 */
 	solo_save_slow: "info",
 	/**
-	 * A package of your game includes [an outdated copy of Baton](upgrading.md#beside-servers-of-earlier-releases),
+	 * A package of your game includes [an outdated copy of Baton](upgrading.md#while-older-servers-run),
 	 * which keeps this copy from writing its log.
 	 * @fix Update both copies, or use one.
 	 */
@@ -305,13 +305,13 @@ const RECOVERY = {
 /** Trades, transactions and purchases */
 const COMMITS = {
 	/**
-	 * A slow commit [cannot be left to the next server](during-commits.md#limits), so a crash would lose its players'
+	 * A slow commit [has no redo record](during-commits.md#limits), so a crash would lose its players'
 	 * progress since it began.
 	 * @fix Do not restart servers until it ends.
 	 */
 	commit_slow: "warning",
 	/**
-	 * DataStores are failing or throttled, and a commit with later edits on top is being retried.
+	 * DataStores are failing or throttled, and a commit with later edits is being retried.
 	 * @fix Check [Roblox's status](https://status.roblox.com). Do not restart servers until it ends.
 	 */
 	commit_stuck: "error",
@@ -322,7 +322,7 @@ const COMMITS = {
 	 */
 	commit_left_over: "warning",
 	/**
-	 * A commit could not finish, so the [edits made on top of it](during-commits.md#limits) are lost. A player who is
+	 * A commit could not finish, so the [edits made after it](during-commits.md#limits) are lost. A player who is
 	 * still in the game is kicked.
 	 * @fix Look for a failing key, a missing driver or a `check` that rejects the data. Check that player's transfers
 	 * since the commit began.
@@ -361,7 +361,7 @@ const MESSAGES = {
 	helper_in_message: "warning",
 	/**
 	 * The recipient's inbox is full, or their record cannot take the message. It [waits with its
-	 * sender](reach.md#refused-messages), and is forwarded automatically.
+	 * sender](reach.md#rejected-messages), and is forwarded automatically.
 	 * @fix If the recipient's record is invalid, repair it.
 	 */
 	message_held: "info",
@@ -422,7 +422,7 @@ const ESCROWS = {
 	 */
 	escrow_without_give: "warning",
 	/**
-	 * `give` or `refund` seems to decline, [which it cannot](drafts.md#how-to-refuse). Or `take` or `decide` changed
+	 * `give` or `refund` seems to decline, [which it cannot](drafts.md#how-to-cancel). Or `take` or `decide` changed
 	 * its data but returned nothing, which declines.
 	 * @fix Check in `take`, and return the order or the answer.
 	 */
@@ -468,7 +468,7 @@ const ESCROWS = {
 	escrow_overloaded: "warning",
 } as const;
 
-/** Showing data */
+/** Replication */
 const REPLICATION = {
 	/**
 	 * The function of `replicate` or `leaderstats` threw, yielded or returned something that [cannot be
@@ -586,7 +586,7 @@ const DROP_IN = {
 	 */
 	foreign_messages: "warning",
 	/**
-	 * This server's profiles are too large to [scan in one frame](cost.md#scans). A crash can duplicate a transfer that
+	 * This server's profiles are too large to [scan in one frame](internals/benchmarks.md#scans). A crash can duplicate a transfer that
 	 * is made during such a scan.
 	 * @fix Store less, or allow longer frames with [`SCAN_FRAME_SECONDS`](moving-over.md#what-differs).
 	 */

@@ -32,17 +32,17 @@ async function checkHeadline(place: string): Promise<void> {
 	);
 }
 
-/** Checks that docs/cost.md has the tables that `npm run bench` makes: counts and virtual waits never vary. */
+/** Checks that the docs have the tables that `npm run bench` makes: counts and virtual waits never vary. */
 export async function checkCostTable(place: string, onProgress: (text: string) => void): Promise<void> {
-	const text = readFileSync(fromRoot("docs", "cost.md"), "utf8").replaceAll("\r\n", "\n");
-	for (const [what, play] of [
-		["the replay", playReplay],
-		["the requests and waits", playBench],
+	for (const [page, what, play] of [
+		["docs/cost.md", "the replay", playReplay],
+		["docs/internals/benchmarks.md", "the requests and waits", playBench],
 	] as const) {
+		const text = readFileSync(fromRoot(page), "utf8").replaceAll("\r\n", "\n");
 		const tables = benchMarkdown(await play(place, { seed: 1, onProgress, onLog: onProgress }));
 		if (withTable(text, what, tables) === text) continue;
 		throw new Error(
-			"The tables in docs/cost.md are not what the emulated cloud counts now; look why, then run " +
+			`The tables in ${page} differ from what the emulator counts now. Find out why, then run ` +
 				`npm run bench -- --write. They would be:\n${tables}`,
 		);
 	}

@@ -34,7 +34,7 @@ async function measure(scene: DeskScene, command: (typeof COMMANDS)[number], isS
 	return `${((performance.now() - began) / 1000).toFixed(1)} s, ${requests.toLocaleString("en")} requests`;
 }
 
-/** The table of docs/incidents.md. The test place has to be compiled. */
+/** The admin CLI's table in docs/internals/benchmarks.md. The test place has to be compiled. */
 export async function benchDesk(): Promise<ReadonlyArray<ReadonlyArray<string>>> {
 	const built = fromRoot("build", "server");
 	await buildServer(fromRoot("build", "test"), built);

@@ -74,7 +74,7 @@ export async function benchEconomy(place: string, { seed, workers, write, json }
 		["Servers × players: p95 of the wait, payments", "Transaction", "Escrow", "Goal"],
 		...ROWS.map((row) => [row.title, cell(row, "transaction"), cell(row, "escrow"), goalOf(row)]),
 	]);
-	if (write === true) writeTableTo("docs/cost.md", "the economy of --economy", table);
+	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the economy of --economy", table);
 	print(json === true ? JSON.stringify(results) : `${table}\n`);
 	return results.every(({ misses }) => misses.length === 0);
 }

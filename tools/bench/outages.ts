@@ -124,7 +124,7 @@ export async function benchOutages(
 	print(
 		`${tableOf(runs, "title")}\n\nWhile MemoryStore is down, Baton makes up to ${writes} DataStore writes per player and minute.`,
 	);
-	if (write === true) writeTableTo("docs/guarantees.md", "the table of --outages", tableOf(runs, "summary"));
+	if (write === true) writeTableTo("docs/outages.md", "the table of --outages", tableOf(runs, "summary"));
 	if (json === true) print(JSON.stringify(runs));
 	return runs.every(({ misses }) => misses.length === 0);
 }

@@ -121,7 +121,7 @@ export async function benchRecordServer(): Promise<ReadonlyArray<ServerRate>> {
 	];
 }
 
-/** The table of docs/record-server.md. */
+/** The record server's table in docs/internals/benchmarks.md. */
 export function rateLines(rates: ReadonlyArray<ServerRate>): ReadonlyArray<ReadonlyArray<string>> {
 	const text = (rate: number): string => Math.round(rate).toLocaleString("en");
 	return [

@@ -31,7 +31,7 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 			`${tornCrashes} of ${crashes}`,
 		]),
 	]);
-	if (write === true) writeTableTo("docs/cost.md", "the servers of --scans", table);
+	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the servers of --scans", table);
 	print(json === true ? JSON.stringify(results) : `${table}\n`);
 	return results.every(({ misses }) => misses.length === 0);
 }

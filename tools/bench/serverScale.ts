@@ -57,7 +57,7 @@ async function measure(database: Database): Promise<ReadonlyArray<number>> {
 	return [page, all, erasure, median(batches), pruning];
 }
 
-/** The table of docs/record-server.md on how listing, erasing and pruning grow with the database. */
+/** The table on how listing, erasing and pruning grow with the database. */
 export async function benchServerScale(
 	progress: (text: string) => void,
 ): Promise<ReadonlyArray<ReadonlyArray<string>>> {

@@ -88,13 +88,17 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 	results.sort((a, b) => titleOf(a).localeCompare(titleOf(b), "en", { numeric: true }));
 	const tables = [
 		[
-			"docs/cost.md",
+			"docs/internals/benchmarks.md",
 			"the servers of --trades",
 			tradesTable(results.filter((result) => "saveP95Seconds" in result)),
 		],
-		["docs/cost.md", "the ends of --trades", endsTable(results.filter((result) => "ends" in result))],
 		[
-			"docs/internals/cloud.md",
+			"docs/internals/benchmarks.md",
+			"the ends of --trades",
+			endsTable(results.filter((result) => "ends" in result)),
+		],
+		[
+			"docs/internals/benchmarks.md",
 			"the outage of --trades",
 			outageTable(results.filter((result) => "grownKb" in result)),
 		],

@@ -107,7 +107,7 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	for (const name of LIBRARIES) {
 		const own = crashes.filter(({ library }) => library === name);
 		// A part of the matrix must not replace the whole.
-		const page = isWhole && name === "Baton" ? "docs/cost.md" : undefined;
+		const page = isWhole && name === "Baton" ? "docs/internals/benchmarks.md" : undefined;
 		if (own.length > 0) show(matrixTable(own), "the games of --workloads", page);
 	}
 	const headline = headlineTable(crashes);

@@ -17,15 +17,15 @@ import { makeTestPlace } from "../lib/testPlace.ts";
 
 const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays trades and escrows, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
-npm run bench -- --write   writes the tables into docs/cost.md
+npm run bench -- --write   writes the tables into the docs
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the play lost
 ${WORKLOADS_USAGE}
-npm run bench -- --desk    times the desk on 500 players, from a file and by the library; takes --write
+npm run bench -- --desk    times the admin CLI on 500 players, from a file and by the library; takes --write
 npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records; takes --write
-npm run bench -- --server  counts the requests a second that the record server answers; with --write into docs/record-server.md`;
+npm run bench -- --server  counts the requests a second that the record server handles; takes --write`;
 
 function readArguments() {
 	try {
@@ -49,7 +49,7 @@ function readArguments() {
 	}
 }
 
-function writeTable(what: string, table: string, page = "cost.md"): void {
+function writeTable(what: string, table: string, page = "internals/benchmarks.md"): void {
 	writeTableTo(`docs/${page}`, what, table);
 }
 
@@ -86,20 +86,20 @@ async function main(): Promise<void> {
 	}
 	if (given["server-scale"] === true) {
 		const table = markdownTable(await step("measure large databases", benchServerScale));
-		if (write === true) writeTable("the times by size", `${machine()}\n\n${table}`, "record-server.md");
+		if (write === true) writeTable("the times by size", `${machine()}\n\n${table}`);
 		print(table);
 		return;
 	}
 	if (server === true) {
 		const table = markdownTable(rateLines(await step("measure the record server", benchRecordServer)));
-		if (write === true) writeTable("the requests a second", `${machine()}\n\n${table}`, "record-server.md");
+		if (write === true) writeTable("the requests a second", `${machine()}\n\n${table}`);
 		print(table);
 		return;
 	}
 	const place = await makeTestPlace();
 	if (given.desk === true) {
 		const table = markdownTable(await step("measure the desk", benchDesk));
-		if (write === true) writeTable("the times of the desk", `${machine()}\n\n${table}`, "incidents.md");
+		if (write === true) writeTable("the times of the desk", `${machine()}\n\n${table}`);
 		print(table);
 		return;
 	}
@@ -123,7 +123,7 @@ async function main(): Promise<void> {
 	const replay = await step("replay the steps that were timed on Roblox", (onProgress) =>
 		playReplay(place, { seed: 1, onProgress, onLog: note }),
 	);
-	if (write === true) writeTable("the replay", benchMarkdown(replay));
+	if (write === true) writeTable("the replay", benchMarkdown(replay), "cost.md");
 	if (json !== true) print(benchTable(replay, process.stdout.columns));
 	if (given.replay === true) {
 		if (json === true) print(benchJson(replay));

@@ -27,15 +27,15 @@ export function pages(): ReadonlyArray<string> {
 		readdirSync(fromRoot(folder))
 			.filter((name) => name.endsWith(".md"))
 			.map((name) => `${folder}/${name}`);
-	return ["README.md", ...within("docs"), ...within("docs/internals")];
+	return ["README.md", "example/market.md", ...within("docs"), ...within("docs/internals")];
 }
 
-/** The blocks of a page's text in one language. A block may have a title: ```ts [TypeScript]. */
+/** The blocks of a page's text in one language. */
 export function blocksOf(page: string, text: string, language: Language = "ts"): ReadonlyArray<CodeBlock> {
 	const blocks = new Array<CodeBlock>();
 	let open: { language: string; line: number; indent: string; lines: Array<string> } | undefined;
 	text.split(/\r?\n/).forEach((content, index) => {
-		const fence = /^(\s*)```(\w*)(?: \[.*\])?\s*$/.exec(content);
+		const fence = /^(\s*)```(\w*)\s*$/.exec(content);
 		if (open === undefined) {
 			if (fence !== null) open = { language: fence[2]!, line: index + 2, indent: fence[1]!, lines: [] };
 			return;

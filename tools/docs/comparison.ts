@@ -14,7 +14,7 @@ interface Panel {
 const PANELS: ReadonlyArray<Panel> = [
 	{ title: "Play lost in a crash, at worst", page: "README.md", row: "Play lost", unit: " s" },
 	{ title: "Wait after a crash, at worst", page: "README.md", row: "Playing again", unit: " s" },
-	{ title: "Wait for a hop, median", page: "docs/cost.md", row: "A hop from", unit: " s" },
+	{ title: "Wait for a hop, median", page: "docs/internals/benchmarks.md", row: "A hop from", unit: " s" },
 	{ title: "Updates a player-minute", page: "README.md", row: "Data store updates", unit: "" },
 ];
 const LIBRARIES = ["Baton", "ProfileStore", "ProfileService", "Lapis"];

@@ -54,8 +54,8 @@ export function buildSite(): Promise<void> {
 	return run("the site could not be built", ["vitepress", "bin", "vitepress.js"], ["build", fromRoot("docs")]);
 }
 
-/** Serves the built site on this computer, at a free port. Returns its address. */
-export async function serveSite(): Promise<string> {
+/** Serves the built site on this computer, at a free port. */
+export async function serveSite(): Promise<{ readonly url: string; readonly close: () => Promise<void> }> {
 	const { preview } = await import("vite");
 	const server = await preview({
 		configFile: false,
@@ -63,5 +63,5 @@ export async function serveSite(): Promise<string> {
 		appType: "mpa",
 		preview: { host: "127.0.0.1" },
 	});
-	return server.resolvedUrls!.local[0]!;
+	return { url: server.resolvedUrls!.local[0]!, close: () => server.close() };
 }

@@ -61,7 +61,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "buyCrown"],
 	},
 	market: {
-		page: ESCROW,
+		page: "example/market.md",
 		has: /function listItem/,
 		call: 'listItem(player, "only", 30)',
 		exports: ["playerData", "listItem", "buyItem", "unlistItem", "collectCoins"],
@@ -95,7 +95,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/editing.md", has: /"steps"/ },
 	{ page: "docs/recipes.md", has: /SHARES/ },
 	{ page: "docs/support.md", has: /bannedUntil/ },
-	// Only defines a message, which the desk sends.
+	// Only defines a message, which the admin CLI sends.
 	{ page: "docs/outside.md", has: /"grant"/ },
 	// A bonus in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /StartingCoins/ },

@@ -3,11 +3,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
 import { test } from "node:test";
-import ts from "typescript";
+import { withCodeGroups } from "../../docs/.vitepress/codeGroups.ts";
 import { writeLlmsText } from "../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../docs/apiIndex.ts";
 import { pages } from "../docs/blocks.ts";
+import { generateReferencePage } from "../docs/reference.ts";
 import { fromRoot } from "../lib/root.ts";
 
 const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
@@ -62,13 +63,20 @@ void test("the sidebar begins with the six pages to ship, and has every page", (
 	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
 	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
 	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
-	assert.deepEqual(unlisted, ["README.md", "docs/index.md", "docs/live-check.md"]);
+	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md", "docs/live-check.md"]);
 });
 
-void test("the pages to ship stay short", () => {
-	const six = TO_SHIP.map((name) => `docs/${name}.md`);
-	const words = six.flatMap((page) => read(page).match(/\S+/g)!).length;
-	assert.ok(words <= 5500, `they have ${words} words`);
+void test("the manual stays short", () => {
+	const generated = ["docs/reference.md", "docs/warnings.md"];
+	const parts: Array<[name: string, pages: ReadonlyArray<string>, maxWords: number]> = [
+		["the six pages", TO_SHIP.map((name) => `docs/${name}.md`), 5500],
+		["the users' pages", forUsers.filter((page) => page.startsWith("docs/") && !generated.includes(page)), 34_000],
+		["the internals", pages().filter((page) => !forUsers.includes(page)), 30_000],
+	];
+	for (const [name, files, maxWords] of parts) {
+		const words = files.flatMap((page) => read(page).match(/\S+/g)!).length;
+		assert.ok(words <= maxWords, `${name} have ${words} words`);
+	}
 });
 
 void test("only the internals have the numbers of rules and seeds", () => {
@@ -81,28 +89,34 @@ void test("only Upgrading, the changelog and the stored formats name a release",
 	assert.deepEqual(found(others, releases), []);
 });
 
-void test("the reference has every call of the kit", () => {
-	const reference = read("docs/reference.md").split(/^## /m);
-	const tables = reference.find((section) => section.startsWith("The kit"))!.split(/\r?\n\r?\n/);
-	for (const [file, heading] of [
-		["cloud", "Cloud"],
-		["gameServer", "Server"],
-		["client", "Client"],
+void test("the reference is up to date, and has every call of the kit", () => {
+	const reference = generateReferencePage();
+	assert.ok(read("docs/reference.md").replaceAll("\r\n", "\n") === reference, "Run npm run docs -- --write");
+	for (const [file, prefix] of [
+		["cloud", "cloud"],
+		["gameServer", "server"],
+		["client", "client"],
 	] as const) {
-		const source = ts.createSourceFile(file, read(`kit/api/${file}.ts`), ts.ScriptTarget.ESNext, true);
-		const names = source.statements
-			.filter(ts.isClassDeclaration)
-			.flatMap(({ members }) => [...members])
-			.filter((member) => /^public (?!constructor)/.test(member.getText()))
-			.filter((member) => !member.getFullText().includes("@internal"))
-			.map((member) => member.name!.getText());
-		const table = tables.find((each) => each.startsWith(`| ${heading} `))!;
+		const methods = read(`kit/api/${file}.ts`).matchAll(/(?<!@internal\s*\*\/\s*)public (?!constructor)(\w+)[(<]/g);
+		const names = [...methods].map((match) => match[1]!);
 		assert.ok(names.length > 0);
 		assert.deepEqual(
-			names.filter((name) => !new RegExp(`\`${name}[(\`]`).test(table)),
+			names.filter((name) => !reference.includes(`### \`${prefix}.${name}(`)),
 			[],
 		);
 	}
+});
+
+void test("no page has syntax that GitHub shows literally, and the site makes tabs of every labelled block", () => {
+	const textOf = (page: string): string => read(page).replaceAll("\r\n", "\n");
+	assert.deepEqual(
+		pages().filter((page) => /^(:::|```\w+ \[)/m.test(textOf(page))),
+		[],
+	);
+	assert.deepEqual(
+		pages().filter((page) => /^\*\*(TypeScript|Luau)\*\*$/m.test(withCodeGroups(textOf(page)))),
+		[],
+	);
 });
 
 void test("the index of the API lists what games use first", () => {
@@ -153,5 +167,5 @@ void test("llms.txt links to plain Markdown below the site's URL", (context) => 
 	const index = readFileSync(join(outDir, "llms.txt"), "utf8");
 	assert.match(index, /^# Baton\n\n> Player data\n\n## Guide\n\n- \[Start\]\S+: 1\. Install; /);
 	assert.deepEqual(index.match(/(?<=\(\/baton\/)[^)]+/g), files);
-	for (const file of files) assert.doesNotMatch(readFileSync(join(outDir, file), "utf8"), /^:::/m);
+	for (const file of files) assert.equal(readFileSync(join(outDir, file), "utf8"), read(`docs/${file}`));
 });

@@ -1,8 +1,10 @@
+import { withBase } from "vitepress";
 import { movedSectionsOf } from "../moved";
 
-/** Takes a reader who has come for a section that has moved to its new place. */
+/** Redirects a link to a section that has moved. */
 export function followMovedSection(): void {
-	const page = /([\w-]+)(?:\.html)?$/.exec(location.pathname)?.[1];
-	const link = page === undefined ? undefined : movedSectionsOf(page)[location.hash];
-	if (link !== undefined) location.replace(link);
+	const root = withBase("/");
+	const page = location.pathname.slice(root.length).replace(/\.html$/, "");
+	const link = movedSectionsOf(page)[location.hash];
+	if (link !== undefined) location.replace(new URL(link, location.origin + root));
 }

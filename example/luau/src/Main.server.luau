@@ -24,7 +24,7 @@ local gift = playerData:message("gift", Baton.editing(addCoins))
 local function give(player: Player, friendId: number, coins: number): string
 	local profile = playerData:profileOf(player)
 	if profile == nil then
-		return "Your data are still being loaded."
+		return "Your data is still loading."
 	end
 	-- The coins leave one player and reach the other together, or neither.
 	local given = Baton.transaction({ profile }, function(ctx)

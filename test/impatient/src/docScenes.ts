@@ -27,7 +27,7 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 	startedBonus: joinBonus,
 	buyPet: {
 		ann: { coins: 15 },
-		click: ({ server, ann }) => server.trigger("Workspace/Part/ProximityPrompt", "Triggered", ann.player),
+		click: ({ ann }) => ann.fire("BuyPet", "Rex"),
 		look: ({ ann }) => [ann.coins, ann.pets.size()],
 		wanted: [5, 1],
 	},

@@ -35,7 +35,7 @@ export const EXEMPTIONS = {
 		permits: "Other edits are stored before the participants' edits, which are lost if the server ends.",
 	},
 	failedRedo: {
-		name: "will not applied",
+		name: "redo record not applied",
 		cause: "500 s after a redo record was logged, its calls fail or one of its locks cannot be taken; or one of its locks is released or overwritten; or its holder returns, or saves a participant while the log fails.",
 		permits: "The participants' edits since the commit began are lost.",
 	},

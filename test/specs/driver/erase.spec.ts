@@ -56,7 +56,7 @@ export = () => {
 					there.set(profile, 5).unwrap();
 					here.run(() => here.driver.erase(USER)).unwrap();
 					world.waitUntil(() => !profile.active, 2);
-					same(there.server.kicks[0]?.message, "Your data were erased.", "what the player reads");
+					same(there.server.kicks[0]?.message, "Your data was erased.", "what the player reads");
 					world.wait(900);
 					expect(here.record()).to.equal(undefined);
 				});
@@ -73,7 +73,7 @@ export = () => {
 					);
 					here.run(() => here.driver.erase(USER)).unwrap();
 					world.waitUntil(() => !profile.active, 9);
-					same(there.server.kicks[0]?.message, "Your data were erased.", "what the player reads");
+					same(there.server.kicks[0]?.message, "Your data was erased.", "what the player reads");
 				});
 			});
 		}
@@ -139,7 +139,7 @@ export = () => {
 				here.send(1).unwrap();
 				world.waitUntil(() => !profile.active, 10);
 				must(!profile.active, "plays in vain");
-				same(there.server.kicks[0]?.message, "Your data were erased.", "kick");
+				same(there.server.kicks[0]?.message, "Your data was erased.", "kick");
 				same(told.join(), "nil", "told");
 			});
 		});

@@ -3,7 +3,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { same } from "../assertions";
 import { Game, KEY, play, SETTLE_SECONDS, USER } from "../game";
 
-const TEXT = "Your data are being looked after. Please rejoin in a minute.";
+const TEXT = "Your data is being updated. Please rejoin in a minute.";
 
 export = () => {
 	describe("a tool on another server asks for the record of a player who is here", () => {

@@ -93,7 +93,7 @@ export = () => {
 					arena.set(profile, 11).unwrap();
 					// Nobody tells this server what Roblox has erased: its next save finds out.
 					world.waitUntil(() => !profile.active, by === "Roblox" ? 1000 : 5);
-					same(arena.server.kicks[0]?.message, "Your data were erased.", "what the player reads");
+					same(arena.server.kicks[0]?.message, "Your data was erased.", "what the player reads");
 					world.wait(120);
 					expect(arena.record()).to.equal(undefined);
 					same(arena.places(), "", "the board");

@@ -39,7 +39,7 @@ function withTeams(body: (scene: Scene) => void, server?: ServerOptions): void {
 }
 
 export = () => {
-	// docs/cost.md has these figures.
+	// docs/internals/benchmarks.md has these figures.
 	it("with 50 players, a change is picked, patched and sent once", () =>
 		withTeams(({ lobby, world, network, picks, equip }) => {
 			const players = new Array<number>(50, 0).map((_, index) => lobby.server.join(index + 1));

@@ -8,8 +8,8 @@ import { Coins, Game, KEY, play, SETTLE_SECONDS, STORE } from "../game";
 import { settledPair } from "../handoff/servers";
 import { simulate } from "../../../kit/cloud/simulate";
 
-const RESTORED = "Your data were restored to an earlier state. Please rejoin.";
-const ERASED = "Your data were erased.";
+const RESTORED = "Your data was restored to an earlier state. Please rejoin.";
+const ERASED = "Your data was erased.";
 
 /** What somebody may do to a record in the Data Stores Manager, and what its player reads. */
 const CHANGES: ReadonlyArray<[name: string, message: string, coinsAfter: number]> = [
