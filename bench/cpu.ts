@@ -44,14 +44,14 @@ const row = (id: string, title: string, points: ReadonlyArray<string>): Row => (
 /** What is measured, in the order of the table. */
 export const cpuRows: ReadonlyArray<Row> = [
 	row("cpu-load", "Load, by the size of the data", sizes),
-	row("cpu-load-fill", "The same with a `fill` that looks at each thing", sizes),
-	row("cpu-update", "Update of one thing among them", sizes),
+	row("cpu-load-fill", "The same with a `fill` that visits each item", sizes),
+	row("cpu-update", "Update of one item among them", sizes),
 	row("cpu-save", "Save after it", sizes),
 	row("cpu-stretch", "Longest stretch of it between two yields, with 1 MB", STRETCHES),
 	row("cpu-trade", "Trade of two such players", sizes),
 	row("cpu-flush", "Flush of 10 updates of a shared key", sizes),
 	row("cpu-crowd-load", "Load of 1 KB, by the players on the server", crowds),
-	row("cpu-crowd-update", "Update of one thing in 1 KB", crowds),
+	row("cpu-crowd-update", "Update of one item in 1 KB", crowds),
 	row("cpu-crowd-save", "Save of 1 KB", crowds),
 	row("cpu-crowd-trade", "Trade of two players with 1 KB", crowds),
 	row("cpu-crowd-idle", "A minute of a server on which nothing changes", crowds),

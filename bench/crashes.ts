@@ -32,7 +32,7 @@ interface Crash {
 
 /** One row: what half of the players lose at most, and the most that one loses. */
 export const crashRows: ReadonlyArray<Row> = [
-	{ id: "crash-lost", part: "crashes", title: "Play lost in a crash", points: ["median", "most"] },
+	{ id: "crash-lost", part: "crashes", title: "Progress lost in a crash", points: ["median", "most"] },
 ];
 
 /** A user plays, the server crashes at any moment, and the user is the first to join a server that has just started. */

@@ -16,7 +16,7 @@ export interface SharedKey {
 export interface Library {
 	readonly name: string;
 	readonly open: OpenHost;
-	/** The same with a function that looks at each thing at a load; none where there is no such option. */
+	/** The same with a function that visits each item at a load; none where there is no such option. */
 	readonly openFilling?: (world: World) => Host;
 	/** The period of the original, for a drop-in. */
 	readonly savesEverySeconds?: number;

@@ -23,7 +23,7 @@ const SPREAD = ["median", "most"];
 export const petRows: ReadonlyArray<Row> = [
 	row("pets-hop", "A hop from a server that still has the player", SPREAD),
 	row("pets-all", `All ${FULL_SERVER} players of a server hop at once`, SPREAD),
-	row("pets-all-cost", "Data store updates and reads for each of them, on both servers"),
+	row("pets-all-cost", "DataStore updates and reads for each of them, on both servers"),
 	row("pets-trade", "A trade", SPREAD),
 ];
 

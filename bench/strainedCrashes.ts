@@ -13,9 +13,9 @@ const REJOIN_SECONDS = 5;
 const PATIENCE_SECONDS = 120;
 
 const STRAINS: ReadonlyArray<readonly [id: string, when: string, begin: (world: World) => void]> = [
-	["slow-memory", "MemoryStore answers 2 s late", (world) => slowDown(world, "MemoryStore", 2)],
+	["slow-memory", "MemoryStore responds 2 s late", (world) => slowDown(world, "MemoryStore", 2)],
 	["full-memory", "MemoryStore is full", fillMemory],
-	["slow-store", "data stores answer 4 s late", (world) => slowDown(world, "DataStore", 4)],
+	["slow-store", "DataStores respond 4 s late", (world) => slowDown(world, "DataStore", 4)],
 ];
 
 /** The wait after a crash while a service is strained, rejoins included. */

@@ -17,7 +17,7 @@ export interface ShownCase {
 	readonly isCompared?: true;
 }
 
-const ONE_INSTANT = "All are in, as they were at one instant. No gift is doubled or gone.";
+const ONE_INSTANT = "Everyone recovered to the same moment. Nothing was duplicated or lost.";
 
 const interrupted = ["its note", "A's first save", "B's first save", "the decision", "A's last save", "B's last save"];
 
@@ -28,7 +28,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 		cases: [
 			{
 				id: "crash-play-kept",
-				name: "Crash: the player goes on from seconds before",
+				name: "Crash: the player loses only seconds",
 				danger: "S1 is about to crash, and Player 7's coins are not saved yet.",
 				lead: 7,
 				speed: 4,
@@ -44,15 +44,15 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "crash-in-outage",
-				name: "Crash: nothing could be saved before",
-				danger: "For a while nothing could be saved, and now S1 is about to crash.",
+				name: "Crash: during a DataStore outage",
+				danger: "DataStores have been down for a while, and now S1 is about to crash.",
 				lead: 7,
 				speed: 4,
 				isCompared: true,
 			},
 			{
 				id: "crash-second-player",
-				name: "Crash: somebody else is back already",
+				name: "Crash: another player has already rejoined",
 				danger: "S1 has crashed with coins that were not saved yet. Player 8 is back already, Player 7 is not.",
 				lead: 1.5,
 				speed: 0.25,
@@ -82,8 +82,8 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "close-in-outage",
-				name: "Closing: nothing can be saved",
-				danger: "S1 is about to close while nothing can be saved.",
+				name: "Shutdown: during a DataStore outage",
+				danger: "S1 is about to shut down while DataStores are down.",
 				lead: 35,
 				speed: 4,
 				isCompared: true,
@@ -95,7 +95,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 		cases: [
 			{
 				id: "other-server-connected",
-				name: "Elsewhere: an old connection is still there",
+				name: "Server hop: still connected to the old server",
 				danger: "Player 7 is about to join S2, but the newest coins are still on S1.",
 				lead: 1.5,
 				speed: 1,
@@ -103,7 +103,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "other-server-save-failed",
-				name: "Elsewhere: the leave save failed",
+				name: "Server hop: the leave save failed",
 				danger: "Player 7 is about to leave S1, which cannot save the coins.",
 				lead: 4.5,
 				speed: 1,
@@ -111,7 +111,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "other-server-crashed",
-				name: "Elsewhere: the server crashed",
+				name: "Server hop: the server crashed",
 				danger: "S1 is about to crash while Player 7 plays there.",
 				lead: 4,
 				speed: 4,
@@ -119,8 +119,8 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "other-server-stalling",
-				name: "Elsewhere: the server lives, its saves stall",
-				danger: "S1 has Player 7's newest coins and cannot save them. S2 must not go on with old ones.",
+				name: "Server hop: the old server cannot save",
+				danger: "S1 has Player 7's newest coins and cannot save them. S2 must not load older data.",
 				lead: 4,
 				speed: 4,
 			},
@@ -131,7 +131,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 		cases: [
 			{
 				id: "same-server-saving",
-				name: "Back again: the leave save is running",
+				name: "Rejoin: the leave save is running",
 				danger: "Player 7 leaves and comes back while the coins are still being saved.",
 				lead: 0.3,
 				speed: 0.25,
@@ -139,7 +139,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "same-server-save-failed",
-				name: "Back again: the leave save failed",
+				name: "Rejoin: the leave save failed",
 				danger: "Player 7 leaves, the coins are not saved, and Player 7 comes back.",
 				lead: 1.4,
 				speed: 0.25,
@@ -147,7 +147,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "lost-release-response",
-				name: "Back again: the save's answer was lost",
+				name: "Rejoin: the save's response was lost",
 				danger: "Player 7 leaves and comes back, and the server does not know whether the coins are saved.",
 				lead: 1.4,
 				speed: 0.25,
@@ -161,7 +161,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "trade-committed",
 				name: "Trade: nothing goes wrong",
-				danger: "Two players trade: if only one side were saved, coins would be doubled or lost.",
+				danger: "Two players trade: if only one side were saved, coins would be duplicated or lost.",
 				lead: 0.3,
 				speed: 0.25,
 			},
@@ -169,22 +169,22 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "shop-during-trade",
 				name: "Trade: a trader shops meanwhile",
 				danger: "Player 8 has coins for one pet from the shop, and clicks Buy ten times a second during a trade.",
-				verdict: "The trade counts, and the coins for one pet have bought one.",
+				verdict: "The trade committed, and the coins bought only one pet.",
 				lead: 0.3,
 				speed: 0.25,
 			},
 			{
 				id: "gift-during-trade",
 				name: "Trade: both give the pet away meanwhile",
-				danger: "Player 7 sells a pet to Player 8. Both try to give it to a friend during the trade: it could be doubled.",
-				verdict: "The trade counts, and the pet exists once: Player 10 has it from Player 8.",
+				danger: "Player 7 sells a pet to Player 8. Both try to give it to a friend during the trade: it could be duplicated.",
+				verdict: "The trade committed, and the pet exists once: Player 10 has it from Player 8.",
 				lead: 0.3,
 				speed: 0.25,
 			},
 			...interrupted.map((write, index) => ({
 				id: `trade-interrupted-${index + 1}`,
 				name: `Trade: crash after ${write}`,
-				danger: "The server is about to crash in the middle of a trade: coins could be doubled or lost.",
+				danger: "The server is about to crash in the middle of a trade: coins could be duplicated or lost.",
 				lead: 0.3,
 				speed: 1 as const,
 			})),
@@ -196,7 +196,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "transaction-mixed-stores",
 				name: "Guild bank: nothing goes wrong",
-				danger: "A player pays into the guild's bank: if only one side were saved, coins would be doubled or lost.",
+				danger: "A player pays into the guild's bank: if only one side were saved, coins would be duplicated or lost.",
 				lead: 0.3,
 				speed: 0.25,
 			},
@@ -222,15 +222,15 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "limited-drop",
 				name: "Limited drop: a server crashes as it sells",
-				danger: "Four players race for three numbered swords, and S1 is about to crash before it hears what it has sold.",
-				verdict: "Each sword has one owner, also those that S1 has sold. The fourth player has the coins back.",
+				danger: "Four players race for three numbered swords, and S1 is about to crash before its sale is confirmed.",
+				verdict: "Each sword has one owner, including those that S1 sold. The fourth player got a refund.",
 				lead: 0.3,
 				speed: 1,
 			},
 		],
 	},
 	{
-		title: "Reaching any player",
+		title: "Messages and support",
 		cases: [
 			{
 				id: "gift-offline",
@@ -249,7 +249,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "gift-twice-asked",
 				name: "Gift: two servers send the same one",
-				danger: "Two servers send the same gift to Player 8: it must not count twice.",
+				danger: "Two servers send the same gift to Player 8: it must arrive only once.",
 				lead: 0.3,
 				speed: 0.25,
 			},
@@ -269,22 +269,22 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			},
 			{
 				id: "edit-in-play",
-				name: "Support: data are changed in play",
+				name: "Support: edit an online player",
 				danger: "Support changes Player 7's coins while Player 7 plays on another server.",
 				lead: 0.3,
 				speed: 1,
 			},
 			{
 				id: "revert-in-play",
-				name: "Support: an earlier version is put back",
-				danger: "Support puts an earlier version back while Player 7 plays: the next save must not write over it.",
+				name: "Support: roll back an online player",
+				danger: "Support restores an earlier version while Player 7 is online: the next save must not overwrite it.",
 				lead: 1.5,
 				speed: 1,
 			},
 			{
 				id: "erase-in-play",
-				name: "Support: a user is erased in play",
-				danger: "Player 7 asks to be erased, and still plays: no save may bring the data back.",
+				name: "Support: erase an online player",
+				danger: "Player 7 is erased while online: no save may bring the data back.",
 				lead: 0.3,
 				speed: 1,
 			},

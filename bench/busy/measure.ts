@@ -24,12 +24,12 @@ const row = (id: string, title: string): Row => ({ id, part: "busy", title, poin
 
 export const busyRows: ReadonlyArray<Row> = [
 	row("busy-cpu", "CPU, % of a core"),
-	row("busy-equal", "CPU, in times of ProfileStore's"),
-	row("busy-range", "The least and the most of those ratios"),
-	row("busy-times", "CPU, in times of a ProfileStore game that shows nothing"),
+	row("busy-equal", "CPU, relative to ProfileStore"),
+	row("busy-range", "Range of those ratios"),
+	row("busy-times", "CPU, relative to ProfileStore without replication"),
 	row("busy-garbage", "Garbage, KB a second"),
 	row("busy-frame", "Longest frame, ms"),
-	row("busy-edit", "CPU with `edit` for each coin, in times of ProfileStore's"),
+	row("busy-edit", "CPU with `edit` for each coin, relative to ProfileStore"),
 ];
 
 interface Figures {

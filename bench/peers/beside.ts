@@ -32,7 +32,7 @@ export interface BesideOptions {
 	readonly id: string;
 	readonly profile: LatencyProfileName;
 	readonly seed: number;
-	/** Faults by hand: see `readMishaps`. */
+	/** Inject faults: see `readMishaps`. */
 	readonly mishaps: string;
 	readonly boot: Boot;
 }

@@ -16,7 +16,7 @@ export interface CrashFigures {
 	/** Gifts whose receiver left right before the crash, and those of them that tore. */
 	partings: number;
 	copied: number;
-	/** Data store updates a player-minute; absent if no session was long enough. */
+	/** DataStore writes per player per minute; absent if no session was long enough. */
 	updates?: number;
 	/** Peak bytes and request units of MemoryStore; 1 is all that the server's players bring. */
 	memoryShare: number;

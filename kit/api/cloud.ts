@@ -212,7 +212,7 @@ export class Cloud {
 	 * handle with `remove()` and `hits`.
 	 *
 	 * ```ts
-	 * // The second write of this key is stored, but the server hears an error.
+	 * // The second write of this key is stored, but the server gets an error.
 	 * cloud.addFault({ service: "DataStore", key: "Player_1", durableOnly: true, nth: 2, count: 1, effect: "loseAnswer" });
 	 * ```
 	 */

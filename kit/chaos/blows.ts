@@ -54,8 +54,8 @@ export class Blows {
 			// The story tells a crash by itself.
 			[3, blow("crash", () => server.crash())],
 			[2, blow("crash at a step", () => server.crashAtStep(steps))],
-			[1, blow("pause", pause, `server ${name} stands still for ${span} s`)],
-			[2, blow("outage", cutOff, `server ${name} does not reach ${service} for ${span} s`)],
+			[1, blow("pause", pause, `server ${name} freezes for ${span} s`)],
+			[2, blow("outage", cutOff, `server ${name} cannot reach ${service} for ${span} s`)],
 			[2, blow("shutdown", () => coroutine.wrap(() => server.shutdown({ order }))(), `server ${name} closes`)],
 			[0.5, blow("memory", loseMemory, MEMORY_LOST)],
 		]);

@@ -44,11 +44,11 @@ function exceptionOf(world: World, server: Server): string | undefined {
 	if (closing && !isStuck) return undefined;
 	const ended = `server ${name} ${closing ? "closed" : "crashed"}`;
 	if (own.some((call) => isRecent(call) && wentWrong(call, endedAt)))
-		return `${ended} just after Baton had failed to keep its heartbeat or its copy of unsaved play`;
+		return `${ended} just after Baton had failed to write its heartbeat or its log`;
 	if (world.trace.events.some(({ text, at }) => text === MEMORY_LOST && at > endedAt - RECENT_SECONDS))
-		return `${ended}, and MemoryStore lost the copy of its unsaved play`;
+		return `${ended}, and MemoryStore lost its log`;
 	const hasCommitted = stored.some(({ store = "", key }) => isOfCommit(store, key));
-	return isStuck && hasCommitted ? `${ended} while data stores held up a trade or transaction` : undefined;
+	return isStuck && hasCommitted ? `${ended} while DataStores held up a trade or transaction` : undefined;
 }
 
 /** What has happened to Baton's servers that its guarantees name as an exception: then a crash may tear a gift. */

@@ -36,7 +36,7 @@ export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
 	}
 	// What players do last is not cut short: whoever leaves too early does so in the story.
 	world.wait(FINISH_SECONDS);
-	story.tell("From here on, nothing goes wrong: everybody leaves, comes back once, and leaves again.");
+	story.tell("The faults end. Every player leaves, rejoins and leaves again.");
 	story.isCalm = true;
 	for (const user of users.all) users.leave(user);
 	const played = users.all.filter(({ takesPart }) => takesPart);
@@ -73,11 +73,11 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 		return [
 			...away.map(({ name, id }) => ({
 				text: "everybody can play again once nothing goes wrong any more",
-				detail: `${name} is turned away: ${kicks.filter(({ userId }) => userId === id).pop()?.message}`,
+				detail: `${name} is kicked: ${kicks.filter(({ userId }) => userId === id).pop()?.message}`,
 			})),
 			...unloaded.map(({ name }) => ({
 				text: "everybody can play again once nothing goes wrong any more",
-				detail: `dataOf gives no data for ${name}${watch?.problem !== undefined ? `: ${watch.problem}` : ""}`,
+				detail: `dataOf returns no data for ${name}${watch?.problem !== undefined ? `: ${watch.problem}` : ""}`,
 			})),
 			...open.map(({ id, user }) => ({
 				text: "every purchase is granted in the end",

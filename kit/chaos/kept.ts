@@ -9,9 +9,9 @@ export const PRESENCE = "CKPresence";
 
 /** Its data stores and MemoryStore maps, in the words of a story. */
 const PLACES = new Map([
-	[TAILS, "Baton's copy of unsaved play"],
+	[TAILS, "Baton's write-ahead log"],
 	[PRESENCE, "Baton's heartbeat"],
-	[MARKERS, "Baton's note of a transaction"],
+	[MARKERS, "Baton's transaction marker"],
 	[ROSTER, "Baton's list of servers"],
 	["CKRequests", "Baton's handoff"],
 	["CKLines", "Baton's queue for a key"],

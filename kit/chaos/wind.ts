@@ -21,13 +21,13 @@ const mishaps: ReadonlyArray<(random: SeededRandom) => Mishap> = [
 	() => ({ fault: { ...DATA, effect: "throttle" }, text: "fails: too many requests" }),
 	() => ({
 		fault: { ...DATA, effect: "loseAnswer", durableOnly: true },
-		text: "is stored, but the server hears an error",
+		text: "is stored, but the server gets an error",
 	}),
 	(random) => {
 		const seconds = random.integer(2, 30);
 		return {
 			fault: { ...DATA, effect: "landLate", durableOnly: true, seconds },
-			text: `fails, and is stored ${seconds} s later all the same`,
+			text: `fails, and is stored ${seconds} s later anyway`,
 		};
 	},
 	(random) => {

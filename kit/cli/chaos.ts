@@ -9,15 +9,15 @@ import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
 import { type ChaosOutcome, searchChaos } from "./searchChaos.js";
 
-export const CHAOS_USAGE = `npx baton-kit chaos                     plays your game's module "chaos" through random faults for a minute
-npx baton-kit chaos --seconds 600       for so long; --games 100: so many games; --first 5000: from that seed on
-npx baton-kit chaos --seed 7            plays one seed; --trace: prints all that the servers print and call
-npx baton-kit chaos --keep-going        plays on after a broken rule, and counts the games that break each
-npx baton-kit chaos --whole             tells all that happened, and does not look for the shortest story
-npx baton-kit chaos --place game.rbxl   lays the project over a place that Studio has saved
-npx baton-kit chaos --strict            fails, too, if a script still waits for a child
-npx baton-kit chaos other.project.json  with another Rojo project than default.project.json
-npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both tallies side by side`;
+export const CHAOS_USAGE = `npx baton-kit chaos                     plays your game's "chaos" module with random faults for a minute
+npx baton-kit chaos --seconds 600       sets the duration; --games 100: the number of games; --first 5000: the first seed
+npx baton-kit chaos --seed 7            plays one seed; --trace also prints the servers' output and requests
+npx baton-kit chaos --keep-going        continues after a broken rule, and counts the failing games
+npx baton-kit chaos --whole             prints the full trace instead of shortening it
+npx baton-kit chaos --place game.rbxl   syncs the project into a place saved from Studio
+npx baton-kit chaos --strict            also fails if a script is stuck in WaitForChild
+npx baton-kit chaos other.project.json  uses another Rojo project
+npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both summaries`;
 
 const MISSING = `has no module named "chaos", which names what players do and what must be true. Make a file such as src/server/chaos.luau:
 

@@ -33,19 +33,19 @@ const ROWS: ReadonlyArray<Row> = [
 	["Trades that Baton committed", counted(({ trades }) => trades)],
 	["Purchases granted", counted(({ purchases }) => purchases)],
 	["Messages stored", counted(({ messages }) => messages)],
-	["Gifts and trades in the data", felt((all) => sum(all.map(({ gifts }) => gifts)))],
-	["  torn", felt((all) => sum(all.map(({ torn }) => torn)))],
+	["Transfers and trades in the data", felt((all) => sum(all.map(({ gifts }) => gifts)))],
+	["  half-saved", felt((all) => sum(all.map(({ torn }) => torn)))],
 	["Players hit by a crash", felt((all) => sum(all.map(({ losses }) => losses.length)))],
-	["  play lost, in all", seconds("losses", sum)],
-	["  play lost, at most", seconds("losses", most)],
+	["  progress lost, total", seconds("losses", sum)],
+	["  progress lost, worst", seconds("losses", most)],
 	["Joins", felt((all) => sum(all.map(({ waits }) => waits.length)))],
-	["  wait for data, on average", seconds("waits", mean)],
-	["  wait for data, at most", seconds("waits", most)],
+	["  wait for data, average", seconds("waits", mean)],
+	["  wait for data, worst", seconds("waits", most)],
 	["  ended without data", felt((all) => sum(all.map(({ unserved }) => unserved)))],
 	["Kicks", counted(({ kicks }) => kicks)],
 ];
 
-const WITHOUT_DATA_OF = `To count lost play, waits and torn gifts, add dataOf to the module "chaos". See "Chaos testing" in Baton's manual.`;
+const WITHOUT_DATA_OF = `To count lost progress, waits and half-saved transfers, add dataOf to the module "chaos". See "Chaos testing" in Baton's manual.`;
 
 function actionRows(tallies: ReadonlyArray<ChaosTally>): Array<Row> {
 	const actionsOf = ({ figures }: ChaosTally): Figures["actions"] => figures.flatMap(({ actions }) => actions);

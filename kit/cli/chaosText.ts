@@ -3,7 +3,7 @@ import { counted } from "./counted.js";
 import { linesOf } from "./locate.js";
 import type { ChaosFailure } from "./playedGame.js";
 
-const GUARANTEES = 'See "Guarantees" in its manual';
+const GUARANTEES = 'See "Outages" in its manual';
 
 /** The shortest story that breaks a rule, for the reader of a terminal. `command` plays the same game. */
 export function storyText(failure: ChaosFailure, command: string): string {
@@ -19,9 +19,9 @@ export function storyText(failure: ChaosFailure, command: string): string {
 	}
 	if (warnings.length > 0) lines.push("", "Warnings in this game:", ...warnings.map(({ text }) => `    ${text}`));
 	if (exceptions.length > 0) {
-		lines.push("", `This game has an exception to Baton's promise for crashes. ${GUARANTEES}:`);
+		lines.push("", `This game hit an exception to Baton's crash guarantee. ${GUARANTEES}:`);
 		lines.push(...exceptions.map((text) => `    ${text}`));
-		lines.push("Then unsaved play can be lost, and a gift made of two edits can tear. A trade cannot.");
+		lines.push("Progress can then be lost, and an item moved by two edits can be duplicated. Trades stay atomic.");
 	}
 	return [...lines, "", `Play it again: ${command} --seed ${seed}`].join("\n");
 }
@@ -36,7 +36,7 @@ export function tallyText(tally: ChaosTally, command: string): string {
 	const rules = tally.rules();
 	const lines = rules.flatMap(({ rule, games, withException, seed }) => [
 		`Broken in ${games} of ${counted(tally.games, "game")}: ${rule}`,
-		...(withException > 0 ? [`    ${withException} of these had an exception to Baton's promise for crashes`] : []),
+		...(withException > 0 ? [`    ${withException} of these hit an exception to Baton's crash guarantee`] : []),
 		`    Play one: ${command} --seed ${seed}`,
 	]);
 	return lines.join("\n");

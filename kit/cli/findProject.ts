@@ -8,9 +8,9 @@ export const SAVED_PLACE = /\.rbxlx?$/i;
 /** What to do with a file that is named as a project, and is none. */
 function cureFor(file: string): string {
 	if (SAVED_PLACE.test(file))
-		return 'is a saved place, and no Rojo project. To lay a project over it, name it with --place, or with the option "place" of startServer.';
+		return 'is a saved place, not a Rojo project. To sync a project into it, name it with --place, or with the option "place" of startServer.';
 	if (/\.rbxmx?$/i.test(file))
-		return "is a model, and no Rojo project. To play your game with it, copy the game's folder, put the model into the copy's project, and name that folder.";
+		return "is a model, not a Rojo project. To play your game with it, copy the game's folder, put the model into the copy's project, and name that folder.";
 	return `is no Rojo project. ${NAME_ONE}`;
 }
 

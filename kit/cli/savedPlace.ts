@@ -19,7 +19,7 @@ export async function readSavedPlace(file: string, folder: string, cacheFile?: s
 	const start = bytes.toString("latin1", 0, 200);
 	if (!start.includes("<roblox")) {
 		const advice = start.includes("git-lfs")
-			? "It is a pointer of Git LFS. Run: git lfs pull"
+			? "It is a Git LFS pointer. Run: git lfs pull"
 			: "In Studio, choose File > Save to File.";
 		throw new StepFailure(`${file} is no Roblox place. ${advice}`);
 	}

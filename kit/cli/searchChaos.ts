@@ -57,7 +57,7 @@ export async function searchChaos(options: ChaosOptions): Promise<ChaosOutcome> 
 			else if (event.type === "notice") options.onNotice?.(event.notice);
 			else if (event.type === "broken") {
 				isBroken = true;
-				options.onProgress?.(`seed ${event.seed} breaks a rule; looking for the shortest story`);
+				options.onProgress?.(`seed ${event.seed} breaks a rule; looking for the shortest trace`);
 			} else if (event.type === "played") {
 				tally.add(event);
 				failure ??= event.failure;

@@ -13,10 +13,10 @@ import { OtherProjects } from "./otherProjects.js";
 import { Changes, nextChange, watchedPaths } from "./watch.js";
 
 export const TEST_USAGE = `npx baton-kit test                      runs the specs of the game in this folder
-npx baton-kit test shop                 only those whose file has "shop" in its path
-npx baton-kit test other.project.json   with another Rojo project than default.project.json
-npx baton-kit test --place game.rbxl    lays the project over a place that Studio has saved
-npx baton-kit test --strict             fails, too, if a server has warned or a script still waits for a child
+npx baton-kit test shop                 runs only those with "shop" in their path
+npx baton-kit test other.project.json   uses another Rojo project
+npx baton-kit test --place game.rbxl    syncs the project into a place saved from Studio
+npx baton-kit test --strict             also fails on warnings, and on scripts stuck in WaitForChild
 npx baton-kit test --watch              runs them again whenever a file changes`;
 
 const NO_SPECS = `The place has no specs. Write one: a ModuleScript whose name ends with ".spec", such as shop.spec.luau or shop.spec.ts, in a folder that your Rojo project syncs:
@@ -88,7 +88,7 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 	});
 	changes?.note(run, others.files);
 	if (run.failures[0]?.message === NO_MODULE) {
-		if (changes !== undefined) console.log("No spec needs what has changed.");
+		if (changes !== undefined) console.log("No spec depends on the change.");
 		else console.log(words.length > 0 ? `No spec file has ${words.join(" and ")} in its path.` : NO_SPECS);
 		return false;
 	}
@@ -114,7 +114,7 @@ async function watch(choice: Choice): Promise<never> {
 		forgetGames();
 		const fresh = [...changes.otherProjects].filter((file) => !known.includes(file));
 		changed.push(nextChange(await pathsOf(fresh)));
-		console.log("\nWaiting for changes. Ctrl+C ends this.");
+		console.log("\nWaiting for changes. Press Ctrl+C to stop.");
 		await Promise.race(changed);
 	}
 }

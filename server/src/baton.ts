@@ -52,7 +52,7 @@ async function main(): Promise<void> {
 		const silence = setTimeout(() => {
 			// Long work shows how far it is.
 			if (request.words[0] !== "sweep" && request.from === undefined)
-				process.stderr.write("There is no answer yet. Trying again.\n");
+				process.stderr.write("No response yet. Retrying.\n");
 		}, SILENCE);
 		const begun = await begin(desk, request).finally(() => {
 			clearTimeout(silence);

@@ -4,21 +4,21 @@ import { UsageError } from "./input.js";
 import { KEEP_DAYS } from "./records.js";
 import { readTokens, type Tokens } from "./tokens.js";
 
-export const USAGE = `baton-server                            keeps the records in ./baton.db, for http://127.0.0.1:8080/records
-  --database <file or postgres://...>   where the records are; or the variable BATON_DATABASE
+export const USAGE = `baton-server                            stores records in ./baton.db, and serves them at http://127.0.0.1:8080/records
+  --database <file or postgres://...>   where to store the records; or BATON_DATABASE
   --token-file <file>                   the file with the token; or the token itself in the variable BATON_TOKEN
-  --previous-token-file <file>          a second token, during a change; or BATON_PREVIOUS_TOKEN
-  --read-token-file <file>              a token that only reads; or BATON_READ_TOKEN
+  --previous-token-file <file>          a second token, for rotating it; or BATON_PREVIOUS_TOKEN
+  --read-token-file <file>              a read-only token; or BATON_READ_TOKEN
   --host <address>                      the address to listen on (127.0.0.1)
   --port <number>                       the port to listen on (8080)
   --max-body <megabytes>                the largest record (5)
-  --max-rate <number>                   requests a second, of all game servers together (2000)
-  --log-level <level>                   debug tells every request (info)
+  --max-rate <number>                   total requests per second (2000)
+  --log-level <level>                   debug logs every request (info)
   --keep-days <number>                  how long a replaced version is kept (${KEEP_DAYS})
-  --backup <new file>                   copies the SQLite database, also while a server uses it, and ends
+  --backup <new file>                   backs up the SQLite database, even while a server is using it, and exits
   --version                             prints the version
 
-The variables may also stand in a file .env in this folder.`;
+The variables can also be set in a .env file in this folder.`;
 
 export interface Options extends Tokens {
 	readonly database: string;

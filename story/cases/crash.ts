@@ -66,11 +66,11 @@ function inOutage(world: World, open: OpenHost): Ending {
 	const before = player(first);
 	world.wait(PLAY_SECONDS);
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
-	world.trace.note("cloud", "the data stores fail");
+	world.trace.note("cloud", "DataStores fail");
 	world.wait(PLAY_SECONDS);
 	const since = crash(world, first);
 	outage.remove();
-	world.trace.note("cloud", "the data stores are back");
+	world.trace.note("cloud", "DataStores are back");
 	return ending(before, second.join(USER), since);
 }
 
@@ -111,10 +111,10 @@ function closeInOutage(world: World, open: OpenHost): Ending {
 	const before = player(first);
 	world.wait(PLAY_SECONDS);
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
-	world.trace.note("cloud", "the data stores fail");
+	world.trace.note("cloud", "DataStores fail");
 	first.server.shutdown();
 	outage.remove();
-	world.trace.note("cloud", "the data stores are back");
+	world.trace.note("cloud", "DataStores are back");
 	const since = world.now();
 	return ending(before, second.join(USER), since);
 }
@@ -124,7 +124,7 @@ function stallingHandsOver(world: World, open: OpenHost): Ending {
 	const before = player(first);
 	world.wait(PLAY_SECONDS);
 	const stall = world.faults.add({ service: "DataStore", server: first.server, effect: "failBefore" });
-	world.trace.note("cloud", `the data stores fail for ${first.server.name}`);
+	world.trace.note("cloud", `DataStores fail for ${first.server.name}`);
 	world.wait(PLAY_SECONDS);
 	const since = world.now();
 	const answer = second.join(USER);
@@ -136,7 +136,7 @@ function stallingHandsOver(world: World, open: OpenHost): Ending {
 export const crashRows: ReadonlyArray<HostCase> = [
 	{
 		id: "crash-play-kept",
-		title: "The server crashes: the player goes on from seconds before",
+		title: "The server crashes: the player loses only seconds",
 		promised: BACK,
 		body: playKept,
 	},
@@ -148,31 +148,31 @@ export const crashRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "crash-in-outage",
-		title: "The data stores have failed for 40 s when the server crashes",
+		title: "DataStores have been down for 40 s when the server crashes",
 		promised: BACK,
 		body: inOutage,
 	},
 	{
 		id: "crash-second-player",
-		title: "Somebody of the crashed server is back: the next one need not wait",
+		title: "One player of the crashed server is back: the next does not have to wait",
 		promised: { ...BACK, fastMaxSeconds: 0.5, maxSeconds: 2 },
 		body: secondPlayer,
 	},
 	{
 		id: "crash-one-instant",
-		title: "A gift in two updates, one side is saved, the server crashes: it is neither doubled nor gone",
+		title: "One side of a transfer is saved, and the server crashes: nothing is duplicated or lost",
 		promised: { ...BACK, outcome: "kept" },
 		body: oneInstant,
 	},
 	{
 		id: "close-in-outage",
-		title: "The server closes while the data stores fail: the player goes on with everything",
+		title: "The server shuts down during a DataStore outage: the player loses nothing",
 		promised: { ...BACK, maxLostSeconds: 0.1 },
 		body: closeInOutage,
 	},
 	{
 		id: "stalling-hands-over",
-		title: "The server lives and cannot save: it hands the player over with everything",
+		title: "The server is running but cannot save: it hands the player over without a loss",
 		promised: { outcome: "joined", fastMaxSeconds: 2, maxSeconds: 6, maxLostSeconds: 0.1 },
 		body: stallingHandsOver,
 	},

@@ -137,7 +137,7 @@ export const dropCases = [
 	storyCase(
 		"limited-drop",
 		"escrow",
-		"Four players on two servers race for three numbered swords; one server dies right after its sale",
+		"Four players on two servers race for three numbered swords; one server crashes right after its sale",
 		{ outcome: "committed", maxSeconds: 30 },
 		limitedDrop,
 	),

@@ -61,12 +61,12 @@ function outageAtLeave(world: World): Ending {
 	first.earn(joined(answer), 25);
 	const since = world.now();
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
-	world.trace.note("cloud", "the data stores fail for 40 s");
+	world.trace.note("cloud", "DataStores fail for 40 s");
 	first.server.leave(answer.player);
 	first.server.spawn(() => {
 		first.server.platform.task.wait(40);
 		outage.remove();
-		world.trace.note("cloud", "the data stores are back");
+		world.trace.note("cloud", "DataStores are back");
 	});
 	return inWithCoins(second.joinUntilIn(USER, REJOIN_SECONDS, 120), since);
 }
@@ -94,14 +94,14 @@ export const foundationCases = [
 	storyCase(
 		"crash-by-age",
 		GROUP,
-		"The server crashes; without presence its lock goes by age alone",
+		"The server crashes without heartbeats: its lock has to expire",
 		{ outcome: "joined", minSeconds: 239, maxSeconds: 250 },
 		crashByAge,
 	),
 	storyCase(
 		"outage-at-leave",
 		GROUP,
-		"The data stores fail for 40 s as the player leaves; nothing is lost",
+		"DataStores fail for 40 s as the player leaves; nothing is lost",
 		{ outcome: "joined", minSeconds: 40, maxSeconds: 60 },
 		outageAtLeave,
 	),

@@ -184,7 +184,7 @@ export const handoffRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "same-server-save-failed",
-		title: "Same server, leave save failed: the player goes on with the retained profile",
+		title: "Same server, leave save failed: the player keeps the unsaved profile",
 		promised: { outcome: "joined", fastMaxSeconds: 0.2, maxSeconds: 0.6 },
 		body: sameServerSaveFailed,
 	},
@@ -202,19 +202,19 @@ export const handoffRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "other-server-crashed",
-		title: "Another server crashed: its silence is proved, then its lock is taken",
+		title: "Another server crashed: its heartbeat expires, then its lock is taken",
 		promised: { outcome: "joined", minSeconds: 10, fastMaxSeconds: 12, maxSeconds: 13, maxLostSeconds: 3.5 },
 		body: otherServerCrashed,
 	},
 	{
 		id: "other-server-stalling",
-		title: "Another server alive, all data writes failing past the lock's age: it keeps its lock",
+		title: "Another server alive, but unable to save past the lock's timeout: it keeps its lock",
 		promised: { outcome: "kicked", minSeconds: 15, maxSeconds: 16.5 },
 		body: otherServerStalling,
 	},
 	{
 		id: "holder-without-handoff",
-		title: "The holder has no handoff: its lock changes hands by release or age alone",
+		title: "The holder has no handoff: its lock is freed only by a release or expiry",
 		promised: { outcome: "kicked", minSeconds: 15, maxSeconds: 16.5 },
 		body: holderWithoutHandoff,
 	},
@@ -232,7 +232,7 @@ export const handoffRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "lost-release-response",
-		title: "The leave save landed but its answer was lost: the rejoin recognizes it and takes the lock back",
+		title: "The leave save succeeded but its response was lost: the rejoin recognizes it and takes the lock back",
 		promised: { outcome: "joined", fastMaxSeconds: 0.2, maxSeconds: 1.2 },
 		body: lostReleaseResponse,
 	},

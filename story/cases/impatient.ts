@@ -50,7 +50,7 @@ function sellPet(market: Market): boolean {
 			seller.coins += TRADE_PRICE;
 		}),
 	);
-	tell(market, BUYER, `hears the trade's answer: ${sold.success ? sold.value : sold.error.type}`);
+	tell(market, BUYER, `gets the trade's result: ${sold.success ? sold.value : sold.error.type}`);
 	return sold.success && sold.value === "committed";
 }
 
@@ -136,7 +136,7 @@ export const impatientCases: ReadonlyArray<StoryCase> = [
 	storyCase(
 		"shop-during-trade",
 		"trade",
-		"A trader clicks Buy ten times a second during the trade: coins for one pet buy one",
+		"A trader clicks Buy ten times a second during the trade: the same coins are not spent twice",
 		PROMISED,
 		shopDuringTrade,
 	),

@@ -84,7 +84,7 @@ export const petCases: ReadonlyArray<StoryCase> = [
 	storyCase(
 		"crash-inventory",
 		"crash",
-		"The pet game crashes: four players with 200 pets each come back at one instant",
+		"The pet game crashes: four players with 200 pets each recover to the same moment",
 		BACK,
 		crashWithInventory,
 	),
@@ -98,7 +98,7 @@ export const petCases: ReadonlyArray<StoryCase> = [
 	storyCase(
 		"restart-with-notice",
 		"crash",
-		"Roblox announces a restart: all go on at once on the new server, with everything",
+		"Roblox announces a restart: everyone moves to the new server without a loss",
 		{ outcome: "joined", fastMaxSeconds: 0.5, maxSeconds: 2, maxLostSeconds: 0 },
 		restartWithNotice,
 	),

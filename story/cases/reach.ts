@@ -113,7 +113,7 @@ function giftByMail(world: World): Ending {
 	world.trace.note(server.name, `${giver.key} pays ${GIFT} coins for a gift, and has ${giver.data.coins} left`);
 	const since = world.now();
 	const answer = give(world, here);
-	world.trace.note(server.name, `the gift is stored: send answers "${answer}"`);
+	world.trace.note(server.name, `the gift is stored: send returns "${answer}"`);
 	server.crash();
 	const back = joined(there.join(USER));
 	const waitSeconds = world.now() - since;
@@ -174,7 +174,7 @@ function revertInPlay(world: World): Ending {
 	});
 	there.earn(profile, GIFT);
 	there.server.run(() => profile.save()).unwrap();
-	world.trace.note(here.server.name, `an earlier version of ${profile.key} is put back`);
+	world.trace.note(here.server.name, `an earlier version of ${profile.key} is restored`);
 	here.server.run(() => {
 		store.UpdateAsync(profile.key, () => $tuple(earlier));
 	});
@@ -206,14 +206,14 @@ export const reachCases = [
 	storyCase(
 		"gift-elsewhere",
 		GROUP,
-		"A gift to a friend on another server: the friend has it in play, and nobody is kicked",
+		"A gift to a friend on another server: it arrives during play, and nobody is kicked",
 		DELIVERED,
 		giftElsewhere,
 	),
 	storyCase(
 		"gift-twice-asked",
 		GROUP,
-		"Two servers send the same gift to somebody who has never played: it counts once",
+		"Two servers send the same gift to someone who has never played: it arrives once",
 		DELIVERED,
 		giftTwiceAsked,
 	),
@@ -241,14 +241,14 @@ export const reachCases = [
 	storyCase(
 		"edit-in-play",
 		GROUP,
-		"Support changes the data of a player on another server, and hears that they are stored",
+		"Support changes the data of a player on another server, and is told when it is saved",
 		{ outcome: "delivered", fastMaxSeconds: 2, maxSeconds: 7 },
 		editInPlay,
 	),
 	storyCase(
 		"revert-in-play",
 		GROUP,
-		"An earlier version is put back while its player plays: the next save does not write over it",
+		"A record is rolled back while its player is online: the next save does not overwrite it",
 		{ outcome: "restored", fastMaxSeconds: 1, maxSeconds: 5 },
 		revertInPlay,
 	),

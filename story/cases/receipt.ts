@@ -23,7 +23,7 @@ function openShop(host: GameServer): () => boolean {
 	return () => host.server.run(() => callback(receipt)) === Enum.ProductPurchaseDecision.PurchaseGranted;
 }
 
-/** The server dies before Roblox has its answer, so Roblox asks the next one, and once more. */
+/** The server crashes before Roblox has its answer, so Roblox asks the next one, and once more. */
 function crashBeforeAnswer(world: World): Ending {
 	const first = new GameServer(world);
 	const second = new GameServer(world);
@@ -46,7 +46,7 @@ export const receiptCases = [
 	storyCase(
 		"receipt-crash",
 		GROUP,
-		"The server dies right after a purchase was stored; Roblox asks the next one: granted once",
+		"The server crashes right after a purchase was stored; Roblox retries on the next: it is granted once",
 		{ outcome: "kept", maxSeconds: 30 },
 		crashBeforeAnswer,
 	),

@@ -77,7 +77,7 @@ function closeDuringTrade(world: World): Ending {
 	const friend = joined(host.join(FRIEND));
 	host.tellCoins("at the start", [a, b, friend]);
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
-	world.trace.note("cloud", "the data stores fail");
+	world.trace.note("cloud", "DataStores fail");
 	world.trace.note(host.server.name, `${a.key} pays ${b.key} ${PRICE} coins by a trade`);
 	host.server.spawn(() => pay(traders));
 	world.wait(1);
@@ -89,7 +89,7 @@ function closeDuringTrade(world: World): Ending {
 	world.wait(OUTAGE_SECONDS);
 	host.server.shutdown();
 	outage.remove();
-	world.trace.note("cloud", "the data stores are back");
+	world.trace.note("cloud", "DataStores are back");
 	const since = world.now();
 	const fresh = new GameServer(world);
 	const payee = joined(fresh.join(B));
@@ -118,7 +118,7 @@ interface LastWrite {
 	readonly of?: number;
 }
 
-/** The server dies right after that write; its sibling, where it has one that is still under way, is lost with it. */
+/** The server crashes right after that write; its sibling, where it has one that is still under way, is lost with it. */
 function interrupted(last: LastWrite): (world: World) => Ending {
 	return (world) => {
 		const traders = twoTraders(world);
@@ -192,7 +192,7 @@ export const tradeCases = [
 		storyCase(
 			`trade-interrupted-${index + 1}`,
 			GROUP,
-			`The server dies after ${title} (write ${index + 1}); both load on a fresh server`,
+			`The server crashes after ${title} (write ${index + 1}); both load on a fresh server`,
 			{ outcome, maxSeconds: 30 },
 			interrupted(last),
 		),
@@ -200,28 +200,28 @@ export const tradeCases = [
 	storyCase(
 		"trade-lost-decision-answer",
 		GROUP,
-		"The decision lands but its answer is lost: the trade finds out that it is committed",
+		"The commit succeeds but its response is lost: the trade finds out that it is committed",
 		{ outcome: "committed", maxSeconds: 4 },
 		lostDecisionAnswer,
 	),
 	storyCase(
 		"trade-crash-takeover",
 		GROUP,
-		"The server dies between prepare and decision: the taker of the lock settles the trade",
+		"The server crashes between prepare and decision: the next server resolves the trade",
 		{ outcome: "aborted", minSeconds: 9, maxSeconds: 16 },
 		crashTakeover,
 	),
 	storyCase(
 		"close-during-trade",
 		GROUP,
-		"A server shuts down while an outage holds up a trade: the next server commits it, and no coin is copied or lost",
+		"A server shuts down while an outage holds up a trade: the next server commits it, and no coin is duplicated or lost",
 		{ outcome: "committed", maxSeconds: 16, maxLostSeconds: 0 },
 		closeDuringTrade,
 	),
 	storyCase(
 		"trade-duplicate-id",
 		GROUP,
-		"A trade id that has committed is recognized and not made again",
+		"A trade id that has committed is not applied again",
 		{ outcome: "duplicate", maxSeconds: 0.1 },
 		duplicateId,
 	),

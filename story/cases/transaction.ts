@@ -115,7 +115,7 @@ function mixedStores(world: World): Ending {
 	return { outcome: isMoved ? outcomeOf(result) : "refused", waitSeconds: upTo - since, since, upTo };
 }
 
-/** The server dies at the marker's write; a fresh one loads the player and fetches the guild. */
+/** The server crashes at the marker's write; a fresh one loads the player and fetches the guild. */
 function crashAtMarker(effect: "crashBefore" | "crashAfter"): (world: World) => Ending {
 	return (world) => {
 		const { host, a } = twoPlayers(world);
@@ -204,21 +204,21 @@ export const transactionCases = [
 	storyCase(
 		"transaction-crash-before-marker",
 		GROUP,
-		"The server dies before the marker: player and guild are read on a fresh server",
+		"The server crashes before the marker: player and guild are read on a fresh server",
 		{ outcome: "aborted", maxSeconds: 30 },
 		crashAtMarker("crashBefore"),
 	),
 	storyCase(
 		"transaction-crash-after-marker",
 		GROUP,
-		"The server dies right after the marker: player and guild are read on a fresh server",
+		"The server crashes right after the marker: player and guild are read on a fresh server",
 		{ outcome: "committed", maxSeconds: 30 },
 		crashAtMarker("crashAfter"),
 	),
 	storyCase(
 		"transaction-unknown-marker",
 		GROUP,
-		"The marker does not answer: the players play on, and keep that once it does",
+		"The marker write times out: the players keep playing, and lose nothing",
 		{ outcome: "unknown", minSeconds: 14, maxSeconds: 30 },
 		unknownMarker,
 	),

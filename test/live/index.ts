@@ -47,7 +47,7 @@ export function runLiveCheck(): void {
 		const minutes = string.format("%d min %02d s", (clock() - began) / 60, (clock() - began) % 60);
 		const sums = sections.map((section) => section.summary()).join(", ");
 		const head = `Baton's live check (${place}): ${state} ${minutes}. ${sums}.`;
-		const cases = silent === undefined ? player.section.text() : `No case was played. ${silent}`;
+		const cases = silent === undefined ? player.section.text() : `No case was run. ${silent}`;
 		const differences = sections.reduce((all, section) => [...all, ...section.differences()], new Array<string>());
 		return [head, ...differences, cases, ...others.map((section) => section.text())].join("\n\n");
 	};

@@ -17,9 +17,9 @@ async function checkHeadline(place: string): Promise<void> {
 	const { lostSeconds, waitSeconds, spillWaitSeconds, updates = NaN, misses } = results[0]!;
 	const readme = readFileSync(fromRoot("README.md"), "utf8");
 	const rows = {
-		"Play lost": lostSeconds,
-		"Playing again": Math.max(waitSeconds, spillWaitSeconds),
-		"Data store updates": updates,
+		"Progress lost": lostSeconds,
+		"Back in the game": Math.max(waitSeconds, spillWaitSeconds),
+		"DataStore writes": updates,
 	};
 	const problems = Object.entries(rows).flatMap(([row, measured]) => {
 		const told = Number(new RegExp(`^\\| ${row}\\D*([\\d.]+)`, "m").exec(readme)?.[1]);

@@ -23,7 +23,7 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 		}),
 	);
 	const table = markdownTable([
-		["Players", "Longest frame, ms", "Lost, s", "Crashes with a torn gift"],
+		["Players", "Longest frame, ms", "Lost, s", "Crashes with a split transfer"],
 		...results.map(({ scanned, frameSeconds, lostSeconds, tornCrashes }) => [
 			scanned,
 			(1000 * frameSeconds).toFixed(0),

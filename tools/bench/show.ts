@@ -89,7 +89,7 @@ export function crashesText(cells: ReadonlyArray<BenchCell>): string {
 		if (crashes === undefined) return [];
 		const { count, kicked, waits, lost } = crashes;
 		const [wait, play] = [waits, lost].map((spread) => spreadText(spread, " (median), at most "));
-		return [`${profile}: ${count} crashes, ${kicked} kicked; in after ${wait}; play lost: ${play}`];
+		return [`${profile}: ${count} crashes, ${kicked} kicked; in after ${wait}; progress lost: ${play}`];
 	});
 	return lines.join("\n");
 }

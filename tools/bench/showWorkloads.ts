@@ -30,7 +30,7 @@ export function matrixTable(results: ReadonlyArray<CrashResult>): string {
 		return own.length === 0 ? [] : [[name, ...cells]];
 	});
 	const title = `${results[0]?.library}, ${[...new Set(bySize.map(({ players }) => players))].join(" / ")} players`;
-	const head = [title, "Lost, s", "Wait, s", "Torn gifts", "Kicks", "Updates", "Bytes, %", "Units, %"];
+	const head = [title, "Lost, s", "Wait, s", "Split transfers", "Kicks", "Updates", "Bytes, %", "Units, %"];
 	return markdownTable([head, ...rows]);
 }
 
@@ -41,12 +41,12 @@ export function headlineTable(results: ReadonlyArray<CrashResult>): string | und
 	if (columns.length < LIBRARIES.length) return undefined;
 	const row = (title: string, text: (result: CrashResult) => string): Array<string> => [title, ...columns.map(text)];
 	return markdownTable([
-		[`${columns[0]!.crashes} crashes of \`${HEADLINE.workload}\`, ${HEADLINE.players} players`, ...LIBRARIES],
-		row("Play lost, at worst", ({ lostSeconds }) => `${lostSeconds.toFixed(1)} s`),
-		row("Playing again, at worst", (each) => `${each.kicked > 0 ? "kicked " : ""}after ${waitOf(each)} s`),
-		row("Gifts doubled or gone", ({ torn, gifts }) => `${torn} of ${gifts}`),
-		row("Give, leave, crash: items copied", ({ copied, partings }) => `${copied} of ${partings}`),
-		row("Data store updates a player-minute", updatesOf),
+		[`${columns[0]!.crashes} crashes, ${HEADLINE.players} players`, ...LIBRARIES],
+		row("Progress lost, worst case", ({ lostSeconds }) => `${lostSeconds.toFixed(1)} s`),
+		row("Back in the game, worst case", (each) => `${each.kicked > 0 ? "kicked " : ""}after ${waitOf(each)} s`),
+		row("Transfers duplicated or destroyed", ({ torn, gifts }) => `${torn} of ${gifts}`),
+		row("Successful dupe exploits", ({ copied, partings }) => `${copied} of ${partings}`),
+		row("DataStore writes per player per minute", updatesOf),
 	]);
 }
 
@@ -56,6 +56,6 @@ export function churnTable({ servers, quarters }: ChurnResult): string {
 		["Most left behind, up to server", ...quarters.map((_, at) => String(Math.ceil(((at + 1) * servers) / 4)))],
 		["Bytes in MemoryStore", ...quarters.map(({ memoryBytes }) => String(memoryBytes))],
 		["Keys in MemoryStore", ...quarters.map(({ memoryKeys }) => String(memoryKeys))],
-		["Spills in the data store", ...quarters.map(({ spills }) => String(spills))],
+		["Spills in the DataStore", ...quarters.map(({ spills }) => String(spills))],
 	]);
 }

@@ -34,7 +34,7 @@ function titleOf(result: Result): string {
 
 function tradesTable(results: ReadonlyArray<TradeResult>): string {
 	return markdownTable([
-		["20 players", "Lost, s", "Torn gifts", "Save, p95, s", "Save, at most, s"],
+		["20 players", "Lost, s", "Split transfers", "Save, p95, s", "Save, at most, s"],
 		...results.map((result) => [
 			titleOf(result),
 			result.lostSeconds.toFixed(1),
@@ -47,7 +47,7 @@ function tradesTable(results: ReadonlyArray<TradeResult>): string {
 
 function endsTable(results: ReadonlyArray<EndResult>): string {
 	return markdownTable([
-		["20 players", "Ends in a stuck trade", "Lost, s", "Torn gifts", "Wait, s"],
+		["20 players", "Ends in a stuck trade", "Lost, s", "Split transfers", "Wait, s"],
 		...results.map((result) => [
 			titleOf(result),
 			`${result.stuck} of ${result.ends}`,

@@ -21,7 +21,7 @@ npm run bench -- --write   writes the tables into the docs
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
-npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the play lost
+npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
 npm run bench -- --desk    times the admin CLI on 500 players, from a file and by the library; takes --write
 npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records; takes --write
@@ -98,8 +98,8 @@ async function main(): Promise<void> {
 	}
 	const place = await makeTestPlace();
 	if (given.desk === true) {
-		const table = markdownTable(await step("measure the desk", benchDesk));
-		if (write === true) writeTable("the times of the desk", `${machine()}\n\n${table}`);
+		const table = markdownTable(await step("measure the admin CLI", benchDesk));
+		if (write === true) writeTable("the admin CLI's requests", `${machine()}\n\n${table}`);
 		print(table);
 		return;
 	}

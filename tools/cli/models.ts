@@ -4,7 +4,7 @@ import { readArguments } from "../lib/usage.ts";
 
 const USAGE = `npm run models              searches every case of the protocol's models, then takes each of their switches away;
                             fails if a case ends otherwise than expected, or the lack of a switch goes unnoticed
-npm run models -- <words>   runs only the checks whose lines hold all of the words
+npm run models -- <words>   runs only the checks whose lines contain all of the words
 npm run models -- --trace   shows the way to each expected violation too`;
 
 const { values, positionals } = readArguments(USAGE, process.argv.slice(2), { trace: { type: "boolean" } });

@@ -13,7 +13,7 @@ import { buildLine, isLeft, ruleLine, summary, survivorTable } from "../mutate/s
 
 const USAGE = `npm run mutate                breaks each numbered rule of the protocol, and fails where no spec notices
 npm run mutate -- 4.3 5 T2    only these rules
-npm run mutate -- <words>     breaks each file of src/ whose path holds one of the words, in many small ways, and shows
+npm run mutate -- <words>     breaks each file of src/ whose path contains one of the words, in many small ways, and shows
                               what no spec notices; --thorough lets every spec run that comes by a fault
 npm run mutate -- --changed   the files that differ from the last commit but one; --changed=main: from another
 npm run mutate -- --search    plays the broken builds of locks, tails and commits against the random search alone, each up

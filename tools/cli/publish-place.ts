@@ -5,8 +5,8 @@ import { makeExamplePlace } from "../lib/example.ts";
 import { textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 
-const USAGE = `npm run publish-place              overwrites a place with the example game, and gives it to players
-npm run publish-place -- --saved   only to its developers`;
+const USAGE = `npm run publish-place              overwrites a place with the example game, and publishes it
+npm run publish-place -- --saved   saves it without publishing`;
 
 const { isDryRun, rest } = readCloudArguments(USAGE, /^--saved$/);
 try {

@@ -8,7 +8,7 @@ import { checkTutorials } from "../lib/tutorials.ts";
 const USAGE = `npm run test:chaos                  plays ProfileStore's and ProfileService's tutorial games under the kit's chaos,
                                     200 games each on the original and on Baton
 npm run test:chaos -- --games <n>   so many games
-npm run test:chaos -- --compare     also prints the tally of each original beside that of Baton`;
+npm run test:chaos -- --compare     also prints the summaries of both, side by side`;
 
 function readArguments() {
 	const options = {

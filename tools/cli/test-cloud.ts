@@ -10,7 +10,7 @@ import { buildBinaryTestPlace, makeSpecPlace } from "../lib/testPlace.ts";
 const TASKS = 8;
 
 const USAGE = `npm run test:cloud              overwrites a place with the specs, and runs them on real Roblox servers
-npm run test:cloud -- <words>   only those whose path holds all of the words, in one task`;
+npm run test:cloud -- <words>   only those whose path contains all of the words, in one task`;
 
 const { isDryRun, rest: words } = readCloudArguments(USAGE, /^(?!-)[\w./-]+$/);
 try {

@@ -15,7 +15,7 @@ import { makeModel } from "../release/model.ts";
 const REPORT = fromRoot("build", "live-report.md");
 
 const { isDryRun } = readCloudArguments(
-	"npm run test:live   runs Baton.rbxm on two real servers, and sets what they measure beside the emulator",
+	"npm run test:live   runs Baton.rbxm on two real servers, and compares their measurements with the emulator",
 );
 try {
 	let target = isDryRun ? undefined : readTarget(process.env, "key");

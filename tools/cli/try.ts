@@ -3,7 +3,7 @@ import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print } from "../lib/report.ts";
 import { buildPage, servePage } from "../page/build.ts";
 
-const USAGE = `npm run try                  builds the page and serves it on this machine
+const USAGE = `npm run try                  builds the playground and serves it on this computer
 npm run try -- --build       only builds it, into build/page: static files for any host
 npm run try -- --port <n>    serves it on another port than 4173`;
 

@@ -12,10 +12,10 @@ interface Panel {
 }
 
 const PANELS: ReadonlyArray<Panel> = [
-	{ title: "Play lost in a crash, at worst", page: "README.md", row: "Play lost", unit: " s" },
-	{ title: "Wait after a crash, at worst", page: "README.md", row: "Playing again", unit: " s" },
+	{ title: "Progress lost in a crash, worst case", page: "README.md", row: "Progress lost", unit: " s" },
+	{ title: "Wait after a crash, worst case", page: "README.md", row: "Back in the game", unit: " s" },
 	{ title: "Wait for a hop, median", page: "docs/internals/benchmarks.md", row: "A hop from", unit: " s" },
-	{ title: "Updates a player-minute", page: "README.md", row: "Data store updates", unit: "" },
+	{ title: "Writes per player per minute", page: "README.md", row: "DataStore writes", unit: "" },
 ];
 const LIBRARIES = ["Baton", "ProfileStore", "ProfileService", "Lapis"];
 

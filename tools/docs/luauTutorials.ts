@@ -78,7 +78,7 @@ async function followTradeWindow(game: string): Promise<void> {
 	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
 	writeGame(game, { "src/chaos.luau": luauOf(page)[3]! });
 	const search = ["chaos", projectOf(game), "--games", "5"];
-	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Gifts and trades in the data +[1-9]/);
+	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Transfers and trades in the data +[1-9]/);
 	writeGame(game, { [script]: readFileSync(join(game, script), "utf8").replace(TAKES_PET, "") });
 	await expectKit(
 		page,

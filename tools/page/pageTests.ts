@@ -310,7 +310,7 @@ async function controls({ open }: PageSetting): Promise<void> {
 	const row = page.locator(".events li button").nth(5);
 	await row.click();
 	assert.equal(await clock(page), Number(await row.locator(".when").innerText()));
-	await page.getByLabel("with every beat").check();
+	await page.getByLabel("with every heartbeat").check();
 	assert.ok((await page.locator(".events li").count()) > 20);
 	await page.locator(".chart svg").waitFor();
 	// At its start the record is S1's; at the end it is S2's and S1 has crashed.
@@ -369,16 +369,16 @@ async function mishaps({ open }: PageSetting): Promise<void> {
 	const again = await open(new URL(page.url()).search);
 	assert.equal((await verdict(again)).trace, crashed.trace, "the link has the fault");
 	await again.close();
-	await button(page, "Take it back").click();
+	await button(page, "Remove it").click();
 	await page.locator(".mishaps li").waitFor({ ...READY, state: "detached" });
 	await ready(page);
 	assert.equal((await verdict(page)).trace, plain.trace, "taken back, it is as it was");
-	for (const name of ["Lose the next message", "Fail the next write", "Stop the beats of S1"]) {
+	for (const name of ["Lose the next message", "Fail the next write", "Stop the heartbeats of S1"]) {
 		await button(page, name).click();
 		await page.locator(".mishaps li").waitFor(READY);
 		await ready(page);
 		assert.notEqual((await verdict(page)).outcome, "", `${name}: it has an end`);
-		await button(page, "Take it back").click();
+		await button(page, "Remove it").click();
 		await page.locator(".mishaps li").waitFor({ ...READY, state: "detached" });
 	}
 	const bad = await open("?case=other-server-connected&mishaps=burn%403", {}).catch(() => undefined);

@@ -16,28 +16,29 @@ function seconds(value: number | undefined): string {
 export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
 	{
 		id: "other-server-connected",
-		event: "A player joins a second server before the first has let go.",
-		ending: ({ waitSeconds }) => `The player is in after ${seconds(waitSeconds)}, with the latest data.`,
+		event: "A player joins a second server before the first has released the session lock.",
+		ending: ({ waitSeconds }) => `The player loads after ${seconds(waitSeconds)}, with the latest data.`,
 	},
 	{
 		id: "crash-play-kept",
 		event: "A server crashes in the middle of play.",
 		ending: ({ waitSeconds, lostSeconds }) =>
-			`The player is back after ${seconds(waitSeconds)}, and has lost ${seconds(lostSeconds)} of play.`,
+			`The player is back after ${seconds(waitSeconds)}, and has lost ${seconds(lostSeconds)} of progress.`,
 	},
 	{
 		id: "close-in-outage",
-		event: "A server shuts down while the data stores fail.",
-		ending: ({ lostSeconds }) => `The player goes on elsewhere, and has lost ${seconds(lostSeconds)} of play.`,
+		event: "A server shuts down during a DataStore outage.",
+		ending: ({ lostSeconds }) =>
+			`The player joins another server, and has lost ${seconds(lostSeconds)} of progress.`,
 	},
 	{
 		id: "trade-interrupted-5",
 		event: "A server crashes halfway through saving a trade.",
-		ending: () => "Both players have what they traded for. Nothing is copied or lost.",
+		ending: () => "Both players have what they traded for. Nothing is duplicated or lost.",
 	},
 	{
 		id: "receipt-crash",
-		event: "A server crashes during a purchase, and Roblox reports it again.",
+		event: "A server crashes during a purchase, and Roblox retries it.",
 		ending: () => "The buyer gets the coins exactly once.",
 	},
 ];

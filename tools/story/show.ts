@@ -22,23 +22,23 @@ const green = (text: string): string => coloured(32, text);
 const grey = (text: string): string => coloured(90, text);
 
 const SERVICES: Readonly<Record<Profile, string>> = {
-	fast: "quick services",
-	near: "the delays of Roblox's servers",
-	live: "the delays of Studio",
+	fast: "minimal latencies",
+	near: "Roblox's latencies",
+	live: "Studio's latencies",
 };
 
 const OUTCOMES: Readonly<Record<string, string>> = {
-	joined: "the player is in, with the right data",
-	kicked: "the player is sent away, and the data stay as they were",
-	kept: "the data come through intact",
-	committed: "it counts, and everybody has what they are due",
-	cancelled: "the game calls it off, and nothing changes",
-	aborted: "it does not take place, and everybody has what they had",
-	unknown: "the caller hears that it is not decided yet",
-	duplicate: "it is recognized, and not made again",
-	delivered: "whoever it is for has it, once",
-	restored: "the earlier version stands",
-	erased: "nothing of the player is stored",
+	joined: "the player loads with the right data",
+	kicked: "the player is kicked, and the data is unchanged",
+	kept: "the data is intact",
+	committed: "it is saved for everyone",
+	cancelled: "the game cancels it, and nothing changes",
+	aborted: "it is rolled back for everyone",
+	unknown: "the call returns undecided",
+	duplicate: "it is not applied again",
+	delivered: "the recipient gets it exactly once",
+	restored: "the restored version is kept",
+	erased: "none of the player's data remains",
 };
 
 const COUNTS = {
@@ -91,7 +91,7 @@ function promiseText(promised: Promised, profile: Profile): string {
 	const most = profile === "fast" ? fastMaxSeconds : maxSeconds;
 	let wait = most === undefined ? "" : ` within ${most} s`;
 	if (minSeconds !== undefined) wait = ` after ${minSeconds}${most === undefined ? "" : ` to ${most}`} s`;
-	return `${outcome}${wait}${maxLostSeconds === undefined ? "" : `, at most ${maxLostSeconds} s of play lost`}`;
+	return `${outcome}${wait}${maxLostSeconds === undefined ? "" : `, at most ${maxLostSeconds} s of progress lost`}`;
 }
 
 function isKeptIn(played: PlayedCase, profile: Profile): boolean {
@@ -103,7 +103,7 @@ function isKeptIn(played: PlayedCase, profile: Profile): boolean {
 function comparison(played: PlayedCase, profile: Profile): Array<string> {
 	const { measured, failure } = played[profile];
 	const { outcome, waitSeconds, lostSeconds } = measured;
-	const lost = lostSeconds === undefined ? "" : `, ${lostSeconds.toFixed(2)} s of play lost`;
+	const lost = lostSeconds === undefined ? "" : `, ${lostSeconds.toFixed(2)} s of progress lost`;
 	const happened =
 		failure === undefined ? `${outcome} after ${waitSeconds.toFixed(2)} s${lost}` : "an error ended the case";
 	return [
@@ -122,7 +122,7 @@ function details(played: PlayedCase, width: number): Array<string> {
 /** A few cases in plain words, and every case that has broken its promise. Throws if one of the few was not played. */
 function highlightsText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
-		`Baton has played ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers. ` +
+		`Baton ran ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers. ` +
 		`Among them, with ${SERVICES.near}:`;
 	const kept = HIGHLIGHTS.flatMap(({ id, event, ending }) => {
 		const played = cases.find((one) => one.id === id);
@@ -137,11 +137,11 @@ function highlightsText(cases: ReadonlyArray<PlayedCase>, width: number): string
 /** All cases: what each is about, how it ended, and how long that took. */
 function overviewText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
-		`Baton has played ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers, each with ` +
+		`Baton ran ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers, each with ` +
 		`${SERVICES.fast} ("fast"), ${SERVICES.near} ("near") and ${SERVICES.live} ("live"). ` +
-		`The columns give how a case ended, how long ` +
+		`The columns show the outcome, how long ` +
 		`its player or caller waited in each run, the longest wait that Baton promises ("limit"), and the most ` +
-		`play that a crash cost ("lost"), all in seconds.`;
+		`progress that a crash lost ("lost"), all in seconds.`;
 	const cellsOf = (played: PlayedCase): Array<string> => {
 		const { outcome, maxSeconds } = played.promised;
 		const runs = PROFILES.map((profile) => played[profile].measured);
@@ -160,7 +160,7 @@ function overviewText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 /** The requests that each case costs. */
 function countsText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const intro =
-		`What each case costs: data store "writes" and "removes", sequential "rounds" of those, "messages" between ` +
+		`What each case costs: DataStore "writes" and "removes", sequential "rounds" of those, "messages" between ` +
 		`servers, and MemoryStore calls ("presence"). Where the runs differ, the numbers are those of ` +
 		`${PROFILES.join("/")}.`;
 	const cellsOf = (played: PlayedCase): Array<string> =>
@@ -185,7 +185,7 @@ function caseText(played: PlayedCase, profile: Profile, isTraced: boolean, width
 	const { outcome } = played.promised;
 	return [
 		bold(wrap(`${played.id}: ${played.title}.`, width)),
-		wrap(`Played with ${SERVICES[profile]} (${profile}) on emulated servers, named S1, S2, …`, width),
+		wrap(`Run with ${SERVICES[profile]} (${profile}) on emulated servers, named S1, S2, …`, width),
 		"",
 		...lines,
 		// The same for the same seed, here and on the page.
@@ -198,7 +198,7 @@ function caseText(played: PlayedCase, profile: Profile, isTraced: boolean, width
 
 function verdictText(cases: ReadonlyArray<PlayedCase>, width: number): string {
 	const broken = cases.filter(({ ok }) => !ok).map(({ id }) => id);
-	if (cases.length === 0) return red("No case was played.");
+	if (cases.length === 0) return red("No case was run.");
 	if (broken.length > 0) return red(wrap(`A promise is broken: ${broken.join(", ")}.`, width));
 	return green(`Every promise is kept${cases.length > 1 ? `, in all ${cases.length} cases` : ""}.`);
 }
@@ -235,7 +235,7 @@ function hintsText(view: View): string {
 	if (isBrief(view)) hints.push(`All cases:       ${start}--all`);
 	if (only === undefined) hints.push(`One case:        ${start}<case>, such as limited-drop`);
 	else {
-		if (profile === "fast") hints.push(`Other delays:    ${same}--near or --live`);
+		if (profile === "fast") hints.push(`Other latencies: ${same}--near or --live`);
 		if (trace !== true) hints.push(`Every call:      ${same}${profile === "fast" ? "" : `--${profile} `}--trace`);
 	}
 	if (counts !== true) hints.push(`Request counts:  ${same}--counts`);

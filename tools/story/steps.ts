@@ -15,7 +15,7 @@ const BOOKKEEPING = /^(?:CKTails|CKServers)\/|\/CKProbe_/;
 
 const FAULTS: Readonly<Record<string, string>> = {
 	failBefore: "fails",
-	loseAnswer: "loses its answer",
+	loseAnswer: "loses its response",
 	hang: "hangs",
 	delay: "is delayed",
 };
@@ -25,7 +25,7 @@ const EVENTS: ReadonlyArray<readonly [RegExp, string]> = [
 	[/^crash$/, "CRASHES"],
 	[/^shutdown .*/, "begins to shut down"],
 	[/^closed$/, "has shut down"],
-	[/^restart in/, "hears of a restart in"],
+	[/^restart in/, "is told of a restart in"],
 	[/^join (\d+)$/, "Player $1 joins"],
 	[/^leave (\d+)$/, "Player $1 leaves"],
 	[/^kick (\d+): (.*)/, 'Player $1 is kicked: "$2"'],

@@ -52,7 +52,7 @@ test("the Markdown has a table a part, a row a case, both latency profiles in a 
 
 test("what became of players after crashes is a line for each latency profile", () => {
 	const text =
-		"live: 3 crashes, 1 kicked; in after 9.9 s (median), at most 12.0 s; play lost: 1.5 s (median), at most 3.0 s";
+		"live: 3 crashes, 1 kicked; in after 9.9 s (median), at most 12.0 s; progress lost: 1.5 s (median), at most 3.0 s";
 	assert.equal(crashesText(BENCH.cells), text);
 });
 

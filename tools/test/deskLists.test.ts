@@ -237,8 +237,8 @@ test("the lines of a row stay apart in one line", () => {
 		"It is old. a: 1 becomes 2; b: 3 becomes 4. These go: one; two. That is all.",
 	);
 	assert.equal(
-		oneLine(["Player_7", ...JSON.stringify({ a: [1], b: 2 }, undefined, 2).split("\n"), "No server has it."]),
-		'Player_7: { "a": [ 1 ], "b": 2 }. No server has it.',
+		oneLine(["Player_7", ...JSON.stringify({ a: [1], b: 2 }, undefined, 2).split("\n"), "It is not locked."]),
+		'Player_7: { "a": [ 1 ], "b": 2 }. It is not locked.',
 	);
 });
 
@@ -315,7 +315,7 @@ test("a pipe is read only up to the limit", { skip: process.platform === "win32"
 test("a preview shows the changed paths, and the first of each field", () => {
 	const pets = Array.from({ length: 80_000 }, (_, id) => ({ id, level: 1 }));
 	const reordered = pets.map(({ id, level }) => ({ level, id }));
-	assert.deepEqual(changeWords({ pets }, { pets: reordered }), ["  The data are the same."]);
+	assert.deepEqual(changeWords({ pets }, { pets: reordered }), ["  The data is the same."]);
 	const levelled = pets.map((pet) => (pet.id === 200 ? { ...pet, level: 9 } : pet));
 	assert.deepEqual(changeWords({ pets }, { pets: levelled }), ["  pets[201].level: 1 becomes 9"]);
 	assert.deepEqual(changeWords({ pets }, { pets: pets.filter(({ id }) => id !== 3 && id !== 70_000) }), [

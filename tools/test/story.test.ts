@@ -88,7 +88,7 @@ const TIMELINE: ReadonlyArray<TimelineEntry> = [
 const PLAYED: PlayedCase = {
 	id: "transaction-lockless-contention",
 	group: "transaction",
-	title: "Four players on two servers race for three numbered swords; one server dies right after its sale",
+	title: "Four players on two servers race for three numbered swords; one server crashes right after its sale",
 	promised: { outcome: "joined", maxSeconds: 13, fastMaxSeconds: 12, maxLostSeconds: 4 },
 	fast: { measured: { ...MEASURED, rounds: 8, lostSeconds: 3 }, timeline: TIMELINE },
 	near: { measured: { ...MEASURED, rounds: 8, waitSeconds: 11.5 }, timeline: [event(1, "start")] },
@@ -129,8 +129,8 @@ test("only a server that a player has joined is said to save that player", () =>
 test("a call fails after the outage that begins at the same moment", () => {
 	const failed = call(1.0006, "DataStore.UpdateAsync PlayerData/Player_7: failed, answered 1.100, fault failBefore");
 	assert.deepEqual(
-		stepsOf([event(1.0006, "the data stores fail", "cloud"), failed]).map(({ text }) => text),
-		["the data stores fail", "a DataStore call fails"],
+		stepsOf([event(1.0006, "DataStores fail", "cloud"), failed]).map(({ text }) => text),
+		["DataStores fail", "a DataStore call fails"],
 	);
 });
 

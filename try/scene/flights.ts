@@ -99,11 +99,12 @@ function targetOf(
 	const owner = servers.find(({ jobId }) => jobId === key)?.name;
 	if (owner === undefined) return undefined;
 	if (store === tails.map) {
-		const verb = owner === server ? "not saved yet" : op === "GetAsync" ? "what is left?" : "close";
+		const verb = owner === server ? "not saved yet" : op === "GetAsync" ? "read log" : "close";
 		return { anchor: tailsAnchor(owner), label: op === "RemoveAsync" ? "remove" : verb };
 	}
 	if (store !== presence.map) return undefined;
-	const label = op === "SetAsync" ? "beat" : op === "GetAsync" ? (owner === server ? "mine?" : "alive?") : "stop";
+	const label =
+		op === "SetAsync" ? "heartbeat" : op === "GetAsync" ? (owner === server ? "mine?" : "alive?") : "stop";
 	return { anchor: presenceAnchor(owner), label };
 }
 

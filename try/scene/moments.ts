@@ -49,25 +49,25 @@ function deed(recording: Recording, call: RecordedCall): string {
 	const { server, service, op, store = "", key } = call;
 	const owner = servers.find(({ jobId, topic }) => jobId === key || topic === store)?.name;
 	if (service === "MemoryStore" && store === presence.map && owner !== undefined) {
-		if (op === "GetAsync") return owner === server ? "looks for its own beat" : `looks for the beat of ${owner}`;
-		return op === "SetAsync" ? "beats" : "takes its beat away";
+		if (op === "GetAsync") return owner === server ? "reads its own heartbeat" : `reads the heartbeat of ${owner}`;
+		return op === "SetAsync" ? "sends a heartbeat" : "removes its heartbeat";
 	}
 	if ((store === tails.map && op === "ListKeysAsync") || (store === ROSTER && op === "GetSortedAsync"))
-		return "looks for crashed servers to clear away";
+		return "looks for crashed servers";
 	if (store === ROSTER)
-		return op === "RemoveAsync" ? "updates the list of servers" : "checks in on the list of servers";
+		return op === "RemoveAsync" ? "updates the list of servers" : "renews its entry in the list of servers";
 	if (store === tails.map && owner !== undefined) {
-		const where = service === "DataStore" ? ", in the data store" : "";
-		if (op === "RemoveAsync") return `clears away what ${owner} kept${where}`;
-		if (owner === server) return `keeps what is not saved yet${where}`;
-		return `${op === "GetAsync" ? "reads" : "closes"} what ${owner} has not saved${where}`;
+		const where = service === "DataStore" ? ", in the DataStore" : "";
+		if (op === "RemoveAsync") return `removes the log of ${owner}${where}`;
+		if (owner === server) return `logs its unsaved changes${where}`;
+		return `${op === "GetAsync" ? "reads" : "closes"} the log of ${owner}${where}`;
 	}
 	if (service === "Messaging" && owner !== undefined) {
 		if (op === "PublishAsync") return saidIn(recording, call, owner).text;
 		if (op !== "Deliver") return "listens for messages";
 		const published = calls.find(({ id }) => id === call.published);
 		return published === undefined
-			? "hears a message"
+			? "receives a message"
 			: `hears: ${published.server} ${saidIn(recording, published, owner).text}`;
 	}
 	return `${op} ${store}${key !== undefined ? `/${key}` : ""}`;
@@ -86,12 +86,12 @@ function answerOf({
 	const why = fault !== undefined ? ` (${fault})` : "";
 	const after = answeredAt !== undefined && answeredAt > at ? ` after ${(answeredAt - at).toFixed(2)} s` : "";
 	if (outcome === "failed") {
-		const lost = wrote ? "stored, but the answer is lost" : (failure ?? "lost");
+		const lost = wrote ? "stored, but the response is lost" : (failure ?? "lost");
 		return { answer: `${lost}${why}`, tone: "bad" };
 	}
 	if (outcome === "cancelled") return { answer: `wrote nothing${after}`, tone: "warn" };
 	if (outcome === "pending") {
-		return { answer: `${appliedAt !== undefined ? "stored, " : ""}not answered by the end${why}`, tone: "warn" };
+		return { answer: `${appliedAt !== undefined ? "stored, " : ""}no response by the end${why}`, tone: "warn" };
 	}
 	const done = service === "DataStore" ? (wrote ? "stored" : "read") : service === "Messaging" ? "" : "ok";
 	return { answer: `${done}${after}${why}`.trim(), tone: "good" };

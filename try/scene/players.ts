@@ -92,7 +92,7 @@ function read(players: Map<string, Known>, { at, server, text }: TimelineEntry):
 	if (answer === null || player === undefined || player.server !== server || player.state !== "waiting") return;
 	player.answeredAt = at;
 	player.state = answer[2]!.startsWith("in") ? "in" : "out";
-	player.note = answer[2]!.replace("in, with", "plays, came in with");
+	player.note = answer[2]!.replace("in, with", "plays, loaded with");
 }
 
 function end(player: Known, at: number, note: string): void {

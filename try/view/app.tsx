@@ -47,7 +47,7 @@ export function App() {
 				)}
 			</main>
 			<footer class="quiet">
-				This is no film. Your browser runs Baton itself, on servers and data stores that behave like Roblox's.
+				This is not a recording. Your browser runs Baton itself, on emulated Roblox servers and DataStores.
 			</footer>
 		</>
 	);

@@ -24,7 +24,7 @@ export function Beside({ of }: { readonly of: Address }) {
 				<thead>
 					<tr>
 						<th scope="col">The same with</th>
-						<th scope="col">The player is in again</th>
+						<th scope="col">The player rejoins</th>
 						<th scope="col">Coins lost</th>
 					</tr>
 				</thead>
@@ -53,7 +53,7 @@ export function Beside({ of }: { readonly of: Address }) {
 			</table>
 			<p class="quiet">
 				{problem ??
-					"Each library is the unchanged package from npm. All play on the same emulated cloud, with the same faults."}
+					"Each library is the unchanged package from npm. All run on the same emulator, with the same faults."}
 			</p>
 		</section>
 	);

@@ -35,7 +35,7 @@ export function Events({ moments, at, onSeek }: Props) {
 							setWithBeats(currentTarget.checked);
 						}}
 					/>
-					with every beat
+					with every heartbeat
 				</label>
 			</div>
 			<ol ref={list} tabIndex={0}>

@@ -12,7 +12,7 @@ interface Props {
 const WORDS: Record<ThrownMishap["kind"], string> = {
 	lose: "a message is lost",
 	fail: "a write fails",
-	silence: "'s beats stop",
+	silence: "'s heartbeats stop",
 	crash: " crashes",
 };
 
@@ -35,12 +35,12 @@ export function Mishaps({ recording, at, address, onChange }: Props) {
 		</button>
 	);
 	return (
-		<section class="mishaps" aria-label="Faults by hand">
-			<h2>Throw in a fault, now</h2>
+		<section class="mishaps" aria-label="Inject faults">
+			<h2>Inject a fault now</h2>
 			<div class="buttons">
 				{button("lose", "Lose the next message")}
 				{button("fail", "Fail the next write")}
-				{alive.map(({ name }) => button(`silence.${name}`, `Stop the beats of ${name}`))}
+				{alive.map(({ name }) => button(`silence.${name}`, `Stop the heartbeats of ${name}`))}
 				{alive.map(({ name }) => button(`crash.${name}`, `Crash ${name}`))}
 			</div>
 			{recording.mishaps.length > 0 && (
@@ -56,7 +56,7 @@ export function Mishaps({ recording, at, address, onChange }: Props) {
 									onChange({ mishaps: address.mishaps.filter((_, other) => other !== index) });
 								}}
 							>
-								Take it back
+								Remove it
 							</button>
 						</li>
 					))}

@@ -6,7 +6,7 @@ export function TailsCard({ tails }: { readonly tails: ReadonlyArray<TailsView> 
 	return (
 		<div class="card tails">
 			<h3>
-				<Word of="unsaved">Not saved yet</Word>
+				<Word of="unsaved">Write-ahead log</Word>
 			</h3>
 			{tails.map(({ server, unsaved, isSpilled, closedBy }, index) => (
 				<div class="tail" key={server} data-anchor={tailsAnchor(server)} data-server={server}>
@@ -15,7 +15,7 @@ export function TailsCard({ tails }: { readonly tails: ReadonlyArray<TailsView> 
 						{unsaved.length === 0
 							? "nothing"
 							: unsaved.map(({ key, text }) => `${key}: ${text}`).join("; ")}
-						{isSpilled && <em> (in the data store: MemoryStore cannot take it)</em>}
+						{isSpilled && <em> (in a DataStore, because MemoryStore cannot hold it)</em>}
 						{closedBy !== undefined && <em> (closed by {closedBy})</em>}
 					</span>
 				</div>

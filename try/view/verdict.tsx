@@ -14,18 +14,18 @@ interface Props {
 }
 
 const WORDS: Record<string, string> = {
-	joined: "The player is in, with every coin earned.",
-	kicked: "The player is sent away. The data are as they were, and the server that has them goes on.",
+	joined: "The player loaded with every coin earned.",
+	kicked: "The player was kicked. The data is unchanged, and the other server keeps its lock.",
 	kept: "Nothing was disturbed.",
-	committed: "It counts: everybody has what they are due.",
-	aborted: "It did not take place: everybody has what they had before.",
-	delivered: "Whoever it was for has it, exactly once.",
-	restored: "The player is back with the earlier version. Nothing was written over it.",
-	erased: "The session has ended, and nothing of the player is stored.",
-	stale: "The player is in, with older data.",
-	stolen: "The data were taken from a server that still runs.",
+	committed: "It committed for everyone.",
+	aborted: "It was rolled back for everyone.",
+	delivered: "The recipient got it exactly once.",
+	restored: "The player is back with the earlier version. Nothing overwrote it.",
+	erased: "The session ended, and none of the player's data remains.",
+	stale: "The player loaded older data.",
+	stolen: "The lock was taken from a server that is still running.",
 	refused: "It did not end as the case promises.",
-	unknown: "Nobody knows yet whether it counts.",
+	unknown: "It is not yet known whether it committed.",
 };
 
 /** Over the stage: first what is at stake, and at the end what became of it. */
@@ -45,11 +45,11 @@ export function Verdict({ recording, trace, info, latency, isOver }: Props) {
 			data-trace={trace}
 		>
 			{!isOver && <p class="what">{caseOf(info.id).danger}</p>}
-			{!isOver && <p class="quiet">Press Play. The outcome will stand here.</p>}
+			{!isOver && <p class="quiet">Press Play. The outcome will appear here.</p>}
 			{isOver && (
 				<p class="what">
 					{measured === undefined
-						? `The case could not go on: ${(failure ?? "").split("\n")[0]}`
+						? `The case stopped: ${(failure ?? "").split("\n")[0]}`
 						: ((measured.outcome === info.promised.outcome ? caseOf(info.id).verdict : undefined) ??
 							WORDS[measured.outcome] ??
 							measured.outcome)}
@@ -66,7 +66,7 @@ export function Verdict({ recording, trace, info, latency, isOver }: Props) {
 					{measured?.lostSeconds !== undefined && (
 						<div>
 							<dt>
-								<Word of="lost">Play lost</Word>
+								<Word of="lost">Progress lost</Word>
 							</dt>
 							<dd>{measured.lostSeconds.toFixed(1)} s</dd>
 						</div>

@@ -4,37 +4,46 @@ import type { DeskOptions } from "../desk/types.js";
 import { UsageError } from "../input.js";
 import { nameOf } from "./layout.js";
 
-export const USAGE = `baton look <user id or key>                    shows what is stored; --fresh: its server saves first; --at <time>: as it was
-baton versions <user id or key>                lists the stored versions (--limit 20)
-baton send <user id or key> <message> [value]  sends a message of the game; the value is JSON, or coins=500 item=sword
-baton restore <user id or key> <time>          puts the data back: 2h, 3d, or 2026-12-17T18:00Z
-baton undo <user id or key>                    takes back the last restore, or that of --id
-baton reopen <user id or key>                  lets ProfileStore in again where a crashed trade keeps it out, or with --to handler a gift
-baton erase <user id>                          removes what is stored of a user; --purge: on the record server, for good
-baton sweep                                    removes what crashed trades have left and nothing needs
+export const USAGE = `baton look <user id or key>                    shows the data; --fresh: has its server save first; --at <time>: an old version
+baton versions <user id or key>                lists the saved versions (--limit 20)
+baton send <user id or key> <message> [value]  sends one of the game's messages; the value is JSON, or coins=500 item=sword
+baton restore <user id or key> <time>          rolls the data back to 2h, 3d, or 2026-12-17T18:00Z
+baton undo <user id or key>                    undoes the last restore, or the one with --id
+baton reopen <user id or key>                  lets ProfileStore load a record blocked by a trade, or with --to handler by a message
+baton erase <user id>                          deletes a user's data; --purge: also its versions on the record server
+baton sweep                                    removes the journals of interrupted trades that are no longer needed
 
-  --from <file>         in place of the user: all players of a CSV file (10 MB, 100,000 rows); safe to run again
-  --column <heading>    its column with the user ids (user id)
-  --value-column <heading>   its column with each player's value of the message
-  --field-column <heading>   a column with one field of that value, named like the heading; may be repeated
-  --as-text <heading>   sends the cells of such a column as texts, also 500 coins or 007; may be repeated
-  --out <file>          write the result of each row there, as CSV
-  --id <text>           makes a send or restore count once
-  --to <handler|driver> handler: for a game with ProfileStore's or ProfileService's API (driver); or BATON_SEND_TO
-  --create              send also where no record is
-  --abandon-transaction <token>   restore although the outcome of this trade is lost
-  --undo-days <n>       a sweep also removes the copies for undo that are older than so many days
-  --yes                 do it without asking
-  --json                print JSON, for programs
+  --from <file>         a CSV file of players instead of one user (up to 10 MB and 100,000 rows); safe to run again
+  --column <heading>    the column with the user ids (user id, id, user, player or key)
+  --value-column <heading>   the column with each player's message value
+  --field-column <heading>   a column with one field of that value, named by its heading; can be repeated
+  --as-text <heading>   sends that column's cells as strings, even 500 coins or 007; can be repeated
+  --out <file>          writes each row's result to a CSV file
+  --id <text>           makes a send or restore safe to repeat
+  --to <handler|driver> use handler for a game with ProfileStore's or ProfileService's API (driver); or BATON_SEND_TO
+  --create              sends even if the key has no record
+  --abandon-transaction <token>   restores even though this trade's outcome is lost
+  --undo-days <n>       makes a sweep also remove undo copies older than n days
+  --yes                 skips the confirmation
+  --json                prints JSON
   --store <name>        the driver's name (PlayerData); or BATON_STORE
   --scope <name>        the driver's scope, if it has one; or BATON_SCOPE
   --key <pattern>       the key of a user's record (Player_{UserId}); or BATON_KEY_PATTERN
-  --per-minute <n>      the most reads, and writes, in a minute (300 on Open Cloud; a sweep makes 150 in all)
-  --audit-log <file>    where each write is noted (baton-audit.jsonl); or BATON_AUDIT_LOG
-  --version             print the version
+  --per-minute <n>      the limit on reads, and on writes, per minute (300 on Open Cloud; a sweep uses 150 in total)
+  --audit-log <file>    the file that records each write (baton-audit.jsonl); or BATON_AUDIT_LOG
+  --version             prints the version
 
-Set ROBLOX_OPEN_CLOUD_API_KEY and ROBLOX_UNIVERSE_ID, in the environment or in a file .env. If the game keeps its records on
-Baton's record server, also set BATON_SERVER to its address, such as https://data.example.com/records, and BATON_TOKEN.`;
+Set ROBLOX_OPEN_CLOUD_API_KEY and ROBLOX_UNIVERSE_ID in the environment or in a .env file. If the game uses Baton's record
+server, also set BATON_SERVER to its URL, such as https://data.example.com/records, and BATON_TOKEN.
+
+In a CSV file, titles, empty rows and padding are skipped. A single column of ids needs no heading, and a lone word above it
+is read as one. The command stops before writing, and names the row, if:
+  - two columns could name the players, or the first row could be either a player or a heading;
+  - a quote is not closed, or a spreadsheet has changed an id, as in 1.23457E+09;
+  - a value could be misread, such as 1,500, 1.500, $5, 500 coins, or an integer above 9007199254740991;
+  - a row has extra cells, a second heading differs from the first, or a player has two rows with different values;
+  - 7,1,500 could be two cells or three. It counts as three only if the 500 is in a column of numbers: one that is sent, has
+    a heading such as gems, or holds only numbers in other rows. Semicolons or tabs avoid the ambiguity.`;
 
 /** What the command line asks for. */
 export interface Request {

@@ -178,7 +178,7 @@ function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, .
 		...takenBackWords(takenBack),
 		...(isHeld
 			? [
-					"A player who is in the game is kicked, and can rejoin at once. If the server does not answer, what it has not saved is dropped.",
+					"A player who is in the game is kicked, and can rejoin at once. If their server does not respond, its unsaved changes are lost.",
 				]
 			: []),
 	];
@@ -262,7 +262,7 @@ export function reopening(desk: Desk, { access }: Request): Action {
 				const move = `${counted(waiting.length, "message")} will go to a handler. Only for games with ProfileStore's or ProfileService's records: any other DataDriver refuses the key afterwards.`;
 				return { key, lines: [move, ...shortLookWords(look).slice(1)], notes: ["kept out by a message"] };
 			}
-			const loss = "If its server does not answer, what that has not saved is dropped.";
+			const loss = "If its server does not respond, its unsaved changes are lost.";
 			return {
 				key,
 				lines: [...shortLookWords(look), ...(unfinished !== undefined && holder !== undefined ? [loss] : [])],
@@ -294,7 +294,7 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 			const others = records.filter((key) => key !== look.key);
 			const lines = [
 				...shortLookWords({ ...look, requests: undefined }),
-				...(others.length > 0 ? [`These keys go, too: ${others.join(", ")}.`] : []),
+				...(others.length > 0 ? [`These keys are also erased: ${others.join(", ")}.`] : []),
 			];
 			const notes = [
 				...(look.kind === "nothing" ? ["without a record"] : []),

@@ -146,7 +146,7 @@ function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request)
 	if ("failed" in counts) lines.push("The same command tries the failed rows again, and does no row twice.");
 	if ("repeated" in counts && (words[0] === "send" || words[0] === "restore")) lines.push(AGAIN);
 	if (words[0] === "restore")
-		lines.push(`To take it back: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
+		lines.push(`To undo this: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
 	return { value: { id, counts, rows: results }, lines, hasFailed: "failed" in counts };
 }
 

@@ -78,7 +78,7 @@ export function changeWords(now: unknown, then: unknown, root = ""): Lines {
 			groups.set(top, [...group, change]);
 		count += 1;
 	}
-	if (count === 0) return ["  The data are the same."];
+	if (count === 0) return ["  The data is the same."];
 	const ranked = [...groups.values()].flatMap((group) => group.map((change, rank) => ({ change, rank })));
 	const shown = new Set([...ranked].sort((a, b) => a.rank - b.rank).slice(0, SHOWN_CHANGES));
 	const lines = ranked

@@ -28,10 +28,10 @@ const PREVIEW_LINES = 20;
 const CHECK_PLACE = "If this user has played, check the id, --store, --scope and --key.";
 
 const FRESHNESS: Readonly<Record<NonNullable<Look["fresh"]> | "unasked", string>> = {
-	unasked: "For what has changed since, add --fresh: then it saves first.",
-	saved: "It saved when it was asked.",
-	silent: "It was asked, and has saved nothing: nothing has changed, or it does not answer.",
-	untold: "Nothing was saved now: asking it needs an API key with universe-messaging-service:publish.",
+	unasked: "Add --fresh to have it save first.",
+	saved: "It saved on request.",
+	silent: "It did not save on request: either nothing has changed, or it is not responding.",
+	untold: "It could not be asked to save: that needs an API key with universe-messaging-service:publish.",
 };
 
 export function counted(count: number, one: string, many = `${one}s`): string {
@@ -46,22 +46,22 @@ export function ago(time: Date, now = Date.now()): string {
 }
 
 function holderWords({ server, wroteAt, deadAt, isForTransaction }: Holder, fresh: Look["fresh"], now: number): string {
-	if (isForTransaction) return `A transaction of server ${server} has it for some seconds.`;
-	const wrote = `Server ${server} has it, and last saved it ${ago(wroteAt, now)}.`;
+	if (isForTransaction) return `A transaction of server ${server} has locked it for a few seconds.`;
+	const wrote = `Server ${server} holds the session lock, and last saved ${ago(wroteAt, now)}.`;
 	if (now <= deadAt.getTime()) return `${wrote} ${FRESHNESS[fresh ?? "unasked"]}`;
 	return (
-		`${wrote} That is too long for a living server, so it has probably crashed. The next join also brings back what it had ` +
-		`not saved. Only a game server can read that.`
+		`${wrote} It has probably crashed. The next join recovers its unsaved changes, ` +
+		`which only a game server can read.`
 	);
 }
 
 function unfinishedWords({ kind, id, outcome, keys }: Unfinished): string {
 	const what = `${kind === "trade" ? "Trade" : "Transaction"} "${id}"${keys === undefined ? "" : ` of ${keys.join(" and ")}`}`;
 	if (outcome === "committed")
-		return `${what} is committed. The data above have its result; the next join writes it.`;
+		return `${what} is committed. The data above includes its result; the next join writes it.`;
 	if (outcome === "aborted") return `${what} was aborted. It changes nothing.`;
 	if (outcome === "undecided") return `${what} is not finished. If its server has crashed, the next join aborts it.`;
-	return `${what}: how it has ended cannot be read.`;
+	return `${what}: its outcome cannot be read.`;
 }
 
 function messageWords({ name, value, sentAt, id, isBound }: WaitingMessage, now: number): string {
@@ -72,14 +72,14 @@ function messageWords({ name, value, sentAt, id, isBound }: WaitingMessage, now:
 
 function waitingWords(waiting: ReadonlyArray<WaitingMessage>, now: number): ReadonlyArray<string> {
 	if (waiting.length === 0) return [];
-	const title = waiting.length === 1 ? "1 message waits:" : `${waiting.length} messages wait:`;
+	const title = waiting.length === 1 ? "1 message is waiting:" : `${waiting.length} messages are waiting:`;
 	return [title, ...waiting.map((message) => messageWords(message, now))];
 }
 
 function handlerWords({ forHandler = [] }: Look): Lines {
 	if (forHandler.length === 0) return [];
 	return [
-		`${counted(forHandler.length, "message waits", "messages wait")} for a handler:`,
+		`${counted(forHandler.length, "message is waiting", "messages are waiting")} for a handler:`,
 		...forHandler.map(({ message, id }) => `  ${JSON.stringify(message)}${id === undefined ? "" : ` (id ${id})`}`),
 	];
 }
@@ -109,8 +109,8 @@ export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = I
 	const { key, kind, problem, data, userIds, writtenAt, migrations, holder, unfinished, waiting } = look;
 	const letters = capped([...waitingWords(waiting, now), ...handlerWords(look)], mostLines);
 	if (kind === "nothing") {
-		if (at !== undefined) return [`${key}: no version is kept from up to ${at.toISOString()}.`];
-		return [`${key}: no data are stored. ${CHECK_PLACE}`, ...letters];
+		if (at !== undefined) return [`${key}: no version exists at or before ${at.toISOString()}.`];
+		return [`${key}: no data is stored. ${CHECK_PLACE}`, ...letters];
 	}
 	const written =
 		writtenAt === undefined
@@ -125,9 +125,9 @@ export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = I
 	if (look.sharing === "unmoved")
 		lines.push("ProfileStore or ProfileService wrote it, and no Baton server had loaded it.");
 	if (migrations.length > 0) lines.push(`Migrations: ${migrations.join(", ")}.`);
-	if (at === undefined) lines.push(holder === undefined ? "No server has it." : holderWords(holder, look.fresh, now));
+	if (at === undefined) lines.push(holder === undefined ? "It is not locked." : holderWords(holder, look.fresh, now));
 	if (unfinished !== undefined) lines.push(unfinishedWords(unfinished));
-	if (problem !== undefined) lines.push(`The data above are as stored. ${problem.replace(/^Baton: /, "")}`);
+	if (problem !== undefined) lines.push(`The data above is shown as stored. ${problem.replace(/^Baton: /, "")}`);
 	return [...lines, ...capped(escrowWords(look, now), mostLines), ...letters];
 }
 
@@ -160,7 +160,7 @@ export function sweptWords(
 		lines.push(
 			`${isDry ? "Can be removed" : "Removed"}: ${counted(undoCopies, "copy", "copies")} for undo. Their restores can no longer be undone then.`,
 		);
-	if (failed > 0) lines.push(`${failed} were not looked at, since the store did not answer. Run it again.`);
+	if (failed > 0) lines.push(`${failed} were skipped, because the store did not respond. Run it again.`);
 	return lines;
 }
 

@@ -136,7 +136,7 @@ export = () => {
 			};
 			expectText(
 				failureOf(() => 5),
-				"dataOf gives no data for Ann: it returns a number",
+				"dataOf returns no data for Ann: it returns a number",
 			);
 			expectText(
 				failureOf(({ task }) => [task.wait(1)]),

@@ -17,7 +17,7 @@ const TOLD = new Map([
 		[
 			"at the start: Player_7 has 25 coins, and Player_8 has never played",
 			"Player_7 pays 10 coins for a gift, and has 15 left",
-			'the gift is stored: send answers "applied"',
+			'the gift is stored: send returns "applied"',
 			"crash",
 			"at the end: Player_7 has 15, Player_8 has 10 (25 coins in all)",
 		],
@@ -44,7 +44,7 @@ export = () => {
 					const isKept = lostSeconds <= (story.promised.maxLostSeconds ?? math.huge);
 					if (measured.outcome === outcome && isInTime && isKept) return;
 					const lines = timeline.map(({ at, text }) => `${string.format("%.2f", at)} ${text}`).join("\n");
-					const what = `${measured.outcome} after ${waitSeconds} s, ${lostSeconds} s of play lost`;
+					const what = `${measured.outcome} after ${waitSeconds} s, ${lostSeconds} s of progress lost`;
 					error(`${what}, promised ${outcome}\n${lines}`);
 				});
 			}
