@@ -57,11 +57,11 @@ export class ServerParts {
 				platform,
 				PRESENCE_MAP,
 				{ ...MEMORY_RETRY, ttlSeconds: HEARTBEAT.lifetime },
-				{ pace, maxSeconds: HEARTBEAT.call },
+				{ pace, mostSeconds: HEARTBEAT.call },
 			);
 		const primaryLogs =
 			options.tails ??
-			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, maxSeconds: TAILS.primaryCall });
+			new MemoryDriver<Generation>(platform, TAILS_NAME, MEMORY_RETRY, { pace, mostSeconds: TAILS.primaryCall });
 		const backend = dataStoreBackend({ platform, store: TAILS_NAME });
 		const spills = new Store(TAILS_NAME, platform, backend, new StoreClock(platform.clock));
 		const roster = new Roster(spills, jobId);
@@ -112,14 +112,14 @@ export class ServerParts {
 		});
 	}
 
-	/** See `Handoff.destroy`. */
+	/** Stops the heartbeat and unregisters the drivers, without removing the log. */
 	public destroy(): void {
 		if (!this.stop()) return;
 		this.drivers.tell("onSilent");
 		this.drivers.all = [];
 	}
 
-	/** See `Handoff.close`. */
+	/** Stops the heartbeat at shutdown. If `nothingCanLand`, also removes the heartbeat and the log. */
 	public close(nothingCanLand: boolean): void {
 		if (this.stop()) this.heartbeat.withdraw(nothingCanLand);
 	}

@@ -21,7 +21,7 @@ export interface RetryOptions {
 export interface Patience {
 	readonly pace: Pace;
 	/** The most seconds for a call, including all attempts. */
-	readonly maxSeconds: number;
+	readonly mostSeconds: number;
 }
 
 /** Customizes the attempts of {@link callService}. */
@@ -56,7 +56,7 @@ export function callService<T>(
 	{ before, isRetryable, isRefusal, patience }: CallHooks = {},
 ): Attempted<T> {
 	const { clock } = platform;
-	const deadline = clock() + (patience?.maxSeconds ?? math.huge);
+	const deadline = clock() + (patience?.mostSeconds ?? math.huge);
 	const changes = new Changes(platform);
 	const heard: { answer?: Answer<T>; reason: string } = { reason: "" };
 	let [attempts, failures] = [0, 0];
@@ -78,7 +78,7 @@ export function callService<T>(
 			changes.tell();
 		});
 		// Cap the timeout, so that a first attempt that hangs leaves time for a second.
-		const stretched = patience && math.min(patience.pace.safeLimit(), patience.maxSeconds - USUAL_SECONDS - 0.1);
+		const stretched = patience && math.min(patience.pace.safeLimit(), patience.mostSeconds - USUAL_SECONDS - 0.1);
 		const seconds = math.min(math.max(timeoutSeconds, stretched ?? 0), deadline - clock());
 		const hasFailed = (): boolean => sent.reason !== undefined && (patience === undefined || failures === attempts);
 		changes.until(() => heard.answer !== undefined || hasFailed(), clock() + seconds);
