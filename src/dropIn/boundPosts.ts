@@ -27,7 +27,7 @@ import {
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
 
-/** The pauses between reads of a marker, and between background retries of a settle. */
+/** The backoff for polling a trade's commit marker, and for retrying the delivery of its messages. */
 const RETRY = doubling(2, 60);
 /**
  * Seconds after which an undecided trade is aborted as crashed. It is long, since an abort would drop a running
@@ -58,19 +58,23 @@ const isUnshared = (record: RawRecord): boolean => isClosed(record) && record.Me
 /**
  * Stores the messages that a `TradeAsync` sends, and resolves those that a crashed server has left in a record.
  *
- * Invariant: such a message waits in `CKBound`, and moves to `GlobalUpdates` only once its trade's marker is committed.
+ * Invariant: such a message waits in the record's `CKBound` field, and moves to `GlobalUpdates` only once its trade has
+ * committed.
  */
 export class BoundPosts implements Carrier {
 	public readonly place: string;
 	public readonly context: Carrier["context"];
-	/** The transactions and keys that a thread is already handling, as `<id> <key>`. */
+	/**
+	 * The waiting messages that a thread is already resolving, as `<transaction id> <key>`, so that no second thread
+	 * starts.
+	 */
 	private readonly served = new Set<string>();
 
 	public constructor(
 		private readonly driver: StoreDriver,
 		private readonly records: Records,
 	) {
-		// No driver has this store name, so older releases leave a kept message for it alone.
+		// Give undelivered messages a store name that no driver has, so that older releases do not try to forward them.
 		this.place = `${driver.core.parts.context.store.place}\nGlobalUpdates`;
 		this.context = driver.library;
 		if (!driver.id.isMock) carriersOf(driver.library.platform).set(this.place, this);
@@ -116,8 +120,8 @@ export class BoundPosts implements Carrier {
 	}
 
 	/**
-	 * Makes one try to store the messages. It does not wait for the key's release, which may itself wait for this
-	 * commit. Yields.
+	 * Makes one attempt to store a trade's messages in the recipient's record. It does not wait for this server's
+	 * release of that key, because the release may be waiting for this trade. Yields.
 	 */
 	private tryBind(posting: Posting, operation: Operation): Result<undefined> {
 		const { core, library, id } = this.driver;
@@ -125,10 +129,12 @@ export class BoundPosts implements Carrier {
 		const now = library.platform.time();
 		let isGivenUp = false;
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			// A late run must store nothing, since the sender may keep the message after the next try is rejected.
+			// Write nothing after a timeout. The next attempt may be rejected and the sender may keep the message,
+			// which would then arrive twice.
 			if (isGivenUp || isUnshared(record)) return undefined;
 			const after = withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
-			// Check the size here. An error from the store would count towards the critical state on every retry.
+			// Check the size here, because an error from the DataStore would count toward `IsCriticalState` on every
+			// retry.
 			if (after !== undefined && jsonBytes(library.platform.http, after) > MAX_DATA_BYTES) return undefined;
 			posting.mayBeStored = true;
 			return after;
@@ -156,7 +162,8 @@ export class BoundPosts implements Carrier {
 	}
 
 	/**
-	 * Polls the marker of a waiting message and resolves it, as long as this server has the key open. Does not yield.
+	 * Polls the outcome of the trade that sent a waiting message, and then delivers or drops the message. Stops if this
+	 * server closes the key. Does not yield.
 	 */
 	private watch(key: string, { Tx, At }: BoundPost): void {
 		const { library, core, watches } = this.driver;

@@ -25,7 +25,8 @@ function problemOf(name: keyof Carried, value: object, { http }: Platform): stri
 }
 
 /**
- * Returns escaped copies of the fields in `live` that differ from `last`, or undefined if none does. Does not yield.
+ * Returns storable copies of the profile fields in `live` (user ids, metadata, tags) that differ from `last`, or
+ * undefined if none does. Does not yield.
  */
 export function changedFields(live: Carried, last: Carried, platform: Platform, report: Report): Carried | undefined {
 	let changed: Carried | undefined;

@@ -18,7 +18,8 @@ export function driverOf(store: unknown): StoreDriver | undefined {
 }
 
 /**
- * Returns the session of one of that driver's profiles, even if it has ended. Undefined for a view or any other value.
+ * Returns the session behind a drop-in profile of this driver, even if it has ended. Returns undefined for a read-only
+ * view or any other value.
  */
 export function sessionOf(driver: StoreDriver, profile: unknown): Session | undefined {
 	const host = hiddenIn<ProfileHost>(profile);

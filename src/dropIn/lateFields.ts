@@ -24,7 +24,7 @@ function isEmptied(value: unknown): boolean {
 	return value === undefined || value === false || value === 0 || value === "";
 }
 
-/** Adds the differences between two snapshots of a value to `played`. */
+/** Records in `played` which values differ between two snapshots of `Data`. */
 function withChanges(played: Played | undefined, before: unknown, after: unknown): Played | undefined {
 	if (played === true || before === after || isEmptied(after)) return played;
 	if (!hasFields(after)) return true;
@@ -37,7 +37,7 @@ function withChanges(played: Played | undefined, before: unknown, after: unknown
 	return fields.size() > MAX_FIELDS ? true : fields;
 }
 
-/** Returns the paths of the values that differ between two snapshots, and are not in `played`. */
+/** Returns the paths that differ between two snapshots but never changed during play (`played`). */
 function latePaths(played: Played | undefined, before: unknown, after: unknown, path: string): Array<string> {
 	if (played === true || isEmptied(after) || sameData(before, after)) return [];
 	if (!hasFields(after) || (played === undefined && !hasFields(before))) return [path];
@@ -55,7 +55,10 @@ function latePaths(played: Played | undefined, before: unknown, after: unknown, 
  */
 export class LateFields {
 	private played: Played = new Map();
-	/** The paths that have changed once at a session's end, where the cause was uncertain. */
+	/**
+	 * Paths that changed only at one session's end, when that may have been ordinary play. A second occurrence causes a
+	 * warning.
+	 */
 	private readonly suspects = new Set<string>();
 	private warnings = 0;
 
@@ -95,8 +98,8 @@ export class LateFields {
 }
 
 /**
- * Sorts one session's changes into those of the join, of normal play and of the end, and passes the last two to
- * {@link LateFields}.
+ * Separates one session's changes to `Data` into those at the join, during play and at the leave, so that
+ * {@link LateFields} can find fields that change only at the leave.
  */
 export class SessionChanges {
 	private isJoining = true;
@@ -113,7 +116,7 @@ export class SessionChanges {
 		return this.scansSinceLeave !== undefined;
 	}
 
-	/** Call this after each scan of the active session. */
+	/** Call this with the snapshot of `Data` after each scan of an active session. */
 	public scanned(snapshot: object): void {
 		// Wait a few scans, since the game's leave handler may yield. After that, assume the session continues without
 		// the player.
@@ -133,7 +136,10 @@ export class SessionChanges {
 		this.scansSinceLeave = 0;
 	}
 
-	/** Call this after each scan of the ended session. */
+	/**
+	 * Call this with the snapshot of `Data` after each scan of an ended session, to check for fields that were written
+	 * only at the end.
+	 */
 	public ended(snapshot: object, isDoubtful: boolean): void {
 		this.fields.noteEnd(this.seen, snapshot, isDoubtful);
 		this.seen = snapshot;

@@ -135,8 +135,8 @@ export class Library {
 	}
 
 	/**
-	 * Returns a function that reports unstorable values. It warns once for each path in a store, and fires `OnError`
-	 * for each key.
+	 * Returns a function that reports values that Roblox cannot store. It warns once per path in a store, and fires
+	 * `OnError` for each key.
 	 */
 	public reporter(store: string, key: string): Report {
 		const errors = new Set<string>();

@@ -169,7 +169,8 @@ export class Loads {
 			library.onError.fire(cause.message, id.name, key);
 			caller.answer.resolve(nothing);
 		} else if (onLocked === "ForceLoad") {
-			// The wait ends early only if a newer load on another server wants the record, so the player has moved on.
+			// The wait for the lock ends early only if a newer load on another server wants the record, which means
+			// that the player has left.
 			if (library.platform.clock() - began < LOCK_WAIT_SECONDS - 10) caller.answer.resolve(nothing);
 		} else if (onLocked === "Steal") {
 			this.steal(key, caller);
@@ -185,8 +186,8 @@ export class Loads {
 	private steal(key: string, caller: Caller): void {
 		const { driver } = this;
 		const met = driver.watches.byKey.get(key)?.stored?.record ?? {};
-		// Apply the holder's tail. Its other players are recovered with theirs, so a transfer would otherwise be half
-		// saved.
+		// Keep the holder's logged changes. Its other players recover theirs, so dropping these could duplicate a
+		// transferred item.
 		const viewed = met.Lock?.Presence !== undefined ? driver.core.view(key) : undefined;
 		const newest = viewed?.success === true ? viewed.value : undefined;
 		const withTail = (record: RawRecord): RawRecord =>

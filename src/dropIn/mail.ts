@@ -19,8 +19,8 @@ const running = perPlatform((): { now?: { readonly mail: Mail; readonly thread: 
  */
 export class Mail {
 	/**
-	 * Set if a message cannot be stored. The trade must then not begin, since the game would continue with an outcome
-	 * that fails.
+	 * Set if one of the messages cannot be stored. The trade is then rejected before it starts, because it could never
+	 * commit.
 	 */
 	public problem?: TradeProblem;
 	private letters = new Array<Letter>();
@@ -66,7 +66,10 @@ export class Mail {
 		return this.letters.isEmpty();
 	}
 
-	/** Removes the messages for real DataStores, and returns them as parts of the commit. Does not yield. */
+	/**
+	 * Removes and returns the messages that are addressed to real DataStores, so that the trade's commit can send them.
+	 * Does not yield.
+	 */
 	public takePosts(): ReadonlyArray<Post> {
 		const durable = this.letters.filter(({ context }) => !context.driver.id.isMock);
 		this.letters = this.letters.filter((letter) => !durable.includes(letter));

@@ -16,11 +16,14 @@ export class Mirror {
 	/** The number of unstorable values that the last scan left out. */
 	public losses = 0;
 	private readonly sources: Sources = new WeakMap<object, object>();
-	/** For each table with unstorable or escaped values: its last snapshot without any. */
+	/**
+	 * The last fully storable snapshot of each table that now has an unstorable value, which supplies that value's
+	 * replacement.
+	 */
 	private readonly lastGood = new WeakMap<object, object>();
 	/**
-	 * The tables that `normalize` copied in the last scan. If there are any, the next scan normalizes only those and
-	 * new tables.
+	 * The tables that needed repair in the last scan. The next scan repairs only these and new tables, instead of all
+	 * of the data.
 	 */
 	private copies = new Set<object>();
 
@@ -58,7 +61,8 @@ export class Mirror {
 	private take(draft: object): boolean {
 		let hasRawText = false as boolean;
 		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, (text, holder) => {
-			// A string that looks like an escape marker would pass validation, but load as another value.
+			// Escape a game's string that looks like Baton's encoding of NaN or a gap. It would pass validation, but
+			// load as another value.
 			hasRawText ||= readsAsMarker(text) && !this.copies.has(holder);
 		});
 		if (hasRawText) return false;

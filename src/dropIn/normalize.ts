@@ -40,15 +40,17 @@ interface Walk extends NormalizeOptions {
 }
 
 /**
- * Returns a game's table as Roblox would store it, with the escape markers of `oddValues`. Invalid UTF-8 is repaired.
- * Any other unstorable field keeps its value from `last`, and an unstorable array element becomes false. Valid tables
- * are reused, and none is modified. Does not yield.
+ * Returns a game's table as Roblox would store it, with NaN, infinity and gaps encoded as strings (`oddValues`).
+ * Invalid UTF-8 is repaired. Any other unstorable field keeps its value from `last`, and an unstorable array element
+ * becomes false. Valid tables are reused, and none is modified. Does not yield.
  */
 export function normalize(value: object, last: unknown, options: NormalizeOptions): object {
 	return normalTable(value as Table, last, { ...options, path: [], open: new Set() });
 }
 
-/** Returns a deep copy of a profile's data that Roblox accepts, without escape markers. Does not yield. */
+/**
+ * Returns a deep copy of a profile's data that Roblox can store, keeping NaN and infinity as numbers. Does not yield.
+ */
 export function storedCopy(data: object, report: Report): object {
 	return unescapeOdd(copyOf(normalize(data, undefined, { root: "Data", report }))) as object;
 }
@@ -87,7 +89,7 @@ function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): u
 		result = repairedUtf8(value as string);
 	} else if (kind !== "table") tell(walk, unstorable(value), "skipped");
 	else if (open.has(value as Table)) tell(walk, "contains itself", "skipped");
-	// Allow for meta tags, which are nested two tables deeper in a session's payload.
+	// Stop two levels early, because meta tags are stored two tables deeper than they appear here.
 	else if (path.size() >= MAX_DEPTH - 2) tell(walk, tooDeep(), "skipped");
 	else result = normalTable(value as Table, last, walk);
 	path.pop();

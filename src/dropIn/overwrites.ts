@@ -25,10 +25,10 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
-	/** The value at the last check. */
+	/** The watched value in the most recent snapshot of `Data`. */
 	readonly seen: unknown;
 	/**
-	 * True if `OnSave` listeners have run without undoing it. If they copy it from elsewhere, that copy has the change
+	 * True if `OnSave` listeners have run without undoing the change, so the game's own copy of this value must have it
 	 * too.
 	 */
 	readonly isSaved?: boolean;
@@ -95,7 +95,10 @@ export class Overwrites {
 		this.hasLeft = false;
 	}
 
-	/** Call this right before the `OnSave` listeners run, or the game's code for a leave or the session's end. */
+	/**
+	 * Call this right before the game's `OnSave` or leave handlers run, so that the next check attributes changes to
+	 * them.
+	 */
 	public expect(writer: "save" | "end"): void {
 		if (writer === "save") this.isFilled = true;
 		else this.hasLeft = true;
@@ -120,7 +123,8 @@ export class Overwrites {
 			if (sameData(now, seen)) return isFilled ? { ...each, isSaved: true } : each;
 			const isBack = sameData(now, before);
 			if (!isFilled && !hasLeft) return isBack ? undefined : { ...each, seen: now };
-			// A save follows each commit at once, so normal play cannot have changed the listener's copy much.
+			// `OnSave` runs right after the trade, so a value that is closer to its old state than its new one was
+			// overwritten.
 			const isUndone = isFilled
 				? !each.isSaved &&
 					(isBack || (seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after))

@@ -33,7 +33,10 @@ export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
 	private readonly seen: Seen;
 	private readonly seenUpdates: GlobalUpdates;
-	/** For a view: the open escrow requests that its data has paid for. An overwrite must store them again. */
+	/**
+	 * For a view: the unsettled escrow requests whose payments its data includes. Overwriting the record must keep
+	 * them.
+	 */
 	private readonly requests?: OpenRequests;
 
 	public constructor(

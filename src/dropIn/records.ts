@@ -32,8 +32,8 @@ import { StoreDriver } from "./storeDriver";
 /** The same retry pauses as in ProfileStore. */
 const RETRY = doubling(1, 20);
 /**
- * A session that an overwrite finds within this many seconds counts as older than the call, unless the view is just as
- * recent.
+ * An overwrite that finds a session within this many seconds of its call assumes that the session started before the
+ * call, and may end it.
  */
 const PROMPT_SECONDS = 0.75;
 
@@ -164,14 +164,15 @@ export class Records {
 		});
 	}
 
-	/** Makes one try to remove a record and its tail. Returns true on success. */
+	/** Makes one attempt to delete a record and its unsaved changes in the write-ahead log. Returns true on success. */
 	public remove(key: string): boolean {
 		const { raw, core, library } = this.driver;
 		stayOutside(library.platform, "A removal");
 		const remove = (): boolean => {
 			const record = raw.read(key)?.record ?? {};
 			if (needsLoad(record) && !core.settle(key)) return false;
-			// The log goes first, because only the record's lock names the server that has the tail (rule T5.11).
+			// Erase the logged changes first, because only the record's lock says which server's log has them (rule
+			// T5.11).
 			const erased = core.eraseTail(key, record);
 			if (!erased.success) {
 				logWarning(library.platform, "removal_failed", signed(erased.error.message), erased.error);

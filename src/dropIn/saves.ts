@@ -28,7 +28,9 @@ export class Saves {
 	private asked = 0;
 	private told = 0;
 	private heardAt?: number;
-	/** The running write includes the changes of all saves that were requested up to this time. */
+	/**
+	 * The running write includes the changes of every save that was requested up to this time, on the platform's clock.
+	 */
 	private coversUntil = 0;
 	private readonly worker: Worker;
 

@@ -1,33 +1,36 @@
 import { Changes, collectsOf, HEARTBEAT, logWarning, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd";
 
 /**
- * The share of the server's time that passes may use. Those for the log get more, so that a save's pass does not
- * displace one.
+ * The share of the server's time that scanning all profiles may use. Scans for the log get more, so that scans for
+ * saves cannot crowd them out.
  */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
 /**
- * Seconds between passes without heartbeats, and the longest pause. It must stay well below ProfileStore's steal time
- * of 45 s.
+ * Seconds between scans if no heartbeat triggers them, and the longest pause between scans. It must stay well below
+ * ProfileStore's 45 s lock timeout.
  */
 const IDLE_SECONDS = 10;
-/** How much earlier a long pass starts, since heartbeats return at uneven intervals. */
+/**
+ * Seconds by which a multi-frame scan starts early, because the heartbeats that it must finish before are unevenly
+ * spaced.
+ */
 const MARGIN_SECONDS = 0.1;
 const FRAME_SECONDS = 1 / 60;
 /**
- * Commits also check this many recently closed sessions, for this long. With weak references, the result would depend
- * on garbage collection.
+ * How many recently closed sessions a commit checks for changes, and for how long. Weak references would make that
+ * depend on garbage collection.
  */
 const REMOVED = { max: 20, seconds: 300 };
 
 /** The interface through which the scanner reads one session. Neither method yields. */
 export interface Scanned {
-	/** Takes a snapshot of the game's tables, without passing it to the session yet. */
+	/** Takes a snapshot of the game's tables. The session does not get it until {@link commit}. */
 	scan(pass: number): void;
-	/** Passes that snapshot to the session. */
+	/** Gives the session the snapshot from {@link scan}, so that it is logged and saved. */
 	commit(): void;
 }
 
-/** The state of a running pass. */
+/** The progress of a *pass*, which scans every profile on the server. */
 interface Pass {
 	readonly sessions: ReadonlyArray<Scanned>;
 	readonly at: number;
@@ -53,7 +56,7 @@ export class Scanner {
 	private started = 0;
 	private finished = 0;
 	private pass?: Pass;
-	/** When the last pass began, and its CPU seconds. */
+	/** When the last scan of all profiles began, and how many CPU seconds it took. */
 	private last = { at: 0, cost: 0 };
 	/** The CPU seconds of each session's last scan. */
 	private readonly costs = new WeakMap<Scanned, number>();
@@ -88,12 +91,14 @@ export class Scanner {
 		this.removed = this.removed.filter(({ at }, index) => index < REMOVED.max && at >= since);
 	}
 
-	/** Returns the number of the first pass that will see all changes made so far. */
+	/**
+	 * Returns the number of the next scan of all profiles, which is the first that will see every change made so far.
+	 */
 	public nextPass(): number {
 		return this.started + 1;
 	}
 
-	/** Yields until pass number `pass` has finished, and runs it if needed. Concurrent callers share it. */
+	/** Yields until the scan numbered `pass` has finished, and starts it if needed. Concurrent callers share it. */
 	public awaitPass(pass: number): void {
 		while (this.finished < pass) {
 			const pause = this.pause(TIME_SHARE.saves);
@@ -102,17 +107,17 @@ export class Scanner {
 		}
 	}
 
-	/** Yields until a pass has seen all changes made so far. */
+	/** Yields until all profiles have been scanned for the changes made so far. */
 	public awaitScan(): void {
 		if (this.sessions.isEmpty()) return;
 		const pass = this.nextPass();
-		// Wait until the end of the frame, so that all callers in it share one pass.
+		// Wait until the end of the frame, so that all callers in this frame share one scan.
 		this.platform.task.defer(coroutine.running());
 		coroutine.yield();
 		this.awaitPass(pass);
 	}
 
-	/** Lets the next pass begin without the usual pause. Does not yield. */
+	/** Lets the next scan of all profiles start without the usual pause. Does not yield. */
 	public hurry(): void {
 		this.isHurried = true;
 	}
@@ -124,30 +129,31 @@ export class Scanner {
 		this.advance(math.huge);
 	}
 
-	/** Scans before the log collects a generation, as far as the time budget allows. Does not yield. */
+	/** Scans all profiles just before the write-ahead log is written, if the CPU budget allows it. Does not yield. */
 	public onCollect(): void {
 		const { task: taskLibrary, clock } = this.platform;
 		const nextBeat = clock() + HEARTBEAT.period;
 		const fitsFrame = this.last.cost <= this.frameSeconds;
 		if (fitsFrame && this.pause(TIME_SHARE.tails) <= 0) this.begin();
-		// Finish the running pass in this frame. One long frame is better than a log that lacks the last 3 s.
+		// Finish the running scan in this frame. One long frame is better than a log that lacks the last 3 s.
 		this.advance(math.huge);
 		const { cost } = this.last;
 		if (cost <= this.frameSeconds) return;
-		// A pass of several frames would be too late for the next heartbeat, so it starts ahead of it.
+		// A scan that needs several frames must start before the next heartbeat, or the log would be written without
+		// it.
 		const frames = math.min(this.sessions.size(), (2 * cost) / this.frameSeconds);
 		taskLibrary.delay(math.max(0, nextBeat - clock() - cost - frames * FRAME_SECONDS - MARGIN_SECONDS), () => {
 			if (this.pause(TIME_SHARE.tails) <= 0) this.run();
 		});
 	}
 
-	/** Removes all time limits for passes, because the server is closing. Does not yield. */
+	/** Removes all CPU limits on scans, because the server is shutting down. Does not yield. */
 	public close(): void {
 		this.isClosing = true;
 		this.changes.tell();
 	}
 
-	/** Returns the seconds until a pass may start without exceeding `share` of the server's time. */
+	/** Returns the seconds until the next scan may start without using more than `share` of the server's time. */
 	private pause(share: number): number {
 		if (this.pass !== undefined) return math.huge;
 		const { at, cost } = this.last;
@@ -171,7 +177,7 @@ export class Scanner {
 		this.pass = { sessions: this.sessions, at: this.platform.clock(), done: 0, cost: 0, frames: 0 };
 	}
 
-	/** Runs a new pass, over as many frames as it needs. Yields. */
+	/** Scans every profile, over as many frames as needed. Yields. */
 	private run(): void {
 		this.begin();
 		const { pass } = this;
@@ -182,8 +188,8 @@ export class Scanner {
 	}
 
 	/**
-	 * Continues the running pass for about `seconds`, and at least one session. Commits the pass once it is complete.
-	 * Does not yield.
+	 * Scans more profiles for about `seconds`, and at least one. After the last one, gives all sessions their
+	 * snapshots. Does not yield.
 	 */
 	private advance(seconds: number): void {
 		const { pass, costs } = this;

@@ -67,7 +67,7 @@ export interface SessionHost extends Tables {
 	onEnded(lostTo?: Stored): void;
 	/** Updates the profile's fields from the record that a write has returned. */
 	refresh(stored: Stored, isLast: boolean): void;
-	/** See `Saver.tell`. */
+	/** Fires the after-save signal, skipping listeners that connected after the time `connectedBy`. */
 	afterSave(connectedBy?: number): void;
 }
 
@@ -112,7 +112,7 @@ export class Session implements Scanned {
 	private readonly closed: Waiter<true>;
 	private host!: SessionHost;
 	private connections: ReadonlyArray<SignalConnection> = [];
-	/** The number of the last pass that a save has requested. */
+	/** The number of the scan that this session's latest save is waiting for. */
 	private savePass = 0;
 	private timer?: thread;
 
@@ -143,8 +143,8 @@ export class Session implements Scanned {
 			take: () => {
 				const askedBy = platform.clock() - LATE_SECONDS;
 				this.awaitScan();
-				// Only outside a commit. A commit's write also completes saves, but lacks what is scanned after it
-				// began.
+				// Skip this during a trade. The trade's write also counts as a save, but lacks changes that were
+				// scanned after it began.
 				if (core.isOpen()) this.saves.cover(askedBy);
 			},
 		};
@@ -190,8 +190,8 @@ export class Session implements Scanned {
 	/** Call this when the record has a new message. Does not yield. */
 	public fetchMessages(): void {
 		const { name, constants } = this.context.library;
-		// ProfileService finds messages at its next autosave. Without scans, an extra save would change when the game's
-		// data is stored.
+		// ProfileService finds messages at its next autosave. With scans disabled, an extra save would store `Data` at
+		// a time that the game does not expect.
 		if (name === "ProfileStore" || constants.SCAN_BETWEEN_SAVES !== 0) this.save();
 	}
 
@@ -227,7 +227,8 @@ export class Session implements Scanned {
 		}
 		// If the game ends the session itself, it may already have written its final fields to `Data`.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
-		// Scan now. Passes skip this profile while a listener yields, and could otherwise store half of a transfer.
+		// Scan now. Regular scans skip this profile while a listener yields, and could store the other half of a
+		// transfer without it.
 		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
 			this.snapshots.take(this.host);
 		this.phase = "parting";
@@ -293,7 +294,8 @@ export class Session implements Scanned {
 		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;
 		if (this.isActive()) this.changes.scanned(snapshots.data);
-		// With an `OnSave` listener, this scan may also include the player's last actions, so the finding is uncertain.
+		// With an `OnSave` listener, this scan may also include the player's last actions, so a field found here is
+		// only suspected of being written late.
 		else if (this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
 	}
 
@@ -308,7 +310,10 @@ export class Session implements Scanned {
 		this.awaitListeners(TRADE_LISTENER_SECONDS);
 	}
 
-	/** Makes the next pass scan this session as for a save. Returns false if an `OnSave` listener is still running. */
+	/**
+	 * Makes the next scan include this session, as a save would. Returns false if an `OnSave` listener is still
+	 * running.
+	 */
 	public joinTrade(): boolean {
 		if (this.host.isFilling()) return false;
 		this.savePass = this.scanner.nextPass();
@@ -369,7 +374,10 @@ export class Session implements Scanned {
 		return this.snapshots.data;
 	}
 
-	/** Returns a current snapshot of `Data` right after a pass, even if that pass skipped this session. */
+	/**
+	 * Returns a current snapshot of `Data`. Call it right after a scan of all profiles, which may have skipped this
+	 * session.
+	 */
 	public currentSnapshot(): object {
 		if (!this.isScannedAtSaves()) return this.snapshots.data;
 		const snapshot = this.snapshots.peek(this.host);
@@ -382,7 +390,7 @@ export class Session implements Scanned {
 		return this.host.data();
 	}
 
-	/** See `Snapshots.losses`. */
+	/** Returns the number of unstorable values in `Data` that the last snapshot omitted. */
 	public losses(): number {
 		return this.snapshots.losses();
 	}
@@ -475,7 +483,7 @@ export class Session implements Scanned {
 		this.savePass = pass;
 		// Hurry the last scan, since games clear the tables of a player who has left.
 		if (!this.isActive()) this.scanner.hurry();
-		// Wait until the end of the frame, so that all saves in it share one pass.
+		// Wait until the end of the frame, so that all saves in this frame share one scan.
 		taskLibrary.defer(coroutine.running());
 		coroutine.yield();
 		this.scanner.awaitPass(pass);

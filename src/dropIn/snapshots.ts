@@ -17,18 +17,18 @@ const isEmpty = (value: unknown): boolean => typeIs(value, "table") && next(valu
  * Invariant: `Data`, the other fields and the open escrow requests are staged together or not at all.
  */
 export class Snapshots {
-	/** The last snapshots: of `Data`, of the other fields, and of those other fields that this session has changed. */
+	/** The last snapshot of `Data`. */
 	public data: object;
 	private fields: Carried;
 	private carried?: Carried;
-	/** The escaped open escrow requests that belong to the current `Data`. */
+	/** The player's unsettled escrow requests, in storable form. They are saved together with `Data`. */
 	private pending?: OpenRequests;
 	private readonly mirror: Mirror;
 	private isTooLarge = false;
 	private isPeeking = false;
 	/** True if the core session lacks the last snapshot, or the requests have changed since. */
 	private isOutdated = false;
-	/** The result of {@link isRefused} at the time of {@link seal}. */
+	/** Whether the tables were unstorable at the final save's scan. Set by {@link seal}. */
 	private wasRefused?: boolean;
 
 	public constructor(
@@ -67,7 +67,8 @@ export class Snapshots {
 	/** Stages a snapshot, if the tables have changed and can be stored. */
 	public take(tables: Tables): void {
 		const data = this.mirror.scan(tables.data());
-		// Processed messages and purchase tags must not be stored without their effect.
+		// If `Data` cannot be stored, do not store processed messages or purchase tags either, or their effect would be
+		// lost.
 		if (this.mirror.isStale || this.isTornDown(data)) return;
 		const changed = changedFields(tables.fields(), this.fields, this.platform, this.report);
 		if (data === this.data && changed === undefined && !this.isOutdated) return;

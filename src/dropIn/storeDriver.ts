@@ -27,7 +27,10 @@ export class StoreDriver {
 	public readonly lateFields: LateFields;
 	/** Fires with a profile after an escrow has changed its `Data`. */
 	public readonly onEscrow: Emitter<[unknown]>;
-	/** Renews the `PlayerRemoving` connection of `beforeLeaves`. Call this when a session begins. */
+	/**
+	 * Reconnects this store's `PlayerRemoving` handler, so that it runs before the game's. Call it when a session
+	 * begins.
+	 */
 	public readonly hearLeavesFirst: () => void;
 	/** The sessions by key, from their load until their release is stored. */
 	public readonly sessions = new Map<string, Session>();

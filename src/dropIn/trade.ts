@@ -25,7 +25,7 @@ function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost>
 	if (!typeIs(profiles, "table") || !typeIs(change, "function")) error(usage, 4);
 	const hosts = new Array<ProfileHost>();
 	for (const [index, profile] of pairs(profiles as Map<unknown, unknown>)) {
-		// What `profiles[player]` gives for a player who has left.
+		// Reject a nil in the list, which is what `profiles[player]` returns for a player who has left.
 		if (typeIs(index, "number") && index > 1 && !(profiles as Map<unknown, unknown>).has(index - 1))
 			error(`${usage}, but this list has a nil. Check that each player is still there`, 4);
 		const host = hostOf(profile);

@@ -41,7 +41,10 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): 
 	return changed.every((each) => inUse.has(each));
 }
 
-/** A `TableWatch` that adds each drop-in profile to a commit if the commit's function changes it. Does not yield. */
+/**
+ * Returns a watcher that detects which drop-in profiles a commit's function changes without listing them, and adds
+ * those to the commit. Does not yield.
+ */
 export function watchUnlisted(
 	platform: Platform,
 	extras: Extras,

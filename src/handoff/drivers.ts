@@ -18,7 +18,10 @@ export interface HandoffDriver {
 	 * yield.
 	 */
 	readonly onMessages?: (key: string, token: string, requester: string | undefined) => void;
-	/** Called when this server's heartbeats have failed for 6 s. Its locks must then drop their `Presence` flag. */
+	/**
+	 * Called when this server's heartbeats have failed for 6 s. Its locks must then clear their `Presence` flag, so
+	 * that other servers do not mistake the silence for a crash.
+	 */
 	readonly onSilent: () => void;
 	/** Called when heartbeats work again, so that locks may set `Presence`. */
 	readonly onBack?: () => void;

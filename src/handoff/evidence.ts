@@ -10,11 +10,14 @@ export interface Evidence {
 	 * - `overdue`: the holder ignored a request for longer than ProfileStore would wait. Only drop-ins use this.
 	 */
 	readonly kind: "released" | "stopped" | "silent" | "overdue";
-	/** Set with `stopped` if the lock may also be taken by expiry, in case it has changed since the proof. */
+	/**
+	 * With `stopped`: true if the lock may also be taken because it has expired, which matters if it was rewritten
+	 * after the proof.
+	 */
 	readonly isSilentToo?: boolean;
 	/** The version of the lock that the evidence is about. */
 	readonly lock: StoredLock;
-	/** The holder's log. */
+	/** The holder's write-ahead log, with the unsaved changes to apply when the lock is taken. */
 	readonly tails: FoundTails;
 	/** Returns false once the holder may be back, and so may have newer changes. Does not yield. */
 	readonly holds: () => boolean;

@@ -85,7 +85,8 @@ export class Handoff {
 	}
 
 	/**
-	 * Yields until the first heartbeat has finished, for up to `seconds`, so that the first locks can set `Presence`.
+	 * Yields until the first heartbeat has finished, for up to `seconds`, so that the first locks can state that this
+	 * server sends heartbeats.
 	 */
 	public awaitFirstBeat(seconds: number): void {
 		this.parts.heartbeat.awaitFirst(seconds);
@@ -131,8 +132,8 @@ export class Handoff {
 	}
 
 	/**
-	 * Returns the `Presence` flag for a lock written now: true while this server's heartbeats are reliable. Does not
-	 * yield.
+	 * Returns the `Presence` flag for a lock written now. It is true while this server's heartbeats are reliable, so
+	 * that their absence would prove a crash. Does not yield.
 	 */
 	public flag(): boolean {
 		return this.presence.flag();

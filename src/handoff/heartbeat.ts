@@ -6,9 +6,9 @@ import { Waiter } from "../util/waiter";
 import { Presence } from "./presence";
 
 /**
- * Every 3 s, writes the server's heartbeat and then starts a round of its log. `Handoff` documents the methods.
+ * Writes the server's heartbeat every 3 s, and then logs its unsaved changes. `Handoff` documents the methods.
  *
- * Invariant (rule 3.4): the heartbeat is removed only at shutdown, and only if no write can still be applied.
+ * Invariant: the heartbeat is removed only at shutdown, and only if no write can still be applied (rule 3.4).
  */
 export class Heartbeat {
 	/** Called with true when the first heartbeat begins, and with false after each one. Must not yield. */
@@ -52,7 +52,7 @@ export class Heartbeat {
 		});
 	}
 
-	/** Prevents further heartbeats and generations. Does not yield. */
+	/** Stops all further heartbeats and writes of the log. Does not yield. */
 	public stop(): void {
 		this.isStopped = true;
 		this.job?.cancel();

@@ -44,7 +44,7 @@ export class HolderWatch {
 	private repeat?: thread;
 	/** No release request is sent after this time, on the platform's clock. */
 	private asksUntil = math.huge;
-	/** When the request for this lock was last written to the `RequestBox`. */
+	/** When the release request for this lock was last written to MemoryStore, as a fallback for MessagingService. */
 	private boxedAt = -math.huge;
 	private stopped = false;
 
@@ -68,8 +68,8 @@ export class HolderWatch {
 		this.lock = lock;
 		if (before?.JobId !== lock.JobId || before.Token !== lock.Token) {
 			this.stopAsking();
-			// Near the deadline, do not ask a new holder. It would kick its player for a load that has given up, and
-			// nobody would play.
+			// Near the deadline, do not ask a new holder to release. It would kick its player for a load that is about
+			// to give up.
 			this.asksUntil = before === undefined ? math.huge : operation.deadline - HANDOFF.handover;
 			this.boxedAt = -math.huge;
 			this.ask(lock);
@@ -91,19 +91,23 @@ export class HolderWatch {
 		this.stopWaiting?.();
 	}
 
-	/** Returns evidence that lets the next try take the lock, if there is any. Does not yield. */
+	/**
+	 * Returns evidence that the holder has stopped or released the lock, which lets the next attempt take it. Undefined
+	 * if there is none. Does not yield.
+	 */
 	public evidence(): Evidence | undefined {
 		const { lock, life } = this;
 		if (lock === undefined) return undefined;
 		const profile = { driver: this.store.place, key: this.request.key };
 		const { entry } = internalsOf(this.handoff).lives.watchOf(lock.JobId);
-		// A logged release is final, so this evidence never lapses (rule T4a.3).
+		// The holder has released the lock in its log. It cannot take that back, so this evidence never expires (rule
+		// T4a.3).
 		if (isLoggedReleaseOf(tailIn(entry, profile), lock.Token))
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
-		// Without a primary log, only silence since this version of the lock counts. Its write showed that the holder
-		// was alive.
+		// If the holder has no log in MemoryStore, count only silence since this lock was written, because that write
+		// showed that it was alive.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
 		return evidenceOf(life, death, lock);
 	}
@@ -116,7 +120,8 @@ export class HolderWatch {
 		// Limit polls over HTTP. The holder's reply or a proof of its stop ends the pause anyway.
 		if (this.store.traits.usesHttp)
 			return math.max(usual, this.evidence() === undefined ? reserveHttpPoll(platform) : 0);
-		// Without `Presence`, the holder either receives no requests or is in trouble, so quick polls would be wasted.
+		// A holder whose lock lacks the `Presence` flag either receives no requests or is failing, so fast polling
+		// would be wasted.
 		const mayAnswer = this.lock?.Presence === true && !this.isSilent();
 		const now = platform.clock();
 		if (!mayAnswer || now > since + BRISK.to || !requestBudgetOf(platform).hasPlenty()) return usual;
@@ -125,8 +130,8 @@ export class HolderWatch {
 	}
 
 	/**
-	 * Call this after the load's deadline. Yields until a running proof has finished. Returns true if it produced
-	 * evidence.
+	 * Call this after the load's deadline. If a check for the holder's crash is in progress, yields until it ends.
+	 * Returns true if the crash was proved.
 	 */
 	public awaitProof(): boolean {
 		const { operation } = this.request;

@@ -15,7 +15,7 @@ import { Worker } from "../util/worker";
 /** The number of poll times to remember. They span more than the longest silence that a proof needs. */
 const MAX_POLLS = 64;
 
-/** The number of sequential MemoryStore calls in a proof. */
+/** The number of sequential MemoryStore calls that it takes to prove that a server has stopped. */
 const PROOF_READS = 7;
 
 /** The calls that one poll can wait for: two reads, and this server's own heartbeat if that is in flight. */
@@ -23,12 +23,15 @@ const POLL_CALLS = 3;
 
 /** The proof that a server has stopped. */
 export interface Death extends Omit<FoundTails, "entry"> {
-	/** The server's closed primary log. Undefined if it had none, which makes the proof weaker (rule T4.6). */
+	/**
+	 * The stopped server's log in MemoryStore, now closed to its writes. Undefined if it had none, in which case
+	 * MemoryStore may have lost data (rule T4.6).
+	 */
 	readonly tails?: Generation;
 	/** When the silence was first seen, and when it was last confirmed, on the platform's clock. */
 	readonly since: number;
 	readonly at: number;
-	/** The value of `Pace.lag` at the last confirmation. */
+	/** How many seconds late MemoryStore was responding when the proof was last confirmed. */
 	readonly lag?: number;
 }
 
@@ -45,7 +48,10 @@ export function tailsOf({ tails, spill, gap }: Death): FoundTails {
 	return { entry: tails, spill, gap };
 }
 
-/** Returns evidence against `lock` that holds as long as `watch` confirms this proof. Does not yield. */
+/**
+ * Returns evidence that `lock` may be taken because its server has stopped. It stays valid as long as `watch` keeps
+ * finding no heartbeat. Does not yield.
+ */
 export function evidenceOf(watch: LifeWatch, death: Death, lock: StoredLock): Evidence {
 	return { kind: "stopped", lock, tails: tailsOf(death), holds: watch.confirms(death) };
 }
@@ -78,11 +84,11 @@ export interface Silence {
 export class LifeWatch {
 	public death?: Death;
 	/**
-	 * The server's primary log as last read. The logged releases in it are final, so an old copy is still valid for
-	 * them.
+	 * The other server's MemoryStore log as last read. Even an old copy shows which locks it has released there,
+	 * because that is final.
 	 */
 	public entry?: Generation;
-	/** The error from closing the server's spill. There is no proof until that succeeds. */
+	/** The error from closing the other server's DataStore log. Its locks cannot be taken until that succeeds. */
 	public failure?: BatonError;
 	private findings: Findings = {};
 	/** The times of the recent polls that found no heartbeat. */
@@ -92,12 +98,12 @@ export class LifeWatch {
 	/** True if the last poll was ignored, because MemoryStore returned a slightly outdated copy. */
 	private isSkipped = false;
 	/**
-	 * True if empty reads are confirmed by probes, because this server has no heartbeat of its own to check (rule
-	 * T4.7).
+	 * True if this server has no heartbeat of its own to test reads against, and so confirms each empty read with a
+	 * write (rule T4.7).
 	 */
 	private isProbing = false;
 	private waiting: ReadonlyArray<() => void> = [];
-	/** True if the proof was fresh after the last poll. */
+	/** True if, after the last poll, the proof that the server has stopped was recent enough to use. */
 	private wasFresh = false;
 	private readonly worker: Worker;
 	/** The number of polls that have found a heartbeat. */
@@ -146,8 +152,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns how long a load may exceed its deadline for a running proof. A proof by probes may restart once. Does not
-	 * yield.
+	 * Returns the seconds by which a load may exceed its deadline to finish proving a crash. It allows for one restart
+	 * if reads must be confirmed by writes. Does not yield.
 	 */
 	public graceSeconds(): number {
 		return this.stretch(PROOF.whole + (this.isProbing ? PROOF.untold : 0));
@@ -160,8 +166,8 @@ export class LifeWatch {
 
 	/**
 	 * Checks the holder of an expired lock. Returns `alive` if it has a heartbeat, and otherwise closes and returns its
-	 * log. While MemoryStore fails, it retries until `deadline` and then uses only the spill. Yields. Errors: `roblox`
-	 * if the spill fails.
+	 * write-ahead log. While MemoryStore fails, it retries until `deadline` and then uses only the DataStore log.
+	 * Yields. Errors: `roblox` if that fails too.
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
@@ -174,7 +180,7 @@ export class LifeWatch {
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");
 			const silentAt = platform.clock();
-			// Other servers treat a closed primary log as a proof, so close it only if the heartbeat is known to be
+			// Other servers treat a closed log as proof of a crash, so close it only if the heartbeat is known to be
 			// gone.
 			const closed = typeIs(entry, "table") && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
 			if (entry !== "none" && closed === undefined && platform.clock() < deadline) continue;
@@ -194,14 +200,17 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns a function that tells whether this proof is still valid. The proof lapses once nobody waits. Does not
-	 * yield.
+	 * Returns a function that tells whether this proof of a crash is still valid. It expires once no load is waiting
+	 * and polling stops. Does not yield.
 	 */
 	public confirms({ since }: Death): () => boolean {
 		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
 	}
 
-	/** Watches a server whose lock is about to be taken without a proof (rule 2.3). Does not yield. */
+	/**
+	 * Watches for a heartbeat from a server whose lock is about to be taken because it expired, so that the takeover
+	 * can be cancelled (rule 2.3). Does not yield.
+	 */
 	public watchSilence(): Silence {
 		const { task: tasks } = this.platform;
 		// Count only later heartbeats, since other loads may have been using this watch already.
@@ -231,8 +240,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns true if a proof may come soon: the last poll found no heartbeat, or a slow poll saw one missed. Does not
-	 * yield.
+	 * Returns true if the server appears to have stopped: the last poll found no heartbeat, or found that it had missed
+	 * one. Does not yield.
 	 */
 	public isSilent(): boolean {
 		if (this.findings.gone !== undefined) return true;
@@ -251,8 +260,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns true if the polls since `moment` alone show enough silence for a proof without a primary log. Does not
-	 * yield.
+	 * Returns true if the heartbeat has been missing for long enough since `moment` to prove a crash, even though the
+	 * server has no log in MemoryStore. Does not yield.
 	 */
 	public isSilentSince(moment: number): boolean {
 		const first = this.emptyPolls.find((at) => at >= moment + this.presence.pace.lag());
@@ -268,7 +277,7 @@ export class LifeWatch {
 		this.findings = {};
 	}
 
-	/** One poll and its pause. Returns false once nobody waits. */
+	/** Polls the heartbeat once, and then waits for the next poll. Returns false once no load is waiting. */
 	private turn(): boolean {
 		if (this.waiting.isEmpty()) {
 			[this.entry, this.isEmpty, this.wasFresh] = [undefined, false, false];
@@ -276,8 +285,8 @@ export class LifeWatch {
 			return false;
 		}
 		this.poll();
-		// A proof may have lapsed while a slow spill was being closed. Notify the waiters when a later poll confirms
-		// it.
+		// The proof may have expired while the DataStore log was being closed. Notify the waiting loads when a later
+		// poll confirms it.
 		const isNow = isFresh(this.death, this.platform.clock());
 		if (isNow && !this.wasFresh) for (const tell of this.waiting) tell();
 		this.wasFresh = isNow;
@@ -342,7 +351,8 @@ export class LifeWatch {
 	private checkRead(): "current" | "behind" | "doubtful" {
 		const { presence, isProbing: wasProbing } = this;
 		this.isProbing = presence.isShutOut();
-		// A proof by probes needs a longer silence, so switching between the two methods starts over.
+		// Confirming reads by writes needs a longer silence than checking our own heartbeat, so restart the proof when
+		// the method changes.
 		if (this.isProbing !== wasProbing && this.findings.gone !== undefined) return "doubtful";
 		if (!this.isProbing) return presence.readItself();
 		return presence.probe(this.jobId) && presence.isShutOut() ? "current" : "doubtful";
@@ -365,8 +375,8 @@ export class LifeWatch {
 		const { presence, peers } = this;
 		const { beat } = this.findings;
 		const silent = at - since;
-		// Without its own heartbeat, this server cannot detect a lost map. So wait until a live holder would have
-		// dropped `Presence`.
+		// Without its own heartbeat, this server cannot tell if MemoryStore lost its data. So wait until a live holder
+		// would have cleared its locks' `Presence` flags.
 		if (this.isProbing && silent < presence.silenceSeconds()) return undefined;
 		if (entry === "none") {
 			// With no primary log, MemoryStore may have lost its data. Accept the silence only if this server would
@@ -382,7 +392,7 @@ export class LifeWatch {
 		return closed !== undefined ? this.proved(closed, since, at) : undefined;
 	}
 
-	/** Completes a proof by closing the spill, so that no late generation can be stored there either. */
+	/** Finishes proving the crash by closing the server's DataStore log, so that no delayed write can add to it. */
 	private proved(entry: Generation | "none", since: number, at: number): Death | undefined {
 		const closed = this.peers.closeSpill(this.jobId, entry);
 		this.failure = closed.success ? undefined : closed.error;

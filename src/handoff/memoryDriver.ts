@@ -160,7 +160,8 @@ export class MemoryDriver<T extends defined> {
 		// game's calls are.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
-		// Only heartbeats and the log have `patience`. Other reads still succeed in a full MemoryStore, and would hide it.
+		// Report a full MemoryStore only from heartbeats and log writes. Other reads still succeed then, and would make
+		// it look healthy.
 		if (patience !== undefined) healthMonitorOf(platform).memoryStore.record(answer.success);
 		return answer;
 	}

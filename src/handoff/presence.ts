@@ -46,12 +46,12 @@ type Claim = "untold" | "told" | "withdrawn" | "stopped";
 /**
  * Writes this server's heartbeat, reads those of others, and tracks whether those reads can be trusted.
  *
- * Invariants: {@link flag} is true only while the last successful heartbeat is under 6 s old, so locks drop `Presence`
- * before it expires (rule 3.1). After MemoryStore has lost its data, a missing heartbeat alone proves nothing for 30 s
- * (rule 3.2).
+ * Invariants: a lock's `Presence` flag tells other servers that a missing heartbeat means a crash. {@link flag}
+ * therefore turns false 6 s after the last successful heartbeat, before that expires (rule 3.1). After MemoryStore has
+ * lost its data, a missing heartbeat alone proves nothing for 30 s (rule 3.2).
  */
 export class Presence {
-	/** Changes whenever earlier reads that found no heartbeat become invalid. */
+	/** A counter that increases whenever earlier reads that found no heartbeat can no longer be trusted. */
 	public epoch = 0;
 	/** When the last successful heartbeat was sent. It cannot expire before this time plus its lifetime. */
 	private beatAt?: number;
@@ -128,8 +128,8 @@ export class Presence {
 	}
 
 	/**
-	 * A slow heartbeat can make the scheduler skip the next one. Send an extra one before the locks must drop
-	 * `Presence`.
+	 * A slow heartbeat can make the scheduler skip the next one. Send an extra one, before the gap forces a rewrite of
+	 * every lock.
 	 */
 	private followUp(sent: number, number: number): void {
 		const { task: taskLibrary, clock } = this.platform;
@@ -149,8 +149,8 @@ export class Presence {
 				logWarning(this.platform, "heartbeat_failing", signed(`${what}: ${answer.error.message}`));
 			}
 			this.isFailing = true;
-			// Retry early. The next regular heartbeat would arrive just after the flag lapses, and every lock would
-			// need a write.
+			// Retry early. The next regular heartbeat would come just after the 6 s limit, and every lock would have to
+			// be rewritten.
 			if (this.isBeating()) this.platform.task.delay(HEARTBEAT.retry, () => this.beat());
 			return;
 		}
@@ -173,21 +173,27 @@ export class Presence {
 	}
 
 	/**
-	 * Keeps withdrawn `Presence` flags off for longer. Call this if the primary log cannot be rewritten after a
-	 * silence, since it may still be closed (rule T4.5). Does not yield.
+	 * Keeps locks from claiming a heartbeat again for a while. Call this if the server's log could not be reopened
+	 * after a silence, because other servers read a closed log as a crash (rule T4.5). Does not yield.
 	 */
 	public stayWithdrawn(): void {
 		if (this.claim === "withdrawn") this.badAt = this.platform.clock();
 	}
 
-	/** Returns the `Presence` flag for a lock that is written now. Does not yield. */
+	/**
+	 * Returns the `Presence` flag for a lock written now: true if other servers may treat a missing heartbeat as a
+	 * crash. Does not yield.
+	 */
 	public flag(): boolean {
 		if (this.isStopped() || !this.isBeating()) return false;
 		if (this.claim === "withdrawn" && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.claim = "untold";
 		return this.claim !== "withdrawn";
 	}
 
-	/** Whether heartbeats have only just begun to fail, so that locks may still have to drop `Presence`. Does not yield. */
+	/**
+	 * Returns true if heartbeats have just begun to fail, so that locks may still need rewriting to stop claiming a
+	 * heartbeat. Does not yield.
+	 */
 	public isWithdrawing(): boolean {
 		return this.isFailing && this.platform.clock() - (this.beatAt ?? -math.huge) < HEARTBEAT.trust;
 	}

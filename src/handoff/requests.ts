@@ -36,7 +36,10 @@ export class Requests {
 	/** True if the last message could not be sent. */
 	private isUnheard = false;
 
-	/** @param onReleaseLogged Reads the primary log of a server that has logged a release. May yield. */
+	/**
+	 * @param onReleaseLogged Called when a server replies that it has released a lock only in its log, to read that
+	 * log. May yield.
+	 */
 	public constructor(
 		private readonly platform: Platform,
 		private readonly jobId: string,
@@ -140,7 +143,8 @@ export class Requests {
 			if (driver?.unscopedName === message.D) this.unscopedRequests.add(`${message.R} ${message.K}`);
 			driver?.onRequest(message.K, message.R, message.L, message.M === true);
 		} else if (isReply(message)) {
-			// Read the logged release first, since the reply makes the load retry at once.
+			// If the holder released the lock only in its log, read that first, because the reply makes the load retry
+			// immediately.
 			if (message.E !== undefined) this.onReleaseLogged(message.E);
 			this.drivers.named(message.D)?.onReply(message.K);
 		} else if (isAck(message)) {

@@ -38,7 +38,10 @@ export interface RecordRules extends LegacyRules {
 	readonly problemOf?: (record: StoredRecord) => LoadProblem | undefined;
 }
 
-/** A trade whose journal was read. `data` is this record's outcome, or undefined if the record's own data counts. */
+/**
+ * The outcome of a trade, read from its journal. `data` is this record's result, or undefined if the record keeps its
+ * own data.
+ */
 export interface ReadTrade {
 	readonly token: string;
 	readonly data?: unknown;
@@ -51,13 +54,13 @@ export interface ReadTrade {
 export interface Knowledge {
 	/** Identifies the caller, its clock and its evidence. Readers omit it, since locks do not block them. */
 	readonly claim?: Claim;
-	/** The outcomes of transactions whose `Pending` may be on the record. */
+	/** The known outcomes of transactions, for resolving a prepared change (`Pending`) in the record. */
 	readonly decided?: ReadonlyArray<Decided>;
-	/** For readers: the trade whose journal was read. */
+	/** For a read without a lock: the outcome of the trade that the record takes part in. */
 	readonly trade?: ReadTrade;
 	/**
-	 * The token of an orphaned lock of this server that an earlier try found. Naming it keeps a late acquire from
-	 * taking the lock of a newer session.
+	 * The token of a lock that an earlier failed load on this server left behind. Only that exact lock is taken, so a
+	 * delayed write cannot take a newer session's.
 	 */
 	readonly takeOrphan?: string;
 	/** The token of a trade that an operator abandons, because its journal is lost. */
@@ -65,7 +68,8 @@ export interface Knowledge {
 	/** The unsaved changes of the lock's holder. The write that takes the lock stores them. */
 	readonly tail?: StoredTail;
 	/**
-	 * If true, a tail that this server's `check` rejects keeps the lock in place, so that another server can apply it.
+	 * If true and this server's `check` rejects the holder's logged changes, the lock is not taken, so that another
+	 * version of the game can apply them.
 	 */
 	readonly sparesTail?: boolean;
 	/** The user's data from the old library's own store. A new record starts with it. */
@@ -80,11 +84,14 @@ export interface Knowledge {
 export interface TakenLock {
 	readonly lock: StoredLock;
 	readonly verdict: "orphan" | "stale" | "stopped" | "givenUp";
-	/** The reason why the holder's tail was dropped, if it was. */
+	/** Why the holder's logged changes were discarded, if they were. */
 	readonly refusedTail?: string;
-	/** The record after the holder's tail was applied, if there was one. */
+	/** The record with the holder's logged changes applied, if it had any. */
 	readonly recovered?: StoredRecord;
-	/** True if this server's `check` or migrations rejected the tail. Another version of the game may accept it. */
+	/**
+	 * True if this server's `check` or migrations rejected the logged changes. Another version of the game may accept
+	 * them.
+	 */
 	readonly isRefusedHere?: true;
 }
 
@@ -97,7 +104,7 @@ export interface Admitted {
 	readonly from: "record" | "nothing" | "other";
 	/** True if a transaction was resolved in `record`, and that change is not stored yet. */
 	readonly isSettled: boolean;
-	/** The lock that writing `record` takes from its holder. */
+	/** The other server's lock that will be taken when `record` is written. */
 	readonly took?: TakenLock;
 	/** The other library's session whose expired lock the imported value had. */
 	readonly tookLegacy?: string;
@@ -122,9 +129,11 @@ export type Obstacle = { readonly record?: StoredRecord } & (
 	| { readonly keep: "elsewhere" }
 	/** Its lock names this server, but belongs to no session here. Retry with `takeOrphan`. */
 	| { readonly keep: "orphan"; readonly lock: StoredLock }
-	/** This server's `check` or migrations reject the tail of the lock's holder. */
+	/** This server's `check` or migrations reject the unsaved changes that the lock's holder logged. */
 	| { readonly keep: "tail"; readonly lock: StoredLock; readonly reason: string }
-	/** It has a `Pending` whose outcome this server does not know. */
+	/**
+	 * The record has a transaction's prepared change (`Pending`), and this server does not know whether it committed.
+	 */
 	| { readonly keep: "pending"; readonly pending: StoredPending; readonly updatedTime?: number }
 	/** It points to a trade that must be finished first. `pointer` is the stored value, and may be malformed. */
 	| { readonly keep: "pointer"; readonly pointer: unknown }
@@ -196,7 +205,7 @@ function withEarlyMessages(record: StoredRecord, placeholder: StoredMeta | undef
 	return { ...record, Meta: { ...record.Meta, Inbox: placeholder.Inbox, MessageIds: placeholder.MessageIds } };
 }
 
-/** A record with its holder's tail applied, and the lock that writing it takes, if any. */
+/** A record with its holder's logged changes applied, and the lock that writing it will take, if any. */
 interface Taken {
 	readonly record: StoredRecord;
 	readonly took?: TakenLock;
@@ -217,8 +226,8 @@ export function refusalOf(
 }
 
 /**
- * Applies the holder's tail to a record whose lock is being taken. If the record would load only without the tail, the
- * tail is dropped, since the player must get in and nobody was told that it was saved. Pure.
+ * Applies the holder's logged changes (its tail) to a record whose lock is being taken. They are dropped if the record
+ * would load only without them, because the player must be able to join and they were never reported as saved. Pure.
  */
 export function withTaken(
 	record: StoredRecord,
@@ -242,7 +251,8 @@ export function withTaken(
 }
 
 /**
- * Removes the pointer of a trade that was read or abandoned. Returns undefined if the record points to another trade.
+ * Removes the record's reference to a trade that has been resolved or abandoned. Returns undefined if it refers to
+ * another trade.
  */
 function withoutPointer(record: StoredRecord, { trade, abandons }: Knowledge): StoredRecord | undefined {
 	const pointer = record.Meta.PendingTransaction as unknown;
@@ -273,7 +283,7 @@ export function admissionOf(
 			: admission;
 	}
 	const settled = settleDecided(shape.record, known.decided);
-	// A record from before the game set `importLegacy` locks the old library out from its next write on.
+	// If the game set `importLegacy` after this record was created, add the fields that lock the old library out.
 	const record = keepingOut(settled, rules.importLegacy);
 	const { Lock } = record;
 	const owner: Ownership =

@@ -37,7 +37,10 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly name: string;
 	readonly defaults: object;
 	readonly starter?: unknown;
-	/** Encodes the data with its attachments. Undefined if records hold only the game's data. */
+	/**
+	 * Combines the game's data with fields that Baton stores alongside it. Undefined if records hold only the game's
+	 * data.
+	 */
 	readonly codec?: Codec;
 	/** The size limit in bytes of JSON. The default leaves room in the record for ids and inbox messages. */
 	readonly maxDataBytes?: number;
@@ -67,10 +70,11 @@ interface Problem extends LoadProblem {
 }
 
 /**
- * Migrates, completes, validates and freezes a driver's data. Its results are payloads (see `payload.ts`).
+ * Migrates, completes, validates and freezes a driver's data. It returns *payloads*: the game's data plus any fields
+ * that Baton must store atomically with it (`payload.ts`).
  *
  * Invariants: all data enters a profile through this class, and game code sees only the result of {@link forGame},
- * never an attachment.
+ * never those extra fields.
  */
 export class DataGate<T extends object> {
 	public readonly defaults: DeepReadonly<T>;
@@ -168,8 +172,8 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * The fast path of `increment`: see `Validator.withSum`. Returns undefined if there is a codec, `check` or
-	 * attachment. Does not yield.
+	 * Adds to one number field without revalidating the rest, for `increment`. Returns undefined if the driver has a
+	 * `check` or stores extra fields, which need the full path. Does not yield.
 	 */
 	public withSum(payload: DeepReadonly<T>, field: string, amount: number): DeepReadonly<T> | undefined {
 		const { codec, check } = this.options;
@@ -212,7 +216,7 @@ export class DataGate<T extends object> {
 		return this.validator.copy(this.payloads.dataOf(payload));
 	}
 
-	/** Returns the attachments of a validated payload. */
+	/** Returns the fields that Baton stores alongside the game's data in `payload`, such as open escrow requests. */
 	public attachedTo(payload: object): Attachments {
 		return this.payloads.attachedTo(payload);
 	}
@@ -298,12 +302,12 @@ export class DataGate<T extends object> {
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
 		if (!isSameFormat) this.hints.requestsMigrated(attached.CKEscrow);
-		// Migrated data share no table with the stored payload.
+		// Migrated data shares no table with the stored data, so there is nothing to reuse.
 		const packed = isSameFormat
 			? this.packed(key, validated, payload)
 			: this.packed(key, validated, undefined, attached);
 		if (!packed.success) return packed;
-		// If nothing was added, use the validated payload. It differs from the stored one only by its copied buffers.
+		// If no defaults were added, treat the validated data as what is stored. It differs only in its copied buffers.
 		const stored = whole === found ? packed.value : (payload as object);
 		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
 	}
@@ -334,8 +338,8 @@ export class DataGate<T extends object> {
 		const copy = writableCopy(found);
 		if (found !== Data && this.options.codec !== undefined) this.validator.allowGaps(copy);
 		const { migrations, migrateShared = true } = this.options;
-		// A record from the old library starts at `migrateShared`. Its stored list stays empty until the migrated data
-		// is saved.
+		// A record from the old library runs the migrations that `migrateShared` selects. It lists none until the
+		// migrated data is saved.
 		const isOld =
 			(Meta as { readonly KeepsOut?: string }).KeepsOut === SHARED && ownMigrations(Meta.Migrations).isEmpty();
 		return isOld

@@ -16,13 +16,16 @@ export interface NumberedUpdate {
 
 /** The input of {@link flush}. */
 export interface FlushRequest extends Knowledge, RecordRules {
-	/** The caller. `token` is that of the transaction lock to take, or empty if there is none. */
+	/** Identifies the flushing server. `token` is that of the transaction lock to take, or empty if there is none. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
 	/** The id of this lockless writer. Each opening of a lockless profile gets a new one. */
 	readonly writer: string;
-	/** The number of this attempt, which is higher than any that this writer has used before. */
+	/**
+	 * This attempt's sequence number, higher than any that this writer has used, so that the record can skip updates
+	 * that it already has.
+	 */
 	readonly stamp: number;
 	/** All updates that are not acknowledged yet, oldest first. */
 	readonly updates: ReadonlyArray<NumberedUpdate>;
@@ -31,7 +34,8 @@ export interface FlushRequest extends Knowledge, RecordRules {
 	/** If set, the write also takes a transaction lock. `expires` overrides its lifetime, in seconds. */
 	readonly lock?: { readonly expires?: number };
 	/**
-	 * If true, removes the writer from `Meta.Flushed`. All its writes must be acknowledged, and it must send no more.
+	 * If true, removes this writer's sequence number from the record. All its writes must be acknowledged, and it must
+	 * send no more.
 	 */
 	readonly closes?: boolean;
 }
@@ -49,7 +53,7 @@ export interface Flushed {
 	/** The written data, validated and frozen. */
 	readonly data: unknown;
 	readonly refused: ReadonlyArray<RefusedUpdate>;
-	/** The writer's number in `Meta.Flushed` before this write. */
+	/** The highest of this writer's sequence numbers that the record had applied before this write. */
 	readonly before?: number;
 	readonly admitted: Admitted;
 }
@@ -59,11 +63,11 @@ export type NotFlushed = { readonly write?: undefined; readonly record?: StoredR
 	| Exclude<Admission, Admitted | { readonly keep: "mine" }>
 	/** There is nothing to apply, clear or lock. */
 	| { readonly keep: "clean"; readonly data: unknown }
-	/** An earlier run was already stored, so the caller holds the lock. */
+	/** An earlier attempt of this flush was already stored, so the caller holds the transaction lock. */
 	| { readonly keep: "mine"; readonly data: unknown }
 	/**
-	 * The writer's first number is not above `Meta.FlushFloor`. None of its updates was applied, so renumber them above
-	 * `floor`.
+	 * This writer is new to the record, but its numbers are so low that they could be a removed writer's. Nothing was
+	 * applied, so renumber the updates above `floor`.
 	 */
 	| { readonly keep: "renumber"; readonly floor: number }
 	/** The stored data is invalid. */
@@ -103,7 +107,8 @@ export function flush(value: unknown, updatedTime: number | undefined, request: 
 	const admission = admissionOf(value, updatedTime, request, request);
 	if (admission.keep === "mine") {
 		const { record } = admission;
-		// Messages that arrived after the lock was taken wait until it is released.
+		// Do not apply inbox messages that arrived after the transaction took its lock, because they would change the
+		// data that it has read.
 		const own = request.deliver(withInbox(record, []));
 		return own.success
 			? { keep: "mine", data: own.value.data, record }

@@ -7,24 +7,27 @@ export interface GiveBackRequest {
 	/** The token of the acquisition to undo. */
 	readonly token: string;
 	/**
-	 * Set if it is unknown whether the acquisition was applied. If no record exists, these rules create one that is
-	 * already released, so that a late acquire finds its token in `ReleasedToken`.
+	 * Set if it is unknown whether the lock was taken. If no record exists, an already released one is created with
+	 * these rules, so that a delayed attempt to lock it writes nothing.
 	 */
 	readonly fresh?: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">;
 }
 
-/** The result of {@link giveBack}. Without `write`, the acquisition's lock is not on the record. */
+/** The result of {@link giveBack}. If it has no `write`, the record does not have the lock. */
 export type GiveBackDecision =
 	| { readonly write: StoredRecord; readonly cleared: boolean }
 	| { readonly write?: undefined; readonly keep: "done" | "notThere" };
 
-/** Returns the record that the acquisition would create, but already released. Undefined if it would create none. */
+/**
+ * Returns the record that the failed load would have created, with its lock already released. Undefined if it would
+ * create none.
+ */
 function released(
 	value: unknown,
 	token: string,
 	rules: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">,
 ): StoredRecord | undefined {
-	// This claim takes no lock by age, so a value that the other library has locked stays unchanged.
+	// Use an identity that can take no lock, so that a value that the old library has locked stays unchanged.
 	const nobody = { jobId: "", token: "", hasStoreTime: false, wallNow: 0, ttlSeconds: math.huge, skewSeconds: 0 };
 	const admission = admissionOf(value, undefined, rules, {
 		claim: nobody,
@@ -42,11 +45,10 @@ function withoutLock(record: StoredRecord, token: string): GiveBackDecision {
 }
 
 /**
- * Undoes an acquisition by its token alone, since its turn may be unknown. Removes the lock if it is there. If the
- * record is unlocked, it still stores the token in `ReleasedToken`, so that a late acquire writes nothing. The data and
- * any commit stay unchanged.
+ * Releases the lock of a failed load, identified by its token alone. If the record is unlocked, it still stores the
+ * token in `ReleasedToken`, so that a delayed attempt to lock writes nothing. The data and any commit stay unchanged.
  *
- * Safe to repeat or apply late: no other acquisition has this token, and a second run finds it released.
+ * Safe to repeat or apply late: no other load has this token, and a second run finds it released.
  */
 export function giveBack(value: unknown, { token, fresh }: GiveBackRequest): GiveBackDecision {
 	const shape = shapeOf(value);
@@ -61,8 +63,8 @@ export function giveBack(value: unknown, { token, fresh }: GiveBackRequest): Giv
 }
 
 /**
- * Removes an orphaned lock of server `jobId`, and changes nothing else. Unlike {@link giveBack}, it writes nothing if
- * that lock is not there.
+ * Removes a lock that server `jobId` left behind after a failed load, and changes nothing else. Unlike
+ * {@link giveBack}, it writes nothing if that lock is not there.
  *
  * Safe to repeat or apply late: no session has this token.
  */

@@ -1,12 +1,12 @@
 import { FLUSH } from "../util/timing";
 import { StoredMeta } from "./types";
 
-/** The fields of a record's `Meta` that track the progress of lockless writers. */
+/** The fields of `Meta` that store which updates of each server a lockless record has applied. */
 export type Lanes = Pick<StoredMeta, "Flushed" | "FlushFloor">;
 
 /**
- * Which of a writer's updates the record lacks: those with numbers higher than `above`. Or else the writer must
- * renumber its updates above `floor`.
+ * Which of a server's queued updates the record lacks: those numbered higher than `above`. If that cannot be told, they
+ * must be renumbered above `floor`.
  */
 export type LaneStanding = { readonly above: number } | { readonly floor: number };
 
@@ -22,10 +22,10 @@ export function laneOf({ Flushed, FlushFloor }: Lanes, writer: string, first: nu
 	return first !== undefined && first <= FlushFloor ? { floor: FlushFloor } : { above: FlushFloor };
 }
 
-/** One flush's change to `Flushed`. */
+/** How one flush changes the record's list of writers and their last applied sequence numbers. */
 export interface LaneChange {
 	readonly writer: string;
-	/** The writer's new number, if the write applies updates. */
+	/** The writer's new sequence number, if the write applies updates. */
 	readonly stamp?: number;
 	/** If true, removes the writer. All its writes must be acknowledged, and it must send no more. */
 	readonly closes?: boolean;

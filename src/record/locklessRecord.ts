@@ -6,7 +6,7 @@ import { DataPart } from "./write";
 /** Identifies a transaction's lock on a lockless key. */
 export interface TxLock {
 	readonly token: string;
-	/** The value of `Lock.Turn` when the lock was taken. */
+	/** The record's count of lock acquisitions (`Lock.Turn`) when this lock was taken. */
 	readonly turn: number;
 }
 
@@ -36,10 +36,10 @@ function unlocked(record: StoredRecord, token: string): StoredRecord {
 }
 
 /**
- * Phase one for a lockless key: stores the outcome as `Pending` and releases the lock, in one write.
+ * Phase one of a transaction on a lockless key: stores the new data as `Pending` and releases the lock, in one write.
  *
- * Safe to repeat or apply late: it needs the lock that it releases, and every reader of the `Pending` checks the
- * marker.
+ * Safe to repeat or apply late: it needs the lock that it releases, and readers apply `Pending` only if the transaction
+ * committed.
  */
 export function prepareLockless(
 	value: unknown,
@@ -54,8 +54,8 @@ export function prepareLockless(
 }
 
 /**
- * Commits a transaction that changes only this key, in one write without a marker. It stores the data and releases the
- * lock. It also stores the transaction's id, by which a retry recognizes the write.
+ * Commits a transaction that changes only this key, in a single write. It stores the data and releases the lock. It
+ * also stores the transaction's id, by which a retry recognizes the write.
  *
  * Safe to repeat or apply late: it needs the lock that it releases.
  */
@@ -91,7 +91,9 @@ export function confirmLockless(value: unknown, lock: TxLock): LocklessDecision 
 	return { write: unlocked(ours.record, lock.token) };
 }
 
-/** The result of {@link endLockless}. In both cases, the record has no lock or `Pending` of the transaction. */
+/**
+ * The result of {@link endLockless}. In both cases, the record no longer has the transaction's lock or prepared data.
+ */
 export type EndDecision = { readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "done" };
 
 /**

@@ -1,7 +1,7 @@
 import { OPEN_REQUESTS, ownMigrations } from "../data/migrations";
 import { StoredRecord } from "./types";
 
-// A player's open escrow requests are stored inside `Data`. That way every save, tail and journal, and any other
+// A player's open escrow requests are stored inside `Data`, so that every save, log write and trade, even by another
 // library, stores a request together with its payment.
 
 /** An open escrow request: the player has paid, and has received neither the goods nor a refund. */
@@ -86,7 +86,10 @@ export function migrationsFor(data: unknown, names: ReadonlyArray<string>): Read
 	return isOpen ? [...names, OPEN_REQUESTS] : ownMigrations(names);
 }
 
-/** Applies {@link migrationsFor} to a record's data and to its `Pending`. Pure. */
+/**
+ * Updates the migration names of a record and of its prepared data, so that releases without escrows reject it while a
+ * request is open. Pure.
+ */
 export function withRequestFence<R extends StoredRecord>(record: R): R {
 	const { Data, Meta, Pending } = record;
 	const own = migrationsFor(Data, Meta.Migrations);

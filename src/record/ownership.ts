@@ -11,7 +11,10 @@ export interface StoppedProof {
 	readonly turn: number;
 	readonly seq: number;
 	readonly time: number;
-	/** True if the release was logged. `seq` and `time` may then differ, and the lock needs no `Presence`. */
+	/**
+	 * True if the holder has released the lock in its log instead of crashing. The lock's `seq` and `time` then need
+	 * not match.
+	 */
 	readonly isGivenUp?: boolean;
 	/**
 	 * True if a drop-in's request for the lock has timed out and heartbeats are unreadable. `seq` and `time` may then
@@ -20,20 +23,24 @@ export interface StoppedProof {
 	readonly isOverdue?: boolean;
 }
 
-/** Returns a proof that names exactly this version of the lock. Pure. */
+/** Returns the fields that identify this exact version of a lock, for a proof that its holder has stopped. Pure. */
 export function proofOf({ JobId, Token, Turn, Seq, Time }: StoredLock): StoppedProof {
 	return { jobId: JobId, token: Token, turn: Turn, seq: Seq, time: Time };
 }
 
 /**
- * What a server knows when it asks for a record. It is fixed before the transform runs, except that evidence can lapse.
+ * What a server knows about itself and the lock's holder when it tries to write a record. It is fixed before the
+ * transform runs, except that `holds` can turn false.
  */
 export interface Claim {
 	/** The JobId of the asking server. */
 	readonly jobId: string;
 	/** The token of the lock that the caller holds or wants to take. */
 	readonly token: string;
-	/** The tokens of this server's other profiles, loads and transactions. Locks with these are not orphans. */
+	/**
+	 * The lock tokens that this server's other profiles, loads and transactions are using. A lock of this server with
+	 * any other token was left by a failed load.
+	 */
 	readonly otherTokens?: ReadonlySet<string>;
 	/**
 	 * Unix seconds on the store's clock. Undefined if this server has not learned it yet, or the store has no clock.
@@ -46,24 +53,27 @@ export interface Claim {
 	readonly ttlSeconds: number;
 	readonly skewSeconds: number;
 	/**
-	 * If true, any other server's session lock may be taken at once. For Studio's own data, whose play tests are just
-	 * stopped.
+	 * If true, any other server's session lock may be taken immediately. Only Studio's own data uses this, because
+	 * stopping a play test leaves its locks behind.
 	 */
 	readonly anyLock?: boolean;
 	/** If true, the holder's heartbeat must be checked before an expired lock is taken. */
 	readonly asksPresence?: boolean;
 	/** The token of a lock whose holder was just checked, and has no heartbeat or an unreadable one. */
 	readonly silentToken?: string;
-	/** A proof that a lock's holder has stopped or released it. A stop counts only for a lock with `Presence`. */
+	/**
+	 * Identifies a lock whose holder has provably stopped or released it. A crash counts only if the lock says that its
+	 * holder sends heartbeats.
+	 */
 	readonly stoppedProof?: StoppedProof;
 	/**
-	 * Returns false once `silentToken` and `stoppedProof` have lapsed (rule 3.3). Each run calls it, since a transform
-	 * can run late.
+	 * Returns false once the holder may be alive after all, which voids `silentToken` and `stoppedProof`. The transform
+	 * calls it on every run, because it can run late (rule 3.3).
 	 */
 	readonly holds?: () => boolean;
 	/**
-	 * The turn of a transaction lock that this server has seen for its whole lifetime. The token would not do, since a
-	 * late try can take the lock again with the same token and a fresh lifetime.
+	 * The `Turn` of a transaction lock that this server has watched for its whole lifetime, and so may take. Its token
+	 * would not identify it, because a delayed write can take the lock again with the same token.
 	 */
 	readonly expiredTxTurn?: number;
 	/** The lifetime in seconds of a transaction lock that has no `Expires`. */
@@ -100,8 +110,8 @@ function ageOf(lock: StoredLock, updatedTime: number | undefined, claim: Claim):
 }
 
 /**
- * A lock with `Presence` expires this many times later. A crash is then detected by the heartbeat, so its holder can
- * write less often.
+ * A lock whose holder sends heartbeats lasts this many times longer. The heartbeat reveals a crash, so the holder can
+ * renew the lock less often.
  */
 const PRESENCE_FACTOR = 2.5;
 
@@ -110,7 +120,10 @@ export function staleAfter({ Presence }: StoredLock, claim: Pick<Claim, "ttlSeco
 	return (claim.ttlSeconds + claim.skewSeconds) * (Presence === true ? PRESENCE_FACTOR : 1);
 }
 
-/** Returns the verdict that `proof` gives for `lock`, or undefined if the proof is about another lock. */
+/**
+ * Returns why `proof` allows taking `lock` (stopped, released or overdue), or undefined if the proof is about another
+ * lock.
+ */
 function provedBy(proof: StoppedProof | undefined, lock: StoredLock): "givenUp" | "stopped" | "stale" | undefined {
 	const { JobId, Token, Turn, Seq, Time, Presence } = lock;
 	if (proof === undefined || JobId !== proof.jobId || Token !== proof.token || Turn !== proof.turn) return undefined;

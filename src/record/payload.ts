@@ -1,9 +1,9 @@
 import { escapeOdd, unescapeOdd } from "../data/oddValues";
 import { OpenRequests } from "./openRequests";
 
-// A *payload* is the game's data plus *attachments*: extra fields that must be stored atomically with it. Saves, tails
-// and commits handle payloads without looking inside. A codec builds them, and removes the attachments before the game
-// sees the data.
+// A *payload* is the game's data plus *attachments*: extra fields that must be stored atomically with it. Saves, the
+// log and commits treat a payload as opaque. A codec builds it, and removes the attachments before the game sees the
+// data.
 
 /** A session's changes to the ProfileStore fields outside `Data`. Applying them is idempotent. */
 export interface Carried {
@@ -16,9 +16,9 @@ export interface Carried {
 	readonly Locked?: ReadonlyArray<number>;
 }
 
-/** The attachments of a payload, by field name. */
+/** The fields that Baton stores atomically with the game's data, by name. */
 export interface Attachments {
-	/** Exists only as long as the session's lock. */
+	/** The session's changes to ProfileStore's fields outside `Data`. They are dropped when its lock is released. */
 	readonly CKCarried?: Carried;
 	/**
 	 * The open escrow requests. They outlast the session, so they are stored inside `Data`, and codecs treat them as
@@ -27,7 +27,10 @@ export interface Attachments {
 	readonly CKEscrow?: OpenRequests;
 }
 
-/** The payload for data that is an array. An array cannot have a named field, so the attachment contains it instead. */
+/**
+ * The stored form of array data that has extra fields. An array cannot have a named field, so the extra field contains
+ * the array instead.
+ */
 interface Wrapped {
 	readonly CKCarried?: Carried & { readonly List?: object };
 }
@@ -35,15 +38,15 @@ interface Wrapped {
 const FIELDS = new Set<unknown>(["CKCarried"] satisfies Array<keyof Attachments>);
 const QUOTE = "'";
 
-/** A payload, split into the game's data and its attachments. */
+/** The game's data, and the extra fields that Baton stores with it. */
 export interface Unpacked {
 	readonly data: object;
 	readonly attached: Attachments;
 }
 
 /**
- * Builds and splits payloads. `unpack` reverses `pack` for all storable data. Both are pure, and reuse unchanged
- * tables.
+ * Combines the game's data with Baton's extra fields into one table, and splits it again. `unpack` reverses `pack` for
+ * all storable data. Both are pure, and reuse unchanged tables.
  */
 export interface Codec {
 	/** `before` is an earlier payload and its data. Tables that the new data shares with it are not traversed again. */
@@ -54,14 +57,17 @@ export interface Codec {
 type Fields = Map<unknown, unknown>;
 
 /**
- * Returns true if a name is an attachment's name plus any number of quotes. Such a game field is escaped with one more
- * quote.
+ * Returns true if a game's field is named like one of Baton's extra fields, plus any number of quotes. Such a name is
+ * escaped with one more quote.
  */
 function clashes(name: unknown): name is string {
 	return typeIs(name, "string") && FIELDS.has(name.match("^(CK%a+)'*$")[0]);
 }
 
-/** Returns a copy of `source` without the clashing fields, and their names. The copy is undefined if none clashes. */
+/**
+ * Returns a copy of `source` without the fields whose names collide with Baton's, and those names. The copy is
+ * undefined if there are none.
+ */
 function split(source: object): [fields: Fields | undefined, names: Array<string>] {
 	const names = new Array<string>();
 	for (const [name] of source as Fields) if (clashes(name)) names.push(name);
@@ -111,22 +117,25 @@ export const SHARED_CODEC: Codec = {
 	unpack: (payload) => unescapeOdd(detach(payload)) as Unpacked,
 };
 
-/** Returns the payload with `CKCarried` replaced or removed. Its values must already be escaped. Pure. */
+/**
+ * Returns `payload` with its changes to ProfileStore's other fields (`CKCarried`) replaced or removed. Their values
+ * must already be escaped. Pure.
+ */
 export function withCarried(payload: object, CKCarried: Carried | undefined): object {
 	const List = 1 in payload ? payload : listIn(payload);
 	if (List !== undefined) return CKCarried !== undefined ? { CKCarried: { ...CKCarried, List } } : List;
 	return carriedIn(payload) === CKCarried ? payload : { ...payload, CKCarried };
 }
 
-/** Returns a payload's `CKCarried` attachment, with its values still escaped. Pure. */
+/** Returns the changes to ProfileStore's other fields that `payload` carries, with their values still escaped. Pure. */
 export function carriedIn(payload: object): Carried | undefined {
 	const { CKCarried } = payload as Wrapped;
 	return listIn(payload) !== undefined ? ({ ...CKCarried, List: undefined } as Carried) : CKCarried;
 }
 
 /**
- * Returns the array inside a {@link Wrapped} payload. That form is never stored, since older releases would misread it.
- * Pure.
+ * Returns the game's array from a {@link Wrapped} value. The wrapper is never stored, because older releases would
+ * misread it. Pure.
  */
 export function listIn(payload: object): object | undefined {
 	const { CKCarried } = payload as Wrapped;

@@ -6,21 +6,22 @@ const NONE: Attachments = table.freeze({});
 
 interface Parts extends Unpacked {
 	/**
-	 * The data with its open requests, before the codec packed it. Omitted if that is the payload, which is the weak
-	 * map's key.
+	 * The game's data with its open escrow requests, before encoding. Omitted if that is the map's key itself, which
+	 * would never be collected.
 	 */
 	readonly stored?: object;
 }
 
 /**
- * Builds a driver's payloads, and caches their parts so that none is decoded twice. No method yields.
+ * Builds a driver's *payloads*, which are the game's data plus Baton's extra fields, and caches their parts so that
+ * none is decoded twice. No method yields.
  *
- * Invariant: without a codec or open requests, a payload is the same table as the game's data.
+ * Invariant: without a codec or open escrow requests, a payload is the same table as the game's data.
  */
 export class Payloads {
 	/**
-	 * The parts of each payload. It is `true` if the payload is its own data, since a value that refers to its key is
-	 * never collected.
+	 * The decoded parts of each payload. It is `true` if the payload is just the game's data, since a value that refers
+	 * to its weak key is never collected.
 	 */
 	private readonly parts = new WeakMap<object, Parts | true>();
 	/** False until `parts` has an entry. Most drivers never have one, and can skip the lookup. */
@@ -44,12 +45,15 @@ export class Payloads {
 		return typeIs(known, "table") ? known.attached : NONE;
 	}
 
-	/** Returns true if the payload would be `data` itself, so that {@link close} can be skipped. */
+	/** Returns true if `data` needs no extra fields or encoding, so that {@link close} can be skipped. */
 	public isBare(data: object, before: unknown, attached = this.attachedTo(before)): boolean {
 		return this.codec === undefined && attached.CKEscrow === undefined && !hasEnvelope(data);
 	}
 
-	/** Returns the payload for a loaded record's `Data`, without the attachments that ended with the previous lock. */
+	/**
+	 * Converts a loaded record's `Data` to the form that a session keeps, dropping extra fields that belonged to the
+	 * previous session.
+	 */
 	public open(found: unknown): unknown {
 		const { codec } = this;
 		if (!typeIs(found, "table") || (codec === undefined && !hasEnvelope(found))) return found;
@@ -61,8 +65,8 @@ export class Payloads {
 	}
 
 	/**
-	 * Builds and validates the payload for validated data. It keeps the attachments of `before` unless `attached` is
-	 * given.
+	 * Adds Baton's extra fields to validated data, and checks the result's size. It keeps those of `before` unless
+	 * `attached` is given.
 	 */
 	public close(data: object, before: unknown, attached?: Attachments): { readonly payload: object } | Refused {
 		const known = this.parts.get(before as object);
@@ -81,7 +85,7 @@ export class Payloads {
 		return validated?.ok === false ? validated : { payload: this.remember(payload, stored, parts) };
 	}
 
-	/** Returns the payload for `data` without attachments, and does not validate it. */
+	/** Encodes `data` for storage without extra fields, and does not validate it. */
 	public packed(data: object): object {
 		const stored = withRequests(data, undefined);
 		return this.codec?.pack({ data: stored, attached: NONE }) ?? stored;

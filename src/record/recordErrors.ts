@@ -84,7 +84,10 @@ export function foreignFormat(
 			);
 }
 
-/** Returns the error for a record whose tail this version of the game rejects. It is dropped after `seconds`. */
+/**
+ * Returns the error for a record whose logged changes this version of the game rejects. They are dropped after
+ * `seconds`.
+ */
 export function refusedTail(store: string, key: string, reason: string, seconds: number): BatonError {
 	const what =
 		`has unsaved changes of a stopped server that this version of the game refuses (${reason}); join a server of a ` +
@@ -108,7 +111,7 @@ export function undefinedEscrow(store: string, key: string, name: string): strin
 	);
 }
 
-/** Returns the warning for a record that was loaded without its redo part. */
+/** Returns the warning for a player who was loaded without the edits that they made during an unfinished commit. */
 export function droppedRedo(store: string, key: string, jobId: string): string {
 	return (
 		`Baton: server ${jobId} has ended in a stuck trade, transaction or purchase of "${key}" in store "${store}", and not ` +

@@ -14,7 +14,10 @@ export interface EndedTrade {
 	readonly entry?: { readonly Data: unknown; readonly Seen?: ReadonlyArray<string> };
 }
 
-/** What a replay has learned about the original commit, which may still be on a participant's record. */
+/**
+ * What crash recovery has learned about the interrupted commit, whose prepared state may still be in a participant's
+ * record.
+ */
 export interface OldCommit {
 	readonly decided?: ReadonlyArray<Decided>;
 	readonly trade?: EndedTrade;
@@ -25,7 +28,7 @@ export interface OldCommit {
 export interface RedoRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 	readonly id: string;
 	readonly jobId: string;
-	/** The participant's tail, including its redo part. */
+	/** The participant's entry in the crashed server's log, including the changes to redo. */
 	readonly tail: StoredTail;
 	readonly claim: Claim;
 	/** True if the holder has provably stopped. Otherwise it is only silent, and its locks must have expired. */
@@ -34,22 +37,26 @@ export interface RedoRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 
 export type RedoDecision =
 	| { readonly write: StoredRecord }
-	/** `never`: the part can never be applied. `held`: the lock cannot be taken yet. `lapsed`: the evidence has expired. */
+	/**
+	 * `never`: the logged changes can never be applied. `held`: the lock cannot be taken yet. `lapsed`: the holder may
+	 * be alive.
+	 */
 	| { readonly write?: undefined; readonly keep: "prepared" | "never" | "held" | "lapsed"; readonly isFinal?: true }
 	/** This server's `check` or migrations reject the result. Another version of the game may accept it. */
 	| { readonly write?: undefined; readonly keep: "refused"; readonly reason: string }
-	/** The original commit must be decided first. */
+	/** The interrupted commit's outcome must be decided before its participants' edits can be redone. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
 
 const NEVER: RedoDecision = { keep: "never", isFinal: true };
 
 /**
- * Phase one of a replay (rule E19). It applies the tail, as a load would, and adds the redo part as `Pending`. The lock
- * stays, so that other servers find the redo record, but `FENCED_SEQ` blocks its holder's writes.
+ * Phase one of replaying a crashed server's slow commit on one record. It applies the player's logged changes as a load
+ * would, and adds their latest data as `Pending`. The lock stays, so that other servers can find the same log, but
+ * `FENCED_SEQ` blocks its holder's writes.
  *
- * Safe to repeat or apply late: it needs the holder's lock with a sequence number in the part's range, and readers of
- * the `Pending` check a marker that is never removed.
+ * Safe to repeat or apply late: it needs the holder's lock with a sequence number in the logged range, and `Pending`
+ * counts only if the replay's commit marker, which is never removed, says so (rule E19).
  */
 export function prepareRedo(value: unknown, heldTime: number | undefined, request: RedoRequest): RedoDecision {
 	const { id, jobId, tail, claim, trade, problemOf } = request;
@@ -61,7 +68,7 @@ export function prepareRedo(value: unknown, heldTime: number | undefined, reques
 	const redoPart = tail.N;
 	if (Lock?.JobId !== jobId || redoPart === undefined || !countsFor(redoPart, Lock)) return NEVER;
 	if (claim.holds?.() === false) return { keep: "lapsed" };
-	// A replay may only touch a lock that a load could take with the same evidence.
+	// Touch only a lock that an ordinary load could take now, because its holder may otherwise be alive.
 	const evidence = { silentToken: Lock.Token, stoppedProof: request.isStopped ? proofOf(Lock) : undefined };
 	if (ownershipOf(Lock, heldTime, { ...claim, ...evidence }).verdict === "held") return { keep: "held" };
 	if (Pending !== undefined) return { keep: "pending", id: Pending.Id };
@@ -75,7 +82,7 @@ export function prepareRedo(value: unknown, heldTime: number | undefined, reques
 	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, redone, problemOf);
 	if (reason !== undefined) return { keep: "refused", reason };
 	const parts = packPending({ migrations: redone.Meta.Migrations, names: redoPart.Ids ?? [] });
-	// Without `Expires`, a lockless fetch would abort a redo record that has to wait for more than a minute.
+	// Set a long `Expires`. Otherwise a lockless fetch would abort this replay if it took more than a minute.
 	const prepared = { Id: id, Data: redone.Data, JobId: jobId, Expires: TAILS.refused, ...parts };
 	return { write: { ...before, Pending: prepared, Lock: { ...Lock, Seq: FENCED_SEQ } } };
 }

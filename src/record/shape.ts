@@ -7,8 +7,8 @@ import { withAllIds } from "./transactionIds";
 import { StoredMeta, StoredRecord } from "./types";
 
 /**
- * The sequence number that a replay gives to a lock. It is above any real one, so the holder's writes and tails no
- * longer apply.
+ * The sequence number that crash recovery writes to a lock. It is above any real one, so the old holder's writes and
+ * logged changes no longer apply.
  */
 export const FENCED_SEQ = 1e9;
 
@@ -104,7 +104,8 @@ function metaProblem(meta: Fields | undefined): string | undefined {
 	if (!isInbox(meta.get("Inbox"))) return "Meta.Inbox is not a list of messages";
 	if (!isHolderWrite(meta.get("Written"))) return "Meta.Written is not a turn, a number and a time";
 	if (!isEscrowState(meta.get("Escrow"))) return "Meta.Escrow is not two numbers and a table of answers";
-	// A malformed PendingTransaction is for recovery to report: the record is Baton's all the same.
+	// Do not reject a malformed `PendingTransaction` here. The record is still Baton's, and recovery reports that
+	// error.
 	return undefined;
 }
 
@@ -140,7 +141,7 @@ function pendingProblem(pending: unknown): string | undefined {
 	return undefined;
 }
 
-/** Caches the shape of the running transform's input, since several rules call {@link shapeOf} on it. */
+/** Caches the classification of the running transform's input, because several functions call {@link shapeOf} on it. */
 let cached: { readonly value: unknown; readonly shape: Shape } | undefined;
 
 /**
@@ -171,21 +172,21 @@ export function shapeOf(value: unknown): Shape {
 	return { kind: "record", record: value as StoredRecord };
 }
 
-/** The `Seq` in `Meta.Written` when the holder's last write was its release. */
+/** The sequence number stored in `Meta.Written` if the holder's last write released the lock. */
 const RELEASED_SEQ = 0;
 
-/** The outcome of a transaction, as stored in its marker. */
+/** The final outcome of a transaction. */
 export type Outcome = "committed" | "aborted";
 
-/** A transaction with a stored outcome, whose `Pending` may still be on some records. */
+/** A transaction whose outcome is known, but whose prepared data may still be in some records. */
 export interface Decided {
 	readonly id: string;
 	readonly outcome: Outcome;
 }
 
 /**
- * Applies or drops the record's `Pending` if `decided` has its outcome. A committed one brings its own migration names.
- * Pure.
+ * Applies or drops the record's prepared data (`Pending`) if `decided` has that transaction's outcome. Committed data
+ * brings its own migration names. Pure.
  */
 export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decided> = []): StoredRecord {
 	const { Pending } = record;

@@ -1,19 +1,19 @@
 import { StoredPending } from "./types";
 
 /**
- * A fake migration name for a `Pending` with `Shared`. Version 0.1 would apply that `Pending` but forget its ids, so
- * they could be committed twice. An unknown migration makes it fail with `outdated` instead.
+ * A dummy migration name for prepared data that several transactions share. Version 0.1 would apply that data but
+ * forget their ids, so they could commit twice. An unknown migration makes it fail with `outdated` instead.
  */
 const FENCE = "CKSharedCommit";
 
-/** What a committed `Pending` adds to a record besides its data. */
+/** The migration names and transaction ids that a record gets when its prepared data commits. */
 export interface PendingParts {
 	readonly migrations: ReadonlyArray<string>;
 	/** The `id` options of the transactions in the commit. */
 	readonly names: ReadonlyArray<string>;
 }
 
-/** Returns the fields of a `Pending` that store these parts. Pure. */
+/** Encodes migration names and transaction ids as fields of a record's prepared data (`Pending`). Pure. */
 export function packPending({
 	migrations,
 	names,

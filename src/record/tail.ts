@@ -3,10 +3,13 @@ import { Patch, patched } from "../data/patch";
 import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 
-/** A tail stores only this many characters of a lock token, which is enough to tell the locks of one key apart. */
+/** The log stores only this many characters of a lock token, which is enough to distinguish the locks of one key. */
 const TOKEN_LENGTH = 8;
 
-/** A shortened lock token, and the lowest and highest `Lock.Seq` for which a tail is valid. */
+/**
+ * A shortened lock token, and the lowest and highest `Lock.Seq` that the record may have for the logged changes to
+ * apply.
+ */
 type TailRange = readonly [token: string, from: number, to: number];
 
 /** A user's final score on a weekly leaderboard. It is a string, since JSON has no infinity. */
@@ -15,13 +18,16 @@ export type FinalScore = readonly [board: string, week: number, score: string];
 /** The last week in which the user played, and the final scores that the lock's holder has not written yet. */
 export type PlayedWeek = readonly [week: number, finals?: ReadonlyArray<FinalScore>];
 
-/** A profile's unsaved changes, as stored in the log. Field names must not change. */
+/** A *tail*: one profile's unsaved changes, as stored in the write-ahead log. Field names must not change. */
 export interface StoredTail {
-	/** The locks for which the tail is valid: the session's own, and any that it is adopting. */
+	/**
+	 * The locks under which these changes apply: the session's own, and its previous lock while it is resuming after a
+	 * failed release.
+	 */
 	readonly L: ReadonlyArray<TailRange>;
 	/** The patch from any data that the record may hold to the current data. Omitted if the record is up to date. */
 	readonly P?: Patch;
-	/** The `CKCarried` attachment, if the data is an array and so cannot contain it. */
+	/** The session's changes to ProfileStore's other fields, if the data is an array and so cannot contain them. */
 	readonly C?: Carried;
 	/** The migration names of the patched data. Set if the record may have different ones. */
 	readonly M?: ReadonlyArray<string>;
@@ -32,18 +38,24 @@ export interface StoredTail {
 	 * has ended permanently, so a late or old copy of this flag is harmless.
 	 */
 	readonly R?: true;
-	/** Set only with a weekly leaderboard. It does not change the record, and releases before 0.3.0 ignore it. */
+	/**
+	 * The player's week and final scores for a weekly leaderboard. It does not change the record, and releases before
+	 * 0.3.0 ignore it.
+	 */
 	readonly W?: PlayedWeek;
-	/** The profile's part of the generation's redo record. Releases before 0.4.0 ignore it. */
+	/**
+	 * The profile's latest data during a slow commit, which recovery applies together with that of the other
+	 * participants. Releases before 0.4.0 ignore it.
+	 */
 	readonly N?: StoredRedoPart;
 }
 
 /**
- * A patch to the latest data of a participant in a late commit. It is applied only together with all parts in its
- * generation.
+ * A logged patch to the latest data of one participant in a slow commit. Recovery applies it only together with all the
+ * other participants' patches.
  */
 export interface StoredRedoPart extends Pick<StoredTail, "L" | "P" | "C" | "M"> {
-	/** The number of parts in the redo record. */
+	/** The number of participants whose patches must be applied together. */
 	readonly Of: number;
 	/** The transaction ids that the commit adds to the record. */
 	readonly Ids?: ReadonlyArray<string>;
@@ -56,42 +68,47 @@ export interface TailNumbers {
 	readonly sent: number;
 }
 
-/** Returns the shortened form of a token that tails store. Pure. */
+/** Returns the shortened form of a lock token that the write-ahead log stores. Pure. */
 export function shortToken(token: string): string {
 	return token.sub(1, TOKEN_LENGTH);
 }
 
-/** Returns true if the tail belongs to the lock with `token`. Pure. */
+/** Returns true if these logged changes belong to the lock with `token`. Pure. */
 export function namesToken(tail: StoredTail | undefined, token: string): boolean {
 	return tail !== undefined && tail.L.some(([of]) => of === shortToken(token));
 }
 
-/** Returns true if the tail is a logged release of the lock with `token`. Pure. */
+/**
+ * Returns true if this log entry says that the lock with `token` is released, although the record may still have it.
+ * Pure.
+ */
 export function isLoggedReleaseOf(tail: StoredTail | undefined, token: string): boolean {
 	return tail?.R === true && namesToken(tail, token);
 }
 
-/** Returns the range of sequence numbers for which a tail is valid under this lock. Pure. */
+/** Returns the range of record sequence numbers to which changes logged under this lock apply. Pure. */
 export function rangeOf({ token, answered, sent }: TailNumbers): TailRange {
 	return [shortToken(token), answered, sent];
 }
 
-/** Returns true if the tail is valid for this lock's token and sequence number (rule T2.1). Pure. */
+/**
+ * Returns true if the logged changes apply to a record with this lock's token and sequence number (rule T2.1). Pure.
+ */
 export function countsFor<T extends StoredTail>(tail: T | undefined, { Token, Seq }: StoredLock): tail is T {
 	const token = shortToken(Token);
 	return tail?.L.some(([of, from, to]) => of === token && Seq >= from && Seq <= to) === true;
 }
 
 /**
- * Applies a tail to a record. Returns the record unchanged if the tail is not valid for the lock: a higher sequence
- * number means newer data, and a lower one means that somebody has restored older data. Pure.
+ * Applies a profile's logged changes to its record. Returns the record unchanged if they do not match the lock: a
+ * higher sequence number means newer data, and a lower one means that someone has restored older data. Pure.
  */
 export function withTail(record: StoredRecord, lock: StoredLock, tail: StoredTail | undefined): StoredRecord {
 	if (!countsFor(tail, lock)) return record;
 	const { P, C, M = record.Meta.Migrations, I = [] } = tail;
 	// The patch can fail if the data was edited from outside while locked. The player must still be able to load.
 	const [isOk, data] = pcall(() => {
-		// Patches apply to the bare array, but a commit's outcome may have stored it wrapped in its attachment.
+		// Patch the bare array, even if a commit stored it wrapped together with Baton's extra fields.
 		const list = typeIs(record.Data, "table") ? listIn(record.Data) : undefined;
 		const newest = P !== undefined ? patched(list ?? (record.Data as defined), P) : record.Data;
 		return C !== undefined ? withCarried(newest as object, C) : newest;

@@ -13,14 +13,18 @@ const LEAD_SECONDS = 2;
 
 /** How many copies of a record must fit into its key's remaining write quota, by operation. */
 export const COPIES = {
-	/** A single-write commit, plus a save that may be running. */
+	/** For a commit of one write: that write, plus a save that may be running. */
 	alone: 2,
-	/** A running save, a prepare with its `Pending`, and a write that stores a rejected message beside both. */
+	/**
+	 * For a two-phase commit: a running save, a prepare that holds the data twice, and a write that adds a rejected
+	 * message to that.
+	 */
 	commit: 5,
-	/** Like `commit` without the save, since taking the lock has already flushed the key. */
+	/** For a commit on a lockless key, which needs no save, because taking its lock has already flushed it. */
 	lockless: 4,
 	/**
-	 * What a message must leave free. It is more than `commit`, since the holder learns of it only with its next write.
+	 * What a message must leave free. It exceeds `commit`, because the lock's holder learns of the message's write only
+	 * with its own next one.
 	 */
 	spare: 7,
 };
@@ -90,8 +94,8 @@ export function secondsUntilFree(writes: Writes, now: number, bytes: number): nu
 }
 
 /**
- * Returns the quota that escrows and flushes must always leave free, since a transaction needs it before it can lock.
- * Pure.
+ * Returns the bytes of a key's write quota that escrows and flushes must leave free, so that a transaction can still
+ * lock the key. Pure.
  */
 function spareBytes(bytes: number): number {
 	return math.min((1 + COPIES.lockless) * bytes, WRITE_BYTES / 2);

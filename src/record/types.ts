@@ -1,6 +1,7 @@
 /**
- * The stored form of a profile, one for each key. Field names must not change. At most one of `Pending` and
- * `Meta.PendingTransaction` is set. Other top-level fields exist only with `Meta.KeepsOut`, and are preserved.
+ * The stored form of a profile, one for each key. Field names must not change. It is in at most one transaction
+ * (`Pending`) or trade (`Meta.PendingTransaction`) at a time. Other top-level fields belong to another library, and are
+ * preserved.
  */
 export interface StoredRecord {
 	/** The game's data, in the format that `Meta.Migrations` names. */
@@ -30,8 +31,8 @@ export interface StoredLock {
 	/** True while the holder's heartbeats succeed. A missing heartbeat then proves that it has stopped. */
 	readonly Presence?: boolean;
 	/**
-	 * Never stored. It marks a lock that stands for another library's session (`sharing/translate.ts`), which only that
-	 * library's rules can end.
+	 * True if this lock represents a ProfileStore or ProfileService session, which only that library's rules can end.
+	 * Never stored.
 	 */
 	readonly Foreign?: boolean;
 	readonly Tx?: boolean;
@@ -39,7 +40,7 @@ export interface StoredLock {
 	readonly Expires?: number;
 }
 
-/** A transaction's prepared outcome for this record. The transaction's marker decides whether it is applied. */
+/** The new data that a transaction has prepared for this record. It is applied only if the transaction commits. */
 export interface StoredPending {
 	readonly Id: string;
 	readonly Data: unknown;
@@ -50,7 +51,7 @@ export interface StoredPending {
 	readonly Expires?: number;
 	/** The transaction's `id` option. The record remembers it if the transaction commits. */
 	readonly Once?: string;
-	/** Replaces `Once` if several transactions with ids share the commit. See `sharedPending.ts`. */
+	/** The ids of all transactions that share this commit, used instead of `Once` if there are several. */
 	readonly Shared?: ReadonlyArray<string>;
 }
 
@@ -63,7 +64,10 @@ export interface StoredMeta {
 	readonly PendingTransaction?: StoredPointer;
 	/** The ids of the newest 200 committed trades, transactions and purchases, so that none is applied twice. */
 	readonly TransactionIds?: ReadonlyArray<string>;
-	/** The token of a journal whose late prepare must be rejected (rule 5.3). */
+	/**
+	 * The token of a trade that recovery has already finished, so that a delayed write cannot add this record to it
+	 * (rule 5.3).
+	 */
 	readonly RefusedTransaction?: string;
 	/** The token of the last released lock, until another lock is taken or the data changes. */
 	readonly ReleasedToken?: string;
@@ -110,9 +114,12 @@ export interface StoredMessage {
 export interface StoredEscrow {
 	/** Grows by one with every write of an escrow. */
 	readonly Seq: number;
-	/** Requests from this time or earlier are no longer decided here, since their answers may have been archived. */
+	/**
+	 * Requests made at or before this time are no longer decided by this key, because their answers may have been
+	 * archived.
+	 */
 	readonly Floor: number;
-	/** The end of the last write slot that a server has booked. */
+	/** When the last write turn that a server has reserved on this key ends. Servers take turns to avoid conflicts. */
 	readonly Next?: number;
 	/** When a server last began to archive old answers. */
 	readonly Swept?: number;
@@ -120,7 +127,10 @@ export interface StoredEscrow {
 	readonly Answers: Readonly<Record<string, defined>>;
 }
 
-/** The holder's last write. It is valid only while the lock still has this turn and sequence number. */
+/**
+ * When the lock's holder last wrote the record, saved when another server writes it. Valid only while the lock has this
+ * turn and sequence number.
+ */
 export interface StoredHolderWrite {
 	readonly Turn: number;
 	readonly Seq: number;

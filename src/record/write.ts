@@ -8,7 +8,7 @@ import { StoredLock, StoredMeta, StoredPending, StoredPointer, StoredRecord } fr
 export interface WriteRequest extends WriteId {
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** The lock's `Presence` flag. Undefined if this server sends no heartbeats. */
+	/** True if the lock should say that this server sends heartbeats. Undefined if it never does. */
 	readonly presence?: boolean;
 	/** True if the write releases the lock. */
 	readonly releases?: boolean;
@@ -20,7 +20,7 @@ export type Refusal =
 	| "mine"
 	/** The record has another undecided trade or transaction. */
 	| "unresolved"
-	/** Recovery has decided the trade without this prepare, and has blocked it. */
+	/** Recovery has already finished this trade without this record, and has blocked it from joining. */
 	| "refused"
 	/** A trade with this id was already committed on the record. */
 	| "duplicate"
@@ -62,7 +62,7 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 		case "superseded":
 			return { keep: "superseded" };
 		case "mine":
-			// An applied release would have removed the lock, so another write must have used this number.
+			// A stored release would have removed the lock, so the write with this sequence number was a different one.
 			return releases === true ? { keep: "superseded" } : { keep: "mine", seq };
 		case "accept":
 		case "adopt": {
@@ -75,7 +75,8 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 				write: {
 					...changed,
 					Lock: releases === true ? undefined : { ...held, Seq: seq, Time: time, Presence: presence },
-					// An adoption raises the turn, so that no earlier write or adoption can be applied after it.
+					// Resuming a session under a new token raises the turn, so that no earlier write can be applied
+					// after this one.
 					Meta: stamped(changed.Meta, turn, releases === true ? token : undefined),
 				},
 			};
@@ -92,7 +93,7 @@ function stamped(meta: StoredMeta, Turn: number, ReleasedToken: string | undefin
 /** A session's lock as its server knows it. */
 export interface KnownLock {
 	readonly token: string;
-	/** The value of `Lock.Turn` when the lock was taken. */
+	/** The record's count of lock acquisitions (`Lock.Turn`) when this lock was taken. */
 	readonly turn: number;
 	/** The sequence number of the last acknowledged write, if there was one. */
 	readonly answered?: number;
@@ -102,19 +103,28 @@ export interface KnownLock {
 export interface WriteId extends KnownLock {
 	/** The write's sequence number, higher than that of any earlier attempt. */
 	readonly seq: number;
-	/** Set after an adoption, until the first write under the new token is acknowledged. */
+	/**
+	 * The session's previous locks, set from when it resumes under a new token until the first write with that token is
+	 * acknowledged.
+	 */
 	readonly adopts?: Adoption;
-	/** The decided transactions whose `Pending` may still be on the record. */
+	/**
+	 * The outcomes of transactions whose prepared data may still be in the record, so that this write can apply or drop
+	 * it.
+	 */
 	readonly decided?: ReadonlyArray<Decided>;
 }
 
 /**
- * Describes a session that continues under a new token. Its first write accepts the earlier lock or its release, but
- * nothing later (rule 4.2).
+ * An *adoption* resumes a released session under a new lock token. Its first write accepts the earlier lock or its
+ * release, but nothing later (rule 4.2).
  */
 export interface Adoption {
 	readonly jobId: string;
-	/** The earlier lock, followed by the locks of any unacknowledged adoptions since. */
+	/**
+	 * The locks that the record may still have: the session's last confirmed lock, then those of earlier attempts to
+	 * resume it that got no response.
+	 */
 	readonly from: ReadonlyArray<KnownLock>;
 }
 
@@ -122,7 +132,7 @@ export interface Adoption {
  * How a session's write relates to the stored record. `record` has decided transactions already applied.
  *
  * - `accept`: the write may be applied.
- * - `adopt`: it may be applied as the first write under an adoption's new token.
+ * - `adopt`: it may be applied as the first write of a session that resumes under a new token.
  * - `mine`, `superseded`, `released`: this write, a later one, or the session's release is already stored.
  * - `lost`: the session no longer holds the lock.
  */
@@ -153,7 +163,8 @@ export function holderOf(lock: StoredLock): LockHolder {
  */
 function isPutBack({ Lock, Meta }: StoredRecord, id: WriteId): boolean {
 	const earlier = id.adopts?.from;
-	// Compare with the first lock's turn, which is certain. An adoption may not have been applied.
+	// Compare with the turn of the last confirmed lock, because a write that resumed the session may not have been
+	// applied.
 	if (Meta.Turn < (earlier?.[0] ?? id).turn) return true;
 	if (Lock === undefined) return false;
 	return isOlder(Lock, id) || earlier?.some((known) => isOlder(Lock, known)) === true;
@@ -164,15 +175,15 @@ function isOlder({ Token, Turn, Seq }: StoredLock, { token, turn, answered = 0 }
 	return Seq < answered && Token === token && Turn === turn;
 }
 
-/** Returns true if the write's session is adopting the lock with this token and turn. */
+/** Returns true if this write resumes a session whose previous lock had this token and turn. */
 function isAdopted({ adopts }: WriteId, token: string | undefined, turn: number): boolean {
 	if (adopts === undefined) return false;
 	return adopts.from.some((earlier) => earlier.token === token && earlier.turn === turn);
 }
 
 /**
- * The fencing check for every write under a session lock (rule 1.1). A write is accepted only if the stored lock has
- * its token and turn and a lower sequence number, or is a lock that it adopts. Pure.
+ * The fencing check for every write under a session lock. A write is accepted only if the stored lock has its token and
+ * turn and a lower sequence number, or is the previous lock of the session that it resumes (rule 1.1). Pure.
  */
 export function standingOf(value: unknown, id: WriteId): Standing {
 	const shape = shapeOf(value);
@@ -192,7 +203,8 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 			? { kind: "adopt", record }
 			: { kind: "lost", why: "unlocked", record };
 	}
-	// A lock that a replay has fenced still names this server, so the new holder is unknown.
+	// Crash recovery has fenced this lock without changing its JobId, so it is unknown which server will hold the
+	// record.
 	if (lock.Seq === FENCED_SEQ) return { kind: "lost", why: "taken", record };
 	if (isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
 	if (lock.Token !== id.token || lock.Turn !== id.turn)
@@ -215,7 +227,7 @@ export interface DataPart {
 	readonly messages?: ReadonlyArray<string>;
 }
 
-/** The body for a write that changes only the lock. */
+/** The record change for a lock renewal or release, which leaves the data as it is. */
 export const lockOnly: Body = (record) => record;
 
 function withPart(record: StoredRecord, { data, migrations, messages }: DataPart): StoredRecord {
@@ -223,13 +235,13 @@ function withPart(record: StoredRecord, { data, migrations, messages }: DataPart
 	return { ...record, Data: data, Meta: { ...Meta, Migrations: migrations } };
 }
 
-/** Returns the body for a save. It is rejected while the record has an undecided trade or transaction. */
+/** Returns the record change for a save. It is rejected while the record has an undecided trade or transaction. */
 export function saving(part: DataPart): Body {
 	return (record) => (isUnresolved(record) ? "unresolved" : withPart(record, part));
 }
 
 /**
- * Returns the body for a transaction that changes only this record, in one write without a marker. It stores the
+ * Returns the record change for a transaction that affects only this record, and so commits in one write. It stores the
  * transaction's `id`, by which a retry recognizes the write, and the game's id `once`.
  */
 export function savingOnce(id: string, part: DataPart, once = id): Body {
@@ -243,8 +255,8 @@ export function savingOnce(id: string, part: DataPart, once = id): Body {
 }
 
 /**
- * Returns the body for phase one of a transaction. It stores the session's current data, and the outcome as `Pending`.
- * Readers of the `Pending` check the marker, and abort the transaction if it is undecided.
+ * Returns the record change for phase one of a transaction. It stores the session's current data, and the new data as
+ * `Pending`. A later load applies that if the transaction committed, and aborts it if it is undecided.
  */
 export function preparing(pending: StoredPending, part: DataPart): Body {
 	return (record) => {
@@ -254,7 +266,7 @@ export function preparing(pending: StoredPending, part: DataPart): Body {
 	};
 }
 
-/** Returns true if a record's stored pointer equals `pointer`. */
+/** Returns true if the record's stored reference to a trade's journal equals `pointer`. */
 export function isPointerTo(stored: StoredPointer | undefined, pointer: StoredPointer): boolean {
 	return typeIs(stored, "table") && stored.Key === pointer.Key && stored.Token === pointer.Token;
 }
@@ -278,10 +290,9 @@ export function preparingTrade(id: string, pointer: StoredPointer, part: DataPar
 export type TradeOutcome = { readonly data: unknown; readonly ids: ReadonlyArray<string> } | undefined;
 
 /**
- * Returns the body for step 4 of a trade, which applies the outcome and removes the pointer. A record that never got
- * its pointer is written too, since the higher sequence number blocks a late prepare. That also invalidates the tail,
- * so the write then stores the `prepared` data (rule T2.2). The decision is already stored, so recovery would write the
- * same outcome.
+ * Returns the record change for step 4 of a trade, which applies the outcome and removes the reference to the journal.
+ * A record whose prepare never arrived is written too, because the higher sequence number blocks that prepare. This
+ * also invalidates its logged changes, so the write then stores the `prepared` data (rule T2.2).
  */
 export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): Body {
 	return (record) => {

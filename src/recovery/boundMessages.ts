@@ -6,9 +6,8 @@ import { COMMIT } from "../util/timing";
 import { MarkerStore } from "./markerStore";
 
 /**
- * Returns the record with its committed messages made deliverable, in case their sender crashed before doing that.
- * Writes nothing, since a commit is final and a save removes messages by id. Yields only if a message waits for a
- * transaction.
+ * Returns the record with messages from committed transactions marked as deliverable, in case their sender crashed
+ * before doing that. Writes nothing. Yields only if a message is waiting for a transaction.
  */
 export function withCommittedMessages(markers: MarkerStore, record: StoredRecord): StoredRecord {
 	const { Inbox } = record.Meta;

@@ -31,11 +31,11 @@ import { txTokens } from "./txLock";
 const MAX_TRIES = 300;
 
 /**
- * Retries one request for a record, and between tries resolves what blocked it: an unfinished trade or transaction, an
- * orphaned lock, or a missing import. {@link LockTakeover} handles the session locks of other servers.
+ * Retries one request for a record, and between attempts resolves what blocked it: an unfinished trade or transaction,
+ * a lock left by a failed load, or a missing import. {@link LockTakeover} handles other servers' session locks.
  *
- * Invariant: whatever it learns names one exact lock, pointer or `Pending`. The next try's transform uses that knowledge
- * only if the record still has the same one, so a stale result never changes a record (rule 6.4).
+ * Invariant: what it learns applies to one exact lock, trade or transaction. The next attempt uses it only if the
+ * record still has that one, so an outdated result never changes a record (rule 6.4).
  */
 export class ConflictResolver<T extends object> {
 	public readonly takeover: LockTakeover<T>;
@@ -43,12 +43,15 @@ export class ConflictResolver<T extends object> {
 	public orphan?: string;
 	/** The result of searching the old library's store for data to import. */
 	public elsewhere?: FoundElsewhere;
-	/** The turn of a transaction's lock that this server has seen for the lock's whole lifetime. */
+	/**
+	 * Identifies a transaction's lock that this server has watched for its whole lifetime, so that the next attempt may
+	 * take it.
+	 */
 	private expiredTxTurn?: number;
 	private isTimeAsked = false;
 	/** The token of the trade that is being abandoned, once its recovery has failed. */
 	private abandons?: string;
-	/** The trade whose journal was read, and the token of a trade whose journal was missing. */
+	/** The trade whose outcome was read from its journal, for the next attempt to apply. */
 	private trade?: ReadTrade;
 	private missing?: string;
 
@@ -95,7 +98,7 @@ export class ConflictResolver<T extends object> {
 		}
 	}
 
-	/** Builds the input for a try that begins now. Does not yield. */
+	/** Collects what has been learned so far, as the input for an attempt that starts now. Does not yield. */
 	private knowledge(): Known {
 		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere, takeover } = this;
 		const { silentToken, proof, tail, holds } = takeover.beginTry() ?? {};
@@ -123,7 +126,10 @@ export class ConflictResolver<T extends object> {
 		};
 	}
 
-	/** Returns true for requests that take the record from its holder, and so wait for no transaction. */
+	/**
+	 * Returns true for loads and sweeps, which take the record over and so abort an undecided transaction instead of
+	 * waiting for it.
+	 */
 	private takesRecord(): boolean {
 		return this.request.purpose === "load" || this.request.purpose === "sweep";
 	}
@@ -217,7 +223,8 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/**
-	 * Reads or decides the marker of a pending transaction. Returns undefined while its coordinator may still finish.
+	 * Returns the outcome of the transaction that has prepared this record, aborting it if it has timed out. Returns
+	 * undefined while it may still commit.
 	 */
 	private outcomeOf(pending: StoredPending, updatedTime: number | undefined): Result<Outcome | undefined> {
 		const { context, request } = this;
@@ -231,8 +238,8 @@ export class ConflictResolver<T extends object> {
 		const ttl = math.min(pending.Expires ?? COMMIT.coordinator, context.isClosing ? COMMIT.closing : math.huge);
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
-		// Abort only after the timeout. An abort is always atomic, but it drops the edits that were made on top of the
-		// commit.
+		// Abort only after the timeout. An abort is atomic, but it loses the edits that players made after the
+		// transaction started.
 		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}

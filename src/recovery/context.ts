@@ -40,8 +40,8 @@ export interface ResolverContext<T extends object> extends RecordContext<T> {
 	/** Returns the id of the user who owns `key`. `userIds` are the record's tags, if known. Does not yield. */
 	readonly userOf: (key: string, userIds?: ReadonlyArray<number>) => number | undefined;
 	/**
-	 * Called when a tail was applied that names a week of a weekly leaderboard, with the resulting record. Does not
-	 * yield.
+	 * Called with the recovered record after a crash, if its logged changes belong to a week of a weekly leaderboard.
+	 * Does not yield.
 	 */
 	readonly recovered?: (
 		key: string,
@@ -55,11 +55,17 @@ export interface ResolverContext<T extends object> extends RecordContext<T> {
 	readonly observer?: Handoff;
 	/** True while the driver is closing, which shortens waits for other servers. */
 	readonly isClosing: boolean;
-	/** True if the game set `tails: false`, which Baton takes to mean that servers of 0.1 may be running. */
+	/**
+	 * True if the game set `tails: false`. Baton then avoids formats that version 0.1 cannot read, in case such servers
+	 * are running.
+	 */
 	readonly hasOldPeers?: boolean;
 }
 
-/** Returns the `Claim` for asking for a record under `token`, with the current time. Does not yield. */
+/**
+ * Returns this server's identity, clocks and lock timeouts, for a write that wants the record under the lock `token`.
+ * Does not yield.
+ */
 export function claimOf<T extends object>(context: ResolverContext<T>, token: string): Claim {
 	const { store, jobId, ttlSeconds, skewSeconds, takesAnyLock } = context;
 	return {

@@ -1,20 +1,21 @@
 import { Decided, Outcome } from "../record/shape";
 
-/** A decided transaction, with callbacks for the cleanup of its marker. */
+/**
+ * A decided transaction, with callbacks that tell its coordinator when this record no longer needs the stored outcome.
+ */
 interface Noted extends Decided {
-	/** Called when an acknowledged write has removed its `Pending` from the record. */
+	/** Called when an acknowledged write has applied or dropped the transaction's prepared data. */
 	readonly onClean: () => void;
-	/** Called instead if the profile closes first. */
+	/** Called instead of `onClean` if the profile closes before that write. */
 	readonly onGivenUp: () => void;
 }
 
 function nobody(): void {}
 
 /**
- * Tracks the decided transactions whose `Pending` may still be on a profile's record.
+ * Tracks the decided transactions whose prepared data may still be in a profile's record.
  *
- * Invariant (rule 6.3): every write of the profile passes these decisions to its transform, until a write that did so
- * is acknowledged.
+ * Invariant: every write of the profile applies these decisions, until one that did so is acknowledged (rule 6.3).
  */
 export class Decisions {
 	/** The decisions for a write that begins now. The array is replaced, never changed in place. */
@@ -25,7 +26,7 @@ export class Decisions {
 		this.noted = [...this.noted, { ...decided, onClean, onGivenUp }];
 	}
 
-	/** Adds a decision that was read from another server's marker. It has no callbacks. Does not yield. */
+	/** Adds the outcome of another server's transaction, which needs no callbacks. Does not yield. */
 	public find(id: string, outcome: Outcome): void {
 		if (this.noted.some((each) => each.id === id)) return;
 		this.note({ id, outcome }, nobody, nobody);

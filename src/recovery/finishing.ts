@@ -18,9 +18,9 @@ type Decision =
 	| { readonly write?: undefined; readonly obstacle?: Obstacle };
 
 /**
- * Releases a record from the expired lock of stopped server `jobId`, for a sweep. Like a load, it applies the tail and
- * finishes any commit. With `isWanted`, a player is waiting, so the lock need not have expired. Yields. Returns true if
- * the record no longer has a session lock of that server.
+ * Unlocks a record of the stopped server `jobId` during background cleanup. Like a load, it applies the logged changes
+ * and finishes any commit. With `isWanted`, a player is waiting, so the lock need not have expired. Yields. Returns
+ * true if that server's lock is gone.
  */
 export function finishRecord<T extends object>(
 	context: ResolverContext<T>,
@@ -42,8 +42,8 @@ export function finishRecord<T extends object>(
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
 		const admission = admissionOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
 		invariant(admission.keep !== "mine" && admission.keep !== "released", "a sweep has no lock");
-		// Leave the lock if this server rejects the tail. No player is waiting, and another version of the game may
-		// accept it.
+		// Leave the lock if this server's `check` rejects the logged changes. No player is waiting, and another version
+		// of the game may accept them.
 		const refusal = admission.keep === undefined ? admission.took?.refusedTail : undefined;
 		if (refusal !== undefined) return { obstacle: { keep: "invalid", reason: refusal } };
 		return admission.keep !== undefined
@@ -52,13 +52,13 @@ export function finishRecord<T extends object>(
 	};
 	const profile: TailKey = { driver: store.place, key };
 	const tail = tailFor(tails, profile, lock.Token);
-	// If the holder came back, it has renewed the lock, and the logged tail no longer matches the lock's sequence
+	// If the holder has come back, it has renewed the lock, so the logged changes no longer match the lock's sequence
 	// number.
 	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
 	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
 	const life = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
-	// Get a fresh proof, since the sweep's own is several seconds old.
+	// Confirm again that the server has stopped, because the cleanup's own proof is several seconds old.
 	const death = life?.verdict();
 	const proved = typeIs(death, "table") ? { ...evidenceOf(life!, death, lock), isSilentToo: true } : undefined;
 	const resolver = new ConflictResolver(context, {

@@ -17,7 +17,10 @@ export interface JournalEntry {
 /** The stored record of a trade: its state, and both players' data after it. Field names must not change. */
 export interface Journal {
 	readonly Kind: typeof JOURNAL_KIND;
-	/** A GUID that both records' pointers repeat, so that an old pointer never matches another trade's journal. */
+	/**
+	 * A GUID that both players' records store with the journal's key, so that an old reference never matches another
+	 * trade's journal.
+	 */
 	readonly Token: string;
 	/** The trade's id. */
 	readonly Id: string;
@@ -95,8 +98,8 @@ export function createJournal(value: unknown, journal: Journal): JournalDecision
 }
 
 /**
- * Step 3 of a trade: commits the journal, but only the one that the coordinator's acknowledged try `made` (rule 5.5).
- * Pure.
+ * Step 3 of a trade: commits the journal. It must be the one that the acknowledged attempt `made`, and not one
+ * recreated by a delayed attempt (rule 5.5). Pure.
  */
 export function commitJournal(value: unknown, made: Journal): JournalDecision {
 	const isAnew = isJournal(value, made.Token) && value.Try !== made.Try;
@@ -115,9 +118,10 @@ export function decideJournal(value: unknown, token: string, decision: "Committe
 }
 
 /**
- * Marks participants as settled. The caller removes the journal once all of them are.
+ * Records in the journal that these participants' records have the trade's outcome. The caller removes the journal once
+ * all do.
  *
- * Safe to repeat or apply late: a participant never becomes unsettled again.
+ * Safe to repeat or apply late: it only ever adds participants.
  */
 export function settleJournal(value: unknown, token: string, keys: ReadonlyArray<string>): JournalDecision {
 	if (!isJournal(value, token)) return { keep: "missing" };

@@ -10,10 +10,10 @@ export type MarkerDecision =
 	| { readonly write: Outcome }
 	/** The transaction was already decided. */
 	| { readonly write?: undefined; readonly keep: "decided"; readonly outcome: Outcome }
-	/** The key holds a value that is not a marker. */
+	/** The key holds a value that is neither `committed` nor `aborted`. */
 	| { readonly write?: undefined; readonly keep: "invalid" };
 
-/** Returns true if a stored value is a valid marker. Pure. */
+/** Returns true if a stored value is a transaction's outcome: `committed` or `aborted`. Pure. */
 export function isOutcome(value: unknown): value is Outcome {
 	return value === "committed" || value === "aborted";
 }
@@ -29,11 +29,11 @@ export function decideMarker(value: unknown, outcome: Outcome): MarkerDecision {
 	return isOutcome(value) ? { keep: "decided", outcome: value } : { keep: "invalid" };
 }
 
-/** Name of the store that keeps the markers of all transactions of a game. */
+/** The name of the DataStore that holds the outcomes of all of a game's transactions. */
 export const MARKER_STORE = "CKMarkers";
 
 /**
- * Stores the markers of transactions. A marker is the outcome under the transaction's id, and is absent until then.
+ * Stores *markers*. A marker is a transaction's outcome under its id, and is absent until the transaction is decided.
  *
  * Invariant: a stored marker never changes (invariant I7).
  */
@@ -58,7 +58,10 @@ export class MarkerStore {
 		return report.keep === "decided" ? ok(report.outcome) : err(this.invalid(id));
 	}
 
-	/** Reads a marker without the cache, or returns undefined if there is none. Yields. Errors: as {@link decide}. */
+	/**
+	 * Reads a transaction's outcome without the cache, or returns undefined if it is undecided. Yields. Errors: as
+	 * {@link decide}.
+	 */
 	public read(id: string): Result<Outcome | undefined> {
 		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
@@ -68,8 +71,8 @@ export class MarkerStore {
 	}
 
 	/**
-	 * Removes a marker, if the backend can. Only its coordinator may call this, once no record needs it (rule 6.2).
-	 * Yields.
+	 * Deletes a transaction's stored outcome, if the backend can. Only its coordinator may call this, once no record
+	 * needs it (rule 6.2). Yields.
 	 */
 	public remove(id: string): void {
 		this.store.remove(id, "caller");

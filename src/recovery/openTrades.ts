@@ -21,14 +21,15 @@ export class OpenTrades {
 		this.running += 1;
 	}
 
-	/** Call this when that commit will send no more writes for the session. Does not yield. */
+	/** Call this when a commit will send no more writes for a session that called {@link begin}. Does not yield. */
 	public end(): void {
 		this.running -= 1;
 		if (this.running === 0) this.changes.tell();
 	}
 
 	/**
-	 * Records that a journal or marker write failed without a response, and so may still be applied. Does not yield.
+	 * Records that a write of a commit's decision failed without a response, and so may still be applied. Does not
+	 * yield.
 	 */
 	public noteUnanswered(): void {
 		this.isUnanswered = true;

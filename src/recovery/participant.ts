@@ -11,7 +11,8 @@ export interface RecoverRequest extends Pick<RecordRules, "problemOf"> {
 	readonly claim: Claim;
 	readonly pointer: StoredPointer;
 	/**
-	 * The participant's journal entry if the trade is committed and not settled for it. Without one, its data stays.
+	 * The participant's result from the journal, if the trade committed and the record lacks it. Without one, the
+	 * record keeps its data.
 	 */
 	readonly entry?: JournalEntry;
 	/** The changes that the lock's holder had not saved when it stopped. */
@@ -21,16 +22,16 @@ export interface RecoverRequest extends Pick<RecordRules, "problemOf"> {
 /** The result of {@link recoverParticipant}. */
 export type RecoverDecision =
 	| { readonly write: StoredRecord; readonly took?: TakenLock }
-	/** The pointer is gone, so another server has already settled the record. */
+	/** The record no longer refers to this trade, so another server has already finished it. */
 	| { readonly write?: undefined; readonly keep: "settled" }
 	/** Another server holds a lock on the record that may not be taken. */
 	| { readonly write?: undefined; readonly keep: "owned"; readonly lock: StoredLock };
 
 /**
- * Applies a trade's outcome to one record. The same write applies the holder's tail and removes its stopped or expired
- * lock, so that no late write of that session can follow.
+ * Applies a trade's outcome to one record. The same write applies the holder's logged changes and removes its lock, so
+ * that no delayed write of that session can follow.
  *
- * Safe to repeat or apply late: it needs this exact pointer, and removes it.
+ * Safe to repeat or apply late: it needs the record's reference to this trade, and removes it.
  */
 export function recoverParticipant(
 	value: unknown,
@@ -44,7 +45,7 @@ export function recoverParticipant(
 	const owner = ownershipOf(record.Lock, updatedTime, request.claim);
 	if (owner.verdict === "held") return { keep: "owned", lock: owner.lock };
 	const { entry, tail, problemOf } = request;
-	// A committed trade replaces the tail's data, so the tail needs no check then.
+	// A committed trade replaces the logged data, so that data need not be validated.
 	const { record: newest, took } = withTaken(record, owner, tail, entry === undefined ? problemOf : undefined);
 	const meta: StoredMeta = {
 		...newest.Meta,
@@ -64,17 +65,17 @@ export type FenceDecision =
 	{ readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "fenced" | "points" | "moved" };
 
 /**
- * Writes `RefusedTransaction` to a trade partner's record that has no pointer, so that a late prepare writes nothing
- * (rule 5.3). `seen` is the partner's record as read before this update.
+ * Blocks a trade partner's record from joining this trade, so that a delayed prepare writes nothing. `seen` is the
+ * partner's record as read before this update.
  *
- * Safe to repeat or apply late: the trade is already decided, and comparing with `seen` keeps this from replacing the
- * refusal of a later trade.
+ * Safe to repeat or apply late: the trade is already decided, and comparing with `seen` keeps this from unblocking a
+ * later trade (rule 5.3).
  */
 export function fencePeer(value: unknown, pointer: StoredPointer, seen: unknown): FenceDecision {
 	const shape = shapeOf(value);
 	// An unknown format may come from a newer Baton and still refer to the journal, so keep the journal.
 	if (shape.kind === "other") return { keep: "points" };
-	// A prepare needs a lock, and a missing record has none.
+	// A missing record has no lock, so no delayed write can add it to the trade.
 	if (shape.kind === "nothing") return { keep: "fenced" };
 	const { record } = shape;
 	if (isPointerTo(record.Meta.PendingTransaction, pointer)) return { keep: "points" };
@@ -83,7 +84,7 @@ export function fencePeer(value: unknown, pointer: StoredPointer, seen: unknown)
 	return { write: { ...record, Meta: { ...record.Meta, RefusedTransaction: pointer.Token } } };
 }
 
-/** Returns true if no lock holder has written the record since it was `seen`. */
+/** Returns true if no session has locked or written the record since the version `seen` was read. */
 function isUnmoved({ Lock, Meta }: StoredRecord, seen: unknown): boolean {
 	const before = shapeOf(seen);
 	if (before.kind !== "record") return false;

@@ -33,7 +33,7 @@ export function readShape(store: Store, key: string): Shape | undefined {
 
 /** The options of {@link readThrough}. */
 export interface ReadOptions {
-	/** See `Purpose` in `request.ts`. */
+	/** `fetch` waits for an undecided transaction, and `peek` treats it as aborted. */
 	readonly purpose: "fetch" | "peek";
 	/** Whether to add the unsaved changes of the record's holder. Default: true for `peek`. */
 	readonly withTail?: boolean;
@@ -82,21 +82,22 @@ export function readThrough<T extends object>(
 				elsewhere,
 				keyInfo: read.value?.info,
 			});
-			// Without a `claim`, locks are ignored, so neither of these results can occur.
+			// Reads ignore locks, so the record cannot be reported as already locked or released by this caller.
 			invariant(admission.keep !== "mine" && admission.keep !== "released", "a reader has no lock");
 			return ok(admission.keep === undefined ? { through: admission } : { obstacle: admission });
 		});
 	const admitted = withTail ? withHolderTail(context, key, admit) : admit();
 	if (!admitted.success) return admitted;
 	const { record, from } = admitted.value;
-	// A fetch must show what the next flush will find, and a flush does not read the markers of messages.
+	// Only `peek` includes messages of committed transactions. A fetch must match what the next flush will see, and a
+	// flush does not check those.
 	const settled = purpose === "peek" ? withCommittedMessages(context.markers, record) : record;
 	const delivered = context.messages.dataOf(key, settled);
 	if (!delivered.success) return delivered;
 	return ok({ record: from === "record" ? record : undefined, data: delivered.value.data, from });
 }
 
-/** Returns the result of `enter` with the holder's tail applied. Warns if the holder's log cannot be read. Yields. */
+/** Reads the record with its holder's logged changes applied. Warns if the holder's log cannot be read. Yields. */
 function withHolderTail<T extends object>(
 	context: ResolverContext<T>,
 	key: string,
@@ -122,13 +123,14 @@ function withHolderTail<T extends object>(
 		const { Lock } = found.record;
 		if (Lock === undefined) return found;
 		const { record } = withTaken(found.record, { verdict: "stale", lock: Lock }, tail, gate.rules.problemOf);
-		// A newer version of the game may have migrated the tail.
+		// Ignore logged changes that a newer version of the game has migrated, because this server cannot read them.
 		const isReadable = record !== found.record && admissionOf(record, undefined, gate.rules, {}).keep === undefined;
 		return isReadable ? { ...found, record } : found;
 	};
 	const newest = patched(admitted.value);
 	if (newest !== admitted.value) return ok(newest);
-	// The holder may have saved between the two reads, so that the tail belongs to a newer record. Read it again.
+	// The holder may have saved between the two reads, so its logged changes may belong to a newer record. Read the
+	// record again.
 	const again = admit();
 	return again.success ? ok(patched(again.value)) : again;
 }

@@ -26,7 +26,7 @@ import {
 import { changeJournal, readRecord, removeJournal } from "./journalStore";
 import { fencePeer, recoverParticipant } from "./participant";
 
-/** The most tries to fence a trade partner's record while its holder keeps writing it. */
+/** The most attempts to block a trade partner's record from a finished trade while its holder keeps writing it. */
 const MAX_READS = 5;
 
 /** The reasons why recovery cannot finish a trade. */
@@ -67,7 +67,8 @@ export class Recovery {
 	}
 
 	/**
-	 * Returns a claim that takes locks only by age, for callers that pass none. Yields if it requests the store's time.
+	 * Returns an identity that may take only expired locks, for callers that pass none. Yields if it has to request the
+	 * store's time.
 	 */
 	private byAge(): Claim {
 		const { store, ttlSeconds } = this;
@@ -168,8 +169,8 @@ export class Recovery {
 	}
 
 	/**
-	 * Returns true if a trade partner's record has no pointer to the journal, and is fenced against a late prepare.
-	 * Failed requests are retried, because no later load would find this journal and remove it.
+	 * Returns true if a trade partner's record does not refer to the journal and never can, so that the journal can be
+	 * removed. Failed requests are retried, because no later load would find this journal.
 	 */
 	private isDone(peer: string, pointer: StoredPointer): boolean {
 		for (let read = 0; read < MAX_READS; read++) {
@@ -200,8 +201,8 @@ export class Recovery {
 	}
 
 	/**
-	 * Handles a missing journal. Another server may have finished the trade, so this fails only if the pointer is still
-	 * there.
+	 * Handles a missing journal. Another server may have just finished the trade, so this fails only if the record
+	 * still refers to it.
 	 */
 	private failedUnlessMoved(key: string, pointer: StoredPointer, reason: RecoveryReason): Result<undefined> {
 		const found = readRecord(this.store, key);

@@ -17,29 +17,30 @@ import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 import { ReplayResult, Hindrance, Takeover } from "./takeoverPlan";
 
-/** A redo record, with the evidence that its server has stopped. */
+/** A crashed server's logged data for a slow commit, with the evidence that the server has stopped. */
 type Case = Takeover & { readonly redo: RedoRecord };
 
 /** The retry policy for each step. It lasts longer than one request's timeout, so that a slow request is retried. */
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Stores the redo records of stopped servers, each in one transaction (rule E18).
+ * Applies *redo records*: the latest data of a slow commit's players, which a crashed server left in its log. Each is
+ * stored in one transaction.
  *
- * Invariants: any number of servers may replay the same record at once, and its marker is committed only after every
- * participant is prepared. A replay never aborts a redo record. Only a load that gives up on it does, by taking one of
- * its locks or aborting its marker.
+ * Invariants: any number of servers may replay the same one at once, and it commits only after every participant is
+ * prepared. A replay never aborts it. Only a load that gives up on it does (rule E18).
  */
 export class Replayer {
 	/** This server's drivers, by their store's name and scope. */
 	public readonly drivers = new Map<string, ResolverContext<object>>();
-	/** The running replays, by redo record id. All loads of a crashed server's players share one. */
+	/** The running replays, by id, so that all loads of a crashed server's players share one. */
 	private readonly running = new Map<string, Waiter<ReplayResult>>();
 
 	public constructor(private readonly platform: Platform) {}
 
 	/**
-	 * Yields until the redo record is decided, or this server cannot decide it now. A failing step is retried for 15 s.
+	 * Stores the data that a crashed server logged for a slow commit. Yields until that has committed or aborted, or
+	 * this server cannot finish it now. A failing step is retried for 15 s.
 	 */
 	public replay(found: Case, markers: MarkerStore): ReplayResult {
 		const { id } = found.redo;
@@ -59,7 +60,8 @@ export class Replayer {
 
 	private decide(found: Case, markers: MarkerStore): ReplayResult {
 		const { id, participants } = found.redo;
-		// Read the marker first. If the marker store is down, prepared records would be blocked until it recovers.
+		// Read the replay's outcome first. If the store of outcomes is down, preparing the records would block them
+		// until it recovers.
 		const known = this.tried(() => markers.read(id));
 		if (!known.success) return "failing";
 		if (known.value !== undefined) return known.value;
@@ -93,7 +95,8 @@ export class Replayer {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
 		const { redo, proof, holds } = found;
-		// An overdue lock proves nothing about its holder's other locks, so those must have expired.
+		// A lock that was taken after an ignored request does not prove a crash, so the holder's other locks must have
+		// expired.
 		const isStopped = proof !== undefined && proof.isOverdue !== true;
 		if (!isStopped && store.backend.hasStoreTime) store.learnTime();
 		const claim = { ...claimOf(context, ""), asksPresence: true, holds };

@@ -18,11 +18,14 @@ import { Decisions } from "./decisions";
  */
 export type Purpose = "load" | "sweep" | "flush" | "fetch" | "peek";
 
-/** What successive requests for one key remember, so that a later one need not wait or read a marker again. */
+/**
+ * What successive requests for one key remember, so that a later one need not repeat a wait or reread a transaction's
+ * outcome.
+ */
 export class KeyMemory {
-	/** The decided transactions whose `Pending` may still be on the record. */
+	/** The known outcomes of transactions whose prepared data may still be in the record. */
 	public readonly decisions = new Decisions();
-	/** How long this server has seen the same transaction lock, and the same `Pending`. */
+	/** How long this server has been seeing the same transaction lock on the key. */
 	public readonly locks: Sighting;
 	public readonly pendings: Sighting;
 
@@ -51,22 +54,25 @@ export interface ResolveRequest {
 	readonly token: string;
 	/** The value of the load option `abandonTransaction`. */
 	readonly abandons?: string;
-	/** Its deadline limits the wait for the log of an expired lock's holder. */
+	/** The calling operation. Its deadline limits how long to wait for the log of a server whose lock has expired. */
 	readonly operation?: Operation;
-	/** An earlier limit for that wait, on the platform's clock, or `skip` if there is no time for it. Does not yield. */
+	/**
+	 * Returns an earlier deadline for checking whether `lock`'s holder is alive, on the platform's clock, or `skip` if
+	 * there is no time. Does not yield.
+	 */
 	readonly watchDeadline?: (lock: StoredLock) => number | "skip" | undefined;
 	/** True if the caller itself asks the holder of a session lock to release it. */
 	readonly asksHolder?: boolean;
-	/** Returns the caller's current evidence against the lock's holder, if any. Does not yield. */
+	/** Returns the caller's evidence that the lock's holder has stopped or released it, if any. Does not yield. */
 	readonly evidence?: () => Evidence | undefined;
 	/** Called before each retry. Returns an error to give up. May yield, unless `next.atOnce` is set. */
 	readonly pause: (why: BatonError, next: NextTry) => BatonError | undefined;
 }
 
-/** What follows a blocked try: the request fails, or is tried `again`. That error is returned if the caller gives up. */
+/** What to do after a blocked attempt: fail, or try `again`. The error is returned if the caller then gives up. */
 export type Step = { readonly failed: BatonError } | { readonly again: BatonError; readonly atOnce: boolean };
 
-/** The input of one try, to be passed to `admissionOf`. */
+/** What one attempt knows about the record's lock and unfinished commits. Pass it to `admissionOf`. */
 export type Known = Knowledge & { readonly claim: Claim };
 
 /** The result of one try: it went `through`, met an `obstacle`, or `failed` for good. */

@@ -17,20 +17,27 @@ import { ReplayResult, nextStep, Takeover, takeoverOf, TakeoverProgress } from "
 import { reportTakenLock } from "./takeoverReport";
 
 /**
- * Prepares one request for taking another server's session lock. Loads, lockless writes, sweeps and drop-ins all use this
- * class, through their `ConflictResolver`. It does the I/O for the decisions of `nextStep`.
+ * Takes another server's session lock for one request. Loads, lockless writes, sweeps and drop-ins all use it, through
+ * their `ConflictResolver`. It does the I/O for the decisions of `nextStep`.
  *
- * Invariants: a lock is taken only while its evidence holds (rules 2.3 and 3.3), in the write that applies its tail (rule
- * T4.3), and after its redo record is decided or given up (rule E18).
+ * Invariants: a lock is taken only while the evidence that its holder has stopped is valid (rules 2.3 and 3.3), in the
+ * same write that applies the holder's logged changes (rule T4.3), and after any slow commit in that log has been
+ * replayed or abandoned (rule E18).
  */
 export class LockTakeover<T extends object> {
-	/** True until the grace period of a tail that this server's `check` rejects is over (rule T4.4). */
+	/**
+	 * True while logged changes that this server's `check` rejects are still left for another version of the game to
+	 * apply (rule T4.4).
+	 */
 	public sparesTail = true;
 	/** Evidence against the holder of an expired lock, and the function that stops watching that holder. */
 	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
-	/** The last redo record that no longer blocks this request. */
+	/** The last logged commit that was replayed or abandoned, so that later attempts skip it. */
 	private replayed?: { readonly id: string; readonly result: ReplayResult };
-	/** The last takeover that a try used. A later try may find that this one took the lock, and its response was lost. */
+	/**
+	 * The evidence and logged changes that the last attempt used. A later attempt may find that it took the lock but
+	 * lost its response.
+	 */
 	private lastUsed?: Takeover;
 	private readonly profile: TailKey;
 	private readonly taker: TakeoverProgress["taker"];
@@ -44,7 +51,10 @@ export class LockTakeover<T extends object> {
 		this.taker = purpose === "load" || purpose === "sweep" ? purpose : "write";
 	}
 
-	/** Replays the holder's redo record, and yields if there is one. Returns a step if no try may be made yet. */
+	/**
+	 * If the holder logged a slow commit, yields to replay it. Returns how to proceed if the lock must not be taken
+	 * yet.
+	 */
 	public prepare(): Step | undefined {
 		const { store, markers } = this.context;
 		const { key, operation, memory } = this.request;
@@ -74,14 +84,19 @@ export class LockTakeover<T extends object> {
 		if (isOutcome(result)) memory.decisions.find(redo.id, result);
 	}
 
-	/** Returns what the try that begins now may take. Does not yield. */
+	/**
+	 * Returns the lock that the next attempt may take and the logged changes to apply with it, if any. Does not yield.
+	 */
 	public beginTry(): Takeover | undefined {
 		const takeover = this.current();
 		this.lastUsed = takeover ?? this.lastUsed;
 		return takeover;
 	}
 
-	/** Call this when a try's request has failed. The whole store may be down, and an outage must not drop a redo record. */
+	/**
+	 * Call this when an attempt's request has failed. The whole store may be down, and a failed replay must then not be
+	 * treated as final.
+	 */
 	public onStoreFailed(): void {
 		if (this.replayed?.result === "failing") this.replayed = undefined;
 	}
@@ -106,7 +121,8 @@ export class LockTakeover<T extends object> {
 				if (nextStep({ taker: this.taker, redo, canProve: lock.Presence }) === "prove") this.prove(lock, watch);
 				return { again, atOnce: true };
 			}
-			// The lock may be an orphan of a running server. A hint makes that server clear it, and kicks no player.
+			// The lock may have been left by a running server's failed load. A hint makes that server clear it, and
+			// kicks no player.
 			if (asksHolder !== true)
 				store.platform.task.spawn(() => observer.hint(store.place, key, lock.JobId, lock.Token, false));
 		}
@@ -120,7 +136,10 @@ export class LockTakeover<T extends object> {
 		this.expired = { evidence: { kind: "silent", lock, tails, holds }, stop };
 	}
 
-	/** Handles a try in which this server's `check` or a migration rejected the tail of `lock` (rule T4.4). Yields. */
+	/**
+	 * Handles an attempt in which this server's `check` or a migration rejected the changes that were logged under
+	 * `lock` (rule T4.4). Yields.
+	 */
 	public onTailRejected({ JobId, Token }: StoredLock, reason: string): Step {
 		const left = this.leaveToOthers(JobId, Token, TAILS.refused);
 		if (!left.success) return { again: left.error, atOnce: false };
@@ -156,7 +175,7 @@ export class LockTakeover<T extends object> {
 	private prove(lock: StoredLock, watch: LifeWatch): void {
 		const { operation } = this.request;
 		const stop = watch.wait(() => {});
-		// Like any other proof, this one ends at most 15 s after the load's deadline (rule T4.6).
+		// Limit the wait for proof of a crash to 15 s after the load's deadline (rule T4.6).
 		const death = watch.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
 		if (death === "alive") this.stop();
 		if (death === "alive" || !isFresh(death, this.context.store.platform.clock())) return stop();
@@ -164,16 +183,20 @@ export class LockTakeover<T extends object> {
 		this.expired = { evidence: { ...evidenceOf(watch, death, lock), isSilentToo: true }, stop };
 	}
 
-	/** Returns the seconds left of a redo record's grace period, which lasts `seconds` in all. Yields. Errors: `roblox`. */
+	/**
+	 * Returns the seconds until a logged commit that this server cannot replay may be abandoned, out of `seconds` in
+	 * total. Yields. Errors: `roblox`.
+	 */
 	private graceOf({ proof, silentToken }: Takeover, { jobId }: RedoRecord, seconds: number): Result<number> {
 		const left = this.leaveToOthers(jobId, proof?.token ?? silentToken!, seconds);
-		// The timer is in a DataStore, whose outage must not keep the players of another backend out.
+		// The timer is stored in a DataStore. If that is down, do not lock out players whose records are on another
+		// backend.
 		return left.success || this.context.store.traits.isDataStore ? left : ok(0);
 	}
 
 	/**
-	 * Leaves a lock's tail or redo record to other servers for `seconds`, counted from the first call on any server, and
-	 * asks their sweeps to try it. Yields. Returns the seconds that are left. Errors: `roblox`.
+	 * Gives other servers `seconds` to recover logged changes that this one cannot, counted from the first call on any
+	 * server, and asks them to try. Yields. Returns the seconds that are left. Errors: `roblox`.
 	 */
 	private leaveToOthers(jobId: string, token: string, seconds: number): Result<number> {
 		const { peers, sweep } = this.server();

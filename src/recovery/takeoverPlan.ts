@@ -4,17 +4,17 @@ import { Outcome } from "../record/shape";
 import { leftFor, Leftovers, tailIn, TailKey } from "../tails/generation";
 import { invariant } from "../util/invariant";
 
-/** `Evidence` in the form that a record's transform uses, with what the holder's log has for that record. */
+/** Which lock a write may take and why, together with the holder's logged changes for that record. */
 export interface Takeover extends Leftovers {
 	/** Allows taking this exact lock, whatever its age. */
 	readonly proof?: StoppedProof;
 	/** Allows taking the lock with this token if it has expired. */
 	readonly silentToken?: string;
-	/** See `Evidence.holds`. */
+	/** Returns false once the holder may be alive, after which the lock must not be taken. */
 	readonly holds: () => boolean;
 }
 
-/** Returns what `evidence` allows for one profile. Pure. */
+/** Converts evidence about a stopped server into the permission and logged changes for one profile. Pure. */
 export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, profile: TailKey): Takeover {
 	const proof = proofOf(lock);
 	if (kind === "released") return { tail: tailIn(tails.entry, profile), proof: { ...proof, isGivenUp: true }, holds };
@@ -35,30 +35,35 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
  */
 export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
-/** The result of replaying a redo record. */
+/** The result of replaying a crashed server's slow commit: its outcome, or why it has none yet. */
 export type ReplayResult = Outcome | Hindrance;
 
 /** What is known about one attempt to take a lock. */
 export interface TakeoverProgress {
 	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
 	readonly taker: "load" | "write" | "sweep";
-	/** The state of the redo record that the lock's tail belongs to. */
+	/** Whether the holder's log has a slow commit to replay for this profile, and how the last replay ended. */
 	readonly redo: "absent" | "untried" | ReplayResult;
 	/** True if the holder is only known to be silent, and its heartbeats could prove that it has stopped. */
 	readonly canProve?: boolean;
-	/** Seconds for which the redo record is still left to other servers. `unknown` if that timer could not be read. */
+	/**
+	 * Seconds until a commit that this server cannot replay may be abandoned. `unknown` if that timer could not be
+	 * read.
+	 */
 	readonly grace?: number | "unknown";
-	/** True if `redo` is the result of the replay that follows the end of the grace period. */
+	/** True if `redo` is the result of the final replay, made after the time for other servers to try has run out. */
 	readonly isLastTry?: boolean;
 	/** True if the caller's deadline has passed. */
 	readonly isOutOfTime?: boolean;
 }
 
 /**
- * - `prove`: wait for a proof that the holder has stopped, since the other locks of the redo record may not have expired.
+ * The next step of a takeover. A *redo record* is a slow commit in the holder's log.
+ *
+ * - `prove`: wait for proof that the holder has stopped, since the other participants' locks may not have expired.
  * - `replay`: store the redo record.
- * - `readGrace`: start or read the timer for which the redo record is left to other servers.
- * - `take`: take the lock. That drops a redo record that is not decided yet.
+ * - `readGrace`: start or read the timer that gives other servers time to replay it.
+ * - `take`: take the lock, which abandons a redo record that is still undecided.
  * - `retry` and `fail`: leave the lock alone, and try again after a pause or return an error.
  */
 export type TakeoverStep = "prove" | "replay" | "readGrace" | "take" | "retry" | "fail";
@@ -70,12 +75,14 @@ export function nextStep({ taker, redo, canProve, grace, isLastTry, isOutOfTime 
 	invariant(isLastTry !== true || grace === 0, "the last replay follows the grace period (rule E18)");
 	if (redo === "untried") return canProve === true ? "prove" : "replay";
 	if (redo === "absent" || redo === "committed" || redo === "aborted" || redo === "never") return "take";
-	// No player waits for a sweep, so it never drops a record that another server or a later try could store.
+	// No player is waiting for background cleanup, so it never abandons a commit that another server or a later attempt
+	// could store.
 	if (redo === "lapsed" || taker === "sweep") return "retry";
 	// A place that lacks a driver may be the game's only entrance, so its players cannot wait for another place.
 	if (redo === "notHere" && taker === "load") return "take";
 	if (grace === undefined) return "readGrace";
-	// The failure may stem from an outage that has just ended. The timer has now been read, so the store works again.
+	// Replay once more before giving up. The earlier failure may have been an outage, and reading the timer shows that
+	// the store works again.
 	if (grace === 0) return redo === "failing" && isLastTry !== true ? "replay" : "take";
 	// This server would reject the data on every try, so a load fails at once. A write keeps its edits and comes back.
 	const givesUp = grace !== "unknown" && typeIs(redo, "table") ? taker === "load" : isOutOfTime === true;

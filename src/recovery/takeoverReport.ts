@@ -34,7 +34,7 @@ export function reportTakenLock<T extends object>(
 			subject,
 		);
 	}
-	// The record may have held a prepared redo part even if the log is gone.
+	// Also check the record's own prepared data, which shows an abandoned replay even if the log is gone.
 	const decided = memory.decisions.noted.filter(({ id }) => isRedoOf(id, lock.JobId));
 	const hadRedo = (redo !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
 	if (hadRedo && decided.every(({ outcome }) => outcome !== "committed")) {

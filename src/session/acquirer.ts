@@ -28,8 +28,7 @@ export interface Acquisition {
 interface Return {
 	readonly key: string;
 	/**
-	 * The lock's token, if the attempt is retried in the background. It prevents duplicates, since each try reads the
-	 * record.
+	 * The lock's token, if its release is being retried in the background. It keeps a second retry loop from starting.
 	 */
 	readonly token?: string;
 	readonly backOff: BackOff;
@@ -60,7 +59,8 @@ export class Acquirer<T extends object> {
 	public acquire(request: LockRequest): Result<Acquisition> {
 		const { store } = this.context;
 		const wait = new LockWait(this.context, request);
-		// Keeps what the last writing try found, in case its response is lost.
+		// Remember the result of the last attempt that wrote, in case its response is lost and a retry finds the lock
+		// already taken.
 		const admitted = new LandedRun<Admitted>();
 		const taken = wait.run((known) => this.attempt(request, known, wait, admitted));
 		if (!taken.success) {
@@ -69,7 +69,8 @@ export class Acquirer<T extends object> {
 			this.releaseOrphan(request.key, wait);
 			return taken;
 		}
-		// Cancel pending releases of earlier locks. They would overwrite this session's `ReleasedToken` (rule 4.3).
+		// Stop retrying releases of earlier failed loads of this key. They would overwrite the `ReleasedToken` that
+		// this session needs to resume (rule 4.3).
 		for (const each of this.returning) if (each.key === request.key) this.finish(each);
 		const { Token, Turn, Seq, Presence } = taken.value.Lock!;
 		const [now, before] = [store.now(), wait.quota.found?.writtenAt];
@@ -119,7 +120,7 @@ export class Acquirer<T extends object> {
 		return !this.returning.isEmpty();
 	}
 
-	/** Shortens the pauses between those tries, because the server is closing. Does not yield. */
+	/** Retries the releases of unused locks sooner, because the server is closing. Does not yield. */
 	public close(): void {
 		this.isClosing = true;
 		for (const { backOff } of this.returning) backOff.close();
@@ -131,7 +132,7 @@ export class Acquirer<T extends object> {
 		this.returned.until(() => !this.isGivingBack(), deadline);
 	}
 
-	/** Releases the orphaned lock that a failed wait has found, if any. */
+	/** Releases a lock that an earlier failed load on this server left behind, if this load found one. */
 	private releaseOrphan(key: string, { resolver }: LockWait<T>): void {
 		if (resolver.orphan !== undefined) this.giveBack(key, resolver.orphan);
 	}

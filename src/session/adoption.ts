@@ -14,14 +14,15 @@ export interface ReacquireHooks {
 	/** Returns an error if the session must not continue, because its player has left or the driver is closing. */
 	readonly unwanted: () => BatonError | undefined;
 	/**
-	 * Reserves the key again for a released session, and returns the new slot's `Changes`. Fails if the key is in use.
+	 * Reserves the key on this server again for a released session, and returns its notifier of state changes. Fails if
+	 * the key is in use.
 	 */
 	readonly reopen: () => Result<Changes>;
 	/** Called when `reacquire` finishes, with its error if it failed. */
 	readonly onReacquire: (failure: BatonError | undefined) => void;
 }
 
-/** What an {@link Adoption} needs from its session. No method yields. */
+/** The parts of a session that {@link Adoption} needs to resume it. No method yields. */
 export interface AdoptionHost {
 	readonly context: Pick<SessionContext<object>, "store" | "tails">;
 	readonly name: ProfileName;
@@ -49,15 +50,19 @@ export class Adoption {
 		private readonly hooks: ReacquireHooks,
 	) {}
 
-	/** See `Session.isRetained`. */
+	/**
+	 * Returns true if the session's release has failed but it still has its data, so that a returning player can resume
+	 * it.
+	 */
 	public isRetained(): boolean {
 		const { state, writes } = this.session;
 		return state.kind === "leaving" && state.withData && writes.queue.isFailing();
 	}
 
 	/**
-	 * Resumes a session whose release is failing. Yields for one try of its write, up to `seconds`. After a logged
-	 * release that write must succeed, since another server may have the record. Returns true if the session continues.
+	 * Resumes a session whose release is failing. Yields for one attempt to write, up to `seconds`. If the release was
+	 * written to the log, that attempt must succeed, since another server may have the record. Returns true if the
+	 * session continues.
 	 */
 	public adopt(seconds: number): boolean {
 		const { session } = this;
@@ -103,8 +108,8 @@ export class Adoption {
 				if (unwanted !== undefined) return err(unwanted);
 				if (this.isRetained()) {
 					if (this.adopt(timeoutOf("nobody")) || state.isReleaseLogged !== true) continue;
-					// The release was logged, so another server may have the record, and the adoption's write has
-					// failed.
+					// The release was written to the log and the attempt to retake the lock failed, so another server
+					// may have the record.
 					return err(session.closedError() ?? releasedProfile(session.name));
 				}
 				// An earlier `reacquire` failed, and its lock must be released first. Skip the retry pause of up to 30

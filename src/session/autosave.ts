@@ -8,19 +8,23 @@ const TICK_SECONDS = 1;
 const SPREAD = 0.6180339887;
 
 /**
- * A lock renewed at one check can be slightly older than the period at the next. This margin avoids renewing it again.
+ * A lock that one check renews can be slightly older than the renewal period at the next check. This factor adds a
+ * margin, so that the lock is not renewed twice in a row.
  */
 const TURN_SLACK = 1.02;
 
 /** The members of a profile that {@link Autosave} uses. */
 export interface Autosaved {
-	/** `lastWritten` is the time of the record's last acknowledged write, on the platform's clock. */
+	/** `lastWritten` is when the profile's last successful write was acknowledged, on the platform's clock. */
 	readonly sequence: { readonly lastWritten: number };
 	readonly queue: Pick<WriteQueue, "keepUp" | "isWorking">;
-	/** Returns true if the log protects the profile's changes. Absent for profiles that have no log. */
+	/**
+	 * Returns true if the write-ahead log has the profile's changes, so that saves can be less frequent. Absent for
+	 * profiles that have no log.
+	 */
 	isCovered?(): boolean;
 	isDirty(): boolean;
-	/** Returns true if some changes cannot be saved yet, because they wait for a commit. */
+	/** Returns true if some changes cannot be saved yet, because they wait for a trade or transaction to be stored. */
 	isHeldBack?(): boolean;
 }
 
@@ -34,7 +38,10 @@ export interface AutosaveOptions {
 	 * older than twice this. Infinite for profiles without a lock.
 	 */
 	readonly renewSeconds: number;
-	/** A profile whose changes the log protects is saved only once its lock is this many seconds old. */
+	/**
+	 * A profile whose changes are in the write-ahead log needs fewer saves. It is saved only once its last write is
+	 * this many seconds old.
+	 */
 	readonly coveredSeconds?: number;
 	/** Replaces the word `autosave` in the name of the scheduler job. */
 	readonly what?: string;
@@ -80,8 +87,8 @@ export class Autosave {
 	public add(profile: Autosaved): void {
 		if (this.job === undefined && this.scheduler !== undefined) this.start(this.scheduler);
 		this.count += 1;
-		// The offset is relative to the clock, not to the join. Otherwise players who join at a steady pace could share
-		// one second.
+		// Each profile's offset in the save period is relative to the clock, not to its player's join. Otherwise
+		// players who join at a steady pace could all be saved in the same second.
 		const phase = (this.count * SPREAD) % 1;
 		const { periodSeconds, renewSeconds } = this.options;
 		const turn = {
@@ -115,7 +122,8 @@ export class Autosave {
 
 	private tick(): void {
 		if (this.turns.isEmpty()) {
-			// Cancel here and not in `remove`. If each short visit restarted the job, it might never run.
+			// Cancel the autosave job here, and not as soon as the last profile is removed. If every short visit
+			// restarted the job's timer, the job might never run.
 			this.job?.cancel();
 			this.job = undefined;
 		}
@@ -147,7 +155,7 @@ export class Autosave {
 		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
 		if (isHeldBack) turn.owedAt = now + TICK_SECONDS;
 		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
-		// A running or retrying write renews the lock too.
+		// A lock needs no separate renewal while a write is running or being retried, because that write renews it.
 		const isAged = age > renewSeconds * TURN_SLACK && !profile.queue.isWorking();
 		if (isWanted || (isRenewalDue && isAged)) profile.queue.keepUp();
 	}
@@ -169,6 +177,9 @@ interface Turn {
 	readonly phase: number;
 	saveAt: number;
 	renewAt: number;
-	/** When to check again for changes that a commit kept out of the last save. Infinite if there are none. */
+	/**
+	 * When to save again, because a running trade or transaction kept some changes out of the last save. Infinite if it
+	 * kept none out.
+	 */
 	owedAt: number;
 }

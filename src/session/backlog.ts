@@ -11,11 +11,11 @@ export interface Snapshot<D extends object = object> {
 	readonly version: number;
 }
 
-/** A commit as an item of the backlog. */
+/** A trade, transaction or purchase, as an item in the {@link Backlog} queue. */
 export interface QueuedCommit {
 	/**
-	 * `queued`: it waits for earlier changes to become stable. `writing`: it is being stored. `late`: it has taken over
-	 * 5 s, so only its own participants' changes still wait for it.
+	 * `queued`: the commit waits for earlier changes to leave the queue. `writing`: it is being stored. `late`: it has
+	 * taken over 5 s, so it no longer delays the changes of profiles that are not part of it.
 	 */
 	stage: "queued" | "writing" | "late";
 	isStuck(): boolean;
@@ -24,14 +24,21 @@ export interface QueuedCommit {
 /** The interface through which the backlog controls one session's data. No method yields. */
 export interface Backlogged {
 	/**
-	 * Allows the log and saves to store `change`. `wasDelayed` means it waited for a commit. Must not run game code.
+	 * Called when `change` leaves the queue, so that the log and saves may store it. `wasDelayed` means it had to wait
+	 * for a commit. Must not run game code.
 	 */
 	stabilize(change: Snapshot, wasDelayed: boolean): void;
-	/** Notifies the game and waiting saves. Called once all profiles in a batch are stable. */
+	/**
+	 * Fires the game's handlers and wakes waiting saves. Called once `stabilize` has run for all profiles that changed
+	 * together.
+	 */
 	announce(): void;
-	/** Called on one participant when its commit becomes late. */
+	/** Called on one participant once its commit has delayed other profiles' changes for 5 s. */
 	reportLate(): void;
-	/** Returns true if the session belongs to a drop-in, whose changes are found by scans. */
+	/**
+	 * Returns true for a session of the ProfileStore or ProfileService drop-in, whose changes are found by scanning its
+	 * tables.
+	 */
 	isScanned(): boolean;
 }
 
@@ -44,7 +51,8 @@ export interface ChangeScanner {
 }
 
 /**
- * Changes that become stable together. It keeps only the latest change of each profile, so it does not grow over time.
+ * Changes that leave the queue together. A batch keeps only the latest change of each profile, so it does not grow over
+ * time.
  */
 interface Batch {
 	readonly since: number;
@@ -53,8 +61,8 @@ interface Batch {
 	readonly changes: Map<Backlogged, Snapshot>;
 	wasDelayed: boolean;
 	/**
-	 * True if this change was parked for a late commit. The rest of its transfer is already stable, so no later change
-	 * may join this batch and delay it.
+	 * True if this change had to wait outside the queue for a slow commit. Other profiles' changes from the same moment
+	 * have already left the queue, so no later change may join this batch and delay it further.
 	 */
 	readonly wasParked: boolean;
 }
@@ -75,17 +83,21 @@ export class Backlog {
 	/** The commit that each participant is in. */
 	private readonly commits = new Map<Backlogged, QueuedCommit>();
 	/**
-	 * The latest change of each participant in a late commit. It waits here, outside the queue, until that commit ends.
+	 * The latest change of each participant in a commit that has taken over 5 s. It waits here until that commit ends,
+	 * so that it does not block the queue.
 	 */
 	private readonly parked = new Map<Backlogged, Snapshot>();
 	private readonly turns: Changes;
-	/** The blocked batch whose 5 s timer is running. */
+	/** The batch that a commit is blocking, for which the 5 s timer is running. */
 	private timed?: Batch;
 	private drainAt = math.huge;
 	/** The number of edits whose `onChanged` handlers are running. */
 	private telling = 0;
 
-	/** @param onParked Called when a participant of a late commit has a newer change. Must not run game code. */
+	/**
+	 * @param onParked Called when a participant of a commit that has taken over 5 s is edited again. Must not run game
+	 * code.
+	 */
 	public constructor(
 		private readonly platform: Pick<Platform, "task" | "clock">,
 		private readonly onParked: () => void,
@@ -93,18 +105,23 @@ export class Backlog {
 		this.turns = new Changes(platform);
 	}
 
-	/** Returns true if nothing is queued and no commit is running, so that a new change is stable at once. */
+	/**
+	 * Returns true if nothing is queued and no commit is running, so that a new change may be stored without waiting.
+	 */
 	public isIdle(): boolean {
 		return this.items.isEmpty() && this.commits.isEmpty();
 	}
 
-	/** Returns true if a commit with edits on top is being retried beyond its usual time limit. */
+	/** Returns true if a commit is being retried beyond its usual time limit, because later edits depend on it. */
 	public isStuck(): boolean {
 		for (const [, commit] of this.commits) if (commit.isStuck()) return true;
 		return false;
 	}
 
-	/** Returns the change that waits for a late commit and is as recent as the other profiles' stable data, if any. */
+	/**
+	 * Returns the profile's change that waits for a slow commit, if any. It is from the same moment as the data that
+	 * other profiles may store.
+	 */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
 		return this.parked.get(profile);
 	}
@@ -145,7 +162,10 @@ export class Backlog {
 		return over.wait()!;
 	}
 
-	/** Adds the profile to `commit`, so that its later changes wait for that commit. Does not yield. */
+	/**
+	 * Adds the profile to `commit`, so that the profile's later changes are not stored before that commit is. Does not
+	 * yield.
+	 */
 	public join(profile: Backlogged, commit: QueuedCommit): void {
 		this.commits.set(profile, commit);
 		if (this.items[this.items.size() - 1] === commit) return;
@@ -153,7 +173,10 @@ export class Backlog {
 		this.items.push(commit);
 	}
 
-	/** Removes the profile from its commit, and lets its waiting changes become stable. Does not yield. */
+	/**
+	 * Removes the profile from its commit, and lets the changes that waited for that commit leave the queue. Does not
+	 * yield.
+	 */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
 		this.commits.delete(profile);
@@ -173,7 +196,7 @@ export class Backlog {
 		this.planDrain();
 	}
 
-	/** Yields until all changes before the commit are stable. */
+	/** Yields until all changes that were made before `commit` have left the queue. */
 	public awaitTurn(commit: QueuedCommit): void {
 		this.turns.until(() => commit.stage !== "queued");
 	}
@@ -192,7 +215,10 @@ export class Backlog {
 		if (!this.items.isEmpty()) this.drain(force);
 	}
 
-	/** Yields until every change so far is stable or parked for a late commit. That takes at most 5 s plus a scan. */
+	/**
+	 * Yields until every change so far has left the queue, or was set aside to wait for a slow commit. That takes at
+	 * most 5 s plus one scan of the drop-in tables.
+	 */
 	public awaitEarlier(): void {
 		this.awaitEditor();
 		this.scanner?.awaitScan();
@@ -201,8 +227,8 @@ export class Backlog {
 	}
 
 	/**
-	 * Stabilizes queued batches until one is blocked by a commit. With `force`, makes that commit late and continues.
-	 * Does not yield.
+	 * Releases queued changes for storing, in order, until a commit blocks the rest. With `force`, sets that commit and
+	 * its participants' changes aside and continues. Does not yield.
 	 */
 	public drain(force = false): void {
 		const { items, commits } = this;
@@ -263,7 +289,8 @@ export class Backlog {
 		batch.wasDelayed = true;
 		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
 			if (this.timed === batch) this.timed = undefined;
-			// The commit may have ended in this frame, so try without forcing first.
+			// The blocking commit may have ended in this frame, so first try to empty the queue without setting that
+			// commit aside.
 			this.flush();
 			if (this.items[0] === batch) this.flush(true);
 		});

@@ -6,10 +6,13 @@
  * reads the clock, which keeps edits cheap.
  */
 export class ChangeTimes {
-	/** The data in the last collected generation, and in the last acknowledged one. */
+	/** The session's data as last collected for a log write. `logged` is its data in the last acknowledged one. */
 	public collected?: object;
 	public logged?: object;
-	/** The latest data if it has gone to storage, so that the next change must call {@link record}. Otherwise false. */
+	/**
+	 * The session's latest data if a save or the log has taken it, so that the next change must call {@link record}.
+	 * Otherwise false.
+	 */
 	public watched: object | false;
 	private readonly replacedAt = new WeakMap<object, number>();
 	private firstChangeAt = math.huge;
@@ -25,8 +28,8 @@ export class ChangeTimes {
 	/** Call this when `data` goes to the record or the log. */
 	public watch(data: object): void {
 		if (data === this.live.latest) this.watched = data;
-		// A commit delayed this version, so it is already outdated. The last recorded time is a safe lower bound for
-		// when.
+		// This data waited for a commit and has been replaced since, at an unknown time. Use the last recorded time,
+		// which can only overstate the age of the unsaved changes.
 		else if (!this.replacedAt.has(data)) this.replacedAt.set(data, this.recordedAt);
 	}
 
@@ -47,7 +50,8 @@ export class ChangeTimes {
 	}
 
 	private outdatedAt(data: object): number {
-		// The stored data of a migrated profile was never the latest, so it has no time of its own.
+		// The data of a migrated profile differs from its record from the start, without any edit, so no time was
+		// recorded for that change.
 		return data === this.live.latest ? math.huge : (this.replacedAt.get(data) ?? this.firstChangeAt);
 	}
 }

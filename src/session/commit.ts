@@ -17,7 +17,7 @@ export interface CommitView {
 	undo(): void;
 	/** Fires the game's change handlers for what `show` or `undo` has changed. */
 	announce(): void;
-	/** Returns true if the game has edited the data since `show`. */
+	/** Returns true if the game has edited the profile since it first saw the commit's outcome. */
 	hasEditsOnTop(): boolean;
 	/** Called when a step has failed for its whole time limit, and is being retried. */
 	reportStuck?(cause: BatonError): void;
@@ -26,11 +26,14 @@ export interface CommitView {
 /**
  * A trade, transaction or purchase, from the moment the game sees its outcome until that is stored or undone.
  *
- * Invariants: all participants show the outcome, or are restored, before any handler runs (rule E2). While edits are on
- * top of the outcome, the commit has no time limit, since giving up would lose them (rule E8).
+ * Invariants: all participants show the outcome, or are restored, before any handler runs. Once the game has edited a
+ * participant again, the commit has no time limit, since giving up would lose those edits (rule E2, rule E8).
  */
 export class Commit implements QueuedCommit, RedoCommit {
-	/** Starts as `writing`, because a commit with only lockless profiles never enters the backlog. */
+	/**
+	 * The commit's position in the server's queue of changes. It starts as `writing`, because a commit with only
+	 * lockless profiles never enters that queue.
+	 */
 	public stage: QueuedCommit["stage"] = "writing";
 	public isUndone = false;
 	private ids = new Map<CommitView, ReadonlyArray<string> | undefined>();
@@ -39,7 +42,10 @@ export class Commit implements QueuedCommit, RedoCommit {
 
 	public constructor(
 		private readonly platform: Platform,
-		/** True if the commit also writes a lockless key or sends a message. A redo record cannot store those. */
+		/**
+		 * True if the commit also writes a lockless key or sends a message. Another server cannot finish such a commit
+		 * from a redo record.
+		 */
 		private readonly reachesOut = false,
 	) {}
 
@@ -54,7 +60,7 @@ export class Commit implements QueuedCommit, RedoCommit {
 		for (const view of this.views) view.announce();
 	}
 
-	/** Yields until all changes before this commit are stable, for up to 5 s. */
+	/** Yields until all changes that were made before this commit may be stored, for up to 5 s. */
 	public awaitTurn(): void {
 		backlogOf(this.platform).awaitTurn(this);
 	}
@@ -78,17 +84,21 @@ export class Commit implements QueuedCommit, RedoCommit {
 		return this.views.some((view) => view.commit === this && view.hasEditsOnTop());
 	}
 
-	/** Returns true if an abort would drop edits that were made on top of the outcome. */
+	/** Returns true if aborting would lose edits that the game has made since it saw the outcome. */
 	public mustCommit(): boolean {
 		return !this.isUndone && this.hasEditsOnTop();
 	}
 
 	public isRedoable(): boolean {
-		// After an undo, the redo record holds only the later edits, which need nothing else from this commit.
+		// Once the commit is undone, its redo record needs to hold only the later edits, so lockless keys and messages
+		// no longer matter.
 		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
 	}
 
-	/** Returns true if the outcome was in a redo record. Another server may then store it even after an abort (rule E20). */
+	/**
+	 * Returns true if the commit's outcome was written to the log in a redo record. Another server may then store that
+	 * outcome even if this one aborts (rule E20).
+	 */
 	public mayBeReplayed(): boolean {
 		return redoTrackerOf(this.platform).hasIssuedOutcome(this);
 	}
@@ -111,15 +121,18 @@ export class Commit implements QueuedCommit, RedoCommit {
 		const round = (): Result<R> => {
 			const answer = step();
 			if (answer.success || answer.error.kind !== "closing" || !isNeeded()) return answer;
-			// Roblox has ended this server's requests. Keep retrying, since giving up would drop edits that a redo
-			// record can keep (rule E21).
+			// Roblox has stopped serving this closing server's requests. Keep retrying anyway: giving up would discard
+			// later edits, which the next server can still recover from the log (rule E21).
 			const { error: cause } = answer;
 			return err(new BatonError(cause.type, cause.message, { ...cause, retryable: true }));
 		};
 		return retried(this.platform, doubling(COMMIT.round, COMMIT.round), round, terms);
 	}
 
-	/** Waits `seconds` before retrying an overdue step, or less once the game has made edits on top. Yields. */
+	/**
+	 * Waits `seconds` before retrying a step that is past its time limit. The wait is shorter once later edits depend
+	 * on the commit. Yields.
+	 */
 	public pause(seconds: number, cause: BatonError): void {
 		this.reportOverdue(cause);
 		let left = seconds;

@@ -47,8 +47,8 @@ export class CommitSide<T extends object> {
 	public readonly context: SessionContext<T>;
 	public readonly live: LiveData<DeepReadonly<T>>;
 	/**
-	 * `settled`: the record has the outcome. `suspended`: the call returned `undecided`, and is retried in the
-	 * background.
+	 * How far the session's commit has come. `settled`: the record has the outcome. `suspended`: the call returned
+	 * `undecided`, and the commit is retried in the background.
 	 */
 	private progress?: "settled" | "suspended";
 	private hasWarned = false;
@@ -129,7 +129,7 @@ export class CommitSide<T extends object> {
 		return this.mailbox.keptCount;
 	}
 
-	/** Returns `data` with the migrations and message ids that a write stores with it. */
+	/** Returns `data` together with the migration names and applied message ids that a write must store with it. */
 	public partOf(data: object): DataPart {
 		return this.session.writes.partOf(data);
 	}
@@ -166,24 +166,25 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Requests the generation that the commit's first write will wait for, so that it is ready sooner. Does not yield.
+	 * Starts the log write that must precede the commit's first DataStore write, so that the commit waits less. Does
+	 * not yield.
 	 */
 	public startWritingAhead(): void {
 		this.session.writes.tail.startWritingAhead();
 	}
 
 	/**
-	 * Sends one write of the commit, with `retry`, and keeps retrying while edits on top depend on it. Set `isLast` for
-	 * a write that is needed after an abort too. Yields. Errors: that of a try that may still be applied, or
-	 * `profile_closed` or `lock_lost` if the session has ended.
+	 * Sends one write of the commit with the `retry` policy, and keeps retrying while later edits depend on the commit.
+	 * Set `isLast` for a write that is needed after an abort too. Yields. Errors: that of a try that may still be
+	 * applied, or `profile_closed` or `lock_lost` if the session has ended.
 	 */
 	public step(write: SessionWrite, retry: Retry, isLast = false): Result<WriteDecision> {
 		const { session, live } = this;
 		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {
 			if (session.state.kind === "reserved" && !session.state.sent) {
-				// An unfinished commit locks ProfileStore out of a shared record. List the session, so that a sweep
-				// repairs that after a crash.
+				// ProfileStore cannot load a shared record while it holds an unfinished commit. Keep the session in the
+				// write-ahead log, so that another server finds and repairs the record if this one crashes.
 				if (session.context.foreign !== undefined && unsaved.list()) tail.touch(true);
 				tail.writeAheadOfTrade();
 				unsaved.freeze(session.writes.partOf(live.stable));
@@ -204,7 +205,8 @@ export class CommitSide<T extends object> {
 	 */
 	public confirmLock(retry: Retry): BatonError | undefined {
 		const found = this.insist(retry, false, () => this.context.store.read(this.key, "caller"));
-		// If the session has left the commit, it may have released the lock itself.
+		// If the session is no longer part of the commit, a missing lock does not mean it was lost: the session may
+		// have released it.
 		if (!isHeld(this.session.state)) return this.whyLeft();
 		if (!found.success) return found.error;
 		const standing = standingOf(found.value?.value, this.session.writes.sequence.nextId());
@@ -216,7 +218,7 @@ export class CommitSide<T extends object> {
 		return this.session.lose(lost);
 	}
 
-	/** Records that the commit has stored `data` and `ids`, in the record or through a committed marker. */
+	/** Records that the commit has durably stored `data` and the transaction ids `ids` for this session. */
 	public take(data: DeepReadonly<T>, ids: ReadonlyArray<string>): void {
 		this.ids = ids;
 		this.progress ??= "settled";
@@ -226,15 +228,18 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Makes every later write resolve the transaction's `Pending`. Calls `onClean` once such a write has succeeded, or
-	 * `onGivenUp` if the session ends first.
+	 * Makes every later write also remove the decided transaction's `Pending` field from the record. Calls `onClean`
+	 * once such a write has succeeded, or `onGivenUp` if the session ends first.
 	 */
 	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
 		if (this.hasEnded()) onGivenUp();
 		else this.session.writes.sender.decisions.note(decided, onClean, onGivenUp);
 	}
 
-	/** Lets the edits on top of `commit` be stored, without waiting for the commit's cleanup. */
+	/**
+	 * Allows the edits that were made after `commit` began to be stored, without waiting for the commit's cleanup
+	 * writes.
+	 */
 	public finish(commit: Commit): void {
 		const { session, live } = this;
 		if (live.commit !== commit || session.state.kind !== "reserved") return;
@@ -279,14 +284,15 @@ export class CommitSide<T extends object> {
 	public cut(): void {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
-		// Keep the lock even if the redo record is not logged yet. A generation without it could hold half of a
-		// transfer.
+		// If a redo record is planned, keep the lock even before it reaches the log. Releasing now could leave the log
+		// with only one half of a transfer between two players.
 		const redoPart = session.redo.issue();
 		if (redoPart !== undefined) return this.leaveToRedo(redoPart.data);
 		// Do not wait for the write in flight. The release has a higher sequence number and keeps the data, so either
 		// order is safe.
 		this.session.writes.queue.overtake();
-		// This record has the outcome, so its edits can be stored. Only the partner's record is left to the next load.
+		// This record already has the trade's outcome, so its later edits can be saved. Only the trading partner's
+		// record is left for its next load to finish.
 		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
 		if (isWrittenByTrade(session.state))
 			logWarning(context.store.platform, "commit_left_over", cutShort(session.name), session.name);
@@ -294,8 +300,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Handles a stuck commit, which may last as long as an outage: warns, fails waiting saves, and keeps the lock
-	 * renewed.
+	 * Handles a commit that is past its time limit and may last as long as an outage: warns, fails waiting saves, and
+	 * keeps the lock renewed.
 	 */
 	public endure(cause: BatonError): void {
 		const { session, context, live } = this;
@@ -306,7 +312,7 @@ export class CommitSide<T extends object> {
 		this.hasWarned = true;
 		unprotectedReminderOf(platform).noteFailure();
 		const isAged = platform.clock() - sequence.lastWritten > context.ttlSeconds / 3;
-		// If one of this session's steps is being retried, that renews the lock too.
+		// Renew an old lock, unless a write of the commit is being retried, since that renews it too.
 		if ((isAged || session.writes.isFlaggedWrongly()) && session.state.kind === "reserved" && !queue.isWorking())
 			this.sendAside({ body: unsaved.withoutData(session.state, live.stable) });
 		live.dismiss(stuck);
@@ -314,14 +320,14 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Stores what the release would, but keeps the lock, since releasing it would invalidate the redo record (rule
-	 * E21).
+	 * At a shutdown, saves the data that a release would save, but keeps the lock. Releasing it would stop the next
+	 * server from applying the session's redo record (rule E21).
 	 */
 	private leaveToRedo(redone: object): void {
 		const { session, live, context } = this;
 		const { queue, tail, unsaved } = session.writes;
 		logWarning(context.store.platform, "commit_left_over", leftToRedo(session.name), session.name);
-		// A step that is being retried already carries that data.
+		// If a write of the commit is being retried, it already carries this data, so no extra write is needed.
 		if (queue.isWorking()) return;
 		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(redone) : undefined;
 		const body = part !== undefined ? saving(part) : unsaved.withoutData(session.state, live.stable);

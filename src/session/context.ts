@@ -18,8 +18,8 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	readonly isRestarting: boolean;
 	readonly isClosing: boolean;
 	/**
-	 * Returns the weekly leaderboard's state for a key, which its tail passes to the server that recovers it. Does not
-	 * yield.
+	 * Returns a key's score state for the weekly leaderboard. It is logged with the session's changes, for the server
+	 * that recovers them after a crash. Does not yield.
 	 */
 	readonly playedWeek?: (key: string, userIds?: ReadonlyArray<number>) => PlayedWeek | undefined;
 }

@@ -5,8 +5,8 @@ import { SharedCall } from "../util/sharedCall";
 import { backlogOf } from "./backlog";
 
 /**
- * Delays a message until the changes before it are in the log (rule 9.17). One of them may have paid for the message,
- * so a crash could otherwise duplicate an item.
+ * Delays sending a message until the server's earlier changes are in the write-ahead log. One of them may have paid for
+ * the message, so a crash could otherwise duplicate an item (rule 9.17).
  */
 export class EarlierChanges {
 	/** The logs of this server's drivers. */
@@ -21,7 +21,10 @@ export class EarlierChanges {
 		});
 	}
 
-	/** Yields until the log has all changes so far, with the same time limit as a save. Callers resume in order. */
+	/**
+	 * Yields until the write-ahead log has all changes so far, with the same time limit as a save. Callers resume in
+	 * order.
+	 */
 	public awaitWritten(): void {
 		this.written.ask();
 	}

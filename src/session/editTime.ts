@@ -46,7 +46,8 @@ export class EditTime {
 			byLine.clear();
 		}
 		this.total += seconds;
-		// Finding the line takes a tenth of a small edit's time, so it is skipped below half of the warning threshold.
+		// Looking up the source line costs a tenth of a small edit's time, so skip it until edits have used half of the
+		// time that triggers the warning.
 		if (this.total < (MAX_SHARE * WINDOW_SECONDS) / 2) return;
 		const line = gameLine(change);
 		byLine.set(line, (byLine.get(line) ?? 0) + seconds);

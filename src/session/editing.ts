@@ -79,7 +79,7 @@ function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 	return keys === undefined ? draftOf(data, sources) : draftAlong(data, keys, sources);
 }
 
-/** The context of an edit. `platform` gets the warnings, and `second` is the function's second argument. */
+/** The context of an edit. Warnings go to `platform`, and `second` is passed to the edit's function after the draft. */
 interface EditCall {
 	readonly platform?: Platform;
 	readonly owner?: DraftOwner;
@@ -88,8 +88,8 @@ interface EditCall {
 }
 
 /**
- * Runs an edit on a draft of `data`, and returns the new data. Rethrows the function's errors. With an `owner`, call
- * this inside `noYield`.
+ * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function. If nested
+ * profile calls may join the draft, call this inside `noYield`.
  */
 export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle }: EditCall): D {
 	const sources: Sources = new Map();
@@ -124,9 +124,11 @@ export function warnOfResult(
 }
 
 /**
- * Runs `call` on drafts of several profiles' data. Returns the new data of all, or false if `call` returns false.
- * `owners` has false for each lockless profile. Pass `fewest` if this is the whole function of a commit: see
- * {@link warnOfEarlyReturn}. Call this inside `noYield`.
+ * Runs `call` on writable drafts of several profiles' data, and returns the new data of each. Returns false if `call`
+ * returns false. Call this inside `noYield`.
+ *
+ * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to warn if `call`
+ * returns after changing fewer profiles than that, which suggests a missing `return false`.
  */
 export function editedTogether(
 	edit: Edit,
@@ -153,7 +155,8 @@ export function editedTogether(
 	}
 	if (!typeIs(returned, "table")) return changed;
 	all.forEach((data, index) => {
-		// The function of `ctx.edit` may mistakenly return one profile's data, and the other functions a list of them.
+		// Detect a function that returns data instead of editing its draft. For `ctx.edit` that would be one profile's
+		// data, and for a trade or transaction a list.
 		const own = rawget(returned, index + 1) ?? (count === 0 || all.size() === 1 ? returned : undefined);
 		if (count === 0) warnOfIgnoredData(platform, edit.change, own, data);
 		else warnOfSplitChange(platform, edit.change, own, drafts[index], data);
@@ -162,8 +165,8 @@ export function editedTogether(
 }
 
 /**
- * The edit behind each function that {@link editing} has returned. Callers look it up to pass the right kind of
- * arguments.
+ * Maps each function that {@link editing} has returned to the edit that it wraps, so that callers know to pass it a
+ * draft instead of frozen data.
  */
 // The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
 const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
@@ -177,7 +180,8 @@ export function editing<D, M = defined | void, R = D>(
 	change: (data: Draft<D>, second: false extends R ? NoInfer<Draft<D>> : M) => unknown,
 	path?: EditPath,
 ): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
-	// `R` is inferred from the call that receives the result. It includes false only for a trade or transaction.
+	// TypeScript infers the return type `R` from the call that receives this function. `R` includes false, which
+	// cancels, only for a trade or transaction.
 	const edit = readEdit("editing", change, path);
 	const update = (data: unknown, second: unknown): R => edited(edit, data, { second }) as R;
 	wrapped.set(update, edit);
@@ -210,7 +214,10 @@ export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) =
 	};
 }
 
-/** Like {@link forOne}, but warns about nested profile calls, which work only while a message's recipient is online. */
+/**
+ * Adapts the function of a message like {@link forOne}, and warns if it calls methods of the profile. Such calls work
+ * only while the recipient is online.
+ */
 export function forMessage<D, M>(
 	change: (data: D, message: M) => object,
 	platform: Platform,
@@ -242,7 +249,10 @@ export function forPair<F extends Callback>(
 	) as F;
 }
 
-/** Like {@link forPair}, for `driver.transaction`, whose function gets an array of drafts. */
+/**
+ * Adapts the function of `driver.transaction`. If {@link editing} created it, it gets an array of drafts. Any other is
+ * returned unchanged.
+ */
 export function forList<F extends Callback>(
 	change: F,
 	owners: ReadonlyArray<DraftOwner | false>,

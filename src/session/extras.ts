@@ -5,7 +5,10 @@ import { NotReturned, Returned } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
 import { CommitSide } from "./commitSide";
 
-/** A session that a commit's function has edited, although the call did not list it. It joins the commit (rule E24). */
+/**
+ * A session that the function of a trade or transaction has edited, although it was not passed to that call. It joins
+ * the commit as a guest (rule E24).
+ */
 export interface Guest {
 	readonly side: CommitSide<object>;
 	/** The session's data before the function first edited it. */
@@ -40,26 +43,33 @@ export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
  */
 export class Extras {
 	public guests: ReadonlyArray<Guest> = [];
-	/** The guest that the last {@link join} could not reserve, because it was in another commit. */
+	/** The session that made the last {@link join} fail, because it was busy in another commit. */
 	public blocker?: CommitSide<object>;
 	/** True if the last function changed a profile that its call does not list. */
 	public hasChangedOthers = false;
 	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
 	private undos = new Array<() => void>();
-	/** The number of `undos` that belong to earlier functions of the same shared commit. */
+	/**
+	 * When several calls share one commit, this many entries of `undos` belong to earlier calls, and must survive a
+	 * rollback of the current one.
+	 */
 	private kept = 0;
 	private steps = new Array<() => BatonError | undefined>();
 	private endings = new Array<(isStored: boolean) => void>();
 
-	/** @param markers The commit's marker store. A guest can join only if it uses the same one. */
+	/**
+	 * @param markers The store that holds the commit's outcome. Another session can join only if its driver uses the
+	 * same store.
+	 */
 	public constructor(
 		public readonly platform: Platform,
 		public readonly markers: object | undefined,
 	) {}
 
 	/**
-	 * Runs one of the game's functions, like `noYield`. Afterwards call {@link collect} and {@link join}, or
+	 * Runs the game's function of a commit without letting it yield, and records which profiles outside `listed` it
+	 * changes. Afterwards, keep those changes with {@link collect} and {@link join}, or discard them with
 	 * {@link undoLast}.
 	 */
 	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Returned<R> | NotReturned {
@@ -71,7 +81,8 @@ export class Extras {
 		const afterWatch = tableWatchOf(this.platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
 		const ran = decide(this.platform, run, change);
-		// Hide the guests' new data again. Other code must see it only together with the commit's outcome.
+		// Restore the old data of the unlisted profiles for now. Other code must see their new data only together with
+		// the commit's outcome.
 		for (const { show, side } of this.guests) show?.(side.live.latest);
 		afterWatch?.();
 		this.hasChangedOthers = this.undos.size() > undosBefore;
@@ -90,14 +101,17 @@ export class Extras {
 	}
 
 	/**
-	 * Returns true if the commit needs a marker, which still gives the outcome after its sessions have ended (rule
-	 * E24).
+	 * Returns true if the commit must store its outcome in a transaction marker, because something needs that outcome
+	 * after the sessions have ended (rule E24).
 	 */
 	public needsMarker(): boolean {
 		return !this.guests.isEmpty() || this.holdsUpdates();
 	}
 
-	/** Returns true if the session uses this commit's marker store, and so can take part. */
+	/**
+	 * Returns true if the session's driver stores transaction outcomes in the same store as this commit, so that it can
+	 * take part.
+	 */
 	public accepts(side: CommitSide<object>): boolean {
 		return side.context.markers === this.markers;
 	}
@@ -106,7 +120,7 @@ export class Extras {
 		return this.guests.find((guest) => guest.side === side);
 	}
 
-	/** Adds the session as a guest that gets `data` with the commit. */
+	/** Adds an unlisted session to the commit, which will store `data` for it. */
 	public stage(side: CommitSide<object>, data: object, show?: Guest["show"]): void {
 		const { guests } = this;
 		const base = this.guestOf(side)?.base ?? side.live.latest;
@@ -143,8 +157,8 @@ export class Extras {
 	}
 
 	/**
-	 * Keeps the last function's changes, and reserves its guests. If a guest cannot take part, returns that guest
-	 * instead.
+	 * Keeps the last function's changes, and reserves the unlisted sessions that it edited. If one of them cannot take
+	 * part, returns that session instead.
 	 */
 	public join(): CommitSide<object> | undefined {
 		for (const { side, base } of this.guests) {
@@ -174,7 +188,7 @@ export class Extras {
 	}
 
 	/**
-	 * Hands the guests over to the `Commit`, which rolls them back itself from now on. Call this before it shows its
+	 * Passes responsibility for rolling back the unlisted sessions to the `Commit`. Call this before the game sees the
 	 * outcome.
 	 */
 	public hand(): void {
@@ -183,8 +197,8 @@ export class Extras {
 	}
 
 	/**
-	 * Takes the `onEnd` callbacks away from {@link end}, for an undecided commit. Call the result once the outcome is
-	 * known.
+	 * For a commit whose outcome is still unknown, stops {@link end} from calling the `onEnd` callbacks. Returns a
+	 * function that calls them, for when the outcome is known.
 	 */
 	public postpone(): (isStored: boolean) => void {
 		const { endings } = this;
@@ -195,8 +209,8 @@ export class Extras {
 	}
 
 	/**
-	 * Releases the guests when the commit's call returns. `isStored` means it is committed, or may be. Later calls do
-	 * nothing.
+	 * Frees the unlisted sessions when the commit's call returns. `isStored` means it is committed, or may be. Later
+	 * calls do nothing.
 	 */
 	public end(isStored: boolean): void {
 		this.undoAll();

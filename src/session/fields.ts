@@ -3,7 +3,8 @@ import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
 import { Err, err } from "../result";
 
-// `Profile` infers the data for these types from `this`. Using its own `T` would make generic profiles incompatible.
+// The methods of `Profile` that use these types infer the data type from `this`. Using the interface's own `T` would
+// make generic profiles incompatible with each other.
 
 /** The names of the required top-level fields of `T`. `profile.set` accepts these. */
 export type FieldOf<T> = { [K in keyof T]-?: undefined extends T[K] ? never : K }[keyof T] & string;

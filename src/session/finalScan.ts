@@ -3,21 +3,23 @@ import { Body } from "../record/write";
 import { LiveData } from "./liveData";
 
 /**
- * Seconds in which a DataStore usually reads a record. If a release has not been sent by then, its scan happens anyway.
+ * Seconds in which a DataStore usually reads a record. If a drop-in's release has not been sent by then, its tables are
+ * scanned for last changes anyway.
  */
 const READ_SECONDS = 0.3;
 /**
- * A save that took this many seconds to reach the record is not cancelled for late changes. A retry would take as long.
+ * A drop-in's save is normally cancelled and resent if the game has changed `Data` meanwhile. It is not if it took this
+ * many seconds to reach the record, since a retry would take as long.
  */
 const SLOW_SECONDS = 1;
-/** Seconds that a logged release waits for the regular release to make its scan. */
+/** The most seconds to wait for a drop-in's last scan of `Data` before its release is written to the log instead. */
 const LOGGED_RELEASE_SECONDS = 1;
 
 /** Changes that a game has made in place to a drop-in profile's tables since the last scan. */
 export interface LateChanges {
-	/** Returns true if there are any. Does not yield or throw. */
+	/** Returns true if the tables have changed since the last scan. Does not yield or throw. */
 	readonly exist: () => boolean;
-	/** Yields until a scan has passed them to the session. Does not throw. */
+	/** Yields until a scan of the tables has applied these changes to the session's data. Does not throw. */
 	readonly take: () => void;
 }
 
@@ -25,7 +27,7 @@ interface DueScan {
 	readonly kind: "due";
 	readonly changes: LateChanges;
 	readonly since: number;
-	/** True once a write is in flight whose transform will make the scan. */
+	/** True once a write is in flight whose `UpdateAsync` transform will check the tables for changes. */
 	isSent: boolean;
 }
 
@@ -43,14 +45,14 @@ const OFF: ScanState = { kind: "off" };
  */
 export class FinalScan {
 	private state: ScanState = OFF;
-	/** True if the scan was planned by the release. It may then happen while the release still waits for the log. */
+	/**
+	 * True if the scan belongs to the session's release. It may then run before the release is sent, while that still
+	 * waits for the write-ahead log.
+	 */
 	private isLast = false;
 	private owesWrite = false;
 
-	/**
-	 * @param onOver Called when a scan has finished, so that writes and logged releases that waited for it can
-	 * continue.
-	 */
+	/** @param onOver Called when a scan has finished, so that the writes that waited for it can continue. */
 	public constructor(
 		private readonly platform: Pick<Platform, "task" | "clock">,
 		private readonly live: Pick<LiveData<object>, "latest" | "awaitStable">,
@@ -58,26 +60,27 @@ export class FinalScan {
 	) {}
 
 	/**
-	 * Makes the next write that reaches the store check for late changes. Set `isLast` for the release. Does not yield.
+	 * Makes the next write check, when it reaches the store, whether the game has changed the tables since. Set
+	 * `isLast` for the release. Does not yield.
 	 */
 	public plan(changes: LateChanges, isLast = false): void {
 		const planned: DueScan = { kind: "due", changes, since: this.platform.clock(), isSent: false };
 		this.state = planned;
 		this.isLast = isLast;
 		if (!isLast) return;
-		// Do not wait for the log or a commit. ProfileStore does not either, and games clear the tables of a player who
-		// has left.
+		// Scan after a fixed delay, even if the release is still waiting to be sent. ProfileStore reads `Data` that
+		// soon, and games clear the tables of a player who has left.
 		this.platform.task.delay(READ_SECONDS, () => {
 			if (!planned.isSent) this.scan(planned, this.live.latest);
 		});
 	}
 
-	/** Returns true while a scan is planned or running, so that the session may still get late changes. */
+	/** Returns true while a scan of the tables is planned or running, so that the session's data may still change. */
 	public isPending(): boolean {
 		return this.state !== OFF;
 	}
 
-	/** Returns true while late changes are being passed to the session. No write may begin then. */
+	/** Returns true while a scan is applying the changes that it found to the session. No write may begin then. */
 	public isTaking(): boolean {
 		return this.state.kind === "taking";
 	}
@@ -109,7 +112,10 @@ export class FinalScan {
 		};
 	}
 
-	/** Returns true, once, if a write was applied without late changes, so that another must follow. */
+	/**
+	 * Returns true if a write was stored without changes that the scan found, so that another write must follow. Clears
+	 * that flag.
+	 */
 	public takeDebt(): boolean {
 		const { owesWrite } = this;
 		this.owesWrite = false;
@@ -117,7 +123,8 @@ export class FinalScan {
 	}
 
 	/**
-	 * Makes the planned scan within a second even if the store does not respond, for a logged release. Does not yield.
+	 * Runs the planned scan within a second even if the DataStore does not respond, so that the release can be written
+	 * to the log instead. Does not yield.
 	 */
 	public hurry(): void {
 		const { state, platform } = this;
@@ -133,7 +140,7 @@ export class FinalScan {
 		const isBehind = data !== this.live.latest || planned.changes.exist();
 		const state: ScanState = isBehind ? { kind: "taking" } : OFF;
 		this.state = state;
-		// Defer the rest, since a transform must not yield.
+		// This runs inside an `UpdateAsync` transform, which must not yield, so apply the changes in a deferred thread.
 		taskLibrary.defer(() => {
 			if (isBehind) {
 				planned.changes.take();

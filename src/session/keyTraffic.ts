@@ -11,7 +11,8 @@ const OVERHEAD_BYTES = 2048;
 /** Up to this many bytes, a cheap upper bound is accurate enough for pacing saves. */
 const ROUGH_BYTES = 50000;
 /**
- * The data is measured again once its upper bound has changed by this fraction. Until then, the last size is scaled.
+ * The data's exact size is measured again once its cheap size estimate has changed by this fraction. Until then, the
+ * last measurement is scaled.
  */
 const DRIFT = 0.1;
 /** The size of one lockless writer's entry in `Meta.Flushed`, in bytes. */
@@ -38,13 +39,13 @@ export class KeyTraffic {
 	/** The recent writes that the record's `Meta.Traffic` listed at this server's last write. */
 	private counted: Writes = [];
 	/**
-	 * If the record had no `Meta.Traffic`: the times of the load and of the write before it, and the data's upper
-	 * bound.
+	 * Used to estimate recent writes if the record had no `Meta.Traffic`: the times of the load and of the write before
+	 * it, and an upper bound on the data's size.
 	 */
 	private uncounted?: { readonly times: ReadonlyArray<number>; readonly bound: number };
 	private metaBytes = 0;
 	private scale?: { readonly bound: number; readonly bytes: number };
-	/** Data with a smaller upper bound than this is not measured for the `large_profile` warning. */
+	/** The `large_profile` check measures the exact size only if a cheap upper bound reaches this many bytes. */
 	private measuresFrom = LARGE_BYTES;
 	private measured?: { readonly at: number; readonly bytes: number };
 
@@ -66,8 +67,8 @@ export class KeyTraffic {
 	}
 
 	/**
-	 * Returns the size of a record with `data`, and with `outcome` in its `Pending`. Returns 0 if the backend has no
-	 * quota.
+	 * Returns the size in bytes of the record if it held `data`, and a transaction's `outcome` in `Pending`. Returns 0
+	 * if the backend has no write quota.
 	 */
 	public recordBytes({ Pending, Meta }: StoredRecord, data: object, outcome: object = data): number {
 		const { store } = this.sizing;

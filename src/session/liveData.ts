@@ -8,21 +8,24 @@ import { Commit, CommitView } from "./commit";
 export interface LiveListener<D> {
 	/** The game sees `data` from now on. Must not run game code. */
 	readonly onLive: (data: D) => void;
-	/** More changes are stable. `wasDelayed` means they waited for a commit. Must not run game code. */
+	/**
+	 * Called when `stable` has advanced, so that more changes may be stored. `wasDelayed` means they had to wait for a
+	 * commit. Must not run game code.
+	 */
 	readonly onStable: (hasNewData: boolean, wasDelayed: boolean) => void;
 	/** All profiles that change together have changed, so handlers may run and writes may start. */
 	readonly onAnnounce: () => void;
-	/** Edits on top of a commit were dropped, because that commit was undone or could not finish. */
+	/** Called when edits were discarded, because the commit that they were based on was undone or could not finish. */
 	readonly onDropped: () => void;
 	/** The session is about to show the outcome of `commit`. Must not run game code. */
 	readonly onCommitBegan: (commit: Commit) => void;
-	/** See `Backlogged.reportLate`. */
+	/** Called on one participant once its commit has delayed other profiles' changes for 5 s. */
 	readonly onCommitLate: () => void;
 	/** The session has left its commit. Must not run game code. */
 	readonly onCommitEnded: () => void;
-	/** See `Backlogged.isScanned`. */
+	/** Returns true for a session of a drop-in, whose changes are found by scanning its tables. */
 	readonly isScanned?: () => boolean;
-	/** See `CommitView.reportStuck`. */
+	/** Called when a write of the session's commit has failed for its whole time limit, and is being retried. */
 	readonly onStuck: (cause: BatonError) => void;
 }
 
@@ -40,13 +43,13 @@ interface StableWait {
 export class LiveData<D extends object> implements Backlogged, CommitView {
 	public latest: D;
 	public stable: D;
-	/** The number of changes in `latest`, and in `stable`. */
+	/** The number of changes that `latest` includes. `stableVersion` counts those of `stable`. */
 	public version = 0;
 	public stableVersion = 0;
 	public commit?: Commit;
 	/**
-	 * Set during a commit: the data before it, and the `base` of later edits, which is the outcome unless it was
-	 * undone.
+	 * Set during a commit. `before` is the data to restore on a rollback. `base` is the data that later edits build on:
+	 * the commit's outcome, unless it was undone.
 	 */
 	private savepoint?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
 	private hasUntoldDrop = false;
@@ -76,14 +79,17 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		return this.version === this.stableVersion;
 	}
 
-	/** Returns true if edits or messages are not stable yet. A commit's outcome does not count. */
+	/**
+	 * Returns true if some edits or messages still wait for a commit before they may be stored. The commit's own
+	 * outcome does not count.
+	 */
 	public hasUnstableEdits(): boolean {
 		return this.hasEditsOnTop() || (this.savepoint?.before ?? this).version > this.stableVersion;
 	}
 
 	/**
-	 * Yields until the changes so far are stable or rolled back. Returns the error of {@link dismiss} if that comes
-	 * first.
+	 * Yields until the changes so far may be stored, or are rolled back. Returns an error instead if {@link dismiss} is
+	 * called first.
 	 */
 	public awaitStable(): BatonError | undefined {
 		if (this.isStable()) return undefined;
@@ -99,7 +105,10 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		for (const { ended } of waits) ended.resolve(why);
 	}
 
-	/** Makes a commit's stored outcome stable. The session may have left that commit already. Does not yield. */
+	/**
+	 * Makes `data`, the stored outcome of a commit, the data that saves use. The session may have left that commit
+	 * already. Does not yield.
+	 */
 	public settle(data: D): void {
 		const stored: Snapshot<D> = { data, version: (this.savepoint?.base ?? this).version };
 		if (this.savepoint === undefined) this.setLatest(stored);
@@ -108,8 +117,9 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * Ends the session's part in its commit. Edits on top are kept if their base is stored and the session `canSave`
-	 * them, and are rolled back otherwise. Runs no game code, so call {@link announce} afterwards.
+	 * Ends the session's part in its commit. Edits made since the commit began are kept if the data that they build on
+	 * is stored and the session `canSave` them. Otherwise they are rolled back. Runs no game code, so call
+	 * {@link announce} afterwards.
 	 */
 	public leaveCommit(canSave: boolean): void {
 		if (this.savepoint === undefined) return;
@@ -123,8 +133,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * Returns the data before the session's late commit, and after it. `latest` includes the edits on top, up to the moment
-	 * that the other sessions' stable data has reached.
+	 * For a session whose commit has taken over 5 s, returns its data before and after that commit. `latest` adds the
+	 * later edits, up to the same moment as the data that other sessions may store.
 	 */
 	public lateVersions(): { readonly before: object; readonly outcome: object; readonly latest: object } {
 		const { before, base } = this.savepoint!;

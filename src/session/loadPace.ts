@@ -25,7 +25,7 @@ export class LoadPace {
 	private failures = 0;
 	private bytes?: number;
 	private isThrottled = false;
-	/** Seconds that the load has spent waiting while the request budget was empty. */
+	/** Seconds that the load has spent waiting while the server's DataStore request budget was empty. */
 	private queuedSeconds = 0;
 
 	public constructor(private readonly store: Store) {}
@@ -43,8 +43,8 @@ export class LoadPace {
 	}
 
 	/**
-	 * Like `Store.update`, but the timeout pauses while the budget is empty or the key is throttled. The request is
-	 * then in Roblox's queue, where a retry would only wait behind it.
+	 * Like `Store.update`, but the timeout pauses while the request budget is empty or the key is throttled. The
+	 * request is then in Roblox's queue, where a retry would only wait behind it.
 	 */
 	public update<R>(key: string, waiting: Waiting, transform: Transform<R>, operation: Operation): Result<Answer<R>> {
 		const { store } = this;
@@ -99,9 +99,9 @@ export class LoadPace {
 	}
 
 	/**
-	 * Returns the extra seconds for the key's quota. A large record gets them even without an error, since Roblox may
-	 * queue a throttled write silently. It gets two quota windows, because the previous holder's release may need the
-	 * first.
+	 * Returns the seconds added to the deadline in case the key's write quota is used up. A large record gets them even
+	 * without an error, since Roblox may queue a throttled write silently. It gets two quota windows, because the
+	 * previous holder's release may need the first.
 	 */
 	private limitSeconds(): number {
 		if ((this.bytes ?? 0) >= LARGE_BYTES) return 2 * (WINDOW_SECONDS + this.leastPause());

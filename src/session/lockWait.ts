@@ -20,15 +20,21 @@ export interface LockWaiter {
 	/** Returns the earliest time at which the load may give up, on the platform's clock. */
 	deadline(): number;
 	/**
-	 * Called after each failed try. `record` is set if the try found it locked and there is no evidence against the
-	 * holder. May yield. Returns the shortest pause before the next try, in seconds.
+	 * Called after each failed try to take the lock. `record` is set if the try found it locked by a server that may
+	 * still be running. May yield. Returns the shortest pause before the next try, in seconds.
 	 */
 	meet(record: StoredRecord | undefined): number;
-	/** Returns evidence that lets the next try take that lock, if any. */
+	/**
+	 * Returns evidence that the lock's holder has stopped, which lets the next try take the lock. Undefined if there is
+	 * none.
+	 */
 	evidence?(): Evidence | undefined;
 	/** Called when the load ends. Does not yield. */
 	stop?(): void;
-	/** See `ResolveRequest.watchDeadline`. */
+	/**
+	 * Limits how long the load waits for the log of the server that held this expired lock: a time on the platform's
+	 * clock, or `skip` to not wait.
+	 */
 	watchDeadline?(lock: StoredLock): number | "skip";
 	/** Set if the newest load of a record must win, as in ProfileStore. */
 	readonly order?: LoadOrder;
@@ -78,7 +84,7 @@ export class LockWait<T extends object> {
 	public readonly resolver: ConflictResolver<T>;
 	public readonly quota: LoadPace;
 	public readonly other?: LockWaiter;
-	/** True if a try failed without a response, and so may have taken the lock. */
+	/** True if a try to take the lock failed without a response, and so may have succeeded. */
 	public mayHaveLanded = false;
 	private holder?: HolderWatch;
 	private readonly polls = new BackOff(POLLS);
@@ -134,8 +140,8 @@ export class LockWait<T extends object> {
 		quota.failed(why);
 		this.moveDeadline();
 
-		// Ask the holder to release. Stop if only the quota is in the way, since each request makes the holder read the
-		// key too.
+		// Ask the holder to release the lock. Stop asking if only the key's quota delays the load, since each request
+		// makes the holder read the key too.
 		if (held !== undefined && !atOnce) this.ask(held.lock);
 		if (quota.waitsForLimitOnly()) this.stopAsking();
 		// If the load was cancelled, stop now. Taking the lock only to release it would cost two writes.

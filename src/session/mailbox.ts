@@ -19,12 +19,13 @@ export class Mailbox<T extends object> {
 	public keptCount: number;
 	/** Messages that were applied in memory, and may still be in the record's inbox. */
 	private held: ReadonlyArray<StoredMessage>;
-	/** For each of `held`, by id: the first version of the data that includes its effect. */
+	/** For each message in `held`, by id: the first version of the session's data that includes its effect. */
 	private readonly versions = new Map<string, number>();
 	/** The inbox from the last read, until {@link deliver} processes it. */
 	private waiting: ReadonlyArray<StoredMessage>;
-	/** The ids that were already processed, and those of them that failed. An outdated read may show them again. */
+	/** The ids of the messages that were already processed, so that an outdated read cannot deliver them again. */
 	private readonly done: Set<string>;
+	/** The ids of the processed messages whose function failed. */
 	private readonly refused = new Set<string>();
 
 	/** Takes the loaded record's inbox. `taken` are messages that the load has already applied. */

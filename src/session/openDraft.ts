@@ -15,8 +15,8 @@ import { ProfileName } from "./profileErrors";
 type Table = Map<defined, unknown>;
 
 /**
- * Each check of a read compares the whole draft. Once checks have compared this many tables, only the reads whose number is a
- * power of two are checked.
+ * Limits the cost of the `stale_read` warning, whose check compares the whole draft on each read of `profile.data`.
+ * After this many tables have been compared, only reads 1, 2, 4, 8 and so on are checked.
  */
 const MAX_COMPARED_TABLES = 50000;
 
@@ -35,14 +35,20 @@ export interface DraftHost {
  * call that fails leaves the tables as they were. Nothing here yields.
  */
 export class OpenDraft implements Closable {
-	/** False once its function has returned. Only reads go to the draft then. */
+	/**
+	 * True while nested `edit`, `increment` and `set` calls change this draft. False once the outer function has
+	 * returned.
+	 */
 	public takesCalls!: boolean;
 	/** Called for each nested call that changes the draft. */
 	public onJoin?: () => void;
 	private readonly host!: DraftHost;
 	/** The draft of the same profile that was open before this one, if any. */
 	private readonly outer!: OpenDraft | false;
-	/** The draft's tables, the data that they were copied from, and the original of each table. */
+	/**
+	 * The writable copy of the data that the game's function changes. `base` is the frozen data that it was copied
+	 * from, and `sources` has the original of each copied table.
+	 */
 	private readonly tables!: object;
 	private readonly base!: object;
 	private readonly sources!: Sources;
@@ -88,7 +94,8 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Returns the value for `profile.data`, which is `stored` until the first nested call. Warns if the draft is newer.
+	 * Returns the value of `profile.data` while the draft is open: `stored` until the first nested call, and the draft
+	 * as of that call afterwards. Warns if the draft has changed since.
 	 */
 	public read(stored: object): object {
 		const shown = this.snapshot || stored;

@@ -149,7 +149,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
-		// Fast path for the usual case, since games call this many times a second for each player.
+		// Fast path for an edit of an active profile outside any other call, since games do that many times a second
+		// for each player.
 		const isUsual =
 			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
 		const isFree = isUsual && !this.draft && this.deciding.now === undefined && this.session.state.kind === "open";
@@ -219,7 +220,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
 		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
-		// The data that the message's function returns would overwrite this change.
+		// A message's function is running, and the data that it returns would overwrite this change.
 		if (this.draft !== false) error(`Baton: ${what} was called inside the function of a message`, 4);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
@@ -291,13 +292,16 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				data,
 				(shown) => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>)),
 			);
-		// This driver uses another marker store, so the change cannot be atomic with the commit. Apply it now, and undo
-		// it on a rollback.
+		// This profile's driver keeps transaction outcomes in another store, so the change cannot be atomic with the
+		// commit. Apply it now, and undo it on a rollback.
 		extras.onUndo(() => this.session.editError() ?? live.change(before));
 		live.change(data);
 	}
 
-	/** Returns the data that a running commit has staged for this profile, if the commit's call does not list it. */
+	/**
+	 * Returns the new data that the function of a running commit has given this profile, if the profile was not passed
+	 * to that commit's call.
+	 */
 	private staged(): DeepReadonly<T> | undefined {
 		const extras = this.deciding.now && extrasOf(this.session.context.store.platform);
 		return extras?.guestOf(this.side())?.data as DeepReadonly<T> | undefined;

@@ -45,7 +45,10 @@ export function lostLock(
 	return new BatonError("lock_lost", message, { ...name, holder, changes });
 }
 
-/** Returns the error for a release that timed out, after which another server has had the record. */
+/**
+ * Returns the error for a release that timed out, if another server has held the record since. It is unknown whether
+ * the release stored its data.
+ */
 export function untoldRelease(name: ProfileName, holder: LockHolder | undefined): BatonError {
 	const message =
 		`Baton: the release of ${named(name)} had no answer, and other servers have had the record since. ` +
@@ -142,7 +145,10 @@ export function cutShort(name: ProfileName): string {
 	);
 }
 
-/** Returns the warning for a shutdown that leaves a profile's edits in a redo record. */
+/**
+ * Returns the warning for a shutdown that leaves a profile's edits in the write-ahead log, for the next server to
+ * store.
+ */
 export function leftToRedo(name: ProfileName): string {
 	return (
 		`Baton: the server closes in a stuck trade, transaction or purchase of ${named(name)}, and leaves its later edits to ` +
@@ -150,7 +156,9 @@ export function leftToRedo(name: ProfileName): string {
 	);
 }
 
-/** Returns the error for a commit that has edits on top and is past its time limit. */
+/**
+ * Returns the error for a commit that is past its time limit, and is still retried because later edits depend on it.
+ */
 export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +

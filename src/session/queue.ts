@@ -39,7 +39,10 @@ export interface QueueHost {
 	attempt(kind: WriteKind): Outcome;
 	/** Returns true if some changes are not known to be stored. */
 	isDirty(): boolean;
-	/** Returns true if the stored lock's `Presence` flag may be out of date. */
+	/**
+	 * Returns true if the stored lock's `Presence` flag, which says that this server writes heartbeats, may be out of
+	 * date.
+	 */
 	isFlaggedWrongly(): boolean;
 	/**
 	 * Called after each failed try. `isLasting` is true once in a series of failures, when the quick retries are used
@@ -60,9 +63,12 @@ interface Asked {
 	readonly reply: Waiter<Result<undefined>>;
 	readonly isRelease: boolean;
 	readonly patience: Patience;
-	/** The number of writes that had begun at the time of the call. Only a later write has this caller's data. */
+	/**
+	 * The number of writes that had begun when this caller asked. Only a write that begins later includes the caller's
+	 * changes.
+	 */
 	readonly after: number;
-	/** The number of failed tries that would have satisfied this caller. */
+	/** The number of failed tries since this caller asked. The caller gets an error once it reaches the retry limit. */
 	tries: number;
 }
 
@@ -74,7 +80,10 @@ interface Sending {
 	readonly ended: Waiter<undefined>;
 }
 
-/** The state of the queue's own saves and releases. The steps of commits run between them. */
+/**
+ * The state of the queue's saves and releases. Writes for trades and transactions run between them, and have no state
+ * here.
+ */
 type QueueState =
 	| { readonly kind: "idle" }
 	| { readonly kind: "writing" }
@@ -156,13 +165,16 @@ export class WriteQueue {
 		this.wake();
 	}
 
-	/** Like {@link keepUp}, but also calls {@link hurry}. Does not yield. */
+	/** Requests a background save or lock renewal, and skips any retry pause before it. Does not yield. */
 	public renewNow(): void {
 		this.isWanted = true;
 		this.hurry();
 	}
 
-	/** Ends a retry pause, restarts the quick retries, and overtakes a write that hangs. Does not yield. */
+	/**
+	 * Makes the next write start soon: ends a retry pause, resets the backoff, and replaces a write that hangs. Does
+	 * not yield.
+	 */
 	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
 		this.retryBy(0);
@@ -181,7 +193,7 @@ export class WriteQueue {
 	}
 
 	/**
-	 * Shortens all pauses and overtakes every hanging write from now on, because the server is closing. Does not yield.
+	 * Shortens all pauses and replaces every hanging write from now on, because the server is closing. Does not yield.
 	 */
 	public close(): void {
 		this.isClosing = true;
@@ -204,8 +216,8 @@ export class WriteQueue {
 	}
 
 	/**
-	 * Runs `work` as the next item of the queue, ahead of saves and while no other write is in flight. A hanging write
-	 * is overtaken. Yields. Rethrows the errors of `work`.
+	 * Runs `work` as the next item of the queue, ahead of saves and while no other write is in flight. Stops waiting
+	 * for a write that hangs. Yields. Rethrows the errors of `work`.
 	 */
 	public take<R>(work: () => R, patience: Patience = "save"): R {
 		const ended = new Waiter<() => R>(this.platform);
@@ -220,7 +232,7 @@ export class WriteQueue {
 		return ended.wait()!();
 	}
 
-	/** Sends one update. Yields until it returns, times out or is overtaken. */
+	/** Sends one update. Yields until it returns, times out, or is abandoned for a newer write. */
 	public send<R>(
 		store: Store,
 		key: string,
@@ -236,8 +248,8 @@ export class WriteQueue {
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
 		this.sending = { store, at, ended };
-		// Callers that were already waiting will not call `hurry` again, so start their timeout here. A commit's step
-		// has its own.
+		// If callers are already waiting for this save, start the timer that replaces it if it hangs. A commit's write
+		// has its own timeout.
 		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
 			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
 		const answer = store.update(key, waiting, transform, operation, ended);
@@ -254,8 +266,8 @@ export class WriteQueue {
 	}
 
 	/**
-	 * Overtakes the request in flight once it times out. A late response to an earlier one can extend the timeout. Does
-	 * not yield.
+	 * Stops waiting for the request in flight once it times out. A late response to an earlier request shows that the
+	 * store is only slow, and extends the timeout. Does not yield.
 	 */
 	private overtakeIfLate(patience: Patience): void {
 		const { sending, platform } = this;
@@ -284,7 +296,7 @@ export class WriteQueue {
 	public guard<R>(change: () => R): R {
 		const [isOk, result] = pcall(change);
 		if (isOk) return result;
-		// Defer the end, since the caller may be in the middle of several state changes.
+		// End the profile in a deferred thread, since the caller may be in the middle of several state changes.
 		this.platform.task.defer(() => this.endIfBroken(result));
 		error(result, 0);
 	}
@@ -351,7 +363,8 @@ export class WriteQueue {
 		this.isWanted = true;
 		const isOver = this.backOff.failed(cause.retryable !== false && !isDefinite);
 		this.state = { kind: "failed", dueAt: this.platform.clock() + this.backOff.seconds() };
-		// Each caller has its own count. Otherwise every new call would delay the answers to earlier ones.
+		// Each waiting caller counts its own failed tries. With a shared count, every new call would delay the errors
+		// of earlier ones.
 		const isTried = (each: Asked) => each.after < this.begun && (!each.isRelease || isRelease(kind));
 		for (const each of this.asked) if (isTried(each)) each.tries += 1;
 		const isAnswered = (each: Asked) => isTried(each) && (isOver || each.tries >= this.backOff.retry.attempts);

@@ -7,7 +7,10 @@ import { Decisions } from "../recovery/decisions";
 import { ok, Result } from "../result";
 import { WriteSequence, SentWrite } from "./writeSequence";
 
-/** The most versions of the data that failed saves may leave in doubt. A tail needs a patch for each of them. */
+/**
+ * The most versions of the data that the record may hold after failed saves. The write-ahead log needs a patch that
+ * applies to each of them, so this bounds its size.
+ */
 const MAX_BASES = 3;
 
 /** One write under a session's lock. */
@@ -29,7 +32,7 @@ export interface SessionWrite {
 export interface SenderContext {
 	/** Sends one update of the record. */
 	readonly update: (waiting: Waiting, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
-	/** Returns the value for the lock's `Presence` flag. */
+	/** Returns the value for the lock's `Presence` flag, which tells other servers that this one writes heartbeats. */
 	readonly presence: () => boolean | undefined;
 	/** Returns the size of a record with `data`, for the key's write quota. */
 	readonly bytesOf?: (record: StoredRecord, data: object) => number;
@@ -47,7 +50,10 @@ export interface SenderContext {
  * stored only after a response that proves it.
  */
 export class Sender {
-	/** The decided transactions whose `Pending` may still be on the record. */
+	/**
+	 * The transactions whose outcome is known, but whose `Pending` field may still be on the record. The next write
+	 * removes it.
+	 */
 	public readonly decisions = new Decisions();
 	/** The last write, if it was a save that failed and may still be applied. */
 	private unanswered?: { readonly write: SessionWrite; readonly sent: SentWrite };
@@ -58,8 +64,8 @@ export class Sender {
 	) {}
 
 	/**
-	 * Returns the failed save to send again instead of a new one, once too many are in doubt. That keeps memory use and
-	 * the tail from growing with each try during an outage. Does not yield.
+	 * Once `MAX_BASES` saves have failed with unknown results, returns the last one, to be sent again instead of a new
+	 * one. That keeps memory use and the log from growing with each try during an outage. Does not yield.
 	 */
 	public toRepeat(): SessionWrite | undefined {
 		const { unanswered, sequence, context } = this;
@@ -104,17 +110,19 @@ export class Sender {
 		const { sequence, decisions } = this;
 		if (report.write !== undefined || report.keep === "mine") {
 			const seq = report.write !== undefined ? sent.seq : report.seq;
-			// A run that wanted to write may have lost a race to an earlier write, so only the stored sequence number
-			// counts.
+			// Roblox may run a transform and then discard its result. So this write counts as stored only if the
+			// returned record has its sequence number.
 			const isOwn = report.write !== undefined || seq === sent.seq;
 			if (isOwn) sequence.landed(sent, seq);
-			// An earlier write had the same effect, so the lock still has that write's `Presence` flag.
+			// This write changed nothing because an earlier try was already stored, so the lock has the `Presence` flag
+			// of that earlier try.
 			else if (sent.releases !== true) sequence.landed({ ...sent, presence: sequence.maySayPresent }, seq);
-			// This release without data may have been applied before an earlier release with data, so that data is not
-			// confirmed.
+			// This release carried no data, and may have been applied before an earlier release that did. So that
+			// earlier data is not known to be stored.
 			else if (mayHaveWritten === true && sent.data === undefined) sequence.landed(sent, seq);
 			else sequence.foundReleased(sent);
-			// Only a new write resolves the decisions. An earlier one may have been sent before they were made.
+			// Only a write that was just applied is known to have removed the decided transactions' `Pending`. An
+			// earlier try may have been sent before they were decided.
 			if (report.write !== undefined && !sent.decided.isEmpty()) decisions.seenClean(sent.decided);
 			this.context.onStored(part, report.write);
 		} else if (mayHaveWritten === true) {

@@ -32,7 +32,8 @@ export interface Session<T extends object> {
 	 */
 	finishLoad(loaded: Loaded<T>, idleSeconds: number | undefined): void;
 	/**
-	 * Assigns the profile to a player, or to `driver.load` if there is none. Without `userIds`, the current ones stay.
+	 * Sets the player whom the profile belongs to, which is undefined for a profile from `driver.load`. Later writes
+	 * store `userIds`, or keep the current ids if that is undefined.
 	 */
 	assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void;
 	/** Fires `onReleaseRequested` with the JobId of the requesting server. */
@@ -43,8 +44,8 @@ export interface Session<T extends object> {
 	 */
 	isRetained(): boolean;
 	/**
-	 * Resumes a retained session under a new lock token. Yields for up to `seconds`. Returns true if the session
-	 * continues.
+	 * Resumes a session whose release is failing, under a new lock token. Yields for up to `seconds`. Returns true if
+	 * the session continues.
 	 */
 	adopt(seconds: number): boolean;
 	/** Starts the release, or schedules it for the end of the running commit. Further calls do nothing. */
@@ -55,7 +56,7 @@ export interface Session<T extends object> {
 	editError(): BatonError | undefined;
 	/** Returns an error if the profile must not be handed out: it is closed, or its release waits for a commit. */
 	goneError(): BatonError | undefined;
-	/** Returns true if edits were dropped with a commit that could not finish. */
+	/** Returns true if some edits were discarded, because the commit that they were based on could not finish. */
 	hasDroppedEdits(): boolean;
 	/** Returns true once the lock is released or lost, so that no write under it can be applied. */
 	hasEnded(): boolean;

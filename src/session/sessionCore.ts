@@ -50,7 +50,10 @@ export class SessionCore<T extends object>
 	public readonly commits: CommitSide<T>;
 	public readonly redo: RedoParticipant;
 	private readonly adoption: Adoption;
-	/** The error for edits that were dropped with a commit, if that has happened. */
+	/**
+	 * Set once edits were discarded because the commit that they were based on could not finish. It is the error that
+	 * reports this.
+	 */
 	private dropped?: BatonError;
 
 	public constructor(
@@ -134,7 +137,7 @@ export class SessionCore<T extends object>
 
 	public assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void {
 		const { profile, adoption } = this;
-		// Keep the flag if `driver.load` assigns the session a second time.
+		// Keep `isTakenOver` set if a second `driver.load` assigns the same session again.
 		adoption.isTakenOver = (adoption.isTakenOver || profile.player !== undefined) && player === undefined;
 		profile.player = player;
 		profile.userIds = userIds ?? profile.userIds;
@@ -143,9 +146,11 @@ export class SessionCore<T extends object>
 	public finishLoad({ meta, stored }: Loaded<T>, idleSeconds: number | undefined): void {
 		const { traffic, queue } = this.writes;
 		traffic.noteLoad(meta, this.live.stable, idleSeconds);
-		// The heartbeat status may have changed while the load's write was in flight.
+		// This server may have started or stopped writing heartbeats while the load was in flight, so correct the
+		// lock's `Presence` flag if needed.
 		this.lock.correctPresence();
-		// The tail of a migrated profile holds all its data until the first save, so save a large one at once.
+		// Until a migrated profile is saved, the write-ahead log must hold all its data instead of a small patch. Save
+		// a large one at once, so that it does not fill the log.
 		const isWholeTail = stored === undefined && this.context.tails !== undefined;
 		if (isWholeTail && traffic.saveBytes(this.live.stable) > roomFor(1, false)) queue.keepUp();
 	}
@@ -218,7 +223,8 @@ export class SessionCore<T extends object>
 	}
 
 	/**
-	 * Handles a failed adoption write for a player who rejoined. The session continues unless its release was logged.
+	 * Called when the write that resumes a session for a rejoined player has failed. The session continues, unless its
+	 * release is already in the log.
 	 */
 	public goOnUnsaved(): void {
 		this.dispatch({ kind: "failed" });
@@ -259,8 +265,8 @@ export class SessionCore<T extends object>
 	public end(event: SessionEvent): void {
 		const lost = event.kind === "lost" ? event.why : undefined;
 		this.turnTo(event);
-		// Warn of lost changes here, since the player may be gone and the last warning may have said that nothing is
-		// lost.
+		// Warn about lost changes as the session ends. The player may be gone by now, and the last warning may have
+		// said that nothing is lost.
 		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
@@ -289,7 +295,8 @@ export class SessionCore<T extends object>
 	}
 
 	/**
-	 * Ends the session after edits were dropped. The game has already acted on them, so the player must not continue.
+	 * Ends the session after a failed commit has discarded later edits. The game has already acted on those edits, so
+	 * the player must not continue.
 	 */
 	private onDropped(): void {
 		this.dropped = droppedEdits(this.name);

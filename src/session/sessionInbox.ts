@@ -21,7 +21,7 @@ export interface InboxHost<T extends object> {
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: { readonly traffic: KeyTraffic };
 	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly isUpdating: boolean };
-	/** If set, a save starts once this version of the data is stable. */
+	/** If set, a save starts once this version of the data no longer waits for a commit. */
 	saveFrom?: number;
 	lose(lost: Lost): BatonError;
 }
@@ -74,7 +74,10 @@ export class SessionInbox<T extends object> {
 		return this.mailbox.heldIds()?.includes(id) === true;
 	}
 
-	/** See `Mailbox.hasUnsaved`. Does not yield. */
+	/**
+	 * Returns true if the record's inbox may still hold messages that this session has applied, or will apply after a
+	 * commit. Does not yield.
+	 */
 	public hasUnsaved(): boolean {
 		return this.mailbox.hasUnsaved();
 	}
@@ -89,7 +92,7 @@ export class SessionInbox<T extends object> {
 			host.context.store.platform.task.defer(() => this.deliver());
 			return;
 		}
-		// A rollback of the commit would erase their effect too.
+		// Do not apply messages during a commit either, since rolling it back would erase their effect.
 		const isCommitting = live.commit !== undefined || (state.kind === "reserved" && state.phase !== "shared");
 		if (isCommitting || closedBy(state) !== undefined) return;
 		const data = mailbox.deliver(live.latest, live.version + 1, host.profile);
@@ -113,8 +116,8 @@ export class SessionInbox<T extends object> {
 
 	private readOnce(): Result<unknown> {
 		const { host } = this;
-		// Take the id before the read. A save that finishes meanwhile would make the result look like a restored older
-		// version.
+		// Number the read before sending it. Otherwise a save that finishes meanwhile would make the result look like a
+		// restored older version.
 		const id = this.sequence.nextId();
 		const found = host.context.store.readSparing(host.profile.key, "caller");
 		if (!found.success || hasEnded(host.state)) return found;

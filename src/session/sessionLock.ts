@@ -22,14 +22,14 @@ export interface LockHost {
 }
 
 /**
- * Keeps a session's lock in step with the server's heartbeat, and logs its release if the real release fails. Methods
- * yield only if they say so.
+ * Keeps a session lock's `Presence` flag in step with the server's heartbeat. If the DataStore release fails, writes
+ * the release to the write-ahead log instead. Methods yield only if they say so.
  *
- * Invariant (rules T4a.2 and T4a.3): a logged release is final, so it is written only with the session's complete,
- * stable data.
+ * Invariant: a logged release is final, so it is written only with all of the session's data, and not while that waits
+ * for a commit (rules T4a.2 and T4a.3).
  */
 export class SessionLock {
-	/** When this server last found that other servers had taken it for dead, on the platform's clock. */
+	/** When this server last found that other servers had considered it crashed, on the platform's clock. */
 	private doubtedAt = -math.huge;
 
 	public constructor(private readonly host: LockHost) {}
@@ -43,29 +43,33 @@ export class SessionLock {
 		return this.host.writes.sequence.owns(token);
 	}
 
-	/** Like {@link owns}, but also compares the turn of a stored lock. */
+	/**
+	 * Returns true if a stored lock is this session's: {@link owns} accepts its token, and its `Turn` counter matches.
+	 */
 	public is(stored: StoredLock): boolean {
 		return this.host.writes.sequence.holdsLock(stored);
 	}
 
-	/** Returns true if the stored lock's `Presence` flag may disagree with this server's heartbeat status. */
+	/**
+	 * Returns true if the stored lock's `Presence` flag may disagree with whether this server is writing heartbeats.
+	 */
 	public isFlaggedWrongly(): boolean {
 		return this.host.writes.isFlaggedWrongly();
 	}
 
-	/** Returns true if the stored lock may have `Presence` set. */
+	/** Returns true if the stored lock may say that this server writes heartbeats (`Presence`). */
 	public maySayPresent(): boolean {
 		return this.host.writes.sequence.maySayPresent;
 	}
 
-	/** Rewrites the lock if its `Presence` flag is out of date. */
+	/** Rewrites the lock if its `Presence` flag disagrees with whether this server is writing heartbeats. */
 	public correctPresence(): void {
 		if (this.isFlaggedWrongly()) this.host.writes.queue.renewNow();
 	}
 
 	/**
-	 * Renews the lock after other servers have taken this one for dead. That invalidates their proofs, or finds the
-	 * lock lost.
+	 * Renews the lock after other servers have considered this one crashed. The renewal either stops them from taking
+	 * the lock, or finds that one already has.
 	 */
 	public doubt(): void {
 		const { context, writes } = this.host;
@@ -73,35 +77,40 @@ export class SessionLock {
 		writes.queue.renewNow();
 	}
 
-	/** Adds a logged release to the next generation. Returns false if that is not possible now. */
+	/**
+	 * Adds the session's release to the next log write, so that another server can take the lock without waiting for
+	 * the DataStore. Returns false if that is not possible now.
+	 */
 	private logRelease(): boolean {
 		const { state, name, context, live, writes } = this.host;
 		if (state.kind !== "leaving" || !live.isStable()) return false;
 		if (state.isReleaseLogged === true || isWrittenByTrade(state)) return state.isReleaseLogged === true;
 		writes.finalScan.hurry();
 		if (writes.finalScan.isPending()) return false;
-		// A closing server's other players are recovered from its last generation, so this data must not be newer (rule
-		// T4a.6).
+		// A closing server's other players will be recovered from its last log write. This session must not hand over
+		// newer data than that, or a transfer between them could be half stored (rule T4a.6).
 		if (context.isClosing && !writes.tail.isWritten()) return false;
 		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
-		// A logged release is final, so make one only if the primary log has room for its whole tail.
+		// A release in the log cannot be withdrawn, so add one only if the MemoryStore log has room for all of the
+		// session's unsaved changes.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
 			this.host.dispatch({ kind: "logRelease" });
 		if (this.host.state === state) return false;
-		// If the log already has this data, the next holder gets it even if the next generation arrives too late.
+		// If the log already has this data, the lock's next holder gets it even if the release itself is logged too
+		// late.
 		if (writes.tail.isWritten()) this.handOn(live.stable);
 		return true;
 	}
 
 	/**
-	 * Logs the release if the real one fails or hangs for a second. Yields. Returns true once other servers can read
-	 * it.
+	 * Writes the release to the log if the DataStore release fails or hangs for a second. Yields. Returns true once
+	 * other servers can read it.
 	 */
 	public giveUp(): boolean {
 		const { host } = this;
 		if (host.state.kind !== "leaving") return false;
 		host.live.awaitStable();
-		// This wait ends early when the running try finishes.
+		// Give the DataStore release a moment. This wait ends early when its running try finishes.
 		host.changes.wait(HANDOFF.logRelease);
 		const { finalScan } = host.writes;
 		finalScan.hurry();
@@ -114,8 +123,8 @@ export class SessionLock {
 	}
 
 	/**
-	 * Records that the next holder gets `data`. That is not certain if another server may have taken the lock before,
-	 * or during an adoption.
+	 * Records that the lock's next holder will get `data` from the log. Does nothing if that is uncertain: another
+	 * server may have taken the lock earlier, or the session is being resumed.
 	 */
 	private handOn(data: object): void {
 		const { writes } = this.host;

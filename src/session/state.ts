@@ -30,9 +30,14 @@ export type SessionState =
 			/** True if the session must be released when the commit ends. */
 			readonly leaveAsked: boolean;
 	  }
-	/** The outcome of its transaction is unknown. Edits are applied on top, and only the lock is written. */
+	/**
+	 * The outcome of the session's transaction is unknown. Edits are still accepted in memory, but only the lock is
+	 * written.
+	 */
 	| { readonly kind: "unsure"; readonly why: BatonError }
-	/** Its trade must be finished by the next load. Only the lock may be written. */
+	/**
+	 * The session's trade could not be finished here, so the next load must finish it. Only the lock may be written.
+	 */
 	| { readonly kind: "barred"; readonly why: BatonError }
 	/** The `onReleasing` handlers are running. This state never lasts across a yield. */
 	| { readonly kind: "parting"; readonly withData: boolean; readonly why?: BatonError }
@@ -43,7 +48,10 @@ export type SessionState =
 			readonly why?: BatonError;
 			/** How often the store has permanently rejected the data. */
 			readonly refusals: number;
-			/** True if the release is also logged. Another server may then take the lock and the data at any time. */
+			/**
+			 * True if the release was also written to the write-ahead log. Another server may then take the lock and
+			 * the data at any time.
+			 */
 			readonly isReleaseLogged?: boolean;
 	  }
 	/**
@@ -76,13 +84,13 @@ export type SessionEvent =
 	| { readonly kind: "leave"; readonly hasEditsOnTop?: boolean }
 	/** The `onReleasing` handlers have run. */
 	| { readonly kind: "parted" }
-	/** The release is failing, so it should be logged if possible. */
+	/** The DataStore release is failing, so the release should be written to the write-ahead log if possible. */
 	| { readonly kind: "logRelease" }
 	/** The server is about to shut down, and cannot wait for the commit any longer. */
 	| { readonly kind: "cut"; readonly why: BatonError }
-	/** The write that `leaving` or `returning` waits for has succeeded. */
+	/** The write that releases the lock, or that resumes the session, has succeeded. */
 	| { readonly kind: "landed" }
-	/** The write that `returning` waits for has failed. */
+	/** The write that resumes the session under a new lock token has failed. */
 	| { readonly kind: "failed" }
 	/** The store has permanently rejected the data of a release. */
 	| { readonly kind: "refused"; readonly why: BatonError }
@@ -132,7 +140,8 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 		case "leave":
 			if (state.kind === "open") return parting(true);
 			if (state.kind === "reserved" || state.kind === "returning") return { ...state, leaveAsked: true };
-			// Wait for the outcome. After a release, the next load would abort the commit that the edits depend on.
+			// Delay the release until the transaction's outcome is known. Otherwise the next load would abort the
+			// commit that later edits depend on.
 			if (state.kind === "unsure" && event.hasEditsOnTop === true) {
 				return { kind: "reserved", phase: "frozen", sent: true, leaveAsked: true };
 			}
@@ -155,7 +164,8 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 			if (state.kind !== "returning") return undefined;
 			// The failed write of `reacquire` may have taken the lock, so release it in any case.
 			if (state.by === "reacquire") return leaving(false);
-			// The release was logged, so another server may have the record.
+			// The session's release is in the log, so another server may have taken the record. The session cannot
+			// continue.
 			if (state.by === "logged") return { ...leaving(true), isReleaseLogged: true };
 			return state.leaveAsked ? leaving(true) : OPEN;
 		case "refused": {

@@ -14,7 +14,7 @@ export class TailLink {
 		private readonly source: TailSource,
 	) {}
 
-	/** Adds the session's tail to all later generations. Does not yield. */
+	/** Includes the session's unsaved changes in all later log writes. Does not yield. */
 	public join(tails: Tails | undefined): void {
 		if (tails !== undefined) this.joined ??= { tails, slot: new TailSlot(this.driver, this.key, this.source) };
 		this.touch();
@@ -25,7 +25,7 @@ export class TailLink {
 		this.joined = undefined;
 	}
 
-	/** Marks the tail for collection. Does not yield. */
+	/** Makes the next log write collect this session's changes again. Does not yield. */
 	public touch(hasNewData = false): void {
 		const { joined } = this;
 		joined?.tails.touch(joined.slot, hasNewData);
@@ -35,48 +35,54 @@ export class TailLink {
 		return this.joined?.tails.covers(this.joined.slot) === true;
 	}
 
-	/** Returns true if an acknowledged generation has the session's stable data. */
+	/** Returns true if an acknowledged log write has all the data that the session may store. */
 	public isWritten(): boolean {
 		return this.joined?.slot.isAhead() === false;
 	}
 
-	/** Returns true if the last acknowledged generation has a redo part of this session. */
+	/** Returns true if the last acknowledged log write has this session's data for a redo record. */
 	public hasLoggedRedoPart(): boolean {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
 	/**
-	 * Yields like `Tails.writeAhead`. Returns which data a save may store: the current data, or that of the last
-	 * generation.
+	 * Yields until the log has the server's changes so far, since a save must not be newer than the log. Returns which
+	 * data the save may store: the current data, or that of the last log write.
 	 */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {
 		if (this.joined === undefined) return "current";
 		const { tails, slot } = this.joined;
-		// Data that is unchanged since the load is consistent with every generation.
+		// Data that is unchanged since the load cannot be half of a transfer, so its save need not wait for the log.
 		if (slot.version === 0) return "current";
 		return tails.writeAhead(needsNew, slot) && !tails.isCurrent(slot) ? "confirmed" : "current";
 	}
 
-	/** Requests a generation if the last one lacks the session's data. Does not yield. */
+	/** Requests a log write if the last one lacks the session's current data. Does not yield. */
 	public startWritingAhead(): void {
 		if (this.joined?.slot.isAhead() === true) this.joined.tails.catchUp();
 	}
 
-	/** See `Tails.retryAfterOutage`. */
+	/**
+	 * Retries a failing log at once. Call this when the record accepts writes again after an outage, since it may now
+	 * be newer than the log.
+	 */
 	public retryAfterOutage(): void {
 		this.joined?.tails.retryAfterOutage();
 	}
 
 	/**
-	 * Waits for a generation before a commit's first write, even if no other profile has changed. That write may never
-	 * be stored.
+	 * Waits until the log has the session's data, before a commit's first write. This is needed even if no other
+	 * profile has changed, because that write may never be stored.
 	 */
 	public writeAheadOfTrade(): void {
 		const { joined } = this;
 		joined?.tails.writeAhead(true, joined.slot.isAhead() ? undefined : joined.slot);
 	}
 
-	/** See `Tails.reserveMark`. Does not yield. */
+	/**
+	 * Reserves `bytes` in the MemoryStore log for the session's release. Returns false if there is no room. Does not
+	 * yield.
+	 */
 	public reserveMark(bytes: number): boolean {
 		return this.joined?.tails.reserveMark(this.joined.slot, bytes) === true;
 	}

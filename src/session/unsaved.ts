@@ -9,24 +9,30 @@ import { RedoPart } from "./redo/participant";
 import { isWrittenByTrade, SessionState } from "./state";
 
 /**
- * Builds one session's tail, and remembers which data each generation holds. Its methods take `now`, the data that a
- * save would store at that moment. No method yields.
+ * Builds one session's *tail*, the patch of its unsaved changes that goes to the write-ahead log, and remembers which
+ * data each log write holds. Its methods take `now`, the data that a save would store at that moment. No method yields.
  *
- * Invariants: the tail's patch applies to every version that the record may hold (rule T1.4), and the tail stays frozen
- * while a commit writes the record (rule T2.3).
+ * Invariants: the patch applies to every version that the record may hold, and it stays frozen while a commit writes
+ * the record (rule T1.4, rule T2.3).
  */
 export class Unsaved {
-	/** The data in the last acknowledged generation. Cleared when newer data is sent to the record. */
+	/** The session's data in the last acknowledged log write. Cleared when newer data is sent to the record. */
 	public confirmed?: DataPart;
-	/** The data in the newest generation, acknowledged or not. */
+	/** The session's data in the newest log write, acknowledged or not. */
 	private collected?: DataPart;
-	/** The data of the newest tail that went to the log. The lock's next holder may get it. */
+	/** The newest data that was sent to the log. The lock's next holder may recover it. */
 	private offered?: unknown;
-	/** The newest tail. It is not rebuilt while a commit writes the record, since a new one could undo the outcome. */
+	/**
+	 * The newest patch for the log. It is not rebuilt while a commit writes the record, since a new one could undo the
+	 * commit's outcome.
+	 */
 	private tail?: StoredTail;
 	/** The data that results from applying `tail`. */
 	private tailData?: object;
-	/** True if the session has a tail even while its record is up to date, so that sweeps find the record. */
+	/**
+	 * True if the session stays in the log even without unsaved changes, so that another server finds and unlocks its
+	 * record after a crash.
+	 */
 	private isListed = false;
 	/** The last patch. While `bases` stays the same, the next patch is computed incrementally from it. */
 	private last?: { readonly data: object; readonly bases: ReadonlyArray<object>; readonly patch?: Patch };
@@ -36,7 +42,7 @@ export class Unsaved {
 		private readonly playedWeek?: () => PlayedWeek | undefined,
 	) {}
 
-	/** Computes the patch for `data` now, so that the next tail only has to add later changes. Never throws. */
+	/** Computes the patch for `data` now, so that the next log write only has to add later changes. Never throws. */
 	public prepare(data: object): void {
 		const { bases } = this.sequence;
 		if (bases.includes(OTHER_FORMAT)) return;
@@ -44,7 +50,7 @@ export class Unsaved {
 		if (isMade) this.last = { data, bases, patch };
 	}
 
-	/** Returns the tail for the next generation, or undefined if the record is up to date. */
+	/** Returns the session's unsaved changes for the next log write, or undefined if the record is up to date. */
 	public collect(state: SessionState, now: DataPart): StoredTail | undefined {
 		this.collected = undefined;
 		if (isWrittenByTrade(state)) return this.tail;
@@ -55,7 +61,10 @@ export class Unsaved {
 		return this.tail;
 	}
 
-	/** Adds a redo part to a tail. The part's patch also applies to whatever the commit writes, and to its own result (rule E15). */
+	/**
+	 * Adds the session's data for a redo record to its logged changes. That patch applies to the record before the
+	 * commit, after it, and after a replay (rule E15).
+	 */
 	public withRedoPart(tail: StoredTail | undefined, part: RedoPart, migrations: ReadonlyArray<string>): StoredTail {
 		const { data, ranges: L, size: Of, ids: Ids } = part;
 		const bases = [...this.sequence.bases];
@@ -69,7 +78,8 @@ export class Unsaved {
 	}
 
 	/**
-	 * Keeps the session in every later generation, so that a sweep releases its record. Returns true on the first call.
+	 * Keeps the session in every later log write, so that another server releases its record after a crash. Returns
+	 * true on the first call.
 	 */
 	public list(): boolean {
 		const { isListed } = this;
@@ -77,18 +87,21 @@ export class Unsaved {
 		return !isListed;
 	}
 
-	/** Records that the generation with the last collected tail has been acknowledged. */
+	/** Records that the log write with the last collected changes has been acknowledged. */
 	public confirm(): void {
 		this.confirmed = this.collected;
 	}
 
-	/** Call this when data is sent to the record, so that no later save takes older data from a generation. */
+	/**
+	 * Call this when data is sent to the record. It forgets the data of earlier log writes, so that no later save falls
+	 * back to that older data.
+	 */
 	public supersede(): void {
 		this.collected = undefined;
 		this.confirmed = undefined;
 	}
 
-	/** Builds the tail that must last while a trade or transaction writes the record. */
+	/** Builds the logged patch that stays unchanged while a trade or transaction writes the record. */
 	public freeze(now: DataPart): void {
 		this.tail = this.tailOf(now, false);
 		this.tailData = now.data;
@@ -98,19 +111,21 @@ export class Unsaved {
 	/** Returns what happens to the data if the lock is lost now. */
 	public changesIn({ data, messages }: DataPart): LostChanges {
 		const changes = this.sequence.changesIn(data);
-		// The next holder may have applied the tail, and applied messages are still in the record's inbox.
+		// The changes are not certainly lost: the lock's next holder may have recovered them from the log, and applied
+		// messages are still in the record's inbox.
 		return changes === "lost" && (this.offered === data || messages !== undefined) ? "unsure" : changes;
 	}
 
 	/**
-	 * Returns the body for a write that stores no new data. During a commit it applies the frozen tail, because the
-	 * write raises the sequence number and so invalidates that tail.
+	 * Returns the body of a write that stores no new data. During a commit the body still applies the logged patch,
+	 * because the write raises the sequence number and so makes that patch unusable for recovery.
 	 */
 	public withoutData(state: SessionState, current: object): Body {
 		const { tail } = this;
 		const isCommitting = state.kind === "reserved" && state.sent;
 		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.sequence.mayGet(current);
-		// This renewal raises the sequence number, which invalidates the last tail, so it must store that tail.
+		// This write raises the record's sequence number, after which recovery would ignore the changes in the log. So
+		// it must store those changes itself.
 		else if (state.kind === "reserved" && tail !== undefined) this.sequence.mayGet(this.tailData!);
 		// Leave out data that the store rejects, or the lock could never be released.
 		else if (state.kind !== "leaving" || state.refusals > 0) return lockOnly;
@@ -118,8 +133,8 @@ export class Unsaved {
 	}
 
 	/**
-	 * Returns the tail that turns any version the record may hold into `now`. A logged release always gets a tail, even
-	 * an empty one.
+	 * Returns the patch that turns any version the record may hold into `now`. If the session's release goes to the
+	 * log, this returns a patch even if it is empty.
 	 */
 	public tailOf({ data, migrations, messages }: DataPart, isReleaseLogged: boolean): StoredTail | undefined {
 		const { bases } = this.sequence;
@@ -130,10 +145,12 @@ export class Unsaved {
 		this.last = { data, bases, patch: P };
 		const C = bare(data) !== data && !this.sequence.isStored(data) ? carriedIn(data) : undefined;
 		const W = this.playedWeek?.();
-		// Add the migration for open escrow requests, so that older releases reject a request that is only in the tail.
+		// If the data has open escrow requests, log the migration name that marks them. Releases without escrows then
+		// reject the data instead of ignoring those requests.
 		const isFenced = P !== undefined && requestsIn(data) !== undefined;
 		const M = isMigrated || isFenced ? migrationsFor(data, migrations) : undefined;
-		// Even unchanged data needs a tail if a message was applied, since the game may have reverted its effect.
+		// If a message was applied, the log must list its id even if the data is unchanged: the game may have reverted
+		// its effect, and it must not be applied again.
 		if (M === undefined && !isReleaseLogged && messages === undefined)
 			return P !== undefined || C !== undefined || this.isListed
 				? { L: this.sequence.ranges(), P, C, W }

@@ -5,7 +5,7 @@ import { rangeOf, StoredTail, TailNumbers } from "../record/tail";
 import { StoredLock } from "../record/types";
 import { Adoption, WriteId, WriteRequest } from "../record/write";
 
-/** Stands in `bases` for stored data that has not been migrated to the session's format. */
+/** A placeholder in `WriteSequence.bases` for stored data that has not been migrated to the session's format yet. */
 export const OTHER_FORMAT: object = {};
 
 /** The lock that a load has taken. */
@@ -22,7 +22,10 @@ export interface SentWrite extends WriteRequest {
 	readonly decided: ReadonlyArray<Decided>;
 	/** The data that the record holds after this write. Undefined if the write leaves the data unchanged. */
 	readonly data?: object;
-	/** The value of `WriteSequence.bases` before this write. */
+	/**
+	 * The versions of the data that the record may have held before this write. They are restored if the write is
+	 * rejected.
+	 */
 	readonly basesBefore: ReadonlyArray<object>;
 }
 
@@ -35,26 +38,28 @@ export interface SentWrite extends WriteRequest {
 export class WriteSequence {
 	/** The time of the last acknowledged write, on the platform's clock. */
 	public lastWritten: number;
-	/** True if the stored lock may have `Presence` set. */
+	/** True if the stored lock may say that this server writes heartbeats (`Presence`). */
 	public maySayPresent: boolean;
 	private seq: number;
 	/** The sequence number of the last acknowledged write. */
 	private answeredSeq: number;
 	/**
-	 * The earlier locks that this one replaces after an adoption, until a write under the new token is acknowledged.
+	 * After the session has switched to a new lock token, its earlier locks. One of them may still be on the record
+	 * until a write under the new token is acknowledged.
 	 */
 	private adopted: ReadonlyArray<HeldLock & TailNumbers> = [];
 	/** The data of the last acknowledged write, and of every write sent since. The record holds one of them. */
 	public bases: ReadonlyArray<object>;
 	/**
-	 * The data that a trade's write has replaced in the record. The session's stable data stays the same until the
-	 * trade ends.
+	 * The data that the record held before a trade's write replaced it. Saves and the log keep using that data until
+	 * the trade ends.
 	 */
 	private replaced?: object;
 	/** The result of {@link ranges}. Cleared whenever a write is sent or acknowledged. */
 	private cachedRanges?: StoredTail["L"];
-	/** The number of releases that may have been applied, and the data of the last one that carried data. */
+	/** The number of release writes that may have been applied. */
 	private releasesSent = 0;
+	/** The data of the last release write that carried any. */
 	private releasedData?: object;
 	private releasesWithoutData = 0;
 
@@ -73,7 +78,10 @@ export class WriteSequence {
 		this.bases = [stored ?? OTHER_FORMAT];
 	}
 
-	/** Returns the lock tokens and sequence numbers for which a tail that is made now is valid (rule T2.1). */
+	/**
+	 * Returns the lock tokens and sequence numbers that the record may have now. Changes that are logged now may be
+	 * recovered only onto such a record (rule T2.1).
+	 */
 	public ranges(): StoredTail["L"] {
 		const { lock, adopted, answeredSeq, seq } = this;
 		this.cachedRanges ??= [
@@ -103,17 +111,22 @@ export class WriteSequence {
 		return this.lock.token;
 	}
 
-	/** Returns true for this lock's token, and for that of an adopted lock that may still be on the record. */
+	/**
+	 * Returns true for the session's lock token, and for an earlier token of the session that may still be on the
+	 * record.
+	 */
 	public owns(token: string): boolean {
 		return [this.lock, ...this.adopted].some((lock) => lock.token === token);
 	}
 
-	/** Returns true after an adoption, until a write under the new token is acknowledged. */
+	/** Returns true from a switch to a new lock token until a write under that token is acknowledged. */
 	public isAdopting(): boolean {
 		return !this.adopted.isEmpty();
 	}
 
-	/** Like {@link owns}, but also compares the turn of a stored lock. */
+	/**
+	 * Returns true if a stored lock is this session's: {@link owns} accepts its token, and its `Turn` counter matches.
+	 */
 	public holdsLock({ Token, Turn }: StoredLock): boolean {
 		return [this.lock, ...this.adopted].some(({ token, turn }) => token === Token && turn === Turn);
 	}
@@ -131,7 +144,8 @@ export class WriteSequence {
 
 	/** Returns what happens to `data` if the lock is lost now. */
 	public changesIn(data: object): LostChanges {
-		// With writes in doubt, the new holder may have loaded the data, so it must not be reported as lost.
+		// If a write failed without a response, it may have stored the data and the new holder may have loaded it. So
+		// do not report it as lost.
 		if (this.bases.size() > 1) return "unsure";
 		return this.bases[0] === data || this.replaced === data ? "stored" : "lost";
 	}
@@ -153,8 +167,8 @@ export class WriteSequence {
 	}
 
 	/**
-	 * Numbers a write that is sent now. `data` is what it stores, if anything, and `current` is the session's stable
-	 * data.
+	 * Numbers a write that is sent now. `data` is what it stores, if anything, and `current` is the data that a save
+	 * would store.
 	 */
 	public next(
 		{ presence, releases, decided = [] }: Pick<WriteRequest, "presence" | "releases" | "decided">,
@@ -165,7 +179,8 @@ export class WriteSequence {
 		const { token, turn } = lock;
 		this.seq += 1;
 		this.cachedRanges = undefined;
-		// Do not add a commit's outcome to `bases`. That would make the session's stored data count as unsaved.
+		// A commit's outcome is not one of the versions that the log must patch. Adding it to `bases` would make the
+		// session's stored data count as unsaved.
 		const isOutcome = data !== current && current !== undefined && this.isStored(current);
 		if (data !== undefined && !isOutcome) this.mayGet(data);
 		if (presence === true) this.maySayPresent = true;
@@ -218,7 +233,7 @@ export class WriteSequence {
 		if (releases === true) this.releasesSent += 1;
 	}
 
-	/** Adds `data` to `bases`, because the next write may store it. */
+	/** Adds `data` to the versions that the record may hold, because the next write may store it. */
 	public mayGet(data: object): void {
 		if (!this.mayHold(data)) this.bases = [...this.bases, data];
 	}
@@ -228,22 +243,26 @@ export class WriteSequence {
 		this.bases = basesBefore;
 	}
 
-	/** Records that a commit has stored `data`, in the record or through a committed marker. */
+	/** Records that a commit has durably stored `data` for this session. */
 	public settled(data: object): void {
 		this.bases = [data];
 		this.replaced = undefined;
 	}
 
-	/** Call this when the stable data changes. The data that a trade replaced is then irrelevant. */
+	/** Forgets the data that a trade's write replaced. Call this once saves use newer data. */
 	public forgetReplaced(): void {
 		this.replaced = undefined;
 	}
 
-	/** Switches to a new lock token and turn. The first write under them replaces the previous lock. */
+	/**
+	 * Switches to a new lock token and a higher `Turn`, to resume the session. The first write under them replaces the
+	 * previous lock.
+	 */
 	public adopt(): void {
 		const { lock } = this;
 		this.adopted = [...this.adopted, { ...lock, answered: this.answeredSeq, sent: this.seq }];
-		// Always raise the turn, even if an earlier adoption was never stored. Its write may still arrive.
+		// Always raise `Turn`, even if the previous switch of tokens was never stored. Its write may still arrive, and
+		// must lose to this one.
 		this.lock = { token: this.platform.http.GenerateGUID(false), turn: lock.turn + 1, seq: 0 };
 		this.seq = 0;
 		this.answeredSeq = 0;

@@ -31,13 +31,16 @@ export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
 	readonly finalScan: Pick<FinalScan, "plan" | "isPending">;
 	readonly changeTimes: Pick<ChangeTimes, "unprotectedSince">;
-	/** Adds the session to the server's log, if the driver was attached after the load. */
+	/** Adds the session to the server's write-ahead log, if handoff was attached to the driver after the load. */
 	joinTails(): void;
 	/** Returns true if the record may lack the latest data. */
 	hasChanges(): boolean;
 	/** Returns the data of the last acknowledged write. The record holds that or newer data. */
 	lastStored(): object;
-	/** True until a write has removed a decided `Pending`. Its marker must be kept that long. */
+	/**
+	 * Returns true while the record may still have the `Pending` field of a decided transaction. The transaction's
+	 * marker, which holds its outcome, must not be deleted until then.
+	 */
 	hasDecidedPending(): boolean;
 	/** Yields until no write is in flight. */
 	awaitQuiet(patience?: Patience): void;
@@ -64,7 +67,7 @@ export interface WriterHost<T extends object> {
 	readonly redo: Pick<RedoParticipant, "issue">;
 	readonly inbox: { receive(inbox: ReadonlyArray<StoredMessage> | undefined): void };
 	dispatch(event: SessionEvent): void;
-	/** Like `dispatch`, for an event that ends the session. */
+	/** Applies an event that ends the session, such as a lost lock, and notifies the driver. */
 	end(event: SessionEvent): void;
 	lose(lost: Lost): BatonError;
 	goOnUnsaved(): void;
@@ -76,10 +79,11 @@ function leavesLock(landed: WriteDecision): boolean {
 }
 
 /**
- * Stores a session's stable data: in the log, and through the saves, renewals and release that its state allows.
+ * Stores a session's data: in the write-ahead log, and through the saves, lock renewals and release that its state
+ * allows.
  *
- * Invariants: a save stores only data that the log already has (rule T3.1), and no save comes between the writes of a
- * commit (rule E6).
+ * Invariants: a save stores only data that the log already has, and no save comes between the writes of a commit (rule
+ * T3.1, rule E6).
  */
 export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly queue: WriteQueue;
@@ -89,7 +93,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly traffic: KeyTraffic;
 	public readonly finalScan: FinalScan;
 	public readonly changeTimes: ChangeTimes;
-	/** Data that the lock's next holder is known to get, from a logged release or because the record already has it. */
+	/**
+	 * Data that the lock's next holder is known to get, either from the write-ahead log or because the record already
+	 * has it.
+	 */
 	public handedOn?: object;
 	private isUrged = false;
 	/** True if the last try failed. */
@@ -141,7 +148,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			bytesOf: (record, written) => this.traffic.recordBytes(record, written, live.latest),
 			onStored: (part, written) => this.onStored(part, written),
 			update: (waiting, transform) => {
-				// The tail contains the sequence numbers of sent and acknowledged writes, so both events change it.
+				// The session's log entry lists the sequence numbers that the record may have, so it must be collected
+				// again whenever a write is sent or acknowledged.
 				this.tail.touch();
 				const answer = this.queue.send(context.store, key, waiting, transform);
 				this.tail.touch();
@@ -155,7 +163,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.tail.touch(true);
 	}
 
-	/** Saves the stable data unless the record is up to date. Yields. Errors: those of `WriteQueue.save`. */
+	/**
+	 * Saves the changes that no longer wait for a commit, unless the record has them. Yields. Errors: those of
+	 * `WriteQueue.save`.
+	 */
 	public saveStable(): Result<undefined> {
 		return this.isRecordBehind() ? this.queue.save() : ok(undefined);
 	}
@@ -163,7 +174,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public saveUntilStored(patience: Patience): void {
 		const { host, sequence, live } = this;
 		do {
-			// A stuck commit ends each wait with an error, so keep waiting.
+			// While a commit is stuck, each wait returns an error. Keep waiting, since this caller needs the data
+			// stored.
 			while (live.awaitStable() !== undefined && !hasEnded(host.state));
 			if (hasEnded(host.state) || this.queue.save(patience).success) return;
 			const { lastWritten } = sequence;
@@ -188,7 +200,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		return this.sequence.bases[0];
 	}
 
-	/** Returns true if the stable data is not known to be stored. */
+	/** Returns true if the data that a save would store now is not known to be in the record. */
 	public hasUnsaved(): boolean {
 		return !this.sequence.isStored(this.live.stable);
 	}
@@ -213,7 +225,9 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		return !this.sender.decisions.noted.isEmpty();
 	}
 
-	/** Returns true if the stored lock's `Presence` flag may disagree with this server's heartbeat status. */
+	/**
+	 * Returns true if the stored lock's `Presence` flag may disagree with whether this server is writing heartbeats.
+	 */
 	public isFlaggedWrongly(): boolean {
 		return this.sequence.maySayPresent !== (this.host.context.handoff?.flag() === true);
 	}
@@ -227,8 +241,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	/**
-	 * Returns `data` with the migrations and message ids for a write. It must include the same messages as the stable
-	 * data.
+	 * Returns `data` with the migration names and applied message ids for a write. `data` must include the effects of
+	 * the same messages as the data that a save would store.
 	 */
 	public partOf(data: object): DataPart {
 		this.changeTimes.watch(data);
@@ -241,7 +255,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public due(isWanted: boolean): WriteKind | undefined {
 		if (this.finalScan.isTaking()) return undefined;
-		// The release is the last write, so it must wait until every change is stable.
+		// The release is the last write, so it must wait until no change waits for a commit.
 		if (this.host.state.kind === "leaving" && !this.live.isStable()) return undefined;
 		return isWanted || this.host.state.kind !== "open"
 			? dueWrite(this.host.state, isWanted, this.isDirty())
@@ -263,7 +277,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
 		// Waiting for the log may have yielded, so check that this write is still the right one.
 		if (this.host.state !== state && this.due(true) !== kind) return { kind: "interrupted" };
-		// All saves that waited for the same generation resume together, and may have used up the request budget.
+		// Check the request budget again. All saves that waited for the same log write resume together, and may have
+		// used it up.
 		if (hadRoom && budget.isShort()) return { kind: "interrupted" };
 		const plain = part !== undefined ? saving(part) : this.unsaved.withoutData(this.host.state, this.live.stable);
 		const data = part?.data ?? this.live.stable;
@@ -286,9 +301,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.hasFailed = !answer.success;
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
-		// The repeated save had old data. The store works again, so save the current data next.
+		// This was the retry of an earlier save, with old data. The store works again, so save the current data next.
 		if (repeated !== undefined && this.isDirty()) return { kind: "interrupted" };
-		// A write that timed out may have missed late changes. Write again only if this one lacks them too.
+		// An earlier write that timed out may have missed a drop-in's last changes. Write again only if this write
+		// lacks them too.
 		const isOwed = this.finalScan.takeDebt() && (this.finalScan.isTaking() || this.isDirty());
 		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
@@ -332,8 +348,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const { sequence, unsaved } = this;
 		backlogOf(this.host.context.store.platform).awaitEditor();
 		const needsNew = isAwaited || unsaved.confirmed === undefined || sequence.isStored(unsaved.confirmed.data);
-		// Data that was already sent needs no new generation, unless releasing it would invalidate a redo record (rule
-		// E16).
+		// Data that an earlier write has sent need not be logged again, unless releasing it would invalidate a redo
+		// record (rule E16).
 		const isKnown = sequence.mayHold(this.live.stable) && !this.tail.hasLoggedRedoPart();
 		const allowed = isKnown ? "current" : this.tail.writeAhead(needsNew);
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
@@ -362,7 +378,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const { state } = this.host;
 		if (sameData(kept.record?.Data, this.live.stable)) this.handedOn = this.live.stable;
 		const isPassedOn = releases && (kept.why === "taken" || kept.why === "unlocked");
-		// After a logged release, another server is expected to take the lock before this slow release arrives.
+		// If the release is in the write-ahead log, another server is expected to take the lock before this slow write
+		// arrives. That is not an error.
 		const isGivenUp = isPassedOn && state.kind === "leaving" && state.isReleaseLogged === true;
 		if (isGivenUp && !this.hasUnsaved()) this.host.end({ kind: "landed" });
 		else if (isGivenUp || (isPassedOn && this.sequence.mayBeReleased()))

@@ -1,87 +1,112 @@
 import { HEARTBEAT, TAILS } from "../util/timing";
 import { TailSlot } from "./slots";
 
-// These limits affect only cost, and how old the data is that a crash recovers. Safety does not depend on them.
+// The limits in this file affect only cost, and how old the data is that a crash recovers. Safety does not depend on
+// them.
 
-/** The size limits of the primary log. A MemoryStore value holds 32 KB, and each player adds 1.2 KB to the quota. */
+/**
+ * The size limits of the log in MemoryStore. A value there holds 32 KB, and each player adds 1.2 KB to the game's
+ * quota.
+ */
 const PRIMARY_BYTES = 30000;
 const PLAYER_BYTES = 1000;
 /**
- * While the spill works, larger servers use these lower limits, which leave half of the MemoryStore quota to the game.
+ * While the DataStore log works, larger servers keep their MemoryStore log within these lower limits. That leaves half
+ * of the MemoryStore quota to the game.
  */
 const THRIFTY_SERVER_BYTES = 2000;
 const THRIFTY_PLAYER_BYTES = 600;
-/** Profiles are saved early once their tails fill this share of the primary log's room. */
+/** Once unsaved changes fill this share of the MemoryStore log's size limit, profiles are saved early to shrink it. */
 const FULL_SHARE = 0.8;
 
-/** The spill's write rate and burst size. A key accepts 4 MB a minute, and enough must remain to close the spill. */
+/**
+ * The rate and burst size, in bytes, for writing the log to its DataStore key. A key accepts 4 MB a minute, and enough
+ * must remain for another server to close that log.
+ */
 const SPILL_BYTES_A_SECOND = 50 * 1024;
 export const MAX_SPILL_BYTES = 500000;
-/** The largest generation that can be spilled with every heartbeat, and the size that early saves reduce it to. */
+/**
+ * The largest log that can be written to the DataStore with every heartbeat, in bytes. Early saves shrink a larger one
+ * to `TARGET_SPILL_BYTES`.
+ */
 export const STEADY_SPILL_BYTES = 150 * 1024;
 const TARGET_SPILL_BYTES = 120 * 1024;
 
 /**
- * DataStore writes a minute: what spilling with every heartbeat costs, and the most to spend on saves that avoid it.
+ * The DataStore writes a minute that it costs to log there with every heartbeat. Up to `AVOIDING_WRITES` saves a minute
+ * are made to avoid that.
  */
 const SPILL_WRITES = 20;
 const AVOIDING_WRITES = 24;
 /**
- * Early saves per player and minute, normally and while the spill is behind. Each player adds 20 to the write quota.
+ * Saves per player and minute that may be spent on shrinking the log. `CATCH_UP_WRITES` applies while the log cannot
+ * keep up. Each player adds 20 to the write quota.
  */
 const STEADY_WRITES = 2.2;
 const CATCH_UP_WRITES = 8;
-/** The most early saves a minute over HTTP, where each save uses two of the server's 500 web requests. */
+/**
+ * The most saves a minute that may be spent on shrinking the log with an HTTP backend, where each save uses two of the
+ * server's 500 web requests.
+ */
 const HTTP_WRITES = 120;
-/** The spill counts as behind if a generation is larger than this, since it can then be written only every 4 s. */
+/**
+ * The DataStore log counts as falling behind above this size, since the key's quota then allows a write only every 4 s.
+ */
 const BEHIND_BYTES = 4 * SPILL_BYTES_A_SECOND;
-/** The most bytes a minute that early saves may write to one record. */
+/** The most bytes a minute that the saves which shrink the log may write to one record. */
 const RECORD_BYTES = 1024 * 1024;
 
-/** Returns the most bytes that a server's primary log may use. It may use more while the spill is down. Pure. */
+/**
+ * Returns the most bytes that a server's MemoryStore log may use. It may use more while the DataStore log is
+ * unavailable. Pure.
+ */
 export function roomFor(players: number, isSpillDown: boolean): number {
 	const max = math.min(PRIMARY_BYTES, players * PLAYER_BYTES);
 	return isSpillDown ? max : math.min(max, THRIFTY_SERVER_BYTES + players * THRIFTY_PLAYER_BYTES);
 }
 
 /**
- * Limits the DataStore writes that the log causes: spilled generations, and early saves that shorten long tails. No
- * method yields.
+ * Limits the DataStore writes that the write-ahead log causes: writes of the log itself, and early saves that shrink
+ * it. No method yields.
  *
- * Invariant: it only delays generations and starts saves, so a wrong decision costs quota or time but no data.
+ * Invariant: it only delays log writes and starts saves, so a wrong decision costs quota or time but no data.
  */
 export class WriteBudget {
 	/** True if a driver saves over HTTP, which has a lower request limit. */
 	public usesHttp = false;
-	/** The spill writes and early saves of the last minute, oldest first. */
+	/** The DataStore log writes and early saves of the last minute, oldest first. */
 	private readonly writes = new Array<{ readonly at: number }>();
-	/** The time at which the token bucket for the spill's bytes was last empty. */
+	/** The time at which the token bucket that limits the DataStore log's bytes was last empty. */
 	private emptyAt = -math.huge;
 	private spilledAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
-	/** Returns the seconds until the spill may take `bytes`. Zero or less means now. */
+	/** Returns the seconds until `bytes` may be written to the DataStore log. Zero or less means now. */
 	public spillDelay(bytes: number): number {
 		return this.emptyAt + bytes / SPILL_BYTES_A_SECOND - this.clock();
 	}
 
-	/** Returns the seconds until a server with one player may spill or save again. Zero or less means now. */
+	/**
+	 * Returns the seconds until a server with one player may write its DataStore log or save early again. Zero or less
+	 * means now.
+	 */
 	public loneDelay(): number {
 		const { writes } = this;
 		return writes.isEmpty() ? 0 : writes[writes.size() - 1].at + TAILS.lone - this.clock();
 	}
 
 	/**
-	 * Returns the seconds until the next generation while MemoryStore fails. Zero or less means now. All servers fail
-	 * over at once, and small ones would exhaust the experience's write quota if they wrote with every heartbeat.
+	 * Returns the seconds until the log may be written to the DataStore again while MemoryStore fails. Zero or less
+	 * means now. All servers fail over at once, and small ones would exhaust the experience's write quota if they wrote
+	 * with every heartbeat.
 	 */
 	public failoverDelay(players: number): number {
 		const period = TAILS.failover / players;
 		return period > HEARTBEAT.period ? this.spilledAt + period - this.clock() : 0;
 	}
 
-	/** Charges a generation of `bytes` that is written to the spill now. */
+	/** Charges the budget for `bytes` that are written to the DataStore log now. */
 	public spill(bytes: number): void {
 		const now = this.clock();
 		const fullSince = now - MAX_SPILL_BYTES / SPILL_BYTES_A_SECOND;
@@ -90,7 +115,10 @@ export class WriteBudget {
 		this.recent().push({ at: now });
 	}
 
-	/** Lets the spill take twice `bytes` at once. Call this when the writes that used up its budget have failed. */
+	/**
+	 * Restores enough budget for two DataStore log writes of `bytes`. Call this when the writes that used it up have
+	 * failed.
+	 */
 	public refund(bytes: number): void {
 		this.emptyAt = math.min(this.emptyAt, this.clock() - 2 * (bytes / SPILL_BYTES_A_SECOND));
 	}
@@ -104,15 +132,16 @@ export class WriteBudget {
 		return maySave;
 	}
 
-	/** Saves the profiles with the largest tails, as far as the budget allows, to shrink a generation of `bytes`. */
+	/** Saves the profiles with the most unsaved changes, as far as the budget allows, to shrink a log of `bytes`. */
 	public relieve(slots: ReadonlyArray<TailSlot>, bytes: number, players: number, isFailingOver = false): void {
-		// While MemoryStore fails, shrinking the tails to the size of the primary log would be pointless.
+		// While MemoryStore fails, there is no point in saving profiles just to make the log fit into MemoryStore.
 		const fitting = isFailingOver ? TARGET_SPILL_BYTES : roomFor(players, false) * FULL_SHARE;
 		const isBehind = bytes > BEHIND_BYTES;
 		if (bytes <= fitting || (players === 1 && !isBehind && this.loneDelay() > 0)) return;
 		const used = this.recent().size();
 		const heaviest = slots.reduce((max, { collected }) => math.max(max, collected?.bytes ?? 0), 0);
-		// Skip sorting hundreds of tails if the allowed number of saves cannot avoid the spill anyway.
+		// Skip sorting hundreds of profiles if the allowed number of saves cannot make the log fit into MemoryStore
+		// anyway.
 		if (bytes <= TARGET_SPILL_BYTES && bytes - (AVOIDING_WRITES - used) * heaviest > fitting) return;
 		const largest = slots.filter(({ collected, source }) => collected !== undefined && source.canSave());
 		largest.sort((a, b) => a.collected!.bytes > b.collected!.bytes);
@@ -129,7 +158,8 @@ export class WriteBudget {
 		};
 		const avoiding = pick(fitting, AVOIDING_WRITES - used);
 		const steady = players * STEADY_WRITES;
-		// Spread the saves over the heartbeats of a minute. Otherwise all tails would grow large at the same time.
+		// Spread the saves over the heartbeats of a minute. Otherwise all profiles' unsaved changes would grow large
+		// again at the same time.
 		const allowed = isBehind
 			? SPILL_WRITES + players * CATCH_UP_WRITES - used
 			: math.min(steady - used, math.ceil(steady / SPILL_WRITES));
@@ -139,8 +169,8 @@ export class WriteBudget {
 	}
 
 	/**
-	 * Returns true if another save keeps the record within `RECORD_BYTES`. With `isUrgent`, one save a minute is always
-	 * allowed.
+	 * Returns true if another early save keeps the record's writes within `RECORD_BYTES` a minute. With `isUrgent`, one
+	 * save a minute is always allowed.
 	 */
 	private hasBytesFor(slot: TailSlot, isUrgent: boolean): boolean {
 		const saves = this.recentSaves(slot).size();

@@ -6,10 +6,10 @@ import { describeUnprotected, unprotectedReminderOf } from "../util/unprotected"
 import { logWarning } from "../util/warnings";
 import { LogStore } from "./chooseStore";
 
-/** After this many failed generations in a row, the log counts as down. */
+/** After this many failed writes in a row, the log counts as down. */
 const MAX_FAILURES = 2;
 
-/** The names of the two stores in metrics and warnings. */
+/** The names that metrics and warnings use for the MemoryStore log and the DataStore log. */
 const CAUSES = { primary: "entry", spill: "spill" } as const;
 
 const UNKEPT = "what players have done since their last save cannot be kept";
@@ -40,7 +40,7 @@ const WARNINGS = {
 /** The reason why recent changes are missing from the log. `Presence` has its own warning for `heartbeat`. */
 export type GapCause = keyof typeof WARNINGS | "heartbeat";
 
-/** Why a generation was not stored. */
+/** Why a write of the log failed or was skipped. */
 export interface Failure {
 	readonly cause: GapCause;
 	readonly detail?: string;
@@ -51,22 +51,23 @@ export interface LogStatus {
 	/** False while no driver uses the log. */
 	readonly isEnabled: boolean;
 	readonly isStopped: boolean;
-	/** True while a generation or a refresh is being written. */
+	/** True while a write to either of the log's stores is in flight. */
 	readonly isWriting: boolean;
-	/** The store of a generation that was sent and not acknowledged, if there is one. */
+	/** The store to which a log write was sent and not acknowledged, if there is one. */
 	readonly inDoubt?: LogStore;
 }
 
 /**
  * Tracks whether the write-ahead log keeps up with the players' changes, and decides when to warn. No method yields.
  *
- * Invariant (rule T5.8): while generations fail or hang, a warning comes with the second failure in a row, or once the last
- * stored generation is 9.5 s old. Each cause warns at most once in `TAILS.warning` seconds, but always counts in the metric.
+ * Invariant: while log writes fail or hang, a warning comes with the second failure in a row, or once the last
+ * successful write is 9.5 s old. Each cause warns at most once in `TAILS.warning` seconds, but always counts in the
+ * metric (rule T5.8).
  */
 export class Coverage {
-	/** The number of failed generations since the last stored one. */
+	/** The number of failed log writes since the last successful one. */
 	public failures = 0;
-	/** The start of the last round that protected all changes, and the last failure since. Replaced by each such round. */
+	/** When the last log write that protected all changes began, and the last failure since then. */
 	private covered: { readonly at: number; failure?: Failure };
 	private behindSince?: number;
 	private readonly warnedAt = new Map<GapCause, number>();
@@ -79,12 +80,14 @@ export class Coverage {
 		this.covered = { at: platform.clock() };
 	}
 
-	/** Returns true while generations keep failing. Saves then stop waiting for the log (rule T3.3). */
+	/** Returns true while log writes keep failing. Saves then stop waiting for the log (rule T3.3). */
 	public isDown(): boolean {
 		return this.failures >= MAX_FAILURES;
 	}
 
-	/** The round that began at `roundAt` has stored all changes, or has started a direct save of them. */
+	/**
+	 * Call this when the log write that began at `roundAt` has stored all changes, or was replaced by a save of them.
+	 */
 	public onCovered(roundAt: number, isStored: boolean): void {
 		if (isStored) this.failures = 0;
 		this.covered = { at: roundAt };
@@ -96,10 +99,11 @@ export class Coverage {
 		this.covered.failure = failure;
 	}
 
-	/** Warns if the round that began at `roundAt` hangs. Its failure would otherwise be reported too late. */
+	/** Warns if the log write that began at `roundAt` hangs. Its failure would otherwise be reported too late. */
 	public watchRound(roundAt: number): void {
 		const { platform, covered } = this;
-		// After a freeze or a failed heartbeat the log is old already, so this round gets a heartbeat period to catch up.
+		// After a server freeze or a failed heartbeat the log is already old, so give this write one heartbeat period
+		// before warning.
 		const at = math.max(covered.at + TAILS.lasting, roundAt + HEARTBEAT.period);
 		platform.task.delay(at - platform.clock(), () => {
 			const { isStopped, isWriting, inDoubt } = this.status();
@@ -113,12 +117,18 @@ export class Coverage {
 		});
 	}
 
-	/** Warns if a refresh hangs after a successful round. The next round, which would notice that, waits for the refresh. */
+	/**
+	 * Warns if the follow-up write to the log's other store hangs. Nothing else would notice, since the next log write
+	 * waits for it.
+	 */
 	public watchRefresh(roundAt: number): void {
 		if (this.covered.at === roundAt) this.watchRound(roundAt);
 	}
 
-	/** A save has waited for `store` for so many seconds, and goes ahead without its generation. */
+	/**
+	 * Warns that a save has stopped waiting for the log in `store` after `seconds`, and is sent before the log has its
+	 * data.
+	 */
 	public reportSaveAhead(store: LogStore, seconds: number): void {
 		this.report("slow", `the ${CAUSES[store]} did not take them within ${math.round(seconds * 10) / 10} s`);
 	}
@@ -132,7 +142,7 @@ export class Coverage {
 		return this.behindSince !== undefined;
 	}
 
-	/** Call this when a generation was due but has not been stored. */
+	/** Call this when a log write was due but has not been stored. */
 	public fallBehind(): void {
 		this.behindSince ??= this.platform.clock();
 	}
@@ -141,13 +151,17 @@ export class Coverage {
 		this.behindSince = undefined;
 	}
 
-	/** Counts a gap in the metric `tails.uncovered`, and logs a warning unless this cause had one recently. */
+	/**
+	 * Reports that the log lacks recent changes: counts that in the metric `tails.uncovered`, and warns unless this
+	 * cause had a warning recently.
+	 */
 	public report(cause: GapCause, detail = ""): void {
 		const { platform } = this;
 		const now = platform.clock();
 		this.metric("tails.uncovered", 1, { cause });
 		if (cause === "heartbeat") return;
-		// `save` and `slow` are over by now, and `copy` is permanent. Only the others need repeated reminders.
+		// Only ongoing causes need repeated warnings. `save` and `slow` are single events, and `copy` (a second copy of
+		// Baton) never changes.
 		const isLasting = cause !== "save" && cause !== "slow" && cause !== "copy";
 		if (isLasting) unprotectedReminderOf(platform).noteFailure();
 		if (now - (this.warnedAt.get(cause) ?? -math.huge) < TAILS.warning) return;

@@ -4,11 +4,11 @@ import { Coverage } from "./coverage";
 import { TailSlot } from "./slots";
 
 /**
- * Watches a direct save: a save of a server's only player that replaces a spilled generation, to use fewer writes. No
- * method yields.
+ * Watches a *direct save*: on a server with one player, a save can replace a write of the DataStore log, which uses
+ * fewer writes. No method yields.
  *
- * Invariant: the changes count as unprotected until that save succeeds. If it takes over 0.75 s, a generation is
- * written after all, and direct saves pause for 30 s.
+ * Invariant: the changes count as unprotected until that save succeeds. If it takes over 0.75 s, the log is written
+ * after all, and direct saves pause for 30 s.
  */
 export class DirectSave {
 	private watched?: { readonly slot: TailSlot; readonly answered?: string; readonly wasLate: boolean; isDue?: true };
@@ -36,20 +36,22 @@ export class DirectSave {
 		});
 	}
 
-	/** Stops watching a session that has ended, since its tail can no longer show whether the save succeeded. */
+	/**
+	 * Stops watching the save of a session that has ended, since there is no longer a way to see whether it succeeded.
+	 */
 	public forget(slot: TailSlot): void {
 		if (this.watched?.slot === slot) this.watched = undefined;
 	}
 
-	/** Call this when the save or a later generation has succeeded. */
+	/** Stops watching. Call this when the save or a later log write has succeeded. */
 	public end(): void {
 		this.watched = undefined;
 		this.coverage.catchUp();
 	}
 
 	/**
-	 * Returns true if the save is overdue, so the generation that was just collected must be written. True once per
-	 * save.
+	 * Returns true if the save is taking too long, so that the log must be written after all. Returns true only once
+	 * for each save.
 	 */
 	public takeOverdue(): boolean {
 		if (this.watched?.isDue === undefined) return false;
@@ -60,7 +62,7 @@ export class DirectSave {
 		}
 		this.watched = undefined;
 		this.distrustedUntil = this.platform.clock() + TAILS.avoid;
-		// Warn only if the save itself began late. Otherwise the generation still comes in time.
+		// Warn only if the save itself began late. Otherwise the log write that replaces it still comes in time.
 		if (wasLate) this.coverage.report("save", `"${slot.key}" in store "${slot.driver}"`);
 		return true;
 	}

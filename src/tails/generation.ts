@@ -1,63 +1,73 @@
 import { isLoggedReleaseOf, namesToken, shortToken, StoredTail } from "../record/tail";
 
-/** The name of the MemoryStore map of primary logs, and of the DataStore of spills. Both use JobIds as keys. */
+/**
+ * The name of both the MemoryStore map and the DataStore that hold servers' write-ahead logs. Both use JobIds as keys.
+ */
 export const TAILS_NAME = "CKTails";
 
-/** The form of a primary log whose server has never used the spill. */
+/** The format version of a MemoryStore log whose server has never used the DataStore log. */
 export const PLAIN_FORM = 1;
-/** The form of spills, and of primary logs that tell readers to check the spill too. Version 0.1 cannot read it. */
+/**
+ * The format version of DataStore logs, and of MemoryStore logs that tell readers to check the DataStore log too. Baton
+ * 0.1 cannot read it.
+ */
 export const SPILL_FORM = 2;
 
-/** The tails of one server, by store and then by key. */
+/** The unsaved changes of one server's profiles, by store and then by key. */
 export type ServerTails = ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 
-/** The stored value of a primary log or spill: all tails of a server as of one moment. Field names must not change. */
+/**
+ * The stored value of a write-ahead log: the unsaved changes of all profiles on a server, as of one moment. Field names
+ * must not change.
+ */
 export interface Generation {
-	/** `PLAIN_FORM` or `SPILL_FORM`. */
+	/** The format version: `PLAIN_FORM` or `SPILL_FORM`. */
 	readonly V: number;
-	/** The number of this write, from 1. A server's primary log and spill share one sequence. */
+	/** The number of this write, from 1. A server's MemoryStore log and DataStore log share one sequence. */
 	readonly G: number;
 	/**
-	 * Set only by a refresh, a write that adds no new generation: the number of the generation in `T`, or 0 for none.
+	 * Set only by a write that repeats earlier changes instead of logging new ones: the number of the write that `T`
+	 * comes from, or 0 for none.
 	 */
 	readonly A?: number;
-	/** Only in a spill: how often its server has opened it. Writes that name another number are rejected. */
+	/** Only in a DataStore log: how often its server has opened it. Writes that name another number are rejected. */
 	readonly O?: number;
 	/**
-	 * Only in spills since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure. Writes
-	 * that were already in flight drop those tails, so that erased data does not come back.
+	 * Only in DataStore logs since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure.
+	 * Writes that were already in flight drop those profiles, so that erased data does not come back.
 	 */
 	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
 	/**
-	 * Only in a spill: the locks whose tail or redo record a load could not apply, each with the Unix time of the first
-	 * try.
+	 * Only in a DataStore log: the locks whose logged changes a load could not apply, each with the Unix time of the
+	 * first try.
 	 */
 	readonly W?: ReadonlyArray<readonly [driver: string, key: string, token: string, since: number]>;
 	/**
-	 * Only in an open primary log: the name of the copy of Baton that wrote it, plus padding. The padding reserves room
-	 * for a refresh or for closing, since a full MemoryStore rejects a value that grows.
+	 * Only in an open MemoryStore log: the name of the copy of Baton that wrote it, plus padding. The padding reserves
+	 * room for fields that later writes add, since a full MemoryStore rejects a value that grows.
 	 */
 	readonly Z?: string;
 	/**
-	 * The JobId of the server that closed it, shortened in a primary log. A closed value rejects its owner's writes.
+	 * The JobId of the server that closed this log, shortened in MemoryStore. A closed log rejects its owner's writes.
 	 */
 	readonly X?: string;
-	/** Only in a spill that was written after it was closed: the Unix time of the closing. */
+	/** Only in a DataStore log that was written again after it was closed: the Unix time of the closing. */
 	readonly C?: number;
 	/**
-	 * Only in a closed primary log: the lock tokens whose tails were applied. This avoids rewriting the spill for each.
+	 * Only in a closed MemoryStore log: the lock tokens whose changes were already recovered. This avoids rewriting the
+	 * DataStore log for each.
 	 */
 	readonly U?: ReadonlyArray<string>;
-	/** Only from large servers of older releases: the number of keys over which the primary log is split. */
+	/** Only from large servers of older releases: the number of keys over which the MemoryStore log is split. */
 	readonly N?: number;
 	readonly T: ServerTails;
 }
 
-/** What was read of one server's log. `entry` is the primary log. */
+/** What was read of one server's write-ahead log. `entry` is from MemoryStore, and `spill` from the DataStore. */
 export interface FoundTails {
 	readonly entry?: Generation;
 	readonly spill?: Generation;
-	/** The reason why the newest generation may be missing from this result. */
+	/** Set if the server's newest log write may be missing from this result. It says why. */
 	readonly gap?: string;
 }
 
@@ -72,9 +82,12 @@ export interface LockedKey extends TailKey {
 	readonly token: string;
 }
 
-/** The latest data of all sessions in a server's late commits, as stored in one generation (rule E15). */
+/**
+ * The latest data of all sessions that were in slow commits when a server wrote its log. A recovering server stores it
+ * in one transaction (rule E15).
+ */
 export interface RedoRecord {
-	/** The key of the marker that decides it. */
+	/** The id of that transaction, which is the key of the marker that holds its outcome. */
 	readonly id: string;
 	readonly jobId: string;
 	readonly participants: ReadonlyArray<TailKey & { readonly tail: StoredTail }>;
@@ -83,27 +96,27 @@ export interface RedoRecord {
 /** What a server's log holds for one of its locks. */
 export interface Leftovers {
 	readonly tail?: StoredTail;
-	/** The reason why a newer tail may be missing. */
+	/** Set if newer changes may be missing from the log. It says why. */
 	readonly gap?: string;
-	/** The redo record that `tail` is a part of, if any. */
+	/** The redo record that this profile's logged changes belong to, if any. */
 	readonly redo?: RedoRecord;
 }
 
-/** Returns true if a stored value is a primary log or spill in a form that this version reads. Pure. */
+/** Returns true if a stored value is a write-ahead log in a format that this version reads. Pure. */
 export function isGeneration(value: unknown): value is Generation {
 	if (!typeIs(value, "table")) return false;
 	const { V, G, T } = value as Partial<Generation>;
 	return (V === PLAIN_FORM || V === SPILL_FORM) && typeIs(G, "number") && typeIs(T, "table");
 }
 
-/** Returns a profile's tail in a primary log or spill. Pure. */
+/** Returns a profile's logged changes from one stored log, if it has any. Pure. */
 export function tailIn(place: Generation | undefined, { driver, key }: TailKey): StoredTail | undefined {
 	return place?.T.get(driver)?.get(key);
 }
 
 /**
- * Returns the tail for the lock with `token`. Only the store with the newer generation is used, since mixing both would
- * mix two moments. A logged release in the primary log takes precedence. Pure.
+ * Returns the logged changes for the lock with `token`. Of the two stores, only the one with the newer write is used,
+ * since mixing both would mix two moments. A release that is logged in MemoryStore takes precedence. Pure.
  */
 export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: string): StoredTail | undefined {
 	if (entry?.U?.includes(shortToken(token)) === true) return undefined;
@@ -111,7 +124,7 @@ export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: s
 	return isLoggedReleaseOf(inPrimary, token) || rankOf(entry) >= rankOf(spill) ? inPrimary : tailIn(spill, profile);
 }
 
-/** Returns the tail and the redo record that server `jobId` has left for its lock with `token`. Pure. */
+/** Returns the logged changes and the redo record that server `jobId` has left for its lock with `token`. Pure. */
 export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Leftovers {
 	const { entry, spill, gap } = tails;
 	const tail = tailFor(tails, profile, token);
@@ -129,12 +142,12 @@ export function isRedoOf(id: string, jobId: string): boolean {
 	return id.sub(1, jobId.size() + 1) === `${jobId}.`;
 }
 
-/** Returns all profiles that have a tail in the primary log or the spill. Pure. */
+/** Returns all profiles that have changes in either store of a server's log. Pure. */
 export function profilesIn({ entry, spill }: FoundTails): ReadonlyArray<TailKey> {
 	return [...keysOf(entry), ...keysOf(spill).filter((profile) => tailIn(entry, profile) === undefined)];
 }
 
-/** Returns `place` without a profile's tail, or the same table if it has no such tail. Pure. */
+/** Returns the stored log `place` without a profile's changes, or the same table if it has none. Pure. */
 export function withoutTail(place: Generation, profile: TailKey): Generation {
 	if (tailIn(place, profile) === undefined) return place;
 	const T = new Map([...place.T]);
@@ -145,7 +158,7 @@ export function withoutTail(place: Generation, profile: TailKey): Generation {
 	return { ...place, T };
 }
 
-/** Returns a spill without the tails of the erased profiles that its field `E` lists. Pure. */
+/** Returns a DataStore log without the changes of the erased profiles that its field `E` lists. Pure. */
 export function withoutErased(spill: Generation): Generation {
 	const { E = [] } = spill;
 	if (E.isEmpty()) return spill;

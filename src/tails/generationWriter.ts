@@ -10,10 +10,10 @@ import { Batch, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
 import { DirectSave } from "./directSave";
 
-/** Seconds after which a spill that is no longer used is emptied. */
+/** Seconds after which a DataStore log that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;
 
-/** One run of `Tails.write`. */
+/** One attempt to write the log, made by `Tails.write`. */
 export interface Round {
 	readonly number: number;
 	/** When it began, on the platform's clock. */
@@ -24,12 +24,12 @@ export interface Round {
 	readonly isAwaited: boolean;
 }
 
-/** The result of one round's generation. */
+/** The result of one attempt to write the log. */
 export type RoundOutcome =
 	| { readonly kind: "unchanged" }
 	| { readonly kind: "stored"; readonly store: LogStore; readonly G: number }
 	| Extract<SpillPlan, { readonly kind: "postponed" }>
-	/** The only changed profile is saved directly instead. */
+	/** The log was not written, because the only changed profile is saved instead. */
 	| { readonly kind: "replaced"; readonly slot: TailSlot }
 	| ({ readonly kind: "failed" } & Failure);
 
@@ -45,23 +45,27 @@ export interface WriterContext extends PrimaryContext {
 }
 
 /**
- * Writes the collected tails of a server to the store that `chooseStore` picks, and refreshes the other store. `Tails`
- * calls it for one round at a time.
+ * Writes a server's write-ahead log to the store that `chooseStore` picks, and keeps the other store up to date.
+ * `Tails` makes one call at a time.
  *
- * Invariants: a generation goes whole to one store, and every write to either store has a higher number than the last (rule
- * T5.1). Before a generation goes to the spill, the primary log announces that, unless MemoryStore fails (rule T5.4).
+ * Invariants: one write holds all sessions' changes and goes to one store, and every write to either store has a higher
+ * number than the last. Before the DataStore log is used, the MemoryStore log says so, unless MemoryStore fails (rule
+ * T5.1, rule T5.4).
  */
 export class GenerationWriter {
 	public readonly primary: PrimaryLog;
 	public readonly spill: OwnSpill;
 	public readonly budget: WriteBudget;
-	/** False while no driver uses the log. There is no spill then, and the empty primary log only serves to prove a stop. */
+	/**
+	 * False while no driver uses the log. An empty MemoryStore log is still written then, since other servers need it
+	 * to prove that this one has stopped.
+	 */
 	public isEnabled = false;
-	/** The last generation that was acknowledged. */
+	/** The store and size of the last acknowledged log write. */
 	public confirmed: { readonly store: LogStore; readonly G: number } = { store: "primary", G: 0 };
-	/** True if a later generation was sent, and may have been stored. */
+	/** True if a log write was sent after the last acknowledged one, and may have been stored. */
 	public isInDoubt = false;
-	/** The last generation that was built, and the store that it was meant for. */
+	/** The last log write that was built, and the store that it was meant for. */
 	public built: { readonly store: LogStore; readonly bytes: number; readonly players: number } = {
 		store: "primary",
 		bytes: 0,
@@ -70,7 +74,7 @@ export class GenerationWriter {
 	/** The number of the last write to either store. */
 	private G = 0;
 	private readonly avoidedUntil = { primary: -math.huge, spill: -math.huge };
-	/** When the spill was last written. Infinite while it is known to hold no tails. */
+	/** When the DataStore log was last written. Infinite while it is known to be empty. */
 	private spilledAt = math.huge;
 
 	public constructor(
@@ -79,7 +83,7 @@ export class GenerationWriter {
 		private readonly slots: TailSlots,
 		private readonly coverage: Coverage,
 		private readonly directSave: DirectSave,
-		/** Called when a refresh has been stored, with the logged releases in it. */
+		/** Called when the MemoryStore log has been rewritten with the sessions' logged releases. */
 		private readonly onRefreshed: () => void,
 	) {
 		this.budget = new WriteBudget(platform.clock);
@@ -88,34 +92,34 @@ export class GenerationWriter {
 			beat: context.beat,
 			onClosed: () => {
 				this.spill.invalidate();
-				// A sweep may have removed the last generation, so write it again.
+				// Another server's sweep may have removed the last log write, so write all changes again.
 				slots.isChanged = true;
 				context.onClosed();
 			},
 		});
 	}
 
-	/** Returns true if generations may go to the spill while the primary log cannot be written (rule T5.4). */
+	/** Returns true if this server may use the DataStore log while MemoryStore cannot be written (rule T5.4). */
 	public canFailOver(): boolean {
 		return this.isEnabled && (this.primary.announcesSpill || !this.context.hasOtherBackend());
 	}
 
-	/** Returns true if `round` avoids the primary log because MemoryStore has failed (rule T5.8). */
+	/** Returns true if this log write goes to the DataStore because MemoryStore has failed (rule T5.8). */
 	public isFailingOver(round: Round): boolean {
 		return this.canFailOver() && round.at < this.avoidedUntil.primary;
 	}
 
-	/** Makes the generations of the next 30 s prefer the other store. */
+	/** Makes the log writes of the next 30 s prefer the other store, because `store` has failed. */
 	public avoid(store: LogStore): void {
 		this.avoidedUntil[store] = this.platform.clock() + TAILS.avoid;
 	}
 
-	/** Returns true if the last acknowledged generation is known to be the one that a crash would leave. */
+	/** Returns true if a crash now is known to leave exactly the last acknowledged log write. */
 	public isSettled(): boolean {
 		return !this.isInDoubt && (this.confirmed.store === "spill" || this.primary.exists);
 	}
 
-	/** Writes the collected tails, unless the log has them already. Yields. */
+	/** Writes the sessions' collected changes, unless the log has them already. Yields. */
 	public write(round: Round): RoundOutcome {
 		const { slots, primary } = this;
 		const isOverdue = this.directSave.takeOverdue();
@@ -133,14 +137,18 @@ export class GenerationWriter {
 			const outcome = this.writePrimary(batch, round);
 			if (outcome.kind !== "failed" || primary.hasOlderCopy) return outcome;
 			this.avoid("primary");
-			// A full MemoryStore still accepts the refresh that announces the spill.
+			// Fall back to the DataStore log. Even a full MemoryStore accepts the write that announces it, since that
+			// value does not grow.
 			if (isSpillDown || !(this.canFailOver() || primary.isFull())) return outcome;
 		}
 		this.built = { store: "spill", bytes, players };
 		return this.holdBack(round, round.isAwaited || isOverdue) ?? this.writeSpill(batch, round);
 	}
 
-	/** Keeps the store up to date that did not get this round's generation (rule T5.5). Yields. */
+	/**
+	 * Updates the store that did not get this log write, so that it does not keep outdated changes or lack a logged
+	 * release (rule T5.5). Yields.
+	 */
 	public refresh(round: Round, outcome: RoundOutcome): void {
 		const { platform, slots, built, primary } = this;
 		if (built.store === "spill") {
@@ -150,7 +158,8 @@ export class GenerationWriter {
 			this.coverage.watchRefresh(round.at);
 			this.refreshPrimary();
 		} else if (this.confirmed.store === "primary" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
-			// While the primary log is lost, the spill has the only copy of the earlier changes.
+			// If the MemoryStore log is gone, do not empty the DataStore log: it has the only copy of the earlier
+			// changes.
 			if (!primary.exists) return;
 			const [G, at] = [this.nextNumber(), platform.clock()];
 			this.spilledAt = at;
@@ -162,7 +171,7 @@ export class GenerationWriter {
 		}
 	}
 
-	/** Removes this server's keys from both stores. Yields. Returns false if the primary log may remain. */
+	/** Removes this server's log from both stores. Yields. Returns false if the MemoryStore key may remain. */
 	public remove(): boolean {
 		if (this.primary.hasOlderCopy || (this.G > 0 && !this.primary.remove())) return false;
 		this.spill.remove();
@@ -181,7 +190,10 @@ export class GenerationWriter {
 		return { kind: "stored", store: "primary", G };
 	}
 
-	/** Carries out `planSpill`. Returns the outcome of the round, or undefined if the generation goes to the spill now. */
+	/**
+	 * Delays or replaces a write of the DataStore log, as `planSpill` decides. Returns the outcome, or undefined if the
+	 * write should go ahead now.
+	 */
 	private holdBack(round: Round, isUrgent: boolean, maySaveDirectly = true): RoundOutcome | undefined {
 		const { budget, slots, coverage } = this;
 		const { bytes, players } = this.built;
@@ -218,13 +230,16 @@ export class GenerationWriter {
 
 	private writeSpill({ T, bytes }: Batch, round: Round): RoundOutcome {
 		const { primary, spill } = this;
-		// A logged release usually follows its generation. But a player who changes servers must not wait for a failing spill.
+		// A release is normally logged in MemoryStore after the DataStore log write. If that store is failing, log it
+		// first, so that a player who changes servers need not wait.
 		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptReleases();
-		// In a failover the announcement follows the generation, so that a hanging MemoryStore cannot delay the generation.
+		// The MemoryStore log must announce the DataStore log first, except in a failover. There a hanging MemoryStore
+		// must not delay the write.
 		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
 		if (!primary.announcesSpill && !this.canFailOver())
 			return { kind: "failed", cause: "entry", detail: primary.problem };
-		// From now on the primary log must outlive the spill, and only form 2 does (see `lifeOf`).
+		// From now on the MemoryStore log must outlive the DataStore log, and only `SPILL_FORM` gets that lifetime (see
+		// `lifeOf`).
 		primary.useSpillForm();
 		const G = this.nextNumber();
 		this.budget.spill(bytes);
@@ -232,15 +247,20 @@ export class GenerationWriter {
 		this.isInDoubt = true;
 		const put = spill.put({ G, T });
 		if (put === "stored") return { kind: "stored", store: "spill", G };
-		// Whoever closed the spill may have closed the primary log too, or replaced it with a stub in form 1.
+		// The server that closed the DataStore log may also have closed or emptied the MemoryStore log, so rewrite that
+		// too.
 		if (put === "closed") primary.announcesSpill = false;
 		else this.avoid("spill");
-		// In a failover, only the spill can show that other servers have taken this one for dead (rule T4.5).
+		// While MemoryStore fails, a closed DataStore log is the only sign that other servers consider this one crashed
+		// (rule T4.5).
 		if (put === "closed" && this.isFailingOver(round)) this.context.onClosed();
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 
-	/** Rewrites the primary log with the logged releases. It keeps the last acknowledged generation, if it holds that. */
+	/**
+	 * Rewrites the MemoryStore log with the sessions' logged releases. If it holds the last acknowledged changes, it
+	 * keeps them.
+	 */
 	private refreshPrimary(): void {
 		if (!this.context.isBeating()) return;
 		const { slots, confirmed } = this;

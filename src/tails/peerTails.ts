@@ -6,30 +6,38 @@ import { changePrimary, PrimaryRead, lifeOf, readPrimary, stubOf, TailStore } fr
 import { FoundTails, Generation, LockedKey, PLAIN_FORM, tailIn, withoutTail } from "./generation";
 import { closeSpill, eraseFromSpill, readSpill } from "./spill";
 
-/** Seconds for which applied tails are collected before they are discarded, so that one write removes them all. */
+/**
+ * Seconds to wait before removing recovered changes from a crashed server's log, so that one write removes those of
+ * many profiles.
+ */
 const GATHER_SECONDS = 1;
 /**
- * The tries for changing a primary log. Its owner or another recovering server may write it between read and update.
+ * The most tries to change another server's MemoryStore log. Its owner or another recovering server may write it
+ * between the read and the update.
  */
 const TRIES = 3;
 
 /**
- * Reads, closes and cleans up the logs of other servers. Methods yield unless they say otherwise.
+ * Reads, closes and cleans up the write-ahead logs of other servers. Methods yield unless they say otherwise.
  *
- * Invariant (rules T4.2 and T5.7): before a stopped server's tails are applied, its log is closed, so that every
- * recovering server reads the same generation.
+ * Invariant: before a stopped server's changes are recovered, its log is closed, so that every recovering server reads
+ * the same data (rules T4.2 and T5.7).
  */
 export class PeerTails {
 	/**
 	 * This server's stores that keep their records outside DataStores. Such a game must work during a DataStore outage,
-	 * so it neither writes nor waits for a spill that the primary log does not announce (rule T5.4).
+	 * so it reads or writes a DataStore log only if the MemoryStore log announces one (rule T5.4).
 	 */
 	public readonly otherBackends = new Set<string>();
 	/**
-	 * True if a driver of this server uses DataStores. Servers with only such drivers may spill without announcing it.
+	 * True if a driver of this server uses DataStores. Servers with only such drivers may use the DataStore log without
+	 * announcing it in MemoryStore.
 	 */
 	public hasDataStoreBackend = false;
-	/** The tails that this server has applied and not yet discarded, by the JobId of their server. */
+	/**
+	 * The profiles whose changes this server has recovered and not yet removed from the log, by the JobId of the
+	 * crashed server.
+	 */
 	private readonly applied = new Map<string, Array<LockedKey>>();
 
 	public constructor(
@@ -43,8 +51,9 @@ export class PeerTails {
 	}
 
 	/**
-	 * Reads a server's log without closing it. Set `isBeating` if its lock claims a heartbeat, which skips a spill that
-	 * is not announced. Errors: `roblox` if the spill cannot be read.
+	 * Reads a server's log without closing it. Set `isBeating` if its lock says that it writes heartbeats: the
+	 * DataStore log is then read only if the MemoryStore log announces it. Errors: `roblox` if the DataStore log cannot
+	 * be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);
@@ -54,22 +63,22 @@ export class PeerTails {
 	}
 
 	/**
-	 * Closes a stopped server's primary log, so that none of its late writes can change it. Returns the closed value,
-	 * or undefined if it has changed since `seen` or the call failed.
+	 * Closes a stopped server's MemoryStore log, so that none of its late writes can change it. Returns the closed
+	 * value, or undefined if it has changed since `seen` or the call failed.
 	 */
 	public closeEntry(jobId: string, seen: Generation): Generation | undefined {
 		if (seen.X !== undefined) return seen;
 		return this.change(jobId, seen, (entry) => (entry.X !== undefined ? entry : closed(entry, this.ownJobId)));
 	}
 
-	/** Restarts the MemoryStore lifetime of a closed primary log. */
+	/** Restarts the expiry time of a closed MemoryStore log. */
 	public renew(jobId: string, seen: Generation): void {
 		this.change(jobId, seen, (entry) => ({ ...entry }));
 	}
 
 	/**
-	 * Closes a server's spill, which may be newer than its primary log. Errors: `roblox`, and then no lock may be
-	 * taken.
+	 * Closes a server's DataStore log, which may be newer than its MemoryStore log. Errors: `roblox`, and then none of
+	 * its locks may be taken.
 	 */
 	public closeSpill(jobId: string, entry: PrimaryRead): Result<FoundTails> {
 		return this.withSpill(entry, () => {
@@ -79,8 +88,8 @@ export class PeerTails {
 	}
 
 	/**
-	 * Removes an applied tail from its server's log, in the background. Otherwise it would use quota, and would be
-	 * applied again if somebody reverted the record. Does not yield.
+	 * Removes a profile's recovered changes from the crashed server's log, in the background. Otherwise they would use
+	 * quota, and would be applied again if somebody reverted the record. Does not yield.
 	 */
 	public discard(jobId: string, tail: LockedKey): void {
 		const gathered = this.applied.get(jobId) ?? [];
@@ -92,7 +101,7 @@ export class PeerTails {
 		});
 	}
 
-	/** Erases a profile's tail from a server's primary log and spill. Errors: `roblox`. */
+	/** Erases a profile's changes from both stores of a server's log. Errors: `roblox`. */
 	public erase(jobId: string, profile: LockedKey): Result<undefined> {
 		const erased = eraseFromSpill(this.spills, jobId, profile, this.ownJobId);
 		if (!erased.success || this.changeNewest(jobId, (entry) => withoutTail(entry, profile))) return erased;
@@ -102,7 +111,7 @@ export class PeerTails {
 	}
 
 	/**
-	 * Replaces a closed primary log with an empty stub. Returns false if it has changed since `seen`, or the call
+	 * Replaces a closed MemoryStore log with an empty value. Returns false if it has changed since `seen`, or the call
 	 * failed.
 	 */
 	public retire(jobId: string, seen: Generation): boolean {
@@ -112,7 +121,8 @@ export class PeerTails {
 	private withSpill(entry: PrimaryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
 		const others = [...this.otherBackends];
 		const fallback = others.isEmpty() ? undefined : inForm1(entry);
-		// A server with a driver on another backend never spills without announcing it, so the primary log is enough.
+		// A server with a driver outside DataStores always announces its DataStore log in MemoryStore. So if there is
+		// no announcement, the DataStore need not be read.
 		if (fallback !== undefined && (!this.hasDataStoreBackend || others.some((driver) => fallback.T.has(driver))))
 			return ok({ entry: fallback });
 		const spill = getSpill();
@@ -134,12 +144,15 @@ export class PeerTails {
 	}
 }
 
-/** Closes a primary log. `X` takes the place of the padding, since a full MemoryStore rejects a value that grows. */
+/**
+ * Returns a MemoryStore log marked as closed. The field `X` takes the place of the padding, since a full MemoryStore
+ * rejects a value that grows.
+ */
 function closed(entry: Generation, closer: string): Generation {
 	return { ...entry, Z: undefined, X: closer.sub(1, entry.Z?.size() ?? 0) };
 }
 
-/** Returns the primary log if it exists and does not announce a spill. */
+/** Returns the MemoryStore log if it exists and does not tell readers to check a DataStore log. */
 function inForm1(entry: PrimaryRead): Generation | undefined {
 	return typeIs(entry, "table") && entry.V === PLAIN_FORM ? entry : undefined;
 }

@@ -6,21 +6,21 @@ import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
 /**
- * MemoryStore lifetimes in seconds. A primary log with tails, or one that points to a spill, must last until a sweep.
- * An empty one only serves to prove that its server has stopped.
+ * MemoryStore lifetimes in seconds. A log that has changes, or that points to a DataStore log, must last until another
+ * server recovers it. An empty one only serves to prove that its server has stopped.
  */
 const TAILS_LIFE = 7 * 24 * 3600;
 const EMPTY_LIFE = 2 * 3600;
 const STUB_LIFE = 15 * 60;
 
 /**
- * Padding in each generation, so that a later refresh with the field `A` is no larger. A full MemoryStore rejects
- * growth.
+ * Padding in each log write, so that a later write that adds the field `A` is no larger. A full MemoryStore rejects a
+ * value that grows.
  */
 const REFRESH_ROOM = string.rep(" ", 14);
 const NAME_LENGTH = 4;
 
-/** The MemoryStore map that holds each server's primary log. A `MemoryDriver` implements it. */
+/** The MemoryStore map that holds each server's write-ahead log. A `MemoryDriver` implements it. */
 export interface TailStore {
 	get(
 		key: string,
@@ -30,42 +30,49 @@ export interface TailStore {
 		transform: (value: Generation | undefined) => Generation | undefined,
 		ttlSeconds?: number,
 	): Result<Generation | undefined>;
-	/** If this is missing, a closing server leaves an empty value that expires. */
+	/** Removes a key. If this method is missing, a closing server leaves an empty value that expires. */
 	remove?(key: string): Result<undefined>;
 }
 
-/** The result of reading a primary log. `failed` also covers a format that this version does not know. */
+/** The result of reading a server's MemoryStore log. `failed` also covers a format that this version does not know. */
 export type PrimaryRead = Generation | "none" | "failed";
 
 /** What a {@link PrimaryLog} needs from its server. */
 export interface PrimaryContext {
 	/** Writes a heartbeat. Yields. Returns whether it succeeded. */
 	readonly beat: () => boolean;
-	/** Called when another server has closed the primary log, because it took this server for dead. */
+	/** Called when another server has closed this server's log, because it considered this server crashed. */
 	readonly onClosed: () => void;
 }
 
 /**
- * Writes this server's primary log: one MemoryStore key with the latest generation.
+ * Writes this server's *primary log*: one MemoryStore key with the unsaved changes of all its profiles.
  *
- * Invariants: a write replaces only a lower generation number (rule T1.2), and the key is created only right after a
- * heartbeat, since a primary log without a heartbeat proves that its server has stopped (rule T4.1).
+ * Invariants: a write replaces only one with a lower number. The key is created only right after a heartbeat, since a
+ * log without a heartbeat proves that its server has stopped (rule T1.2, rule T4.1).
  */
 export class PrimaryLog {
 	/** True if the key existed at the last successful write. */
 	public exists = false;
-	/** True if the stored value is known to be in form 2, which makes every reader check the spill (rule T5.4). */
+	/**
+	 * True if the stored value is known to be in `SPILL_FORM`, which makes every reader check the DataStore log too
+	 * (rule T5.4).
+	 */
 	public announcesSpill = false;
 	/** The error of the last write, if that failed. */
 	public problem?: string;
-	/** The form for the next write. It never decreases, since a failed write may have stored the higher form. */
+	/**
+	 * The format version for the next write. It never decreases, since a failed write may have stored the higher
+	 * version.
+	 */
 	private form: number = PLAIN_FORM;
 	private written?: { readonly bytes: number; readonly refreshAt: number };
 	/** True if another copy of Baton on this server writes the same key. This copy then leaves the key alone. */
 	public hasOlderCopy = false;
 	private throttledUntil = -math.huge;
 	/**
-	 * A random name in each write. Together with `answeredG`, it tells this copy's writes from those of another copy.
+	 * A random name that each write stores. Together with the last acknowledged write number, it tells this copy of
+	 * Baton's writes from those of another copy on the same server.
 	 */
 	private readonly name: string;
 	private answeredG = 0;
@@ -80,7 +87,7 @@ export class PrimaryLog {
 	}
 
 	/**
-	 * Returns true if the key needs a write although no tail has changed: it may be lost, or is larger than `room`
+	 * Returns true if the key needs a write although no profile has changed: it may be lost, or is larger than `room`
 	 * bytes.
 	 */
 	public isDue(room: number): boolean {
@@ -89,7 +96,7 @@ export class PrimaryLog {
 		return written.bytes > room || this.platform.clock() >= written.refreshAt;
 	}
 
-	/** Marks every later write as form 2, which tells readers that this server may also have a spill. */
+	/** Makes every later write tell readers that this server may also have a DataStore log. */
 	public useSpillForm(): void {
 		this.form = SPILL_FORM;
 	}
@@ -111,7 +118,8 @@ export class PrimaryLog {
 		const creates = !this.exists;
 		this.form = math.max(this.form, value.V);
 		this.written = undefined;
-		// Send a heartbeat first. A primary log without one would prove to other servers that this one has stopped.
+		// Send a heartbeat before creating the key. A log without a heartbeat would prove to other servers that this
+		// one has stopped.
 		const isBeating = !creates || hasBeaten || context.beat();
 		const Z = value.A === undefined ? this.name + REFRESH_ROOM : this.name;
 		this.problem = isBeating ? this.send({ ...value, V: this.form, Z }, creates) : "the heartbeat fails";
@@ -131,7 +139,7 @@ export class PrimaryLog {
 		return typeIs(primary, "table") && this.hasName(primary);
 	}
 
-	/** Removes the key, or empties it. Yields. Returns true if its tails are gone. */
+	/** Removes the key, or empties it. Yields. Returns true if the logged changes are gone. */
 	public remove(): boolean {
 		const { store, jobId } = this;
 		if (store.remove !== undefined) return store.remove(jobId).success;
@@ -139,7 +147,8 @@ export class PrimaryLog {
 	}
 
 	/**
-	 * Makes the update, and returns its error if it fails. A closed value is replaced only if its number is `reopens`.
+	 * Makes the update, and returns its error if it fails. A log that another server has closed is replaced only if its
+	 * write number is `reopens`.
 	 */
 	private send(value: Generation, creates: boolean, reopens?: number): string | undefined {
 		let found: Generation | undefined;
@@ -181,7 +190,7 @@ export class PrimaryLog {
 	}
 }
 
-/** Reads the primary log of server `jobId`. Yields. */
+/** Reads the MemoryStore log of server `jobId`. Yields. */
 export function readPrimary(store: TailStore, jobId: string): PrimaryRead {
 	const parts = new Array<Generation>();
 	for (let part = 0; part < (parts[0]?.N ?? 1); part++) {
@@ -193,9 +202,9 @@ export function readPrimary(store: TailStore, jobId: string): PrimaryRead {
 }
 
 /**
- * Applies `change` to another server's primary log, if that still has the write number `G`. `change` must be pure, and
- * returns its argument to write nothing. Yields. Returns the new value, or undefined if the number differs or a call
- * failed.
+ * Applies `change` to another server's MemoryStore log, if that still has the write number `G`. `change` must be pure,
+ * and returns its argument to write nothing. Yields. Returns the new value, or undefined if the number differs or a
+ * call failed.
  */
 export function changePrimary(
 	store: TailStore,
@@ -218,26 +227,30 @@ export function changePrimary(
 }
 
 /**
- * Returns the empty, closed value that replaces a swept server's log. It still proves that the server has stopped.
- * Pure.
+ * Returns the empty, closed value that replaces a crashed server's log once its changes are recovered. It still proves
+ * that the server has stopped. Pure.
  */
 export function stubOf({ G, N, X }: Generation, closer: string): Generation {
 	return { V: PLAIN_FORM, G, N, X: X ?? closer, T: new Map() };
 }
 
-/** Returns the MemoryStore lifetime for a primary log, in seconds. Pure. */
+/** Returns the expiry time for a MemoryStore log, in seconds. Pure. */
 export function lifeOf({ V, T, X }: Generation): number {
 	if (V !== PLAIN_FORM || !T.isEmpty()) return TAILS_LIFE;
 	return X !== undefined ? STUB_LIFE : EMPTY_LIFE;
 }
 
-/** Large servers of older releases split their primary log over the keys `<JobId>`, `<JobId>/1` and so on. */
+/**
+ * Returns the key of one part of a log. Large servers of older releases split their MemoryStore log over `<JobId>`,
+ * `<JobId>/1` and so on.
+ */
 function partKey(jobId: string, part: number): string {
 	return part === 0 ? jobId : `${jobId}/${part}`;
 }
 
 /**
- * Merges the parts of a split primary log. The result is closed if all parts are, and has each profile's newest tail.
+ * Merges the parts of a MemoryStore log that an older release has split. The result is closed if all parts are, and has
+ * each profile's newest changes.
  */
 function joined(parts: ReadonlyArray<Generation>): Generation {
 	const [first] = parts;

@@ -5,10 +5,11 @@ import { ok } from "../result";
 import { SWEEP, TAILS } from "../util/timing";
 
 /**
- * The name of the roster's OrderedDataStore. Keys are JobIds, and values are the Unix time from which a visit is due.
+ * The name of the OrderedDataStore that lists running servers. Keys are JobIds. Values are the Unix time after which
+ * other servers should check whether that server has crashed.
  */
 export const ROSTER_NAME = "CKServers";
-/** Seconds before a server first adds itself to the roster. */
+/** Seconds after its start before a server first adds itself to the list of running servers. */
 const FIRST_SECONDS = 2;
 const PAGE_SIZE = 100;
 
@@ -16,7 +17,8 @@ const PAGE_SIZE = 100;
  * Lists all servers by the time at which they are overdue. A running server keeps moving its time ahead, so one sorted
  * read finds the crashed ones in a game of any size. Methods yield unless they say otherwise.
  *
- * Invariant: the roster only tells sweeps where to check, so a wrong or late write costs time but no data.
+ * Invariant: the roster only suggests which servers to check for a crash, so a wrong or late write costs time but no
+ * data.
  */
 export class Roster {
 	private state: "new" | "running" | "stopped" = "new";
@@ -44,7 +46,7 @@ export class Roster {
 		});
 	}
 
-	/** Stops moving this server's time ahead. Does not yield. */
+	/** Stops renewing this server's entry in the roster. Does not yield. */
 	public stop(): void {
 		if (this.state === "running") this.state = "stopped";
 	}
@@ -68,7 +70,8 @@ export class Roster {
 	}
 
 	/**
-	 * Moves an overdue server's time ahead, so that other sweeps skip it. Returns true if this server won that race.
+	 * Moves an overdue server's time ahead, so that other servers do not check it too. Returns true if this server won
+	 * that race.
 	 */
 	public claim(jobId: string): boolean {
 		const [now, dueAt] = [this.timeIn(0), this.timeIn(SWEEP.claim)];
@@ -86,7 +89,7 @@ export class Roster {
 		return isClaimed === true;
 	}
 
-	/** Schedules a visit to server `jobId` in `seconds`. Returns true if the write succeeded. */
+	/** Sets server `jobId` to be checked for a crash in `seconds`. Returns true if the write succeeded. */
 	public setDue(jobId: string, seconds: number): boolean {
 		const isStored = this.call(jobId, (roster) => {
 			roster.SetAsync(jobId, this.timeIn(seconds));
@@ -96,8 +99,8 @@ export class Roster {
 	}
 
 	/**
-	 * Like {@link setDue}, but offsets the random margin of sweeps, so that all of them find the server after
-	 * `seconds`.
+	 * Like {@link setDue}, but subtracts the random margin that readers add, so that every server sees `jobId` as
+	 * overdue after `seconds`.
 	 */
 	public show(jobId: string, seconds = 0): void {
 		this.setDue(jobId, seconds - SWEEP.spread);

@@ -2,19 +2,21 @@ import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { ServerTails, TailKey } from "./generation";
 
-/** JSON bytes of an empty generation, and of the punctuation around each store's name. */
+/** The JSON bytes of an empty log. `DRIVER_BYTES` is the punctuation around each store's name. */
 const ENVELOPE_BYTES = 40;
 const DRIVER_BYTES = 6;
-/** With this many players the primary log has its largest size, so counting stops there. */
+/** With this many players the MemoryStore log has its largest size limit, so counting stops there. */
 const CROWD = 50;
 
-/** The interface through which the log reads one session's tail. No function yields. */
+/** The interface through which the write-ahead log reads one session's unsaved changes. No function yields. */
 export interface TailSource {
 	/** Computes the patch ahead of `collect`, so that `collect` is quick. Has no effect on what is stored. */
 	readonly prepare: () => void;
-	/** Returns the tail for the next generation, or undefined if the stored record is up to date. */
+	/**
+	 * Returns the session's unsaved changes for the next log write, or undefined if the stored record is up to date.
+	 */
 	readonly collect: () => StoredTail | undefined;
-	/** Called when a generation with the last collected tail has been acknowledged. */
+	/** Called when a log write with the last collected changes has been acknowledged. */
 	readonly confirm: () => void;
 	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
@@ -26,7 +28,7 @@ export interface TailSource {
 	readonly recordBytes: () => number;
 }
 
-/** A tail, and its size as JSON including its key. */
+/** A session's logged changes, and their size as JSON including its key. */
 interface SizedTail {
 	readonly tail: StoredTail;
 	readonly bytes: number;
@@ -38,23 +40,23 @@ interface SizedTail {
  * Invariant: `confirmedVersion <= collectedVersion <= version`.
  */
 export class TailSlot implements TailKey {
-	/** True if the tail may have changed since it was collected. */
+	/** True if the session's unsaved changes may differ from those that were last collected. */
 	public isStale = false;
 	/**
-	 * The number of changes to the data: in all, as of the last collection, and as of the last acknowledged generation.
+	 * Counts the changes to the session's data. `collectedVersion` is that count at the last collection, and
+	 * `confirmedVersion` at the last acknowledged log write.
 	 */
 	public version = 0;
 	public collectedVersion = 0;
 	public confirmedVersion = 0;
-	/** The tail from the last collection, and the one in the last acknowledged generation. */
+	/** The changes that were last collected for the log. `confirmed` has those in the last acknowledged log write. */
 	public collected?: SizedTail;
 	public confirmed?: SizedTail;
-	/**
-	 * The logged release that refreshes must repeat, and whether the primary log is known to hold its latest version.
-	 */
+	/** The session's release, if it went to the log. Every later MemoryStore write must repeat it. */
 	public loggedRelease?: SizedTail;
+	/** True if MemoryStore is known to hold the latest version of `loggedRelease`. */
 	public isReleaseStored = false;
-	/** True while this slot is in `TailSlots.listed`. */
+	/** True while this slot is in `TailSlots.listed`, the sessions that may have unsaved changes. */
 	public isListed = false;
 	/** When `WriteBudget` recently started saves of this profile, on the platform's clock. */
 	public savedAt?: ReadonlyArray<number>;
@@ -65,39 +67,39 @@ export class TailSlot implements TailKey {
 		public readonly source: TailSource,
 	) {}
 
-	/** Returns true if the data has changed since the last acknowledged generation. */
+	/** Returns true if the session's data has changed since the last acknowledged log write. */
 	public isAhead(): boolean {
 		return this.version !== this.confirmedVersion;
 	}
 }
 
-/** The tails for one write of the log, and their size as JSON. */
+/** The sessions' changes for one write of the log, and their size as JSON. */
 export interface Batch {
 	readonly T: ServerTails;
 	readonly bytes: number;
 }
 
 /**
- * Holds the tails of all sessions on a server, and builds generations from them. No method yields unless it says so.
+ * Holds the unsaved changes of all sessions on a server, and builds log writes from them. No method yields unless it
+ * says so.
  *
- * Invariant (rules T1.3 and T1.5): a generation has the tail of every session with unsaved changes, all collected
- * without a yield.
+ * Invariant: a log write has the changes of every session, all collected without a yield (rules T1.3 and T1.5).
  */
 export class TailSlots {
-	/** The slots that have a tail, or may have one after the next collection. */
+	/** The sessions that have unsaved changes in the log, or may have some after the next collection. */
 	public listed = new Array<TailSlot>();
-	/** True if the collected tails differ from the last acknowledged generation. */
+	/** True if the collected changes differ from the last acknowledged log write. */
 	public isChanged = false;
 	private stale = new Array<TailSlot>();
 	private unconfirmed = new Set<TailSlot>();
-	/** The slots that have ever had a logged release. */
+	/** The sessions that have ever written their release to the log. */
 	private readonly released = new Set<TailSlot>();
-	/** The number of slots for which `isAhead` is true. */
+	/** The number of sessions whose data has changed since the last acknowledged log write. */
 	private ahead = 0;
 
 	/**
-	 * Separates the tails in the JSON string that measures them. Its first character is rare, so searching for it is
-	 * fast.
+	 * Separates the sessions in the JSON string that measures their sizes. Its first character is rare, so searching
+	 * for it is fast.
 	 */
 	private readonly separator: string;
 
@@ -106,7 +108,8 @@ export class TailSlots {
 	}
 
 	/**
-	 * Marks a session's tail for collection. `hasNewData` is false if only its sequence numbers or flags have changed.
+	 * Makes the next log write collect a session's changes again. `hasNewData` is false if only its sequence numbers or
+	 * flags have changed.
 	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		if (hasNewData) {
@@ -120,7 +123,7 @@ export class TailSlots {
 		slot.isListed = true;
 	}
 
-	/** Drops an ended session at once instead of in the next round, since an outage can stop the rounds. */
+	/** Drops an ended session at once instead of at the next log write, since an outage can stop those writes. */
 	public remove(slot: TailSlot): void {
 		if (slot.isAhead()) this.ahead -= 1;
 		if (slot.collected !== undefined || slot.confirmed !== undefined) this.isChanged = true;
@@ -130,7 +133,7 @@ export class TailSlots {
 		this.released.delete(slot);
 	}
 
-	/** Returns true if no other profile has changed since the last acknowledged generation. */
+	/** Returns true if no other profile has changed since the last acknowledged log write. */
 	public isAlone(slot: TailSlot): boolean {
 		return this.ahead === (slot.isAhead() ? 1 : 0);
 	}
@@ -147,7 +150,7 @@ export class TailSlots {
 	}
 
 	/**
-	 * Collects the tails of all changed sessions as of this moment. If it throws, the next call collects them again.
+	 * Collects the unsaved changes of all sessions as of this moment. If it throws, the next call collects them again.
 	 */
 	public collect(): void {
 		const { stale, separator } = this;
@@ -161,7 +164,8 @@ export class TailSlots {
 			parts.push(slot.key, tail, separator);
 			if (tail.R === true) this.released.add(slot);
 		}
-		// Measure all tails with one `JSONEncode`. One call for each tail would be the largest cost of a round.
+		// Measure all sessions' changes with one `JSONEncode`. One call for each session would be the largest cost of a
+		// log write.
 		const text = parts.isEmpty() ? "" : this.platform.http.JSONEncode(parts);
 		let from = 1;
 		for (const slot of stale) {
@@ -179,7 +183,7 @@ export class TailSlots {
 		this.stale = [];
 	}
 
-	/** Records that the generation with the collected tails has been acknowledged. */
+	/** Records that the log write with the collected changes has been acknowledged. */
 	public confirm(): void {
 		if (this.unconfirmed.isEmpty()) return;
 		let isShorter = false;
@@ -197,17 +201,22 @@ export class TailSlots {
 		if (isShorter) this.listed = this.listed.filter(({ isListed }) => isListed);
 	}
 
-	/** Returns the collected tails as one generation. */
+	/** Returns the collected changes of all sessions as one log write. */
 	public generation(): Batch {
 		return this.batchOf(({ collected }) => collected);
 	}
 
-	/** Returns the tails for a refresh: the logged releases and, with `repeats`, the last acknowledged generation. */
+	/**
+	 * Returns the content for a MemoryStore write that logs no new changes: the logged releases and, with `repeats`,
+	 * the last acknowledged changes.
+	 */
 	public refresh(repeats: boolean): Batch {
 		return this.batchOf(({ loggedRelease, confirmed }) => loggedRelease ?? (repeats ? confirmed : undefined));
 	}
 
-	/** Returns the size that a refresh would have if the given slots had logged releases of the given sizes. */
+	/**
+	 * Returns the size that {@link refresh} would have if the given sessions had logged releases of the given sizes.
+	 */
 	public refreshBytes(repeats: boolean, loggedReleases: ReadonlyMap<TailSlot, number>): number {
 		let bytes = 2 * ENVELOPE_BYTES;
 		for (const slot of this.listed)
@@ -216,14 +225,15 @@ export class TailSlots {
 	}
 
 	/**
-	 * Makes later refreshes include the collected logged releases. Returns true if the primary log lacks one of them.
+	 * Makes later MemoryStore writes include the releases that were just collected. Returns true if MemoryStore lacks
+	 * one of them.
 	 */
 	public adoptReleases(): boolean {
 		let isMissing = false;
 		for (const slot of this.released) {
 			if (slot.collected !== slot.loggedRelease) slot.isReleaseStored = false;
-			// Keep an adopted session's logged release until a generation is acknowledged. It may be the only copy
-			// (rule T4a.3).
+			// If a session was resumed after its release was logged, keep that release until a newer log write is
+			// acknowledged. It may be the only copy of the changes (rule T4a.3).
 			if (slot.collected?.tail.R !== true) continue;
 			slot.loggedRelease = slot.collected;
 			isMissing ||= !slot.isReleaseStored;
@@ -231,7 +241,7 @@ export class TailSlots {
 		return isMissing;
 	}
 
-	/** Records that the primary log now holds all logged releases. */
+	/** Records that the MemoryStore log now holds all logged releases. */
 	public confirmReleases(): void {
 		for (const slot of this.released)
 			slot.isReleaseStored = slot.loggedRelease !== undefined && slot.loggedRelease === slot.collected;
@@ -252,7 +262,10 @@ export class TailSlots {
 		return math.max(1, players.size());
 	}
 
-	/** Returns the bytes of the tails that hold a whole migrated profile until its running save succeeds. */
+	/**
+	 * Returns the bytes of the log that hold whole migrated profiles, which will be gone once their running first saves
+	 * succeed.
+	 */
 	public migratingBytes(): number {
 		let bytes = 0;
 		for (const { collected, source } of this.listed) {
@@ -261,7 +274,7 @@ export class TailSlots {
 		return bytes;
 	}
 
-	/** Describes a generation of so many bytes and its largest tail, for a warning. */
+	/** Describes a log of `bytes` and the profile with the most unsaved changes, for a warning. */
 	public describeSize(bytes: number): string {
 		const bytesOf = ({ collected }: TailSlot): number => collected?.bytes ?? 0;
 		const largest = this.listed.reduce((max, slot) => (bytesOf(slot) > bytesOf(max) ? slot : max));

@@ -8,10 +8,13 @@ import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
-/** The most spill calls that may hang at once. Hanging calls block Roblox's request queue, which saves use too. */
+/**
+ * The most calls on the DataStore log that may hang at once. Hanging calls block Roblox's request queue, which saves
+ * use too.
+ */
 const MAX_HANGING = 2;
 
-/** A spill that its server can no longer change. */
+/** A DataStore log that another server has closed, so that its owner can no longer change it. */
 export interface ClosedSpill {
 	readonly value: Generation;
 	/** Seconds since it was closed, by the DataStore's clock, or 0 if that is unknown. */
@@ -19,16 +22,18 @@ export interface ClosedSpill {
 }
 
 /**
- * Writes this server's spill: the DataStore key for generations that MemoryStore cannot take.
+ * Writes this server's *spill*: the DataStore key that holds the write-ahead log when MemoryStore cannot.
  *
- * Invariants (rules T5.2 and T5.3): only opening the spill creates its key. Every other write needs the current opening
- * number, an open spill and a lower generation number, so a late write never replaces a newer generation or revives a
- * removed key.
+ * Invariants: only opening the spill creates its key. Every other write needs the current opening number, an open spill
+ * and a lower write number, so a late write never replaces a newer one or revives a removed key (rules T5.2 and T5.3).
  */
 export class OwnSpill {
 	/** The error of the last failed call. */
 	public problem = "the spill is not open yet";
-	/** The number of the last successful opening, or undefined while the spill is not open. */
+	/**
+	 * How often this server has opened its DataStore log, as of the last successful opening. Undefined while it is not
+	 * open.
+	 */
 	private opening?: number;
 	private lastOpening = 0;
 	/** The number of the last acknowledged write. */
@@ -46,18 +51,21 @@ export class OwnSpill {
 		return this.opening !== undefined;
 	}
 
-	/** Returns the current timeout for a write of the spill, in seconds. */
+	/** Returns the current timeout for a write of the DataStore log, in seconds. */
 	public putSeconds(): number {
 		return this.store.timeout("tails");
 	}
 
-	/** Opens the spill in the background, unless it is open or a try failed in the last 30 s. Does not yield. */
+	/**
+	 * Opens the DataStore log in the background, unless it is open or a try failed in the last 30 s. Does not yield.
+	 */
 	public keepOpen(): void {
 		if (this.store.platform.clock() >= this.reopenAt) this.open();
 	}
 
 	/**
-	 * Makes the next write open the spill again, because another server may have closed or removed it. Does not yield.
+	 * Makes the next write open the DataStore log again, because another server may have closed or removed it. Does not
+	 * yield.
 	 */
 	public invalidate(): void {
 		this.opening = undefined;
@@ -65,8 +73,8 @@ export class OwnSpill {
 	}
 
 	/**
-	 * Writes `value`. Yields. After `failed`, the write may still be applied. `closed` means another server closed the
-	 * spill.
+	 * Writes `value`. Yields. After `failed`, the write may still be applied. `closed` means that another server has
+	 * closed this log.
 	 */
 	public put(value: Omit<Generation, "V">): "stored" | "closed" | "failed" {
 		this.open()?.wait(this.putSeconds());
@@ -75,7 +83,8 @@ export class OwnSpill {
 		const isOpen = this.update("tails", (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
 			if (stored.G >= value.G) return { report: true };
-			// Drop old tombstones: if an erasure failed, that player's new tails must be kept.
+			// Drop old entries from the list of erased profiles: if an erasure failed, that player's new changes must
+			// be logged again.
 			const E = stored.E?.filter(([, G]) => G >= answeredG);
 			return writing(withoutErased({ ...value, V: SPILL_FORM, O, E, W: stored.W }), true);
 		});
@@ -92,7 +101,7 @@ export class OwnSpill {
 		if (this.lastOpening > 0) this.store.remove(this.jobId, "tails");
 	}
 
-	/** Starts opening the spill unless it is open. Returns a waiter for the running try, if there is one. */
+	/** Starts opening the DataStore log unless it is open. Returns a waiter for the running try, if there is one. */
 	private open(): Waiter<true> | undefined {
 		if (this.opening !== undefined || this.opened !== undefined) return this.opened;
 		const { platform } = this.store;
@@ -104,7 +113,7 @@ export class OwnSpill {
 		platform.task.spawn(() => {
 			// Use the long `caller` timeout. This is often the server's first call, so the store's latency is unknown.
 			const isOpen = this.update("caller", (stored) => {
-				// Keep the stored tails, since they may be the last acknowledged generation.
+				// When reopening, keep the stored changes, since they may be the last acknowledged log write.
 				const kept: Generation = isGeneration(stored) ? stored : emptySpill();
 				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined, C: undefined }, true);
 				return { report: kept.O === O && kept.X === undefined };
@@ -116,14 +125,17 @@ export class OwnSpill {
 		return opened;
 	}
 
-	/** Updates the spill and returns the report of `transform`, or undefined if the call failed or timed out. */
+	/**
+	 * Updates the DataStore log and returns the report of `transform`, or undefined if the call failed or timed out.
+	 */
 	private update(waiting: Waiting, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
 		this.calls = this.calls.filter(({ at }) => call.at - at < timeoutOf("nobody"));
 		if (this.calls.size() >= MAX_HANGING) return undefined;
 		this.calls.push(call);
-		// `store.update` would queue behind an earlier call, which may hang for longer than a heartbeat.
+		// Do not use `store.update`: it would queue behind an earlier call, which may hang for longer than a heartbeat
+		// period.
 		const answer = store.within("the update", jobId, waiting, () => {
 			const updated = store.backend.update(jobId, transform);
 			if (updated.success) store.noteAnswer(updated.value, call.at);
@@ -136,7 +148,7 @@ export class OwnSpill {
 	}
 }
 
-/** Reads a server's spill, or returns undefined if it has none. Yields. Errors: `roblox`. */
+/** Reads a server's DataStore log, or returns undefined if it has none. Yields. Errors: `roblox`. */
 export function readSpill(store: Store, jobId: string): Result<Generation | undefined> {
 	const read = store.read(jobId, "player");
 	if (!read.success) return missingWithoutAccess(store, read);
@@ -144,7 +156,10 @@ export function readSpill(store: Store, jobId: string): Result<Generation | unde
 	return ok(isGeneration(value) ? value : undefined);
 }
 
-/** Returns true if a server is known to have written a generation to its open spill in the last 30 s. Yields. */
+/**
+ * Returns true if a server is known to have written its open DataStore log in the last 30 s, and so is probably
+ * running. Yields.
+ */
 export function isSpilling(store: Store, jobId: string): boolean {
 	const read = store.read(jobId, "caller");
 	if (!read.success || read.value === undefined) return false;
@@ -154,9 +169,9 @@ export function isSpilling(store: Store, jobId: string): boolean {
 }
 
 /**
- * Closes the spill of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there is no
- * spill. With `makes`, creates an empty one instead, whose age then measures the sweep's grace period. Yields. Errors:
- * `roblox`.
+ * Closes the DataStore log of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there
+ * is none. With `makes`, creates an empty closed one instead, whose age tells later sweeps how long they have waited.
+ * Yields. Errors: `roblox`.
  */
 export function closeSpill(
 	store: Store,
@@ -185,8 +200,8 @@ export function closeSpill(
 }
 
 /**
- * Records in a server's spill that a load could not apply a lock's tail or redo record. Yields. Returns the seconds
- * since the first such call, or undefined if the key holds a foreign value. Errors: `roblox`.
+ * Records in a server's DataStore log that a load could not apply the changes logged for one lock. Yields. Returns the
+ * seconds since the first such call, or undefined if the key holds a foreign value. Errors: `roblox`.
  */
 export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Result<number | undefined> {
 	const now = math.floor(store.now() ?? store.platform.time());
@@ -204,8 +219,8 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
 }
 
 /**
- * Removes an erased profile's tail from a server's spill, and lists its lock in `E` so that no late write restores it.
- * A spill from before 0.3.0 has no `E` and is closed instead. Yields. Errors: `roblox`.
+ * Removes an erased profile's changes from a server's DataStore log, and lists its lock in `E` so that no late write
+ * restores them. A log from before 0.3.0 has no `E` and is closed instead. Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
 	const answer = store.update(jobId, "caller", (value): Change<undefined> => {
@@ -230,7 +245,10 @@ function writing<R>(write: Generation, report: R): Change<R> {
 	return { write, userIds: [], metadata: {}, report };
 }
 
-/** Treats missing API access in Studio as "no spill". Otherwise a play test on another backend would wait forever. */
+/**
+ * Treats missing API access in Studio as if there were no DataStore log. Otherwise a play test on another backend would
+ * wait forever.
+ */
 function missingWithoutAccess({ platform }: Store, failed: Err): Result<undefined> {
 	return platform.isStudio && failed.error.kind === "noAccess" ? ok(undefined) : failed;
 }

@@ -7,31 +7,38 @@ import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
 import { closeSpill, isSpilling } from "./spill";
 
-/** The most servers that one sweep visits from each list, and the number of spill keys that it lists. */
+/** The most servers that one sweep checks from the roster, and from the list of DataStore logs. */
 const MAX_SERVERS = 20;
 const PAGE_SIZE = 100;
 /**
- * The lengths of the key prefix for listing spills: the minimum in a large game, so that sweeps pick different servers,
- * and the maximum.
+ * Sweeps list DataStore logs by a random key prefix. This is its minimum length in a large game, so that sweeps pick
+ * different servers.
  */
 const LARGE_DIGITS = 2;
 const MAX_DIGITS = 6;
 /**
- * A server whose tails could not be applied is visited again after this share of its age, and at most `max` seconds.
+ * If a crashed server's changes could not be recovered, it is checked again after this share of the time since its
+ * crash, and at most `max` seconds.
  */
 const REVISIT = { share: 0.05, max: 3600 };
 /**
- * A proof reads MemoryStore four times a second. The sweep then pauses this many times as long, to leave quota for
- * joins.
+ * Proving that a server has stopped reads MemoryStore four times a second. The sweep then pauses this many times as
+ * long as that took, to leave quota for joins.
  */
 const REST_FACTOR = 5;
 
-/** Releases a key from the lock of stopped server `jobId`, and applies its tail. Yields. Returns true on success. */
+/**
+ * Releases a key from the lock of stopped server `jobId`, and stores the changes that it had logged. Yields. Returns
+ * true on success.
+ */
 export type Finisher = (key: string, jobId: string, tails: FoundTails, isWanted?: boolean) => boolean;
 
 interface Visit {
 	readonly jobId: string;
-	/** True if it came from the roster, where other sweeps may have found it too. */
+	/**
+	 * True if the server was found on the shared roster. Other sweeps may have found it too, so it must be claimed
+	 * first.
+	 */
 	readonly needsClaim: boolean;
 }
 
@@ -50,26 +57,28 @@ export interface SweepContext {
 }
 
 /**
- * Finds crashed servers, stores their tails and deletes their logs, even if none of their players returns. It finds
- * them on the roster, and among the keys of the spills.
+ * Finds crashed servers, stores their logged changes and deletes their logs, even if none of their players returns. It
+ * finds them on the roster of servers, and by listing the keys of DataStore logs.
  *
- * Invariant (rule T5.10): a log is deleted only after all its tails are stored, or after 30 days. The spill goes last,
- * so a sweep can stop at any step and another can resume.
+ * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The DataStore log goes last, so
+ * a sweep can stop at any step and another can resume (rule T5.10).
  */
 export class Sweep {
 	/** The {@link Finisher} of each driver on this server, by its store's name and scope. */
 	public readonly finishers = new Map<string, Finisher>();
 	private state: "new" | "running" | "stopped" = "new";
 	/**
-	 * The hex digits that a prefix needs for its keys to fit one page. Removed keys also take up pages, for 30 days.
+	 * The length of the random prefix for listing DataStore logs, chosen so that its keys fit one page. Removed keys
+	 * also take up pages, for 30 days.
 	 */
 	private digits = 0;
-	/** The JobIds for which a visit is scheduled or running. */
+	/** The JobIds of the servers whose check is scheduled or running. */
 	private readonly planned = new Set<string>();
-	/** The visits that are due, in order. The first one is running. */
+	/** The checks of servers that are due, in order. The first one is running. */
 	private readonly due = new Array<Visit>();
 	/**
-	 * The JobIds whose drivers this server lacks. Claiming them would hide them from servers that have those drivers.
+	 * The JobIds of crashed servers that used drivers which this server lacks. Claiming them would hide them from
+	 * servers that can recover them.
 	 */
 	private readonly foreign = new Set<string>();
 	private proofSeconds = 0;
@@ -94,7 +103,7 @@ export class Sweep {
 		this.roster.stop();
 	}
 
-	/** Schedules a visit in `seconds` to a server that may have stopped. Does not yield. */
+	/** Schedules a check in `seconds` of a server that may have stopped. Does not yield. */
 	public plan(jobId: string, seconds = SWEEP.first * this.platform.random(), needsClaim = false): void {
 		if (this.state !== "running" || this.planned.has(jobId)) return;
 		this.planned.add(jobId);
@@ -103,13 +112,17 @@ export class Sweep {
 		});
 	}
 
-	/** Makes the next sweep of any server visit stopped server `jobId`. Does not yield. */
+	/**
+	 * Marks stopped server `jobId` as overdue on the roster, so that the next sweep of any server cleans up after it.
+	 * Does not yield.
+	 */
 	public call(jobId: string): void {
 		this.platform.task.spawn(() => this.roster.show(jobId));
 	}
 
 	/**
-	 * Runs the due visits one at a time. After a mass crash, parallel proofs would get MemoryStore throttled. Yields.
+	 * Checks the due servers one at a time. After a mass crash, parallel checks would get MemoryStore throttled.
+	 * Yields.
 	 */
 	private visitDue(): void {
 		const { due, platform } = this;
@@ -126,7 +139,8 @@ export class Sweep {
 					"background_error",
 					`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`,
 				);
-			// Visit again after the grace period. The random delay keeps several servers from doing the work at once.
+			// The log cannot be deleted yet, so check this server again later. The random delay keeps several servers
+			// from doing the work at once.
 			else if (again !== undefined) this.plan(jobId, again + 1 + SWEEP.first * platform.random());
 			platform.task.wait(1 + this.proofSeconds * REST_FACTOR);
 			due.shift();
@@ -146,7 +160,7 @@ export class Sweep {
 		});
 	}
 
-	/** Schedules visits to a random selection of these servers. */
+	/** Schedules checks of a random selection of these servers. */
 	private planSome(jobIds: ReadonlyArray<string>, needsClaim: boolean): void {
 		const others = jobIds.filter((jobId) => jobId !== this.context.jobId && !this.foreign.has(jobId));
 		for (let place = 0; place < MAX_SERVERS && !others.isEmpty(); place++) {
@@ -161,8 +175,8 @@ export class Sweep {
 	}
 
 	/**
-	 * Returns the JobIds on one page of spill keys. The random prefix adapts its length so that its keys fit one page.
-	 * Yields.
+	 * Returns the JobIds on one page of DataStore log keys. The random prefix adapts its length so that its keys fit
+	 * one page. Yields.
 	 */
 	private list(): Array<string> {
 		const { platform, peers } = this;
@@ -183,8 +197,8 @@ export class Sweep {
 	private visit(jobId: string): number | undefined {
 		const { context, peers, roster } = this;
 		const isSilent = (): boolean => this.state === "running" && context.isSilent(jobId);
-		// A server that has only lost MemoryStore still writes its spill. Closing that would cost it a generation each
-		// time.
+		// A server that has only lost MemoryStore still writes its DataStore log. Leave it alone, since closing that
+		// log would make one of its writes fail.
 		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
 		const proved = context.prove(jobId);
@@ -197,8 +211,8 @@ export class Sweep {
 			return undefined;
 		}
 		const { age, value: spill } = closed.value;
-		// Use the spill that was just closed. On another backend the proof skips an unannounced one, which would then
-		// be deleted unapplied.
+		// Use the DataStore log that was just closed. With a backend outside DataStores, the proof skips an unannounced
+		// one, whose changes would then be deleted without being recovered.
 		const tails: FoundTails = { ...proved, spill };
 		/**
 		 * Releases these profiles. Returns descriptions of those that failed, or undefined if the server is running
@@ -237,14 +251,15 @@ export class Sweep {
 					`for 30 days no server could load these records`,
 			);
 		}
-		// Warn now. Once the spill is gone, a server that takes one of the locks cannot tell that anything is missing.
+		// Warn about missing changes now. Once the DataStore log is deleted, a server that takes one of the locks
+		// cannot tell that anything is missing.
 		if (tails.gap !== undefined)
 			logWarning(
 				this.platform,
 				"log_missing",
 				`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`,
 			);
-		// Try only once. A retry in the background could remove a spill that its server has opened again.
+		// Try only once. A retry in the background could remove a DataStore log that its server has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));
 		if (removed.success) roster.remove(jobId);
 		return undefined;

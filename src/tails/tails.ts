@@ -19,35 +19,44 @@ import { Roster } from "./roster";
 import { TailSlot, TailSlots } from "./slots";
 import { DirectSave } from "./directSave";
 
-/** Seconds between the rounds that saves request, for each player and at most. A round costs more on a larger server. */
+/**
+ * The pause between the log writes that saves request, in seconds for each player, up to `MAX_PAUSE_SECONDS`. A write
+ * costs more CPU on a larger server.
+ */
 const PAUSE_A_PLAYER = 0.001;
 const MAX_PAUSE_SECONDS = 0.5;
 
-/** Seconds by which a round may be delayed, so that its patches are computed over several frames. */
+/** Seconds by which a log write may be delayed, so that its patches are computed over several frames. */
 const PREPARE_SECONDS = 0.15;
 
 /** What {@link Tails} needs from its server. */
 export interface TailsContext extends WriterContext {
 	readonly roster: Roster;
-	/** Returns `Pace.lag` for MemoryStore. */
+	/** Returns the seconds by which recent MemoryStore calls were slower than usual. */
 	readonly lag: () => number;
-	/** See `Presence.isWithdrawing`. */
+	/**
+	 * Returns true while heartbeats are failing, and the locks' `Presence` flags must be cleared before the last
+	 * heartbeat expires.
+	 */
 	readonly isWithdrawing: () => boolean;
-	/** Called right before the tails are collected. Must not yield. */
+	/** Called right before the sessions' changes are collected for a log write. Must not yield. */
 	readonly onCollect: () => void;
 	readonly metric: Metric;
 }
 
 /**
- * Orders a server's generations and saves. It runs one *round* at a time, in which {@link GenerationWriter} stores one
- * generation, and it makes each save wait for the generation that has its data.
+ * Orders a server's log writes and saves. It makes one log write at a time through {@link GenerationWriter}, and makes
+ * each save wait for the log write that has its data.
  *
- * Invariants (rules T3.1 and T3.2): a record gets only data that an acknowledged generation has, and no save starts while a
- * generation is in flight. So all players of a crashed server are recovered as of one moment. Both are suspended while the
- * log is down or too slow (rule T3.3).
+ * Invariants: a record gets only data that an acknowledged log write has, and no save starts while a log write is in
+ * flight. So all players of a crashed server are recovered as of one moment. Both are suspended while the log is down
+ * or too slow (rules T3.1 to T3.3).
  */
 export class Tails {
-	/** Fires right before each generation is collected. This is the last moment to add changes to it. */
+	/**
+	 * Fires right before the sessions' changes are collected for a log write. This is the last moment to add changes to
+	 * it.
+	 */
 	public readonly onCollect: Signal<[]>;
 	/** The stores of drop-ins, whose changes are known only after a scan. */
 	public readonly scanned: Set<string> = new Set();
@@ -56,16 +65,16 @@ export class Tails {
 	private readonly coverage: Coverage;
 	private readonly directSave: DirectSave;
 	private readonly changes: Changes;
-	/** No save starts during `generation`. */
+	/** What the log is doing. No save may start during `generation`, when a write with new changes is in flight. */
 	private phase: "idle" | "preparing" | "generation" | "refresh" = "idle";
 	private round: Round = { number: 0, at: -math.huge, hasBeaten: false, isAwaited: false };
-	/** The next round, if one is scheduled before the next heartbeat. */
+	/** The next log write, if one is scheduled before the next heartbeat. */
 	private next = { at: math.huge, isAwaited: false };
-	/** The last round whose tails the log is known to hold. */
+	/** The number of the last collection of changes that the log is known to hold. */
 	private confirmedRound = 0;
-	/** The bytes of the primary log that are reserved for each logged release. */
+	/** The bytes of the MemoryStore log that are reserved for each session's logged release. */
 	private readonly releaseBytes = new Map<TailSlot, number>();
-	/** The number of drivers that are closing. */
+	/** The number of drivers that are closing. While there are any, saves wait less long for a slow log. */
 	private hurried = 0;
 	private isStopped = false;
 
@@ -94,19 +103,25 @@ export class Tails {
 		this.writer.isEnabled = true;
 	}
 
-	/** See `TailSlots.touch`. Does not yield. */
+	/**
+	 * Makes the next log write collect a session's changes again. `hasNewData` is false if only its sequence numbers or
+	 * flags have changed. Does not yield.
+	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		this.slots.touch(slot, hasNewData);
 	}
 
-	/** Removes the slot of a session that has ended. Does not yield. */
+	/** Removes a session that has ended from the log. Does not yield. */
 	public leave(slot: TailSlot): void {
 		this.slots.remove(slot);
 		this.directSave.forget(slot);
 		this.releaseBytes.delete(slot);
 	}
 
-	/** Runs one round, or schedules one after the running round. `hasBeaten` means a heartbeat just succeeded. Yields. */
+	/**
+	 * Writes the log, or schedules that for after the running write. `hasBeaten` means a heartbeat just succeeded.
+	 * Yields.
+	 */
 	public write(hasBeaten: boolean): void {
 		const { writer, coverage } = this;
 		if (this.isStopped) return;
@@ -140,13 +155,14 @@ export class Tails {
 	}
 
 	/**
-	 * Call this before writing data to a record. Yields while a generation is in flight or unacknowledged. With `needsNew`,
-	 * also yields until a generation has the current data of `slot`, or of all profiles if there is no slot. Returns false if
-	 * it gave up, which rule T3.3 says when.
+	 * Call this before writing data to a record. Yields while a log write is in flight or unacknowledged. With
+	 * `needsNew`, also yields until the log has the current data of `slot`, or of all profiles if there is no slot.
+	 * Returns false if it gave up because the log is down or too slow (rule T3.3).
 	 */
 	public writeAhead(needsNew: boolean, slot?: TailSlot): boolean {
 		const { writer, coverage, context } = this;
-		// An oversized generation is never sent, so nothing is in doubt. The save that shrinks it must still use current data.
+		// If the log is down, do not wait for it. A log that is only too large is never sent, so the save that shrinks
+		// it may use current data.
 		if (coverage.isDown()) return false;
 		const { clock } = this.platform;
 		const began = clock();
@@ -158,9 +174,10 @@ export class Tails {
 			(this.confirmedRound < wanted && !this.isCurrent(slot))
 		) {
 			if (this.isStopped || coverage.isDown()) return false;
-			// A lock must drop `Presence` before the heartbeat expires, so its save cannot wait long for the spill.
+			// Heartbeats are failing, and this save must clear the lock's `Presence` flag before the last one expires.
+			// So it cannot wait long for the DataStore log.
 			if (context.isWithdrawing()) hold = TAILS.hold.primary;
-			// Allow time for two writes of the spill: the one in flight, and the next.
+			// Allow time for two writes of the DataStore log: the one in flight, and the next.
 			else if (writer.built.store === "spill")
 				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * writer.spill.putSeconds());
 			else hold = math.max(hold, math.min(TAILS.hold.primary + 2.5 * context.lag(), TAILS.hold.spill));
@@ -175,14 +192,14 @@ export class Tails {
 		return true;
 	}
 
-	/** Yields like {@link writeAhead}, until an acknowledged generation has the stable data of all profiles. */
+	/** Yields like {@link writeAhead}, until an acknowledged log write has the storable data of all profiles. */
 	public writeAllAhead(): void {
 		if (this.slots.listed.some((slot) => slot.isAhead())) this.writeAhead(true);
 	}
 
 	/**
-	 * Returns true if a profile's current data is consistent with the other tails of the last generation: either it has not
-	 * changed since, or no other profile has. Does not yield.
+	 * Returns true if a profile's current data is consistent with the other profiles in the last log write: either it
+	 * has not changed since, or no other profile has. Does not yield.
 	 */
 	public isCurrent(slot: TailSlot | undefined): boolean {
 		if (slot === undefined) return false;
@@ -191,7 +208,9 @@ export class Tails {
 		return !slot.isAhead() || (knowsAll && this.slots.isAlone(slot));
 	}
 
-	/** Returns true if a profile outside the drop-ins has changed since the last acknowledged generation. Does not yield. */
+	/**
+	 * Returns true if a profile outside the drop-ins has changed since the last acknowledged log write. Does not yield.
+	 */
 	public hasUnscannedAhead(): boolean {
 		return this.slots.listed.some((slot) => slot.isAhead() && !this.scanned.has(slot.driver));
 	}
@@ -199,12 +218,13 @@ export class Tails {
 	/** Returns true if a crash would cost this profile only seconds of progress. Does not yield. */
 	public covers(slot: TailSlot): boolean {
 		const { confirmed, primary } = this.writer;
-		// Servers of 0.4.0 and earlier read the spill only if the primary log announces it.
+		// Servers of 0.4.0 and earlier read the DataStore log only if the MemoryStore log announces it, so an
+		// unannounced one does not count as protection.
 		const isReadable = confirmed.store === "primary" || primary.announcesSpill;
 		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
 
-	/** Requests a round now, for changes that have already waited for a commit. Does not yield. */
+	/** Requests a log write now, for changes that have already waited for a commit. Does not yield. */
 	public catchUp(): void {
 		if (this.context.isBeating() || this.writer.canFailOver()) this.request();
 	}
@@ -220,18 +240,22 @@ export class Tails {
 		this.schedule(0);
 	}
 
-	/** Warns that generations lack the changes that wait for a late commit. `detail` names a participant. Does not yield. */
+	/**
+	 * Warns that the log lacks the changes that wait for a slow commit. `detail` names a participant. Does not yield.
+	 */
 	public reportSlowCommit(detail: string): void {
 		this.coverage.report("trade", detail);
 	}
 
-	/** Returns true if the last write of the primary log failed. Does not yield. */
+	/** Returns true if the last write of the MemoryStore log failed. Does not yield. */
 	public isFailing(): boolean {
 		const { primary } = this.writer;
 		return primary.problem !== undefined && !primary.hasOlderCopy;
 	}
 
-	/** Reserves room in the primary log for a logged release. Returns false if it does not fit. Does not yield. */
+	/**
+	 * Reserves room in the MemoryStore log for a session's release. Returns false if it does not fit. Does not yield.
+	 */
 	public reserveMark(slot: TailSlot, bytes: number): boolean {
 		const { slots, releaseBytes, writer } = this;
 		if (writer.primary.hasOlderCopy) return false;
@@ -242,7 +266,7 @@ export class Tails {
 		return false;
 	}
 
-	/** Yields until the primary log has the profile's logged release, for up to 5 s. Returns whether it has. */
+	/** Yields until the MemoryStore log has the session's release, for up to 5 s. Returns whether it has. */
 	public writeMark(slot: TailSlot): boolean {
 		const deadline = this.platform.clock() + TAILS.hold.spill;
 		const wanted = this.round.number + 1;
@@ -250,41 +274,50 @@ export class Tails {
 		return this.changes.until(() => slot.isReleaseStored && this.round.number >= wanted, deadline);
 	}
 
-	/** Makes the next round rewrite the primary log, because MemoryStore may have lost it. Does not yield. */
+	/** Makes the next log write rewrite the MemoryStore key, because MemoryStore may have lost it. Does not yield. */
 	public forget(): void {
 		this.writer.primary.exists = false;
 	}
 
-	/** Sends the next generations to the spill, because a heartbeat has failed. Does not yield. */
+	/** Sends the next log writes to the DataStore, because a heartbeat in MemoryStore has failed. Does not yield. */
 	public skip(): void {
 		this.writer.avoid("primary");
-		// Games alert on this metric, so it is reported even if the spill takes over.
+		// Games alert on this metric, so report the failed heartbeat even if the DataStore log takes over.
 		this.coverage.report("heartbeat");
 		this.changes.tell();
 		if (this.writer.canFailOver()) this.platform.task.spawn(() => this.write(false));
 		else this.coverage.fallBehind();
 	}
 
-	/** Limits how long saves wait for a slow spill, until the returned function is called. Closing drivers use this. */
+	/**
+	 * Limits how long saves wait for a slow DataStore log, until the returned function is called. Closing drivers use
+	 * this.
+	 */
 	public hurry(): () => void {
 		this.hurried += 1;
 		this.changes.tell();
 		return () => (this.hurried -= 1);
 	}
 
-	/** Prevents further rounds. Does not yield. */
+	/** Prevents further log writes. Does not yield. */
 	public stop(): void {
 		this.isStopped = true;
 		this.changes.tell();
 	}
 
-	/** Deletes the log at a clean shutdown. The roster goes last, since sweeps find leftovers through it. Yields. */
+	/**
+	 * Deletes the log at a clean shutdown. The server's roster entry is removed last, since other servers find a
+	 * leftover log through it. Yields.
+	 */
 	public remove(): void {
 		this.changes.until(() => this.phase === "idle");
 		if (this.writer.remove()) this.context.roster.checkOut();
 	}
 
-	/** Leaves the primary log to an older copy of Baton on this server, which cannot share it (rule T1.6). Yields. */
+	/**
+	 * Stops writing the MemoryStore log, because an older copy of Baton on this server writes the same key and cannot
+	 * share it (rule T1.6). Yields.
+	 */
 	public stepAside(): void {
 		const { primary } = this.writer;
 		if (primary.hasOlderCopy) return;
@@ -307,7 +340,7 @@ export class Tails {
 		return !this.isStopped;
 	}
 
-	/** Schedules a round for a caller that waits. All callers share it until it starts. */
+	/** Schedules a log write for a caller that waits. All callers share it until it starts. */
 	private request(): void {
 		const { platform, round } = this;
 		if (this.next.isAwaited) return;
@@ -327,7 +360,7 @@ export class Tails {
 		const run = (): void => {
 			if (this.next === planned) this.write(false);
 		};
-		// Never run the round in this thread: the saves that waited for the last generation must start first.
+		// Never start the next log write in this thread: the saves that waited for the last one must start first.
 		if (seconds > 0) taskLibrary.delay(seconds, run);
 		else taskLibrary.defer(run);
 	}
@@ -341,7 +374,10 @@ export class Tails {
 		return this.writer.write(this.round);
 	}
 
-	/** Records a round's outcome, wakes the saves that waited for it, and starts those that shrink the log. Does not yield. */
+	/**
+	 * Records the outcome of a log write, wakes the saves that waited for it, and starts the saves that shrink the log.
+	 * Does not yield.
+	 */
 	private conclude(outcome: RoundOutcome): void {
 		const { slots, coverage, writer, round } = this;
 		const { built } = writer;

@@ -24,7 +24,7 @@ interface Stored {
 /** What {@link BoundMessages} needs from its transaction. */
 interface Sending {
 	readonly platform: Platform;
-	/** The marker's key. */
+	/** The transaction's id, which is also the key of the marker that holds its outcome. */
 	readonly id: string;
 	readonly commit: Commit;
 	readonly cleanup: Cleanup;
@@ -73,8 +73,8 @@ export class BoundMessages implements TwoPhaseParticipant {
 	};
 
 	/**
-	 * Stops tracking the messages of an undecided transaction, so that whoever finds them checks the marker. Does not
-	 * yield.
+	 * Stops tracking the messages of an undecided transaction. The server that finds them in an inbox then reads the
+	 * outcome from the marker. Does not yield.
 	 */
 	public leave(): void {
 		for (const send of this.sends) {
@@ -128,7 +128,8 @@ export class BoundMessages implements TwoPhaseParticipant {
 			);
 			keeper.meet(key, message);
 		}
-		// If this fails, the marker must stay for whoever finds the message.
+		// If removing the message fails, the transaction's marker must be kept, so that the server that finds the
+		// message can read the outcome.
 		if ((keeper ?? send).messenger.settle(key, message, isCommitted)) cleanup.seenClean();
 	}
 }

@@ -1,15 +1,18 @@
 import { MarkerStore } from "../recovery/markerStore";
 
 /**
- * Removes a transaction's marker once no record needs it.
+ * Removes a transaction's marker, the key that holds its outcome, once no record needs it.
  *
- * Invariant (rule 6.2): the marker is removed only after the decision is acknowledged and every participant was seen
- * without its `Pending`. If that cannot be confirmed, the marker's few bytes stay forever.
+ * Invariant: the marker is removed only after the decision is acknowledged and every participant was seen without its
+ * `Pending`. If that cannot be confirmed, the marker's few bytes stay forever (rule 6.2).
  */
 export class Cleanup {
 	private isDecided = false;
 
-	/** @param left The number of participants and messages that must be seen clean. */
+	/**
+	 * @param left The number of participants and messages that must be confirmed free of the transaction before its
+	 * marker is removed.
+	 */
 	public constructor(
 		private readonly markers: MarkerStore,
 		private readonly id: string,

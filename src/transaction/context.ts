@@ -71,8 +71,8 @@ export class Staging implements TransactionContext {
 	private readonly staged = new Map<object, object>();
 	private isOver = false;
 	/**
-	 * True if a `ctx.edit` function returned a value that rules out an early return, as `(data) => (data.level = 5)`
-	 * does.
+	 * True if a `ctx.edit` function returned a value that shows it ran to its end, as `(data) => (data.level = 5)`
+	 * does. That suppresses the warning about early returns.
 	 */
 	private hasWholeEdit = false;
 

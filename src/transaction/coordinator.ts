@@ -19,8 +19,8 @@ import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "
 import { aborted, undecided, unlessReplayable } from "./txErrors";
 
 /**
- * The copies of an outcome that must fit the write quota: for a single write, for a prepare, and for a prepare plus a
- * kept message.
+ * How many copies of the new data must fit a key's write quota: for a commit in a single write, for a two-phase commit,
+ * and for one whose sender may also have to keep a message.
  */
 const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
 
@@ -34,9 +34,10 @@ export function isChanged({ participant, data, isStamped }: Staged): boolean {
 
 /**
  * Stores a transaction whose data is staged and whose participants are reserved and locked. It prepares each record,
- * writes the marker, and settles each record. A transaction that changes only one record needs a single write.
+ * writes the outcome to a marker key, and settles each record. A transaction that changes only one record needs a
+ * single write.
  *
- * Invariant (invariants I6 and I7): from the first prepare on, the marker alone decides the outcome.
+ * Invariant: from the first prepare on, the marker alone decides the outcome (invariants I6 and I7).
  */
 export class Coordinator {
 	/** The participants and messages whose own step failed, with their errors. */
@@ -49,9 +50,9 @@ export class Coordinator {
 	private readonly holdsUpdates: boolean;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
-	/** Resolves once all earlier changes are stable and logged, so that the sessions may be written. */
+	/** Resolves once all of the server's earlier changes are in the log, so that this commit may write its sessions. */
 	private readonly turn: Waiter<true>;
-	/** Set if the store has permanently rejected the marker's write. */
+	/** Set if the store has permanently rejected the write of the transaction's outcome. */
 	private refused?: BatonError;
 
 	public constructor(
@@ -106,8 +107,8 @@ export class Coordinator {
 		this.extras.hand();
 		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
 		onShown?.();
-		// The game keeps changing drop-in tables in place, so those guests always count as having edits on top (rule
-		// E12).
+		// The game keeps changing a drop-in profile's tables in place, so assume that it has edited the outcome already
+		// (rule E12).
 		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
 		return unlessReplayable(this.commit, this.participants, this.store());
 	}
@@ -136,7 +137,8 @@ export class Coordinator {
 			participants.map((participant) => () => participant.awaitTurn()),
 		);
 		if (!this.isAlone()) {
-			// Log all profiles' data in one generation first, so that the prepares can run in parallel.
+			// Log all profiles' data in one write first, so that the prepares need not each wait for the log and can
+			// run in parallel.
 			const tails = new Set(participants.mapFiltered(({ context }) => context.tails));
 			for (const each of tails) each.writeAhead(true);
 		}
@@ -144,8 +146,8 @@ export class Coordinator {
 	}
 
 	/**
-	 * Runs a step of phase one once it is the commit's turn. A lockless key does not wait, since its lock would expire.
-	 * Yields.
+	 * Runs a prepare step once the server's earlier commits allow it. A lockless key does not wait for them, since its
+	 * lock would expire. Yields.
 	 */
 	private inTurn(participant: Participant, step: () => BatonError | undefined): BatonError | undefined {
 		if (!participant.isLockless) this.turn.wait();
@@ -156,7 +158,10 @@ export class Coordinator {
 		return this.changed.size() < 2 && !this.hasDependents();
 	}
 
-	/** Returns true if messages or held lockless updates also depend on the outcome, so that it needs a marker. */
+	/**
+	 * Returns true if messages or waiting lockless updates also depend on the outcome, so that it must be stored in a
+	 * marker.
+	 */
 	private hasDependents(): boolean {
 		return !this.sends.isEmpty() || this.holdsUpdates;
 	}
@@ -171,8 +176,8 @@ export class Coordinator {
 		const { tx, platform, cleanup } = this;
 		const { markers } = this.participants[0].context;
 		const abort = (): Result<Outcome> => {
-			// No other server can commit, so the abort is certain at once. The marker is only for readers of prepared
-			// records, which would otherwise wait for the transaction to expire.
+			// No other server can commit this transaction, so the abort is certain at once. Write the marker in the
+			// background, only so that readers of prepared records need not wait for the transaction to expire.
 			platform.task.spawn(() => {
 				if (markers.decide(tx.id, "aborted", tx.retry).success) cleanup.decided();
 			});
@@ -185,7 +190,7 @@ export class Coordinator {
 			this.refused = decided.error;
 			return abort();
 		};
-		// A marker does not exist before the decision, so there is nothing to open.
+		// Unlike a trade's journal, a transaction's marker is not created before the decision, so `open` does nothing.
 		return { open: () => undefined, commit, abort };
 	}
 
@@ -244,8 +249,8 @@ export class Coordinator {
 	}
 
 	/**
-	 * Handles a marker write without a response: suspends the participants, and retries in the background until the
-	 * outcome is known.
+	 * Handles a write of the outcome that got no response: suspends the participants, and retries in the background
+	 * until the outcome is known.
 	 */
 	private leaveOpen(cause: BatonError): Result<"committed"> {
 		const open = undecided(this.participants, cause);

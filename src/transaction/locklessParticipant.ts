@@ -35,7 +35,7 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	public readonly view: CommitView = this.profile;
 	/** When the lock was taken, on the platform's clock. */
 	public heldSince = 0;
-	/** The data after the earlier transactions of a shared commit, if they changed it. */
+	/** The data after the earlier transactions that share this commit, if they changed it. */
 	public staged?: object;
 	/** The token of the transaction's lock. Each attempt to take the lock uses a new one. */
 	private token = "";
@@ -87,16 +87,16 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	public hasUnsaved(): boolean {
-		// Taking the lock has flushed all updates.
+		// A lockless profile has no unsaved changes here, because taking the lock has flushed all its updates.
 		return false;
 	}
 
 	public awaitTurn(): void {
-		// Lockless updates do not go through the backlog, so there is nothing to wait for.
+		// Lockless updates are not queued behind other commits, so there is nothing to wait for.
 	}
 
 	public finish(): void {
-		// Later updates just wait for the next flush.
+		// A lockless profile needs no action here, since later updates just wait for its next flush.
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {
@@ -125,8 +125,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 			this.profile.rebase(outcome as DeepReadonly<T>);
 			return { kind: "committed" };
 		}
-		// On a busy key, an earlier try may have been applied and its id already dropped. The result is then unknown,
-		// not `aborted`.
+		// A record remembers only its latest transaction ids. On a busy key, an earlier try may have been applied and
+		// its id already dropped. The result is then unknown, not `aborted`.
 		const isUntraceable = seen.isIdDropped && !this.isUnanswered;
 		return this.notWritten(problem, problem.type === "tx_lock_lost" && !isUntraceable);
 	}
@@ -150,7 +150,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 			() => this.context.store.platform.task.spawn(() => this.checkClean(tx, cleanup, this.token)),
 		);
 		if (result === "committed") this.profile.rebase(outcome as DeepReadonly<T>);
-		// Flush soon, since servers of 0.1 reject the record while its `Pending` has several ids.
+		// Flush soon to remove the `Pending` field, since servers of Baton 0.1 reject the record while that field has
+		// several ids.
 		if ((tx.names?.size() ?? 0) > 1) this.profile.queue.keepUp();
 	}
 
@@ -165,12 +166,12 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 
 	/** Removes the transaction's lock and aborted `Pending` from the record. Returns true if that succeeded. Yields. */
 	private end(tx: Tx): boolean {
-		// Name the abort only after a prepare. An earlier release of the lock could arrive late, and would then drop a
-		// later `Pending`.
+		// Tell the write to drop this transaction's `Pending` only if a prepare was sent. A lock release from before
+		// the prepare could arrive late, and would then drop a valid `Pending`.
 		const aborted = this.isPrepared ? { id: tx.id, outcome: "aborted" as const } : undefined;
 		const request = { token: this.token, aborted };
 		const ended = this.profile.step(tx.retry, (value) => endLockless(value, request));
-		// If the write failed, the lock is now an orphan, which this server's next write removes.
+		// If the write failed, the lock stays on the record without an owner. This server's next write removes it.
 		this.unlocked();
 		return ended.success;
 	}

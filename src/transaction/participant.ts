@@ -9,15 +9,18 @@ import { Reservable } from "./whileReserved";
 
 /** The id and settings of a running transaction. */
 export interface Tx {
-	/** A GUID: the marker's key. */
+	/** A GUID, which is also the key of the marker that holds the transaction's outcome. */
 	readonly id: string;
 	readonly retry: Retry;
 	/**
-	 * The `id` options that the current record must remember. Only a lockless record in a shared commit gets more than
-	 * one.
+	 * The values of the `id` option that the current record must remember. Only a lockless record that several
+	 * transactions commit together gets more than one.
 	 */
 	readonly names?: ReadonlyArray<string>;
-	/** Seconds that other servers wait for its `Pending`, if that differs from the default. */
+	/**
+	 * Seconds that other servers wait for the transaction to finish before they abort it, if that differs from the
+	 * default.
+	 */
 	readonly ttlSeconds?: number;
 	/** The lifetime in seconds of its locks on lockless keys, if that differs from the default. */
 	readonly lockTtlSeconds?: number;
@@ -68,11 +71,16 @@ export interface Participant extends Reservable {
 	giveBack(tx: Tx): void;
 	/** Applies the stored decision to the profile in memory. Its next write resolves the record's `Pending`. */
 	settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void;
-	/** Lets this participant's later edits be stored, even while others are still settling. */
+	/**
+	 * Allows the edits made since `commit` began to be saved for this participant, even while others are still
+	 * settling.
+	 */
 	finish(commit: Commit): void;
 	/** Stops saving the profile's data while the outcome is unknown. */
 	suspend(why: BatonError): void;
-	/** Ends the suspension, after a repeated {@link writeAlone} has returned a result. */
+	/**
+	 * Lets the profile be saved again after {@link suspend}, once a repeated {@link writeAlone} has shown the outcome.
+	 */
 	resume(): void;
 	/** Returns true once the profile is closed, and so no longer waits for the outcome. */
 	hasEnded(): boolean;

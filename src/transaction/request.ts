@@ -36,11 +36,11 @@ export class TxRequest {
 	public participants: ReadonlyArray<Participant> = [];
 	public sessions: ReadonlyArray<SessionParticipant<object>> = [];
 	public lockless: ReadonlyArray<LocklessParticipant<object>> = [];
-	/** True once a commit has taken it from the queue. From then on, only that commit may reply to it. */
+	/** True once a commit has taken this request from the queue. From then on, only that commit may reply to it. */
 	public isRunning = false;
-	/** True once its function has been called. */
+	/** True once the game's function for this transaction has been called. */
 	public hasRun = false;
-	/** True if it must not share a commit with other transactions. */
+	/** True if this transaction must not share a commit with other transactions. */
 	public isSolo = false;
 	private isReserved = false;
 
@@ -64,21 +64,22 @@ export class TxRequest {
 		this.lockless = this.participants.filter(
 			(each): each is LocklessParticipant<object> => each instanceof LocklessParticipant,
 		);
-		// Called inside the function of another transaction on the same key, this one would wait forever.
+		// A transaction that is started inside the function of another on the same lockless key would wait forever, so
+		// throw instead.
 		const nested = this.lockless.find(({ profile }) => profile.isDeciding());
 		const problem = nested !== undefined ? busy(nested) : reserveAll(this.sessions, busy);
 		this.isReserved = problem === undefined;
 		return problem;
 	}
 
-	/** Ends the reservation of its sessions, if it has one. Does not yield. */
+	/** Ends the reservation of this request's sessions, if they are reserved. Does not yield. */
 	public unreserve(): void {
 		if (!this.isReserved) return;
 		this.isReserved = false;
 		for (const session of this.sessions) session.unreserve();
 	}
 
-	/** Returns an error if one of its profiles can no longer take part. Does not yield. */
+	/** Returns an error if one of this request's profiles can no longer take part. Does not yield. */
 	public closedError(): BatonError | undefined {
 		for (const participant of this.participants) {
 			const closed = participant.reserveError();
@@ -103,7 +104,8 @@ export class TxRequest {
 	}
 
 	/**
-	 * Returns true if a commit of both would store two ids while servers of 0.1 may be running. Those cannot read that.
+	 * Returns true if a commit of both requests would store two ids in one record while servers of Baton 0.1 may be
+	 * running. Those cannot read such a record.
 	 */
 	public needsFenceWith(other: TxRequest): boolean {
 		const hasIds = this.settings.once !== undefined && other.settings.once !== undefined;

@@ -72,7 +72,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 	}
 
 	public giveBack(): void {
-		// There is no transaction lock to release, since the session holds the lock.
+		// A session-locked profile takes no transaction lock, so there is nothing to release.
 	}
 
 	public settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void {
@@ -82,7 +82,8 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		profile.noteDecided(
 			{ id: tx.id, outcome: result },
 			() => taskLibrary.spawn(() => cleanup.seenClean()),
-			// A session ends only once its lock is gone, so no late prepare can arrive and no token is needed.
+			// Check the record without a lock token: a session ends only once its lock is gone, so no late prepare can
+			// arrive.
 			() => taskLibrary.spawn(() => this.checkClean(tx, cleanup)),
 		);
 		if (result === "committed") {
@@ -94,7 +95,8 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 	}
 
 	public suspend(why: BatonError): void {
-		// The marker's write may still be applied, so the shutdown must leave the heartbeat in place.
+		// The write of the outcome may still be applied, so a shutdown must not remove this server's heartbeat. Other
+		// servers would otherwise recover too early.
 		this.profile.context.trades.noteUnanswered();
 		this.profile.suspend(why);
 	}

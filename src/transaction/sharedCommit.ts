@@ -14,7 +14,10 @@ import { aborted, behindStuck, busy, undecided } from "./txErrors";
 import { giveAllBack } from "./txLocks";
 import { mayBeStored, whileDeciding } from "./whileReserved";
 
-/** The reply for each request of a commit. A request without one may run again, and `solo` means in its own commit. */
+/**
+ * The reply for each request in a commit. A request without a reply may run again. `solo` means that it must run again
+ * in a commit of its own.
+ */
 export type Replies = ReadonlyMap<TxRequest, Reply | "solo">;
 
 /** A request whose function has finished without cancelling. */
@@ -56,7 +59,8 @@ export class SharedCommit {
 	public run(members: ReadonlyArray<TxRequest>): Replies {
 		for (const member of members) {
 			this.addMember(member);
-			// A later member's function must not edit a profile whose outcome is staged.
+			// Once a request's outcome is staged, make its profiles reject edits from the functions of later requests
+			// in this commit.
 			setPhase(member, this.writers.some(({ request }) => request === member) ? "deciding" : "shared");
 		}
 		for (const { request } of this.writers) setPhase(request, "frozen");
@@ -73,7 +77,8 @@ export class SharedCommit {
 		} else if (once !== undefined && member.participants.some((each) => each.ids().includes(once))) {
 			this.replies.set(member, COMMITTED);
 		} else if (this.keys.isEmpty() && backlogOf(this.platform).isStuck()) {
-			// With a lockless key, taking its lock has just shown that the store works.
+			// Fail because an earlier commit is stuck. A request with a lockless key is exempt, since taking its lock
+			// has just shown that the store works.
 			this.replies.set(member, failWith(behindStuck(member.participants[0])));
 		} else {
 			const reply = this.stage(member);
@@ -102,13 +107,14 @@ export class SharedCommit {
 		staging.finish(isOk && decided, this.extras.hasChangedOthers);
 		if (!isOk) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
-		// Check the quota again. The request waited for only one write's worth, or saves used some while the locks were
-		// taken.
+		// Check the write quota again. The request has waited for only one write's worth, and saves may have used some
+		// while the locks were taken.
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
 		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
 		staging.refused ??= this.extras.collect();
 		const shares = staging.result(once !== undefined);
-		// Check the quota of unlisted profiles now, so that a shortage fails only this request.
+		// Check the write quota of profiles that the function edited without listing them, so that a shortage fails
+		// only this request and not the whole commit.
 		if (this.extras.hasChangedOthers)
 			staging.refused ??= new Coordinator(
 				this.platform,
@@ -143,7 +149,7 @@ export class SharedCommit {
 		const coordinator = new Coordinator(platform, tx, this.shares, this.extras, sends);
 		if (writers.size() > 1 && coordinator.sizeProblem() !== undefined) {
 			this.extras.undoAll();
-			// Together they are too large, but some may fit in commits of their own.
+			// The requests are too large for one commit, but some may fit in commits of their own.
 			for (const { request } of writers) replies.set(request, "solo");
 			return giveAllBack(platform, tx, this.keys);
 		}
@@ -161,7 +167,8 @@ export class SharedCommit {
 		const causeOf = ({ request, sends }: Writer): BatonError | undefined =>
 			[...request.sessions, ...sends].mapFiltered((part) => failures.get(part))[0];
 		const hasCulprit = this.writers.some((writer) => causeOf(writer) !== undefined);
-		// A request's step also gives up when a lockless key fails. Then that key is the cause, not the step.
+		// A request's own write also gives up when a shared lockless key fails. In that case the key is the cause of
+		// the abort, not that request.
 		const isOwnFirst = this.writers.some((writer) => causeOf(writer) === cause);
 		for (const writer of this.writers) {
 			const { request } = writer;

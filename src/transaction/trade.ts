@@ -135,8 +135,8 @@ function tradeReserved<T extends object>(
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
 	const byMarker = coordinatorOf(trading, guid, extras);
-	// If the trade has to queue, prefer a marker. It blocks the backlog for two rounds of writes, and a journal for
-	// four.
+	// If other commits are already waiting, store the trade like a transaction instead of through a journal. That
+	// delays the server's other changes for two rounds of writes instead of four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
@@ -199,7 +199,8 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 		commit.undo();
 		return err(off(profiles, closed));
 	}
-	// The prepares need a generation with both players' data, which can be written while the journal is.
+	// Both players' data must be in the log before their records are prepared. Start that log write now, so that it
+	// overlaps with creating the journal.
 	for (const profile of profiles) profile.startWritingAhead();
 	const ending = runTwoPhase(
 		context.store.platform,
@@ -210,7 +211,8 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
-	// Retry the failed settles. One may have given up before the first edit arrived, while the other was still trying.
+	// If the game has edited the outcome, retry the writes that failed to apply it. One may have given up before the
+	// first edit arrived, while the other was still trying.
 	if (commit.hasEditsOnTop()) {
 		runAll(
 			context.store.platform,
@@ -227,7 +229,7 @@ function unsettledOf<T extends object>({ participants }: Trading<T>): ReadonlyAr
 	return participants.filter((each) => each.isSent && !each.settled && !each.lost);
 }
 
-/** Returns one participant's prepare and settle steps for `runTwoPhase`. */
+/** Returns one participant's prepare and settle steps, for `runTwoPhase`. */
 function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: TradeParticipant<T>): TwoPhaseParticipant {
 	return {
 		prepare: () => {
@@ -241,7 +243,7 @@ function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: Tra
 	};
 }
 
-/** Ends the sessions that are not settled, and removes the journal once no record needs it. */
+/** Ends the sessions whose records did not get the trade's outcome, and removes the journal once no record needs it. */
 function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
 	const { context, pointer } = trading;
 	for (const { profile } of open) profile.bar();
@@ -251,8 +253,9 @@ function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<Trade
 }
 
 /**
- * Removes the journal after a failed settle. That write may still be applied, and then no load would ever find the
- * journal. So this waits until the unsettled sessions have ended, and checks their records itself. Does not yield.
+ * Removes the journal after the write that applies the outcome to a record has failed. That write may still be applied,
+ * and then no load would ever find the journal. So this waits until those sessions have ended, and checks their records
+ * itself. Does not yield.
  */
 function clearUpLater<T extends object>(
 	{ context, pointer, participants }: Trading<T>,

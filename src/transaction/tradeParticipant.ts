@@ -20,18 +20,18 @@ export type ParticipantAnswer = { readonly kind: "written" } | { readonly kind: 
  * prepare cannot be applied.
  */
 export class TradeParticipant<T extends object> {
-	/** True once its prepare was sent. */
+	/** True once the write that points this player's record to the journal was sent. */
 	public isSent = false;
-	/** True once its settle has succeeded. */
+	/** True once the trade's outcome has been applied to this player's record. */
 	public settled = false;
 	/**
-	 * True if its lock was lost. The new holder has settled the trade first, and no write of this session can be
-	 * applied.
+	 * True if this player's session lock was lost. The new holder has resolved the trade first, and no write of this
+	 * session can be applied.
 	 */
 	public lost = false;
-	/** True if a trade with the same id was already committed on its record. */
+	/** True if a trade with the same id was already committed on this player's record. */
 	public isDuplicate = false;
-	/** The data that its prepare carried, unless the store rejected that data. */
+	/** The data that this player's prepare write carried, unless the store rejected that data. */
 	private prepared?: DataPart;
 
 	public constructor(
@@ -45,7 +45,7 @@ export class TradeParticipant<T extends object> {
 		return !this.lost && this.profile.leftError() !== undefined;
 	}
 
-	/** Returns its journal entry: its data and trade ids after the trade. */
+	/** Returns this player's entry for the journal: the data and trade ids after the trade. */
 	public entry(id: string): JournalEntry {
 		return { Data: this.outcome, Seen: withId(this.profile.ids, id) };
 	}

@@ -7,7 +7,10 @@ import { runAll } from "../util/parallel";
 
 /** The record that decides a two-phase commit: a trade's journal or a transaction's marker. */
 export interface DecisionRecord {
-	/** Creates it, before any prepare. Yields. Returns an error if the commit cannot begin. */
+	/**
+	 * Creates the decision record, before any participant is prepared. Yields. Returns an error if the commit cannot
+	 * begin.
+	 */
 	readonly open: () => BatonError | undefined;
 	/**
 	 * Tries to commit by compare-and-set, which races with aborts by other servers. Yields. An error means the outcome

@@ -27,8 +27,8 @@ export function undecided(
 }
 
 /**
- * Turns `aborted` into `undecided` if the outcome was in a redo record, since another server may still store it (rule
- * E20).
+ * Turns `aborted` into `undecided` if the outcome was logged in a redo record, since another server may still store it
+ * from there (rule E20).
  */
 export function unlessReplayable<R>(
 	commit: { mayBeReplayed(): boolean },
@@ -61,10 +61,13 @@ export function behindStuck({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
-/** A record that holds this many rejected messages can send no more, so that it cannot grow without limit. */
+/**
+ * A record that holds this many messages for players whose inboxes were full can send no more, so that it cannot grow
+ * without limit.
+ */
 const MAX_KEPT = 3;
 
-/** Returns an error if the sender's record could not hold another rejected message. */
+/** Returns an error if the sender's record could not keep another message, should the recipient's inbox reject it. */
 export function keptProblem(sender: Named & { keptCount(): number }): BatonError | undefined {
 	if (sender.keptCount() < MAX_KEPT) return undefined;
 	const { key, context } = sender;

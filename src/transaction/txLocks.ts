@@ -70,7 +70,7 @@ function takeInOrder(
 			tx,
 			ordered.filter((_, index) => index > held),
 		);
-		// Skip the key's queue if other locks are held, since they would expire while waiting.
+		// Wait in the key's queue only if no other lock is held, since those locks would expire meanwhile.
 		const waited = ordered[held].lock(tx, true, { ...bound, skipsLine: held > 0 });
 		if (!waited.success) return waited.error;
 		held += 1;

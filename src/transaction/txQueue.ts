@@ -79,8 +79,8 @@ class TxQueue {
 	}
 
 	/**
-	 * Returns the requests that can share the leader's locks now, without overtaking any other. The leader itself may
-	 * be gone.
+	 * Returns the queued requests that can share the locks taken for `leader`, without overtaking any other request.
+	 * `leader` itself may have left the queue.
 	 */
 	private groupOf(leader: TxRequest): ReadonlyArray<TxRequest> {
 		if (leader.lockless.isEmpty()) return [leader];
@@ -111,7 +111,7 @@ class TxQueue {
 			else this.answer(member, reply);
 		}
 		if (keys.isEmpty()) return;
-		// Deferred, so that a `save` of the key gets its turn between two commits.
+		// Start the next commit in a deferred thread, so that a `save` of the key gets its turn between two commits.
 		this.platform.task.defer(() => {
 			for (const { profile } of keys) this.inUse.delete(profile);
 			this.startDue();
@@ -124,15 +124,17 @@ class TxQueue {
 		for (const key of keys) key.awaitWrites();
 		const closed = leader.closedError();
 		if (closed !== undefined) {
-			// Many refusals in one frame would pass Roblox's limit of 80 nested `task.defer`s.
+			// Wait a frame if there are lockless keys. Many commits that fail at once would otherwise exceed Roblox's
+			// limit of 80 nested `task.defer` calls.
 			if (!keys.isEmpty()) platform.task.wait();
 			return this.refuse([leader], closed);
 		}
-		// Other servers may hold the locks for a minute. Sessions are edited and saved normally meanwhile.
+		// Waiting for the locks can take a minute, so the sessions are edited and saved normally meanwhile. Stop if no
+		// request needs the locks any more.
 		const isWanted = (): boolean => this.groupOf(leader).some((each) => each.closedError() === undefined);
 		const problem = takeLocks(platform, tx, keys, isWanted);
 		const members = this.groupOf(leader);
-		// On a timeout, fail only the leader. Later requests still have time to wait.
+		// On a timeout, fail only the request that began the wait. Later requests still have time left.
 		if (problem !== undefined) return this.refuse(problem.type === "busy" ? [leader] : members, problem);
 		for (const member of members) member.isRunning = true;
 		return new SharedCommit(platform, tx, keys, extras).run(members);

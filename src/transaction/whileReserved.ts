@@ -65,7 +65,10 @@ export function whileReserved<P extends Reservable, R>(
 	});
 }
 
-/** Runs a commit, and then ends its `extras` with the result. Yields. Rethrows the errors of `body`. */
+/**
+ * Runs a commit, and then tells `extras` the result, so that changes to unlisted profiles are kept or undone with it.
+ * Yields. Rethrows the errors of `body`.
+ */
 export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
 	const [isOk, result] = pcall(body);
 	extras.end(isOk && mayBeStored(result));
@@ -90,7 +93,8 @@ export function whileDeciding<R>(
 	decider: Decider,
 	decide: () => R,
 ): R {
-	// Scan before the function reads any data, since a scan runs the game's listeners.
+	// Scan the drop-ins' tables before the function reads any data, since a scan runs the game's listeners, which may
+	// change it.
 	backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decider, decide);

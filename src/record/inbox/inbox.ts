@@ -59,8 +59,8 @@ export function withOne(
 	bytesOf: (message: StoredMessage) => number,
 ): StoredRecord | undefined {
 	const { Inbox = [] } = record.Meta;
-	// Kept messages do not count towards the limits. Otherwise two players who keep messages for each other would block
-	// each other.
+	// Do not count undelivered outgoing messages toward the inbox limit. Otherwise two players who hold messages for
+	// each other would block each other.
 	const inbox = [...Inbox.filter((each) => !isKept(each)), message];
 	const bytes = inbox.reduce((sum, each) => sum + bytesOf(each), 0);
 	const fits = inbox.size() <= MAX_MESSAGES && bytes <= MAX_BYTES && hasRoomFor(message.Id, idsOf(record));

@@ -43,8 +43,8 @@ export function keep(
 }
 
 /**
- * Gives transaction `via` the sole right to deliver a kept message, if the `aborted` transaction still has that right.
- * Pure.
+ * Gives transaction `via` the sole right to deliver a message that its sender is holding, provided that the `aborted`
+ * transaction still has that right. Pure.
  */
 export function claimKept(value: unknown, id: string, aborted: string | undefined, via: string): KeptDecision {
 	const record = recordIn(value);
@@ -61,7 +61,7 @@ export function claimKept(value: unknown, id: string, aborted: string | undefine
 	};
 }
 
-/** Removes a kept message from its sender's inbox, once it has been delivered. Pure. */
+/** Removes an outgoing message from its sender's inbox once it has been delivered. Pure. */
 export function dropKept(value: unknown, id: string): KeptDecision {
 	const record = recordIn(value);
 	const inbox = record?.Meta.Inbox ?? [];

@@ -29,7 +29,9 @@ export interface Delivery<T extends object> extends Delivered {
 	readonly refused: ReadonlyArray<StoredMessage>;
 }
 
-/** A record's validated data. `taken` are the messages that had to be applied to make it valid. */
+/**
+ * A record's validated data. `taken` lists inbox messages that were applied because the data was invalid without them.
+ */
 export type Opened<T extends object> = GatedData<T> & Pick<Delivered, "taken">;
 
 /**

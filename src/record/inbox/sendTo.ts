@@ -28,7 +28,7 @@ export interface SendRequest extends RecordRules {
 	readonly isSentAgain?: boolean;
 	/** The sender. It takes no lock, but must respect another library's lock on a value that it would import. */
 	readonly claim: Claim;
-	/** See `Knowledge.elsewhere`. */
+	/** The recipient's data from the old library's own store, with which a new record starts. */
 	readonly elsewhere?: FoundElsewhere;
 	readonly keyInfo?: LegacyKeyInfo;
 	/** The size of a message, in bytes of JSON text. Pure. */
@@ -73,7 +73,7 @@ function applied(record: StoredRecord, updatedTime: number | undefined, request:
 	const delivered = request.deliver(record);
 	if (!delivered.success || delivered.value.taken.isEmpty()) return record;
 	const after = withDelivered(record, delivered.value);
-	// Clear `ReleasedToken`, so that the last session cannot resume with its outdated data.
+	// Clear `ReleasedToken`, so that the server that last held the record cannot resume its session with outdated data.
 	return { ...after, Meta: { ...after.Meta, ReleasedToken: undefined } };
 }
 

@@ -6,20 +6,29 @@ import { LiveData } from "../liveData";
 import { IDLE, RedoEvent, RedoState, redoTransition } from "./state";
 import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
 
-/** A redo part stays valid for this many more writes. An outage causes about 20 a minute, and each generation renews it. */
+/**
+ * The number of further writes for which a session's data in a redo record stays valid. An outage causes about 20
+ * writes a minute, and each log write renews the range.
+ */
 const VALID_WRITES = 100;
 
-/** One session's share of a redo record, before it is encoded as a patch. */
+/**
+ * One session's data for a redo record, which lets another server finish a slow commit after a crash. It is encoded as
+ * a patch before it is logged.
+ */
 export interface RedoPart {
-	/** The data that a replay stores. */
+	/** The data that another server stores when it replays the redo record. */
 	readonly data: object;
 	/** The data before and after the commit. The stored record may hold either, so the patch must apply to both. */
 	readonly bases: ReadonlyArray<object>;
-	/** The sequence numbers of the lock for which the part is valid. */
+	/**
+	 * The write sequence numbers for which this data may be replayed. A record whose lock has a number outside them has
+	 * newer data.
+	 */
 	readonly ranges: StoredTail["L"];
-	/** The number of parts in the redo record. */
+	/** The number of sessions in the redo record. A replay must find all of them. */
 	readonly size: number;
-	/** The ids that the commit adds to the record. */
+	/** The transaction ids that the commit adds to the profile's record. */
 	readonly ids?: ReadonlyArray<string>;
 }
 
@@ -32,14 +41,15 @@ export interface RedoHost {
 }
 
 /**
- * Issues one session's redo parts, and invalidates them when they are no longer needed. No method yields.
+ * Supplies one session's part of a redo record, and invalidates that part when it is no longer needed. No method
+ * yields.
  *
- * Invariants (rule E17): a part stays valid for every write of its commit, and no write with newer data than the part has a
- * sequence number inside the part's range.
+ * Invariants: a part stays valid for every write of its commit, and no write with newer data than the part has a
+ * sequence number inside the part's range (rule E17).
  */
 export class RedoParticipant {
 	private state: RedoState = IDLE;
-	/** The session's registration with the tracker, while it is in a commit. */
+	/** The session's registration with the server's `RedoTracker`, while it is in a commit. */
 	private member?: RedoMember & { readonly commit: Commit };
 	private readonly tracker: RedoTracker;
 
@@ -62,7 +72,9 @@ export class RedoParticipant {
 		this.tracker.add(this.member);
 	}
 
-	/** Logs the redo record without waiting for the next heartbeat, or warns that there can be none. */
+	/**
+	 * Called once the session's commit has taken over 5 s. Logs a redo record at once, or warns that none is possible.
+	 */
 	public onCommitLate(): void {
 		const commit = this.member?.commit;
 		if (commit !== undefined && this.tracker.planFor(commit).kind === "ready") this.host.context.tails?.catchUp();
@@ -76,7 +88,7 @@ export class RedoParticipant {
 	}
 
 	public onDataStable(hasNewData: boolean): void {
-		// Every edit calls this, and the event matters in only one state.
+		// Every edit calls this, so skip the state transition unless a redo part is waiting to be invalidated.
 		if (this.state.kind === "draining") this.dispatch({ kind: "dataStable", hasNewData });
 	}
 
@@ -87,7 +99,8 @@ export class RedoParticipant {
 		if (commit?.stage !== "late") return undefined;
 		const plan = tracker.planFor(commit);
 		if (plan.kind !== "ready") {
-			// If a record was planned earlier, `onCommitLate` did not warn.
+			// A redo record was planned for this commit but is no longer possible. Warn now, since `onCommitLate` did
+			// not.
 			if (this.state.kind !== "committing") this.reportUnprotected();
 			return undefined;
 		}

@@ -1,20 +1,23 @@
-/** What {@link planRedo} needs to know about one session in a late commit. */
+/** What {@link planRedo} needs to know about one session whose commit has taken over 5 s. */
 export interface LateSession {
-	/** The store of the session's transaction markers. Undefined if other servers cannot read its tail or its record. */
+	/**
+	 * The store that holds the outcomes of the session's transactions. Undefined if other servers cannot read the
+	 * session's log or record.
+	 */
 	readonly markers: object | undefined;
 	/** False if its commit includes a lockless key or a message, or has lost a participant. */
 	readonly isCommitRedoable: boolean;
 }
 
-/** Whether the next generation gets a redo record. `size` is the number of sessions in it. */
+/** Whether the next log write includes a redo record. `size` is the number of sessions in it. */
 export type RedoPlan =
 	| { readonly kind: "none" }
 	| { readonly kind: "ready"; readonly size: number }
 	| { readonly kind: "blocked"; readonly by: "unloggedSession" | "differentMarkers" | "commit" };
 
 /**
- * Plans one redo record for all sessions in late commits, or none at all (rule E15). A record for only some of them could
- * store one half of a transfer between two sessions. Pure.
+ * Plans one redo record for all sessions whose commits have taken over 5 s, or none at all. A record for only some of
+ * them could store one half of a transfer between two sessions (rule E15). Pure.
  */
 export function planRedo(sessions: ReadonlyArray<LateSession>): RedoPlan {
 	if (sessions.isEmpty()) return { kind: "none" };

@@ -1,35 +1,47 @@
 import { invariant } from "../../util/invariant";
 
-/** Describes the redo parts that a session has handed to the log during one commit. */
+/** Summarizes what a session has written to the log for a redo record during one commit. */
 interface Issued {
-	/** The highest sequence number of the session's lock for which those parts are valid (rule E17). */
+	/**
+	 * Another server may replay the logged data as long as the record's write sequence number is at most this (rule
+	 * E17).
+	 */
 	readonly lastSeq: number;
-	/** True if a part contained edits on top of the commit's outcome. */
+	/** True if the logged data included edits that the game made after it saw the commit's outcome. */
 	readonly hasEdits: boolean;
 }
 
 /** One session's position in the life cycle of a redo record. */
 export type RedoState =
-	/** The session is in no commit, and no redo part of it is valid. */
+	/** The session is in no commit, and the log holds no redo data of it that could still be replayed. */
 	| { readonly kind: "idle" }
 	/** The session is in a commit for which no redo record has been planned. */
 	| { readonly kind: "committing" }
-	/** The commit is late and a redo record is planned, but the session has issued no part yet. */
+	/** The commit has taken over 5 s and a redo record is planned, but the session's data is not in it yet. */
 	| { readonly kind: "planned" }
-	/** Another server may replay the session's part at any time. */
+	/** The session's data is in a redo record, which another server may replay at any time. */
 	| ({ readonly kind: "issued" } & Issued)
-	/** The commit is over, but the part must stay valid: a partner's edits may be stored nowhere else yet. */
+	/**
+	 * The commit is over, but the session's data in the redo record must stay replayable: another participant's edits
+	 * may be stored nowhere else yet.
+	 */
 	| ({ readonly kind: "draining" } & Issued);
 
 export type RedoEvent =
 	| { readonly kind: "commitBegan" | "planned" | "commitEnded" }
 	| ({ readonly kind: "issued" } & Issued)
-	/** A change has become stable, so saves may store it. `hasNewData` is false if the data is the same as before. */
+	/**
+	 * A change no longer waits for a commit, so saves may store it. `hasNewData` is false if the data is the same as
+	 * before.
+	 */
 	| { readonly kind: "dataStable"; readonly hasNewData: boolean };
 
 export interface RedoTransition {
 	readonly state: RedoState;
-	/** If set, the next write must be numbered above this, or a replay could overwrite a newer save (rule E17). */
+	/**
+	 * If set, the session's next write must have a higher sequence number than this. Otherwise replaying the redo
+	 * record could overwrite that newer save (rule E17).
+	 */
 	readonly skipTo?: number;
 }
 
@@ -55,7 +67,8 @@ export function redoTransition(state: RedoState, event: RedoEvent): RedoTransiti
 		case "commitEnded":
 			return { state: state.kind === "issued" ? { ...state, kind: "draining" } : IDLE };
 		case "dataStable":
-			// A drop-in's tables count as edited even if they are unchanged (rule E12), so `hasEdits` is enough.
+			// A drop-in's tables count as edited even if they are unchanged, so `hasEdits` covers them without a
+			// separate check (rule E12).
 			if (state.kind !== "draining" || !(event.hasNewData || state.hasEdits)) return { state };
 			return { state: IDLE, skipTo: state.lastSeq };
 	}

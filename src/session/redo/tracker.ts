@@ -14,9 +14,12 @@ export interface RedoCommit {
 /** A session that is in a commit. No function yields. */
 export interface RedoMember {
 	readonly commit: RedoCommit;
-	/** See `LateSession.markers`. */
+	/**
+	 * Returns the store that holds the outcomes of the session's transactions, or undefined if other servers cannot
+	 * read its log or record.
+	 */
 	readonly markers: () => object | undefined;
-	/** Marks the session's tail as changed. Must not run game code. */
+	/** Makes the next log write collect this session's changes again. Must not run game code. */
 	readonly touchTail: () => void;
 	/** Called when a redo record is planned for `commit`. */
 	readonly onPlanned: () => void;
@@ -25,12 +28,15 @@ export interface RedoMember {
 /**
  * Plans a server's redo record, and keeps its parts consistent. No method yields.
  *
- * Invariant: whenever the record changes, the tails of all its sessions are marked as changed in the same frame (rule E16).
- * A generation therefore never mixes parts from different moments.
+ * Invariant: whenever the redo record changes, all its sessions are marked for the next log write in the same frame.
+ * One log write therefore never mixes sessions' data from different moments (rule E16).
  */
 export class RedoTracker {
 	private readonly members = new Array<RedoMember>();
-	/** The commits whose outcome was in a redo part. They are asked after their sessions have left (rule E20). */
+	/**
+	 * The commits whose outcome was logged in a redo record. The set outlives their sessions, because an aborting
+	 * commit checks it afterwards (rule E20).
+	 */
 	private readonly issuedOutcomes = new WeakSet<RedoCommit>();
 
 	public add(member: RedoMember): void {
@@ -42,12 +48,18 @@ export class RedoTracker {
 		this.members.remove(this.members.indexOf(member));
 	}
 
-	/** Call this when the data or the outcome of a late commit changes, so that the next generation rebuilds every part. */
+	/**
+	 * Call this when the data or the outcome of a slow commit changes, so that the next log write rebuilds the whole
+	 * redo record.
+	 */
 	public touch(): void {
 		for (const { commit, touchTail } of this.members) if (commit.stage === "late") touchTail();
 	}
 
-	/** Plans the redo record for the current late commits. If there is one, tells the sessions of `commit`. */
+	/**
+	 * Plans the redo record for all commits that have taken over 5 s. If one is possible, notifies the sessions of
+	 * `commit`.
+	 */
 	public planFor(commit: RedoCommit): RedoPlan {
 		const late = this.members.filter((member) => member.commit.stage === "late");
 		const plan = planRedo(
