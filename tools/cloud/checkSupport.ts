@@ -62,7 +62,7 @@ export async function checkIncident(scene: DeskScene): Promise<void> {
 
 	assert.deepEqual((await bulk("erase", "--purge")).counts, { done: 60, duplicate: 1, nothing: 1 });
 	assert.equal(await scene.read("?prefix=Player_"), '{"keys":[]}');
-	assert.match((await scene.baton("look", "1001", "--at", time)).output, /no version is kept/);
+	assert.match((await scene.baton("look", "1001", "--at", time)).output, /no version exists/);
 	// As after a backup: the log knows the erasure, and the record is there.
 	await scene.player(1001, '{"coins":1}');
 	assert.deepEqual((await bulk("erase", "--purge")).counts, { done: 1, repeated: 60, duplicate: 1 });

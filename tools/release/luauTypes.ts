@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import ts from "typescript";
 import { StepFailure } from "../lib/failure.ts";
@@ -179,8 +179,8 @@ export class LuauTypeWriter {
 	}
 
 	private imported(from: ts.SourceFile, specifier: ts.Expression): ts.SourceFile {
-		const path = (specifier as ts.StringLiteral).text;
-		return this.open(`${join(dirname(from.fileName), path)}.ts`);
+		const path = join(dirname(from.fileName), (specifier as ts.StringLiteral).text);
+		return this.open(existsSync(`${path}.ts`) ? `${path}.ts` : join(path, "index.ts"));
 	}
 
 	private find(file: ts.SourceFile, name: string): Declaration {
