@@ -40,7 +40,10 @@ const UNDECIDED_SECONDS = 3600;
  */
 interface PostValue {
 	readonly Updates: ReadonlyArray<GlobalUpdate>;
-	/** The data for a recipient that has none yet. Without data, ProfileStore would drop the waiting messages. */
+	/**
+	 * The initial `Data`, in case the messages go to a player who has no record yet. ProfileStore replaces a record
+	 * without `Data`, which would drop them.
+	 */
 	readonly Template: object;
 }
 

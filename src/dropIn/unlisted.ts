@@ -42,8 +42,8 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): 
 }
 
 /**
- * Returns a watcher that detects which drop-in profiles a commit's function changes without listing them, and adds
- * those to the commit. Does not yield.
+ * Call this before a commit's function runs, and call the returned function afterwards. That finds the drop-in profiles
+ * that the function has changed without listing them, and adds them to the commit. Does not yield.
  */
 export function watchUnlisted(
 	platform: Platform,

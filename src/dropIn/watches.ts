@@ -15,6 +15,8 @@ export interface Watch {
 /**
  * Keeps the latest record of each key that a store is loading or has open, because ProfileStore's API exposes stored
  * fields and `KeyInfo` to the game. No method yields.
+ *
+ * Invariant: a response that arrives late never replaces a newer record.
  */
 export class Watches {
 	public readonly byKey = new Map<string, Watch>();

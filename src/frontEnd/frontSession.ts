@@ -68,8 +68,9 @@ export class FrontSession {
 	}
 
 	/**
-	 * Returns false once the release has taken its final snapshot, or a trade has failed. After a failed trade the
-	 * game's tables still contain the trade, so they must not be saved.
+	 * Returns true while new snapshots of the game's tables are still saved. That ends with the release's final
+	 * snapshot, or when a trade fails: its function has changed the tables in place, so they hold an outcome that was
+	 * never stored.
 	 */
 	public takesChanges(): boolean {
 		const { session } = this;

@@ -106,8 +106,8 @@ export class HolderWatch {
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
-		// If the holder has no log in MemoryStore, count only silence since this lock was written, because that write
-		// showed that it was alive.
+		// If the holder has no log in MemoryStore, count only silence since this version of the lock was first seen,
+		// because its write showed that the holder was alive.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
 		return evidenceOf(life, death, lock);
 	}

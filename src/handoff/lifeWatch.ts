@@ -84,11 +84,11 @@ export interface Silence {
 export class LifeWatch {
 	public death?: Death;
 	/**
-	 * The other server's MemoryStore log as last read. Even an old copy shows which locks it has released there,
-	 * because that is final.
+	 * The other server's primary log as last read. Even an old copy shows which locks it has released there, because
+	 * that is final.
 	 */
 	public entry?: Generation;
-	/** The error from closing the other server's DataStore log. Its locks cannot be taken until that succeeds. */
+	/** The error from closing the other server's spill log. Its locks cannot be taken until that succeeds. */
 	public failure?: BatonError;
 	private findings: Findings = {};
 	/** The times of the recent polls that found no heartbeat. */
@@ -166,8 +166,8 @@ export class LifeWatch {
 
 	/**
 	 * Checks the holder of an expired lock. Returns `alive` if it has a heartbeat, and otherwise closes and returns its
-	 * write-ahead log. While MemoryStore fails, it retries until `deadline` and then uses only the DataStore log.
-	 * Yields. Errors: `roblox` if that fails too.
+	 * write-ahead log. While MemoryStore fails, it retries until `deadline` and then uses only the spill log. Yields.
+	 * Errors: `roblox` if that fails too.
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
@@ -285,8 +285,8 @@ export class LifeWatch {
 			return false;
 		}
 		this.poll();
-		// The proof may have expired while the DataStore log was being closed. Notify the waiting loads when a later
-		// poll confirms it.
+		// The proof may have expired while the spill log was being closed. Notify the waiting loads when a later poll
+		// confirms it.
 		const isNow = isFresh(this.death, this.platform.clock());
 		if (isNow && !this.wasFresh) for (const tell of this.waiting) tell();
 		this.wasFresh = isNow;
@@ -392,7 +392,7 @@ export class LifeWatch {
 		return closed !== undefined ? this.proved(closed, since, at) : undefined;
 	}
 
-	/** Finishes proving the crash by closing the server's DataStore log, so that no delayed write can add to it. */
+	/** Finishes proving the crash by closing the server's spill log, so that no delayed write can add to it. */
 	private proved(entry: Generation | "none", since: number, at: number): Death | undefined {
 		const closed = this.peers.closeSpill(this.jobId, entry);
 		this.failure = closed.success ? undefined : closed.error;

@@ -160,8 +160,8 @@ export class MemoryDriver<T extends defined> {
 		// game's calls are.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
-		// Report a full MemoryStore only from heartbeats and log writes. Other reads still succeed then, and would make
-		// it look healthy.
+		// Only calls on the heartbeat and log maps count for `health()`. Polls of other maps still succeed while
+		// MemoryStore is full, and would make it look healthy.
 		if (patience !== undefined) healthMonitorOf(platform).memoryStore.record(answer.success);
 		return answer;
 	}

@@ -68,8 +68,8 @@ export interface Knowledge {
 	/** The unsaved changes of the lock's holder. The write that takes the lock stores them. */
 	readonly tail?: StoredTail;
 	/**
-	 * If true and this server's `check` rejects the holder's logged changes, the lock is not taken, so that another
-	 * version of the game can apply them.
+	 * Taking a lock discards logged changes that the game's `check` option rejects. If this is true, the lock is left
+	 * alone instead, so that a server with another version of the game can recover them.
 	 */
 	readonly sparesTail?: boolean;
 	/** The user's data from the old library's own store. A new record starts with it. */
@@ -212,8 +212,8 @@ interface Taken {
 }
 
 /**
- * Returns why `newest` would fail to load, if `record` would load. A `check` that throws or yields does not count as a
- * rejection, since that could drop minutes of progress. Pure.
+ * Returns why the record with its logged changes (`newest`) would fail to load, if it would load without them
+ * (`record`). A rejection discards those changes, so a `check` that throws or yields does not count as one. Pure.
  */
 export function refusalOf(
 	record: StoredRecord,

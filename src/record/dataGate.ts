@@ -307,7 +307,8 @@ export class DataGate<T extends object> {
 			? this.packed(key, validated, payload)
 			: this.packed(key, validated, undefined, attached);
 		if (!packed.success) return packed;
-		// If no defaults were added, treat the validated data as what is stored. It differs only in its copied buffers.
+		// If no defaults were added (`whole === found`), report `packed` as the stored data, so that the profile does
+		// not start with unsaved changes. It differs from `payload` only in its copied buffers.
 		const stored = whole === found ? packed.value : (payload as object);
 		return ok({ data: packed.value, stored: isSameFormat ? stored : undefined });
 	}

@@ -77,8 +77,9 @@ export function gameDataIn<V>(stored: V): V {
 }
 
 /**
- * Returns the migration names to store with `data`. While a request is open, they end with a name that releases before
- * 0.3.0 do not know. Those then reject the record, since their `update` could drop the request. Pure.
+ * Returns the migration names to store with `data`. While the data has an open escrow request, the list gets an extra
+ * name. Releases before 0.3.0 do not know that name and reject the record, which keeps their `update` from dropping the
+ * request. Pure.
  */
 export function migrationsFor(data: unknown, names: ReadonlyArray<string>): ReadonlyArray<string> {
 	const isOpen = requestsIn(data) !== undefined;

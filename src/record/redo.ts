@@ -51,7 +51,7 @@ export type RedoDecision =
 const NEVER: RedoDecision = { keep: "never", isFinal: true };
 
 /**
- * Phase one of replaying a crashed server's slow commit on one record. It applies the player's logged changes as a load
+ * Phase one of replaying a crashed server's late commit on one record. It applies the player's logged changes as a load
  * would, and adds their latest data as `Pending`. The lock stays, so that other servers can find the same log, but
  * `FENCED_SEQ` blocks its holder's writes.
  *

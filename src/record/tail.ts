@@ -15,7 +15,10 @@ type TailRange = readonly [token: string, from: number, to: number];
 /** A user's final score on a weekly leaderboard. It is a string, since JSON has no infinity. */
 export type FinalScore = readonly [board: string, week: number, score: string];
 
-/** The last week in which the user played, and the final scores that the lock's holder has not written yet. */
+/**
+ * A user's weekly leaderboard state: the last week in which they played, and their final scores of past weeks that are
+ * not on the boards yet.
+ */
 export type PlayedWeek = readonly [week: number, finals?: ReadonlyArray<FinalScore>];
 
 /** A *tail*: one profile's unsaved changes, as stored in the write-ahead log. Field names must not change. */
@@ -44,14 +47,14 @@ export interface StoredTail {
 	 */
 	readonly W?: PlayedWeek;
 	/**
-	 * The profile's latest data during a slow commit, which recovery applies together with that of the other
+	 * The profile's latest data during a late commit, which recovery applies together with that of the other
 	 * participants. Releases before 0.4.0 ignore it.
 	 */
 	readonly N?: StoredRedoPart;
 }
 
 /**
- * A logged patch to the latest data of one participant in a slow commit. Recovery applies it only together with all the
+ * A logged patch to the latest data of one participant in a late commit. Recovery applies it only together with all the
  * other participants' patches.
  */
 export interface StoredRedoPart extends Pick<StoredTail, "L" | "P" | "C" | "M"> {

@@ -182,8 +182,9 @@ function isAdopted({ adopts }: WriteId, token: string | undefined, turn: number)
 }
 
 /**
- * The fencing check for every write under a session lock. A write is accepted only if the stored lock has its token and
- * turn and a lower sequence number, or is the previous lock of the session that it resumes (rule 1.1). Pure.
+ * The fencing check for every write under a session lock. Returns whether the write `id` may be applied to the stored
+ * value. The stored lock must have the same `Token` and `Turn` and a lower sequence number, or be an earlier lock of
+ * the same session that this write replaces (rule 1.1). Pure.
  */
 export function standingOf(value: unknown, id: WriteId): Standing {
 	const shape = shapeOf(value);

@@ -53,6 +53,7 @@ export class ConflictResolver<T extends object> {
 	private abandons?: string;
 	/** The trade whose outcome was read from its journal, for the next attempt to apply. */
 	private trade?: ReadTrade;
+	/** The token of the trade whose journal the last attempt did not find. Missing it twice is an error. */
 	private missing?: string;
 
 	public constructor(
@@ -223,8 +224,9 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/**
-	 * Returns the outcome of the transaction that has prepared this record, aborting it if it has timed out. Returns
-	 * undefined while it may still commit.
+	 * Returns the outcome of the transaction that has prepared this record. If there is none yet, a caller that takes
+	 * the record aborts it at once, and other writers do so after its timeout. Returns undefined while it may still
+	 * commit.
 	 */
 	private outcomeOf(pending: StoredPending, updatedTime: number | undefined): Result<Outcome | undefined> {
 		const { context, request } = this;

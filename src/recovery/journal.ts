@@ -26,8 +26,8 @@ export interface Journal {
 	readonly Id: string;
 	readonly State: JournalState;
 	/**
-	 * The number of the try that created the journal, if not the first. A late earlier try could otherwise recreate it
-	 * unnoticed.
+	 * The number of the try that created the journal, if not the first. If the journal is deleted and a delayed earlier
+	 * try recreates it, the different number reveals that.
 	 */
 	readonly Try?: number;
 	/** The participants' results, by their record keys. */

@@ -17,14 +17,14 @@ import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 import { ReplayResult, Hindrance, Takeover } from "./takeoverPlan";
 
-/** A crashed server's logged data for a slow commit, with the evidence that the server has stopped. */
+/** A crashed server's logged data for a late commit, with the evidence that the server has stopped. */
 type Case = Takeover & { readonly redo: RedoRecord };
 
 /** The retry policy for each step. It lasts longer than one request's timeout, so that a slow request is retried. */
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Applies *redo records*: the latest data of a slow commit's players, which a crashed server left in its log. Each is
+ * Applies *redo records*: the latest data of a late commit's players, which a crashed server left in its log. Each is
  * stored in one transaction.
  *
  * Invariants: any number of servers may replay the same one at once, and it commits only after every participant is
@@ -39,7 +39,7 @@ export class Replayer {
 	public constructor(private readonly platform: Platform) {}
 
 	/**
-	 * Stores the data that a crashed server logged for a slow commit. Yields until that has committed or aborted, or
+	 * Stores the data that a crashed server logged for a late commit. Yields until that has committed or aborted, or
 	 * this server cannot finish it now. A failing step is retried for 15 s.
 	 */
 	public replay(found: Case, markers: MarkerStore): ReplayResult {

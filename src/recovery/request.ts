@@ -27,6 +27,7 @@ export class KeyMemory {
 	public readonly decisions = new Decisions();
 	/** How long this server has been seeing the same transaction lock on the key. */
 	public readonly locks: Sighting;
+	/** How long this server has been seeing the same prepared transaction (`Pending`) on the key. */
 	public readonly pendings: Sighting;
 
 	public constructor({ store }: Pick<ResolverContext<object>, "store">) {

@@ -20,9 +20,9 @@ import { reportTakenLock } from "./takeoverReport";
  * Takes another server's session lock for one request. Loads, lockless writes, sweeps and drop-ins all use it, through
  * their `ConflictResolver`. It does the I/O for the decisions of `nextStep`.
  *
- * Invariants: a lock is taken only while the evidence that its holder has stopped is valid (rules 2.3 and 3.3), in the
- * same write that applies the holder's logged changes (rule T4.3), and after any slow commit in that log has been
- * replayed or abandoned (rule E18).
+ * Invariants: a lock is taken only while the `Evidence` that allows it is valid (rules 2.3 and 3.3), in the same write
+ * that applies the holder's logged changes (rule T4.3), and after any redo record in that log has been replayed or
+ * abandoned (rule E18).
  */
 export class LockTakeover<T extends object> {
 	/**
@@ -30,13 +30,15 @@ export class LockTakeover<T extends object> {
 	 * apply (rule T4.4).
 	 */
 	public sparesTail = true;
-	/** Evidence against the holder of an expired lock, and the function that stops watching that holder. */
+	/**
+	 * For an expired lock: the evidence that its holder has no heartbeat, and the function that stops polling for one.
+	 */
 	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
-	/** The last logged commit that was replayed or abandoned, so that later attempts skip it. */
+	/** The last redo record that was replayed or abandoned, so that later attempts skip it. */
 	private replayed?: { readonly id: string; readonly result: ReplayResult };
 	/**
-	 * The evidence and logged changes that the last attempt used. A later attempt may find that it took the lock but
-	 * lost its response.
+	 * The takeover that the last attempt sent. If that attempt took the lock but its response was lost, the next one
+	 * still has to report what was recovered.
 	 */
 	private lastUsed?: Takeover;
 	private readonly profile: TailKey;
@@ -52,7 +54,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * If the holder logged a slow commit, yields to replay it. Returns how to proceed if the lock must not be taken
+	 * If the holder logged a late commit, yields to replay it. Returns how to proceed if the lock must not be taken
 	 * yet.
 	 */
 	public prepare(): Step | undefined {
@@ -184,7 +186,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * Returns the seconds until a logged commit that this server cannot replay may be abandoned, out of `seconds` in
+	 * Returns the seconds until a redo record that this server cannot replay may be abandoned, out of `seconds` in
 	 * total. Yields. Errors: `roblox`.
 	 */
 	private graceOf({ proof, silentToken }: Takeover, { jobId }: RedoRecord, seconds: number): Result<number> {

@@ -14,7 +14,10 @@ export interface Takeover extends Leftovers {
 	readonly holds: () => boolean;
 }
 
-/** Converts evidence about a stopped server into the permission and logged changes for one profile. Pure. */
+/**
+ * Returns what a write needs to take one profile's lock: the permission that `Evidence` gives, and the holder's logged
+ * changes. Pure.
+ */
 export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, profile: TailKey): Takeover {
 	const proof = proofOf(lock);
 	if (kind === "released") return { tail: tailIn(tails.entry, profile), proof: { ...proof, isGivenUp: true }, holds };
@@ -35,14 +38,14 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
  */
 export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
-/** The result of replaying a crashed server's slow commit: its outcome, or why it has none yet. */
+/** The result of replaying a crashed server's late commit: its outcome, or why it has none yet. */
 export type ReplayResult = Outcome | Hindrance;
 
 /** What is known about one attempt to take a lock. */
 export interface TakeoverProgress {
 	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
 	readonly taker: "load" | "write" | "sweep";
-	/** Whether the holder's log has a slow commit to replay for this profile, and how the last replay ended. */
+	/** Whether the holder's log has a late commit to replay for this profile, and how the last replay ended. */
 	readonly redo: "absent" | "untried" | ReplayResult;
 	/** True if the holder is only known to be silent, and its heartbeats could prove that it has stopped. */
 	readonly canProve?: boolean;
@@ -58,7 +61,7 @@ export interface TakeoverProgress {
 }
 
 /**
- * The next step of a takeover. A *redo record* is a slow commit in the holder's log.
+ * The next step of a takeover. A *redo record* in the holder's log has the data of a commit that it could not finish.
  *
  * - `prove`: wait for proof that the holder has stopped, since the other participants' locks may not have expired.
  * - `replay`: store the redo record.

@@ -61,7 +61,7 @@ interface Batch {
 	readonly changes: Map<Backlogged, Snapshot>;
 	wasDelayed: boolean;
 	/**
-	 * True if this change had to wait outside the queue for a slow commit. Other profiles' changes from the same moment
+	 * True if this change had to wait outside the queue for a late commit. Other profiles' changes from the same moment
 	 * have already left the queue, so no later change may join this batch and delay it further.
 	 */
 	readonly wasParked: boolean;
@@ -119,7 +119,7 @@ export class Backlog {
 	}
 
 	/**
-	 * Returns the profile's change that waits for a slow commit, if any. It is from the same moment as the data that
+	 * Returns the profile's change that waits for a late commit, if any. It is from the same moment as the data that
 	 * other profiles may store.
 	 */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
@@ -216,7 +216,7 @@ export class Backlog {
 	}
 
 	/**
-	 * Yields until every change so far has left the queue, or was set aside to wait for a slow commit. That takes at
+	 * Yields until every change so far has left the queue, or was set aside to wait for a late commit. That takes at
 	 * most 5 s plus one scan of the drop-in tables.
 	 */
 	public awaitEarlier(): void {

@@ -6,7 +6,7 @@
  * reads the clock, which keeps edits cheap.
  */
 export class ChangeTimes {
-	/** The session's data as last collected for a log write. `logged` is its data in the last acknowledged one. */
+	/** The session's data as last collected for a log generation. `logged` is its data in the last acknowledged one. */
 	public collected?: object;
 	public logged?: object;
 	/**

@@ -49,7 +49,10 @@ export class Commit implements QueuedCommit, RedoCommit {
 		private readonly reachesOut = false,
 	) {}
 
-	/** Shows each participant its outcome, and then fires their handlers. Does not yield. */
+	/**
+	 * Makes each participant's `profile.data` return the commit's outcome, before that is stored. Then fires their
+	 * `onChanged` handlers. Does not yield.
+	 */
 	public begin(
 		outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>,
 	): void {

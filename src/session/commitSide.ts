@@ -47,8 +47,8 @@ export class CommitSide<T extends object> {
 	public readonly context: SessionContext<T>;
 	public readonly live: LiveData<DeepReadonly<T>>;
 	/**
-	 * How far the session's commit has come. `settled`: the record has the outcome. `suspended`: the call returned
-	 * `undecided`, and the commit is retried in the background.
+	 * Undefined until the session's commit is stored or given up. `settled`: the record has the outcome. `suspended`:
+	 * the outcome is unknown, so the game got an error and the write is retried in the background.
 	 */
 	private progress?: "settled" | "suspended";
 	private hasWarned = false;
@@ -90,9 +90,7 @@ export class CommitSide<T extends object> {
 		session.changes.until(() => !isHeld(session.state));
 	}
 
-	/**
-	 * Yields until the undecided commit `id` is decided, or the session ends. Returns true if the record has that id.
-	 */
+	/** Yields until the undecided commit `id` is decided, or the session ends. Returns true if it was committed. */
 	public awaitStored(id: string): boolean {
 		const { session } = this;
 		session.changes.until(() => this.ids.includes(id) || session.state.kind === "open" || this.hasEnded());
@@ -166,8 +164,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Starts the log write that must precede the commit's first DataStore write, so that the commit waits less. Does
-	 * not yield.
+	 * Starts the log generation that must precede the commit's first DataStore write, so that the commit waits less.
+	 * Does not yield.
 	 */
 	public startWritingAhead(): void {
 		this.session.writes.tail.startWritingAhead();

@@ -25,8 +25,8 @@ export interface LockWaiter {
 	 */
 	meet(record: StoredRecord | undefined): number;
 	/**
-	 * Returns evidence that the lock's holder has stopped, which lets the next try take the lock. Undefined if there is
-	 * none.
+	 * Returns a reason that lets the next try take the lock, such as a holder that has ignored the request for too
+	 * long. Undefined if there is none.
 	 */
 	evidence?(): Evidence | undefined;
 	/** Called when the load ends. Does not yield. */

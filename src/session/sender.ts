@@ -64,8 +64,9 @@ export class Sender {
 	) {}
 
 	/**
-	 * Once `MAX_BASES` saves have failed with unknown results, returns the last one, to be sent again instead of a new
-	 * one. That keeps memory use and the log from growing with each try during an outage. Does not yield.
+	 * Once failed saves have left `MAX_BASES` versions that the record may hold, returns the last of those saves, to be
+	 * sent again instead of a new one. That keeps memory use and the log from growing with each try during an outage.
+	 * Does not yield.
 	 */
 	public toRepeat(): SessionWrite | undefined {
 		const { unanswered, sequence, context } = this;

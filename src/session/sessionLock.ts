@@ -78,8 +78,8 @@ export class SessionLock {
 	}
 
 	/**
-	 * Adds the session's release to the next log write, so that another server can take the lock without waiting for
-	 * the DataStore. Returns false if that is not possible now.
+	 * Adds the session's release to the next log generation, so that another server can take the lock without waiting
+	 * for the DataStore. Returns false if that is not possible now.
 	 */
 	private logRelease(): boolean {
 		const { state, name, context, live, writes } = this.host;
@@ -87,11 +87,11 @@ export class SessionLock {
 		if (state.isReleaseLogged === true || isWrittenByTrade(state)) return state.isReleaseLogged === true;
 		writes.finalScan.hurry();
 		if (writes.finalScan.isPending()) return false;
-		// A closing server's other players will be recovered from its last log write. This session must not hand over
-		// newer data than that, or a transfer between them could be half stored (rule T4a.6).
+		// A closing server's other players will be recovered from its last log generation. This session must not hand
+		// over newer data than that, or a transfer between them could be half stored (rule T4a.6).
 		if (context.isClosing && !writes.tail.isWritten()) return false;
 		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
-		// A release in the log cannot be withdrawn, so add one only if the MemoryStore log has room for all of the
+		// A release in the log cannot be withdrawn, so add one only if the primary log has room for all of the
 		// session's unsaved changes.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
 			this.host.dispatch({ kind: "logRelease" });

@@ -14,7 +14,7 @@ export class TailLink {
 		private readonly source: TailSource,
 	) {}
 
-	/** Includes the session's unsaved changes in all later log writes. Does not yield. */
+	/** Includes the session's unsaved changes in all later log generations. Does not yield. */
 	public join(tails: Tails | undefined): void {
 		if (tails !== undefined) this.joined ??= { tails, slot: new TailSlot(this.driver, this.key, this.source) };
 		this.touch();
@@ -35,19 +35,19 @@ export class TailLink {
 		return this.joined?.tails.covers(this.joined.slot) === true;
 	}
 
-	/** Returns true if an acknowledged log write has all the data that the session may store. */
+	/** Returns true if an acknowledged log generation has all the data that the session may store. */
 	public isWritten(): boolean {
 		return this.joined?.slot.isAhead() === false;
 	}
 
-	/** Returns true if the last acknowledged log write has this session's data for a redo record. */
+	/** Returns true if the last acknowledged log generation has this session's data for a redo record. */
 	public hasLoggedRedoPart(): boolean {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
 	/**
 	 * Yields until the log has the server's changes so far, since a save must not be newer than the log. Returns which
-	 * data the save may store: the current data, or that of the last log write.
+	 * data the save may store: the current data, or that of the last log generation.
 	 */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {
 		if (this.joined === undefined) return "current";
@@ -57,7 +57,7 @@ export class TailLink {
 		return tails.writeAhead(needsNew, slot) && !tails.isCurrent(slot) ? "confirmed" : "current";
 	}
 
-	/** Requests a log write if the last one lacks the session's current data. Does not yield. */
+	/** Requests a log generation if the last one lacks the session's current data. Does not yield. */
 	public startWritingAhead(): void {
 		if (this.joined?.slot.isAhead() === true) this.joined.tails.catchUp();
 	}
@@ -80,8 +80,7 @@ export class TailLink {
 	}
 
 	/**
-	 * Reserves `bytes` in the MemoryStore log for the session's release. Returns false if there is no room. Does not
-	 * yield.
+	 * Reserves `bytes` in the primary log for the session's release. Returns false if there is no room. Does not yield.
 	 */
 	public reserveMark(bytes: number): boolean {
 		return this.joined?.tails.reserveMark(this.joined.slot, bytes) === true;

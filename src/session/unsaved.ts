@@ -10,15 +10,16 @@ import { isWrittenByTrade, SessionState } from "./state";
 
 /**
  * Builds one session's *tail*, the patch of its unsaved changes that goes to the write-ahead log, and remembers which
- * data each log write holds. Its methods take `now`, the data that a save would store at that moment. No method yields.
+ * data each log generation holds. Its methods take `now`, the data that a save would store at that moment. No method
+ * yields.
  *
  * Invariants: the patch applies to every version that the record may hold, and it stays frozen while a commit writes
  * the record (rule T1.4, rule T2.3).
  */
 export class Unsaved {
-	/** The session's data in the last acknowledged log write. Cleared when newer data is sent to the record. */
+	/** The session's data in the last acknowledged log generation. Cleared when newer data is sent to the record. */
 	public confirmed?: DataPart;
-	/** The session's data in the newest log write, acknowledged or not. */
+	/** The session's data in the newest log generation, acknowledged or not. */
 	private collected?: DataPart;
 	/** The newest data that was sent to the log. The lock's next holder may recover it. */
 	private offered?: unknown;
@@ -50,7 +51,7 @@ export class Unsaved {
 		if (isMade) this.last = { data, bases, patch };
 	}
 
-	/** Returns the session's unsaved changes for the next log write, or undefined if the record is up to date. */
+	/** Returns the session's unsaved changes for the next log generation, or undefined if the record is up to date. */
 	public collect(state: SessionState, now: DataPart): StoredTail | undefined {
 		this.collected = undefined;
 		if (isWrittenByTrade(state)) return this.tail;
@@ -78,8 +79,8 @@ export class Unsaved {
 	}
 
 	/**
-	 * Keeps the session in every later log write, so that another server releases its record after a crash. Returns
-	 * true on the first call.
+	 * Keeps the session in every later log generation, so that another server releases its record after a crash.
+	 * Returns true on the first call.
 	 */
 	public list(): boolean {
 		const { isListed } = this;
@@ -87,14 +88,14 @@ export class Unsaved {
 		return !isListed;
 	}
 
-	/** Records that the log write with the last collected changes has been acknowledged. */
+	/** Records that the log generation with the last collected changes has been acknowledged. */
 	public confirm(): void {
 		this.confirmed = this.collected;
 	}
 
 	/**
-	 * Call this when data is sent to the record. It forgets the data of earlier log writes, so that no later save falls
-	 * back to that older data.
+	 * Call this when data is sent to the record. It forgets the data of earlier log generations, so that no later save
+	 * falls back to that older data.
 	 */
 	public supersede(): void {
 		this.collected = undefined;

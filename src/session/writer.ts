@@ -277,8 +277,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			hasData && repeated === undefined ? this.writeAhead(releases || this.queue.isAwaited()) : undefined;
 		// Waiting for the log may have yielded, so check that this write is still the right one.
 		if (this.host.state !== state && this.due(true) !== kind) return { kind: "interrupted" };
-		// Check the request budget again. All saves that waited for the same log write resume together, and may have
-		// used it up.
+		// Check the request budget again. All saves that waited for the same log generation resume together, and may
+		// have used it up.
 		if (hadRoom && budget.isShort()) return { kind: "interrupted" };
 		const plain = part !== undefined ? saving(part) : this.unsaved.withoutData(this.host.state, this.live.stable);
 		const data = part?.data ?? this.live.stable;

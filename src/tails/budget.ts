@@ -11,12 +11,12 @@ import { TailSlot } from "./slots";
 const PRIMARY_BYTES = 30000;
 const PLAYER_BYTES = 1000;
 /**
- * While the DataStore log works, larger servers keep their MemoryStore log within these lower limits. That leaves half
- * of the MemoryStore quota to the game.
+ * While the spill log works, larger servers keep their primary log within these lower limits. That leaves half of the
+ * MemoryStore quota to the game.
  */
 const THRIFTY_SERVER_BYTES = 2000;
 const THRIFTY_PLAYER_BYTES = 600;
-/** Once unsaved changes fill this share of the MemoryStore log's size limit, profiles are saved early to shrink it. */
+/** Once unsaved changes fill this share of the primary log's size limit, profiles are saved early to shrink it. */
 const FULL_SHARE = 0.8;
 
 /**
@@ -49,16 +49,13 @@ const CATCH_UP_WRITES = 8;
  * server's 500 web requests.
  */
 const HTTP_WRITES = 120;
-/**
- * The DataStore log counts as falling behind above this size, since the key's quota then allows a write only every 4 s.
- */
+/** The spill log counts as falling behind above this size, since the key's quota then allows a write only every 4 s. */
 const BEHIND_BYTES = 4 * SPILL_BYTES_A_SECOND;
 /** The most bytes a minute that the saves which shrink the log may write to one record. */
 const RECORD_BYTES = 1024 * 1024;
 
 /**
- * Returns the most bytes that a server's MemoryStore log may use. It may use more while the DataStore log is
- * unavailable. Pure.
+ * Returns the most bytes that a server's primary log may use. It may use more while the spill log is unavailable. Pure.
  */
 export function roomFor(players: number, isSpillDown: boolean): number {
 	const max = math.min(PRIMARY_BYTES, players * PLAYER_BYTES);
@@ -69,26 +66,26 @@ export function roomFor(players: number, isSpillDown: boolean): number {
  * Limits the DataStore writes that the write-ahead log causes: writes of the log itself, and early saves that shrink
  * it. No method yields.
  *
- * Invariant: it only delays log writes and starts saves, so a wrong decision costs quota or time but no data.
+ * Invariant: it only delays log generations and starts saves, so a wrong decision costs quota or time but no data.
  */
 export class WriteBudget {
 	/** True if a driver saves over HTTP, which has a lower request limit. */
 	public usesHttp = false;
-	/** The DataStore log writes and early saves of the last minute, oldest first. */
+	/** The spill log writes and early saves of the last minute, oldest first. */
 	private readonly writes = new Array<{ readonly at: number }>();
-	/** The time at which the token bucket that limits the DataStore log's bytes was last empty. */
+	/** The time at which the token bucket that limits the spill log's bytes was last empty. */
 	private emptyAt = -math.huge;
 	private spilledAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
-	/** Returns the seconds until `bytes` may be written to the DataStore log. Zero or less means now. */
+	/** Returns the seconds until `bytes` may be written to the spill log. Zero or less means now. */
 	public spillDelay(bytes: number): number {
 		return this.emptyAt + bytes / SPILL_BYTES_A_SECOND - this.clock();
 	}
 
 	/**
-	 * Returns the seconds until a server with one player may write its DataStore log or save early again. Zero or less
+	 * Returns the seconds until a server with one player may write its spill log or save early again. Zero or less
 	 * means now.
 	 */
 	public loneDelay(): number {
@@ -106,7 +103,7 @@ export class WriteBudget {
 		return period > HEARTBEAT.period ? this.spilledAt + period - this.clock() : 0;
 	}
 
-	/** Charges the budget for `bytes` that are written to the DataStore log now. */
+	/** Charges the budget for `bytes` that are written to the spill log now. */
 	public spill(bytes: number): void {
 		const now = this.clock();
 		const fullSince = now - MAX_SPILL_BYTES / SPILL_BYTES_A_SECOND;
@@ -116,7 +113,7 @@ export class WriteBudget {
 	}
 
 	/**
-	 * Restores enough budget for two DataStore log writes of `bytes`. Call this when the writes that used it up have
+	 * Restores enough budget for two spill log writes of `bytes`. Call this when the writes that used it up have
 	 * failed.
 	 */
 	public refund(bytes: number): void {

@@ -1,7 +1,7 @@
 import { MOMENT_SECONDS } from "../util/timing";
 import { MAX_SPILL_BYTES, STEADY_SPILL_BYTES } from "./budget";
 
-/** Seconds before a failed write of the DataStore log is tried again. */
+/** Seconds before a failed write of the spill log is tried again. */
 export const RETRY_SECONDS = 1;
 
 /** The two places to which the write-ahead log is written: `primary` is MemoryStore, and `spill` is a DataStore. */
@@ -9,12 +9,12 @@ export type LogStore = "primary" | "spill";
 
 /** The input of {@link chooseStore}. */
 export interface StoreFacts {
-	/** The size of the log write in bytes. `room` is the most that MemoryStore may take. */
+	/** The size of the log generation in bytes. `room` is the most that MemoryStore may take. */
 	readonly bytes: number;
 	readonly room: number;
 	/** True if MemoryStore has failed recently, and the log may be written to the DataStore instead (rule T5.8). */
 	readonly isFailingOver: boolean;
-	/** True if the DataStore log is not open yet, or a write of it has failed recently. */
+	/** True if the spill log is not open yet, or a write of it has failed recently. */
 	readonly isSpillDown: boolean;
 	/** True if the last heartbeat succeeded. */
 	readonly isBeating: boolean;
@@ -39,24 +39,24 @@ export interface SpillFacts {
 	readonly migratingBytes: number;
 	readonly players: number;
 	/**
-	 * False if heartbeats fail and this server may not use the DataStore log without first saying so in MemoryStore
-	 * (rule T5.4).
+	 * False if heartbeats fail and this server may not use the spill log without first saying so in MemoryStore (rule
+	 * T5.4).
 	 */
 	readonly isAllowed: boolean;
 	readonly isFailingOver: boolean;
-	/** True if a save waits for this log write, or if the save that was meant to replace it is overdue. */
+	/** True if a save waits for this log generation, or if the save that was meant to replace it is overdue. */
 	readonly isUrgent: boolean;
-	/** The number of failed log writes in a row. */
+	/** The number of failed log generations in a row. */
 	readonly failures: number;
 	/** False once the log has been behind for 10 s. */
 	readonly isCovered: boolean;
-	/** True if only one profile has changed, so that saving it could replace this log write. */
+	/** True if only one profile has changed, so that saving it could replace this log generation. */
 	readonly canSaveDirectly: boolean;
 	/** Seconds until each of the limits of `WriteBudget` allows the write. */
 	readonly delays: { readonly failover: number; readonly lone: number; readonly spill: number };
 }
 
-/** What to do with a log write that is meant for the DataStore log. */
+/** What to do with a log generation that is meant for the spill log. */
 export type SpillPlan =
 	| { readonly kind: "write" }
 	| { readonly kind: "saveDirectly" }
@@ -68,14 +68,14 @@ export type SpillPlan =
 			 * either.
 			 */
 			readonly isAwaited?: boolean;
-			/** True if the players' unsaved changes are too large for the DataStore log to be written every 3 s. */
+			/** True if the players' unsaved changes are too large for the spill log to be written every 3 s. */
 			readonly isTooLarge?: boolean;
 	  }
 	| { readonly kind: "failed"; readonly cause: "heartbeat" | "size" };
 
 /**
- * Decides whether a write of the DataStore log goes ahead, waits, or is replaced by a save, to stay within the
- * DataStore quotas. This affects only cost and the age of the log. Pure.
+ * Decides whether a write of the spill log goes ahead, waits, or is replaced by a save, to stay within the DataStore
+ * quotas. This affects only cost and the age of the log. Pure.
  */
 export function planSpill(facts: SpillFacts): SpillPlan {
 	const { bytes, delays, isUrgent } = facts;

@@ -9,7 +9,7 @@ import { LogStore } from "./chooseStore";
 /** After this many failed writes in a row, the log counts as down. */
 const MAX_FAILURES = 2;
 
-/** The names that metrics and warnings use for the MemoryStore log and the DataStore log. */
+/** The names that metrics and warnings use for the primary log and the spill log. */
 const CAUSES = { primary: "entry", spill: "spill" } as const;
 
 const UNKEPT = "what players have done since their last save cannot be kept";
@@ -53,19 +53,19 @@ export interface LogStatus {
 	readonly isStopped: boolean;
 	/** True while a write to either of the log's stores is in flight. */
 	readonly isWriting: boolean;
-	/** The store to which a log write was sent and not acknowledged, if there is one. */
+	/** The store to which a log generation was sent and not acknowledged, if there is one. */
 	readonly inDoubt?: LogStore;
 }
 
 /**
  * Tracks whether the write-ahead log keeps up with the players' changes, and decides when to warn. No method yields.
  *
- * Invariant: while log writes fail or hang, a warning comes with the second failure in a row, or once the last
+ * Invariant: while log generations fail or hang, a warning comes with the second failure in a row, or once the last
  * successful write is 9.5 s old. Each cause warns at most once in `TAILS.warning` seconds, but always counts in the
  * metric (rule T5.8).
  */
 export class Coverage {
-	/** The number of failed log writes since the last successful one. */
+	/** The number of failed log generations since the last successful one. */
 	public failures = 0;
 	/** When the last log write that protected all changes began, and the last failure since then. */
 	private covered: { readonly at: number; failure?: Failure };
@@ -80,7 +80,7 @@ export class Coverage {
 		this.covered = { at: platform.clock() };
 	}
 
-	/** Returns true while log writes keep failing. Saves then stop waiting for the log (rule T3.3). */
+	/** Returns true while log generations keep failing. Saves then stop waiting for the log (rule T3.3). */
 	public isDown(): boolean {
 		return this.failures >= MAX_FAILURES;
 	}
@@ -142,7 +142,7 @@ export class Coverage {
 		return this.behindSince !== undefined;
 	}
 
-	/** Call this when a log write was due but has not been stored. */
+	/** Call this when a log generation was due but has not been stored. */
 	public fallBehind(): void {
 		this.behindSince ??= this.platform.clock();
 	}

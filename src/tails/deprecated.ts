@@ -39,12 +39,12 @@ export class HandoffTails extends Tails {
 		return bytes <= roomFor(math.max(1, this.players.GetPlayers().size()), false);
 	}
 
-	/** @deprecated Use `Handoff.peers.readEntry`. */
+	/** @deprecated Use `driver.peek` to read a profile with its unsaved changes. */
 	public read(jobId: string): PrimaryRead {
 		return this.peers.readEntry(jobId);
 	}
 
-	/** @deprecated Use `Handoff.peers.closeEntry`. */
+	/** @deprecated Loads and sweeps close a crashed server's log automatically. */
 	public close(jobId: string, seen: number): Generation | undefined {
 		const entry = this.peers.readEntry(jobId);
 		return typeIs(entry, "table") && entry.G === seen ? this.peers.closeEntry(jobId, entry) : undefined;

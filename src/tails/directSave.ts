@@ -4,8 +4,8 @@ import { Coverage } from "./coverage";
 import { TailSlot } from "./slots";
 
 /**
- * Watches a *direct save*: on a server with one player, a save can replace a write of the DataStore log, which uses
- * fewer writes. No method yields.
+ * Watches a *direct save*: on a server with one player, a save can replace a write of the spill log, which uses fewer
+ * writes. No method yields.
  *
  * Invariant: the changes count as unprotected until that save succeeds. If it takes over 0.75 s, the log is written
  * after all, and direct saves pause for 30 s.
@@ -43,7 +43,7 @@ export class DirectSave {
 		if (this.watched?.slot === slot) this.watched = undefined;
 	}
 
-	/** Stops watching. Call this when the save or a later log write has succeeded. */
+	/** Stops watching. Call this when the save or a later log generation has succeeded. */
 	public end(): void {
 		this.watched = undefined;
 		this.coverage.catchUp();
@@ -62,7 +62,7 @@ export class DirectSave {
 		}
 		this.watched = undefined;
 		this.distrustedUntil = this.platform.clock() + TAILS.avoid;
-		// Warn only if the save itself began late. Otherwise the log write that replaces it still comes in time.
+		// Warn only if the save itself began late. Otherwise the log generation that replaces it still comes in time.
 		if (wasLate) this.coverage.report("save", `"${slot.key}" in store "${slot.driver}"`);
 		return true;
 	}

@@ -5,11 +5,11 @@ import { isLoggedReleaseOf, namesToken, shortToken, StoredTail } from "../record
  */
 export const TAILS_NAME = "CKTails";
 
-/** The format version of a MemoryStore log whose server has never used the DataStore log. */
+/** The format version of a primary log whose server has never used the spill log. */
 export const PLAIN_FORM = 1;
 /**
- * The format version of DataStore logs, and of MemoryStore logs that tell readers to check the DataStore log too. Baton
- * 0.1 cannot read it.
+ * The format version of spill logs, and of primary logs that tell readers to check the spill log too. Baton 0.1 cannot
+ * read it.
  */
 export const SPILL_FORM = 2;
 
@@ -23,42 +23,42 @@ export type ServerTails = ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 export interface Generation {
 	/** The format version: `PLAIN_FORM` or `SPILL_FORM`. */
 	readonly V: number;
-	/** The number of this write, from 1. A server's MemoryStore log and DataStore log share one sequence. */
+	/** The number of this write, from 1. A server's primary log and spill log share one sequence. */
 	readonly G: number;
 	/**
 	 * Set only by a write that repeats earlier changes instead of logging new ones: the number of the write that `T`
 	 * comes from, or 0 for none.
 	 */
 	readonly A?: number;
-	/** Only in a DataStore log: how often its server has opened it. Writes that name another number are rejected. */
+	/** Only in a spill log: how often its server has opened it. Writes that name another number are rejected. */
 	readonly O?: number;
 	/**
-	 * Only in DataStore logs since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure.
+	 * Only in spill logs since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure.
 	 * Writes that were already in flight drop those profiles, so that erased data does not come back.
 	 */
 	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
 	/**
-	 * Only in a DataStore log: the locks whose logged changes a load could not apply, each with the Unix time of the
-	 * first try.
+	 * Only in a spill log: the locks whose logged changes a load could not apply, each with the Unix time of the first
+	 * try.
 	 */
 	readonly W?: ReadonlyArray<readonly [driver: string, key: string, token: string, since: number]>;
 	/**
-	 * Only in an open MemoryStore log: the name of the copy of Baton that wrote it, plus padding. The padding reserves
-	 * room for fields that later writes add, since a full MemoryStore rejects a value that grows.
+	 * Only in an open primary log: the name of the copy of Baton that wrote it, plus padding. The padding reserves room
+	 * for fields that later writes add, since a full MemoryStore rejects a value that grows.
 	 */
 	readonly Z?: string;
 	/**
 	 * The JobId of the server that closed this log, shortened in MemoryStore. A closed log rejects its owner's writes.
 	 */
 	readonly X?: string;
-	/** Only in a DataStore log that was written again after it was closed: the Unix time of the closing. */
+	/** Only in a spill log that was written again after it was closed: the Unix time of the closing. */
 	readonly C?: number;
 	/**
-	 * Only in a closed MemoryStore log: the lock tokens whose changes were already recovered. This avoids rewriting the
-	 * DataStore log for each.
+	 * Only in a closed primary log: the lock tokens whose changes were already recovered. This avoids rewriting the
+	 * spill log for each.
 	 */
 	readonly U?: ReadonlyArray<string>;
-	/** Only from large servers of older releases: the number of keys over which the MemoryStore log is split. */
+	/** Only from large servers of older releases: the number of keys over which the primary log is split. */
 	readonly N?: number;
 	readonly T: ServerTails;
 }
@@ -67,7 +67,7 @@ export interface Generation {
 export interface FoundTails {
 	readonly entry?: Generation;
 	readonly spill?: Generation;
-	/** Set if the server's newest log write may be missing from this result. It says why. */
+	/** Set if the server's newest log generation may be missing from this result. It says why. */
 	readonly gap?: string;
 }
 
@@ -83,7 +83,7 @@ export interface LockedKey extends TailKey {
 }
 
 /**
- * The latest data of all sessions that were in slow commits when a server wrote its log. A recovering server stores it
+ * The latest data of all sessions that were in late commits when a server wrote its log. A recovering server stores it
  * in one transaction (rule E15).
  */
 export interface RedoRecord {
@@ -158,7 +158,7 @@ export function withoutTail(place: Generation, profile: TailKey): Generation {
 	return { ...place, T };
 }
 
-/** Returns a DataStore log without the changes of the erased profiles that its field `E` lists. Pure. */
+/** Returns a spill log without the changes of the erased profiles that its field `E` lists. Pure. */
 export function withoutErased(spill: Generation): Generation {
 	const { E = [] } = spill;
 	if (E.isEmpty()) return spill;

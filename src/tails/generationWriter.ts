@@ -10,7 +10,7 @@ import { Batch, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
 import { DirectSave } from "./directSave";
 
-/** Seconds after which a DataStore log that is no longer used is emptied. */
+/** Seconds after which a spill log that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;
 
 /** One attempt to write the log, made by `Tails.write`. */
@@ -49,23 +49,23 @@ export interface WriterContext extends PrimaryContext {
  * `Tails` makes one call at a time.
  *
  * Invariants: one write holds all sessions' changes and goes to one store, and every write to either store has a higher
- * number than the last. Before the DataStore log is used, the MemoryStore log says so, unless MemoryStore fails (rule
- * T5.1, rule T5.4).
+ * number than the last. Before the spill log is used, the primary log says so, unless MemoryStore fails (rule T5.1,
+ * rule T5.4).
  */
 export class GenerationWriter {
 	public readonly primary: PrimaryLog;
 	public readonly spill: OwnSpill;
 	public readonly budget: WriteBudget;
 	/**
-	 * False while no driver uses the log. An empty MemoryStore log is still written then, since other servers need it
-	 * to prove that this one has stopped.
+	 * False while no driver uses the log. An empty primary log is still written then, since other servers need it to
+	 * prove that this one has stopped.
 	 */
 	public isEnabled = false;
-	/** The store and size of the last acknowledged log write. */
+	/** The store and write number of the last acknowledged log generation. */
 	public confirmed: { readonly store: LogStore; readonly G: number } = { store: "primary", G: 0 };
-	/** True if a log write was sent after the last acknowledged one, and may have been stored. */
+	/** True if a log generation was sent after the last acknowledged one, and may have been stored. */
 	public isInDoubt = false;
-	/** The last log write that was built, and the store that it was meant for. */
+	/** The last log generation that was built, and the store that it was meant for. */
 	public built: { readonly store: LogStore; readonly bytes: number; readonly players: number } = {
 		store: "primary",
 		bytes: 0,
@@ -74,7 +74,7 @@ export class GenerationWriter {
 	/** The number of the last write to either store. */
 	private G = 0;
 	private readonly avoidedUntil = { primary: -math.huge, spill: -math.huge };
-	/** When the DataStore log was last written. Infinite while it is known to be empty. */
+	/** When the spill log was last written. Infinite while it is known to be empty. */
 	private spilledAt = math.huge;
 
 	public constructor(
@@ -83,7 +83,7 @@ export class GenerationWriter {
 		private readonly slots: TailSlots,
 		private readonly coverage: Coverage,
 		private readonly directSave: DirectSave,
-		/** Called when the MemoryStore log has been rewritten with the sessions' logged releases. */
+		/** Called when the primary log has been rewritten with the sessions' logged releases. */
 		private readonly onRefreshed: () => void,
 	) {
 		this.budget = new WriteBudget(platform.clock);
@@ -92,14 +92,14 @@ export class GenerationWriter {
 			beat: context.beat,
 			onClosed: () => {
 				this.spill.invalidate();
-				// Another server's sweep may have removed the last log write, so write all changes again.
+				// Another server's sweep may have removed the last log generation, so write all changes again.
 				slots.isChanged = true;
 				context.onClosed();
 			},
 		});
 	}
 
-	/** Returns true if this server may use the DataStore log while MemoryStore cannot be written (rule T5.4). */
+	/** Returns true if this server may use the spill log while MemoryStore cannot be written (rule T5.4). */
 	public canFailOver(): boolean {
 		return this.isEnabled && (this.primary.announcesSpill || !this.context.hasOtherBackend());
 	}
@@ -109,12 +109,12 @@ export class GenerationWriter {
 		return this.canFailOver() && round.at < this.avoidedUntil.primary;
 	}
 
-	/** Makes the log writes of the next 30 s prefer the other store, because `store` has failed. */
+	/** Makes the log generations of the next 30 s prefer the other store, because `store` has failed. */
 	public avoid(store: LogStore): void {
 		this.avoidedUntil[store] = this.platform.clock() + TAILS.avoid;
 	}
 
-	/** Returns true if a crash now is known to leave exactly the last acknowledged log write. */
+	/** Returns true if a crash now is known to leave exactly the last acknowledged log generation. */
 	public isSettled(): boolean {
 		return !this.isInDoubt && (this.confirmed.store === "spill" || this.primary.exists);
 	}
@@ -137,8 +137,8 @@ export class GenerationWriter {
 			const outcome = this.writePrimary(batch, round);
 			if (outcome.kind !== "failed" || primary.hasOlderCopy) return outcome;
 			this.avoid("primary");
-			// Fall back to the DataStore log. Even a full MemoryStore accepts the write that announces it, since that
-			// value does not grow.
+			// Fall back to the spill log. Even a full MemoryStore accepts the write that announces it, since that value
+			// does not grow.
 			if (isSpillDown || !(this.canFailOver() || primary.isFull())) return outcome;
 		}
 		this.built = { store: "spill", bytes, players };
@@ -146,8 +146,8 @@ export class GenerationWriter {
 	}
 
 	/**
-	 * Updates the store that did not get this log write, so that it does not keep outdated changes or lack a logged
-	 * release (rule T5.5). Yields.
+	 * Updates the store that did not get this log generation, so that it does not keep outdated changes or lack a
+	 * logged release (rule T5.5). Yields.
 	 */
 	public refresh(round: Round, outcome: RoundOutcome): void {
 		const { platform, slots, built, primary } = this;
@@ -158,8 +158,7 @@ export class GenerationWriter {
 			this.coverage.watchRefresh(round.at);
 			this.refreshPrimary();
 		} else if (this.confirmed.store === "primary" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
-			// If the MemoryStore log is gone, do not empty the DataStore log: it has the only copy of the earlier
-			// changes.
+			// If the primary log is gone, do not empty the spill log: it has the only copy of the earlier changes.
 			if (!primary.exists) return;
 			const [G, at] = [this.nextNumber(), platform.clock()];
 			this.spilledAt = at;
@@ -191,7 +190,7 @@ export class GenerationWriter {
 	}
 
 	/**
-	 * Delays or replaces a write of the DataStore log, as `planSpill` decides. Returns the outcome, or undefined if the
+	 * Delays or replaces a write of the spill log, as `planSpill` decides. Returns the outcome, or undefined if the
 	 * write should go ahead now.
 	 */
 	private holdBack(round: Round, isUrgent: boolean, maySaveDirectly = true): RoundOutcome | undefined {
@@ -230,15 +229,15 @@ export class GenerationWriter {
 
 	private writeSpill({ T, bytes }: Batch, round: Round): RoundOutcome {
 		const { primary, spill } = this;
-		// A release is normally logged in MemoryStore after the DataStore log write. If that store is failing, log it
+		// A release is normally logged in MemoryStore after the spill log write. If that store is failing, log it
 		// first, so that a player who changes servers need not wait.
 		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptReleases();
-		// The MemoryStore log must announce the DataStore log first, except in a failover. There a hanging MemoryStore
-		// must not delay the write.
+		// The primary log must announce the spill log first, except in a failover. There a hanging MemoryStore must not
+		// delay the write.
 		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
 		if (!primary.announcesSpill && !this.canFailOver())
 			return { kind: "failed", cause: "entry", detail: primary.problem };
-		// From now on the MemoryStore log must outlive the DataStore log, and only `SPILL_FORM` gets that lifetime (see
+		// From now on the primary log must outlive the spill log, and only `SPILL_FORM` gets that lifetime (see
 		// `lifeOf`).
 		primary.useSpillForm();
 		const G = this.nextNumber();
@@ -247,19 +246,18 @@ export class GenerationWriter {
 		this.isInDoubt = true;
 		const put = spill.put({ G, T });
 		if (put === "stored") return { kind: "stored", store: "spill", G };
-		// The server that closed the DataStore log may also have closed or emptied the MemoryStore log, so rewrite that
-		// too.
+		// The server that closed the spill log may also have closed or emptied the primary log, so rewrite that too.
 		if (put === "closed") primary.announcesSpill = false;
 		else this.avoid("spill");
-		// While MemoryStore fails, a closed DataStore log is the only sign that other servers consider this one crashed
+		// While MemoryStore fails, a closed spill log is the only sign that other servers consider this one crashed
 		// (rule T4.5).
 		if (put === "closed" && this.isFailingOver(round)) this.context.onClosed();
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 
 	/**
-	 * Rewrites the MemoryStore log with the sessions' logged releases. If it holds the last acknowledged changes, it
-	 * keeps them.
+	 * Rewrites the primary log with the sessions' logged releases. If it holds the last acknowledged changes, it keeps
+	 * them.
 	 */
 	private refreshPrimary(): void {
 		if (!this.context.isBeating()) return;

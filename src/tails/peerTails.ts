@@ -12,8 +12,8 @@ import { closeSpill, eraseFromSpill, readSpill } from "./spill";
  */
 const GATHER_SECONDS = 1;
 /**
- * The most tries to change another server's MemoryStore log. Its owner or another recovering server may write it
- * between the read and the update.
+ * The most tries to change another server's primary log. Its owner or another recovering server may write it between
+ * the read and the update.
  */
 const TRIES = 3;
 
@@ -26,12 +26,12 @@ const TRIES = 3;
 export class PeerTails {
 	/**
 	 * This server's stores that keep their records outside DataStores. Such a game must work during a DataStore outage,
-	 * so it reads or writes a DataStore log only if the MemoryStore log announces one (rule T5.4).
+	 * so it reads or writes a spill log only if the primary log announces one (rule T5.4).
 	 */
 	public readonly otherBackends = new Set<string>();
 	/**
-	 * True if a driver of this server uses DataStores. Servers with only such drivers may use the DataStore log without
-	 * announcing it in MemoryStore.
+	 * True if a driver of this server uses DataStores. The game's servers may then write a spill log that their primary
+	 * log does not announce, so readers must check for one.
 	 */
 	public hasDataStoreBackend = false;
 	/**
@@ -51,9 +51,8 @@ export class PeerTails {
 	}
 
 	/**
-	 * Reads a server's log without closing it. Set `isBeating` if its lock says that it writes heartbeats: the
-	 * DataStore log is then read only if the MemoryStore log announces it. Errors: `roblox` if the DataStore log cannot
-	 * be read.
+	 * Reads a server's log without closing it. Set `isBeating` if its lock says that it writes heartbeats: the spill
+	 * log is then read only if the primary log announces it. Errors: `roblox` if the spill log cannot be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);
@@ -63,22 +62,22 @@ export class PeerTails {
 	}
 
 	/**
-	 * Closes a stopped server's MemoryStore log, so that none of its late writes can change it. Returns the closed
-	 * value, or undefined if it has changed since `seen` or the call failed.
+	 * Closes a stopped server's primary log, so that none of its late writes can change it. Returns the closed value,
+	 * or undefined if it has changed since `seen` or the call failed.
 	 */
 	public closeEntry(jobId: string, seen: Generation): Generation | undefined {
 		if (seen.X !== undefined) return seen;
 		return this.change(jobId, seen, (entry) => (entry.X !== undefined ? entry : closed(entry, this.ownJobId)));
 	}
 
-	/** Restarts the expiry time of a closed MemoryStore log. */
+	/** Restarts the expiry time of a closed primary log. */
 	public renew(jobId: string, seen: Generation): void {
 		this.change(jobId, seen, (entry) => ({ ...entry }));
 	}
 
 	/**
-	 * Closes a server's DataStore log, which may be newer than its MemoryStore log. Errors: `roblox`, and then none of
-	 * its locks may be taken.
+	 * Closes a server's spill log, which may be newer than its primary log. Errors: `roblox`, and then none of its
+	 * locks may be taken.
 	 */
 	public closeSpill(jobId: string, entry: PrimaryRead): Result<FoundTails> {
 		return this.withSpill(entry, () => {
@@ -111,7 +110,7 @@ export class PeerTails {
 	}
 
 	/**
-	 * Replaces a closed MemoryStore log with an empty value. Returns false if it has changed since `seen`, or the call
+	 * Replaces a closed primary log with an empty value. Returns false if it has changed since `seen`, or the call
 	 * failed.
 	 */
 	public retire(jobId: string, seen: Generation): boolean {
@@ -121,8 +120,8 @@ export class PeerTails {
 	private withSpill(entry: PrimaryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
 		const others = [...this.otherBackends];
 		const fallback = others.isEmpty() ? undefined : inForm1(entry);
-		// A server with a driver outside DataStores always announces its DataStore log in MemoryStore. So if there is
-		// no announcement, the DataStore need not be read.
+		// A server with a driver outside DataStores always announces its spill log in MemoryStore. So if there is no
+		// announcement, the DataStore need not be read.
 		if (fallback !== undefined && (!this.hasDataStoreBackend || others.some((driver) => fallback.T.has(driver))))
 			return ok({ entry: fallback });
 		const spill = getSpill();
@@ -145,14 +144,14 @@ export class PeerTails {
 }
 
 /**
- * Returns a MemoryStore log marked as closed. The field `X` takes the place of the padding, since a full MemoryStore
+ * Returns a primary log marked as closed. The field `X` takes the place of the padding, since a full MemoryStore
  * rejects a value that grows.
  */
 function closed(entry: Generation, closer: string): Generation {
 	return { ...entry, Z: undefined, X: closer.sub(1, entry.Z?.size() ?? 0) };
 }
 
-/** Returns the MemoryStore log if it exists and does not tell readers to check a DataStore log. */
+/** Returns the primary log if it exists and does not tell readers to check a spill log. */
 function inForm1(entry: PrimaryRead): Generation | undefined {
 	return typeIs(entry, "table") && entry.V === PLAIN_FORM ? entry : undefined;
 }

@@ -6,7 +6,7 @@ import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
 /**
- * MemoryStore lifetimes in seconds. A log that has changes, or that points to a DataStore log, must last until another
+ * MemoryStore lifetimes in seconds. A log that has changes, or that points to a spill log, must last until another
  * server recovers it. An empty one only serves to prove that its server has stopped.
  */
 const TAILS_LIFE = 7 * 24 * 3600;
@@ -14,8 +14,8 @@ const EMPTY_LIFE = 2 * 3600;
 const STUB_LIFE = 15 * 60;
 
 /**
- * Padding in each log write, so that a later write that adds the field `A` is no larger. A full MemoryStore rejects a
- * value that grows.
+ * Padding in each log generation, so that a later write that adds the field `A` is no larger. A full MemoryStore
+ * rejects a value that grows.
  */
 const REFRESH_ROOM = string.rep(" ", 14);
 const NAME_LENGTH = 4;
@@ -34,7 +34,7 @@ export interface TailStore {
 	remove?(key: string): Result<undefined>;
 }
 
-/** The result of reading a server's MemoryStore log. `failed` also covers a format that this version does not know. */
+/** The result of reading a server's primary log. `failed` also covers a format that this version does not know. */
 export type PrimaryRead = Generation | "none" | "failed";
 
 /** What a {@link PrimaryLog} needs from its server. */
@@ -55,8 +55,8 @@ export class PrimaryLog {
 	/** True if the key existed at the last successful write. */
 	public exists = false;
 	/**
-	 * True if the stored value is known to be in `SPILL_FORM`, which makes every reader check the DataStore log too
-	 * (rule T5.4).
+	 * True if the stored value is known to be in `SPILL_FORM`, which makes every reader check the spill log too (rule
+	 * T5.4).
 	 */
 	public announcesSpill = false;
 	/** The error of the last write, if that failed. */
@@ -96,7 +96,7 @@ export class PrimaryLog {
 		return written.bytes > room || this.platform.clock() >= written.refreshAt;
 	}
 
-	/** Makes every later write tell readers that this server may also have a DataStore log. */
+	/** Makes every later write tell readers that this server may also have a spill log. */
 	public useSpillForm(): void {
 		this.form = SPILL_FORM;
 	}
@@ -190,7 +190,7 @@ export class PrimaryLog {
 	}
 }
 
-/** Reads the MemoryStore log of server `jobId`. Yields. */
+/** Reads the primary log of server `jobId`. Yields. */
 export function readPrimary(store: TailStore, jobId: string): PrimaryRead {
 	const parts = new Array<Generation>();
 	for (let part = 0; part < (parts[0]?.N ?? 1); part++) {
@@ -202,9 +202,9 @@ export function readPrimary(store: TailStore, jobId: string): PrimaryRead {
 }
 
 /**
- * Applies `change` to another server's MemoryStore log, if that still has the write number `G`. `change` must be pure,
- * and returns its argument to write nothing. Yields. Returns the new value, or undefined if the number differs or a
- * call failed.
+ * Applies `change` to another server's primary log, if that still has the write number `G`. `change` must be pure, and
+ * returns its argument to write nothing. Yields. Returns the new value, or undefined if the number differs or a call
+ * failed.
  */
 export function changePrimary(
 	store: TailStore,
@@ -234,14 +234,14 @@ export function stubOf({ G, N, X }: Generation, closer: string): Generation {
 	return { V: PLAIN_FORM, G, N, X: X ?? closer, T: new Map() };
 }
 
-/** Returns the expiry time for a MemoryStore log, in seconds. Pure. */
+/** Returns the expiry time for a primary log, in seconds. Pure. */
 export function lifeOf({ V, T, X }: Generation): number {
 	if (V !== PLAIN_FORM || !T.isEmpty()) return TAILS_LIFE;
 	return X !== undefined ? STUB_LIFE : EMPTY_LIFE;
 }
 
 /**
- * Returns the key of one part of a log. Large servers of older releases split their MemoryStore log over `<JobId>`,
+ * Returns the key of one part of a log. Large servers of older releases split their primary log over `<JobId>`,
  * `<JobId>/1` and so on.
  */
 function partKey(jobId: string, part: number): string {
@@ -249,7 +249,7 @@ function partKey(jobId: string, part: number): string {
 }
 
 /**
- * Merges the parts of a MemoryStore log that an older release has split. The result is closed if all parts are, and has
+ * Merges the parts of a primary log that an older release has split. The result is closed if all parts are, and has
  * each profile's newest changes.
  */
 function joined(parts: ReadonlyArray<Generation>): Generation {

@@ -5,7 +5,7 @@ import { ServerTails, TailKey } from "./generation";
 /** The JSON bytes of an empty log. `DRIVER_BYTES` is the punctuation around each store's name. */
 const ENVELOPE_BYTES = 40;
 const DRIVER_BYTES = 6;
-/** With this many players the MemoryStore log has its largest size limit, so counting stops there. */
+/** With this many players the primary log has its largest size limit, so counting stops there. */
 const CROWD = 50;
 
 /** The interface through which the write-ahead log reads one session's unsaved changes. No function yields. */
@@ -13,10 +13,11 @@ export interface TailSource {
 	/** Computes the patch ahead of `collect`, so that `collect` is quick. Has no effect on what is stored. */
 	readonly prepare: () => void;
 	/**
-	 * Returns the session's unsaved changes for the next log write, or undefined if the stored record is up to date.
+	 * Returns the session's unsaved changes for the next log generation, or undefined if the stored record is up to
+	 * date.
 	 */
 	readonly collect: () => StoredTail | undefined;
-	/** Called when a log write with the last collected changes has been acknowledged. */
+	/** Called when a log generation with the last collected changes has been acknowledged. */
 	readonly confirm: () => void;
 	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
@@ -44,12 +45,14 @@ export class TailSlot implements TailKey {
 	public isStale = false;
 	/**
 	 * Counts the changes to the session's data. `collectedVersion` is that count at the last collection, and
-	 * `confirmedVersion` at the last acknowledged log write.
+	 * `confirmedVersion` at the last acknowledged log generation.
 	 */
 	public version = 0;
 	public collectedVersion = 0;
 	public confirmedVersion = 0;
-	/** The changes that were last collected for the log. `confirmed` has those in the last acknowledged log write. */
+	/**
+	 * The changes that were last collected for the log. `confirmed` has those in the last acknowledged log generation.
+	 */
 	public collected?: SizedTail;
 	public confirmed?: SizedTail;
 	/** The session's release, if it went to the log. Every later MemoryStore write must repeat it. */
@@ -67,7 +70,7 @@ export class TailSlot implements TailKey {
 		public readonly source: TailSource,
 	) {}
 
-	/** Returns true if the session's data has changed since the last acknowledged log write. */
+	/** Returns true if the session's data has changed since the last acknowledged log generation. */
 	public isAhead(): boolean {
 		return this.version !== this.confirmedVersion;
 	}
@@ -80,15 +83,15 @@ export interface Batch {
 }
 
 /**
- * Holds the unsaved changes of all sessions on a server, and builds log writes from them. No method yields unless it
- * says so.
+ * Holds the unsaved changes of all sessions on a server, and builds log generations from them. No method yields unless
+ * it says so.
  *
- * Invariant: a log write has the changes of every session, all collected without a yield (rules T1.3 and T1.5).
+ * Invariant: a log generation has the changes of every session, all collected without a yield (rules T1.3 and T1.5).
  */
 export class TailSlots {
 	/** The sessions that have unsaved changes in the log, or may have some after the next collection. */
 	public listed = new Array<TailSlot>();
-	/** True if the collected changes differ from the last acknowledged log write. */
+	/** True if the collected changes differ from the last acknowledged log generation. */
 	public isChanged = false;
 	private stale = new Array<TailSlot>();
 	private unconfirmed = new Set<TailSlot>();
@@ -133,7 +136,7 @@ export class TailSlots {
 		this.released.delete(slot);
 	}
 
-	/** Returns true if no other profile has changed since the last acknowledged log write. */
+	/** Returns true if no other profile has changed since the last acknowledged log generation. */
 	public isAlone(slot: TailSlot): boolean {
 		return this.ahead === (slot.isAhead() ? 1 : 0);
 	}
@@ -183,7 +186,7 @@ export class TailSlots {
 		this.stale = [];
 	}
 
-	/** Records that the log write with the collected changes has been acknowledged. */
+	/** Records that the log generation with the collected changes has been acknowledged. */
 	public confirm(): void {
 		if (this.unconfirmed.isEmpty()) return;
 		let isShorter = false;
@@ -201,7 +204,7 @@ export class TailSlots {
 		if (isShorter) this.listed = this.listed.filter(({ isListed }) => isListed);
 	}
 
-	/** Returns the collected changes of all sessions as one log write. */
+	/** Returns the collected changes of all sessions as one log generation. */
 	public generation(): Batch {
 		return this.batchOf(({ collected }) => collected);
 	}
@@ -232,7 +235,7 @@ export class TailSlots {
 		let isMissing = false;
 		for (const slot of this.released) {
 			if (slot.collected !== slot.loggedRelease) slot.isReleaseStored = false;
-			// If a session was resumed after its release was logged, keep that release until a newer log write is
+			// If a session was resumed after its release was logged, keep that release until a newer log generation is
 			// acknowledged. It may be the only copy of the changes (rule T4a.3).
 			if (slot.collected?.tail.R !== true) continue;
 			slot.loggedRelease = slot.collected;
@@ -241,7 +244,7 @@ export class TailSlots {
 		return isMissing;
 	}
 
-	/** Records that the MemoryStore log now holds all logged releases. */
+	/** Records that the primary log now holds all logged releases. */
 	public confirmReleases(): void {
 		for (const slot of this.released)
 			slot.isReleaseStored = slot.loggedRelease !== undefined && slot.loggedRelease === slot.collected;

@@ -9,12 +9,12 @@ import { logWarning } from "../util/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
 /**
- * The most calls on the DataStore log that may hang at once. Hanging calls block Roblox's request queue, which saves
- * use too.
+ * The most calls on the spill log that may hang at once. Hanging calls block Roblox's request queue, which saves use
+ * too.
  */
 const MAX_HANGING = 2;
 
-/** A DataStore log that another server has closed, so that its owner can no longer change it. */
+/** A spill log that another server has closed, so that its owner can no longer change it. */
 export interface ClosedSpill {
 	readonly value: Generation;
 	/** Seconds since it was closed, by the DataStore's clock, or 0 if that is unknown. */
@@ -25,13 +25,14 @@ export interface ClosedSpill {
  * Writes this server's *spill*: the DataStore key that holds the write-ahead log when MemoryStore cannot.
  *
  * Invariants: only opening the spill creates its key. Every other write needs the current opening number, an open spill
- * and a lower write number, so a late write never replaces a newer one or revives a removed key (rules T5.2 and T5.3).
+ * and a higher write number than the stored one, so a late write never replaces a newer one or revives a removed key
+ * (rules T5.2 and T5.3).
  */
 export class OwnSpill {
 	/** The error of the last failed call. */
 	public problem = "the spill is not open yet";
 	/**
-	 * How often this server has opened its DataStore log, as of the last successful opening. Undefined while it is not
+	 * How often this server has opened its spill log, as of the last successful opening. Undefined while it is not
 	 * open.
 	 */
 	private opening?: number;
@@ -51,20 +52,18 @@ export class OwnSpill {
 		return this.opening !== undefined;
 	}
 
-	/** Returns the current timeout for a write of the DataStore log, in seconds. */
+	/** Returns the current timeout for a write of the spill log, in seconds. */
 	public putSeconds(): number {
 		return this.store.timeout("tails");
 	}
 
-	/**
-	 * Opens the DataStore log in the background, unless it is open or a try failed in the last 30 s. Does not yield.
-	 */
+	/** Opens the spill log in the background, unless it is open or a try failed in the last 30 s. Does not yield. */
 	public keepOpen(): void {
 		if (this.store.platform.clock() >= this.reopenAt) this.open();
 	}
 
 	/**
-	 * Makes the next write open the DataStore log again, because another server may have closed or removed it. Does not
+	 * Makes the next write open the spill log again, because another server may have closed or removed it. Does not
 	 * yield.
 	 */
 	public invalidate(): void {
@@ -101,7 +100,7 @@ export class OwnSpill {
 		if (this.lastOpening > 0) this.store.remove(this.jobId, "tails");
 	}
 
-	/** Starts opening the DataStore log unless it is open. Returns a waiter for the running try, if there is one. */
+	/** Starts opening the spill log unless it is open. Returns a waiter for the running try, if there is one. */
 	private open(): Waiter<true> | undefined {
 		if (this.opening !== undefined || this.opened !== undefined) return this.opened;
 		const { platform } = this.store;
@@ -113,7 +112,7 @@ export class OwnSpill {
 		platform.task.spawn(() => {
 			// Use the long `caller` timeout. This is often the server's first call, so the store's latency is unknown.
 			const isOpen = this.update("caller", (stored) => {
-				// When reopening, keep the stored changes, since they may be the last acknowledged log write.
+				// When reopening, keep the stored changes, since they may be the last acknowledged log generation.
 				const kept: Generation = isGeneration(stored) ? stored : emptySpill();
 				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined, C: undefined }, true);
 				return { report: kept.O === O && kept.X === undefined };
@@ -125,9 +124,7 @@ export class OwnSpill {
 		return opened;
 	}
 
-	/**
-	 * Updates the DataStore log and returns the report of `transform`, or undefined if the call failed or timed out.
-	 */
+	/** Updates the spill log and returns the report of `transform`, or undefined if the call failed or timed out. */
 	private update(waiting: Waiting, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
@@ -148,7 +145,7 @@ export class OwnSpill {
 	}
 }
 
-/** Reads a server's DataStore log, or returns undefined if it has none. Yields. Errors: `roblox`. */
+/** Reads a server's spill log, or returns undefined if it has none. Yields. Errors: `roblox`. */
 export function readSpill(store: Store, jobId: string): Result<Generation | undefined> {
 	const read = store.read(jobId, "player");
 	if (!read.success) return missingWithoutAccess(store, read);
@@ -157,8 +154,8 @@ export function readSpill(store: Store, jobId: string): Result<Generation | unde
 }
 
 /**
- * Returns true if a server is known to have written its open DataStore log in the last 30 s, and so is probably
- * running. Yields.
+ * Returns true if a server is known to have written its open spill log in the last 30 s, and so is probably running.
+ * Yields.
  */
 export function isSpilling(store: Store, jobId: string): boolean {
 	const read = store.read(jobId, "caller");
@@ -169,8 +166,8 @@ export function isSpilling(store: Store, jobId: string): boolean {
 }
 
 /**
- * Closes the DataStore log of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there
- * is none. With `makes`, creates an empty closed one instead, whose age tells later sweeps how long they have waited.
+ * Closes the spill log of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there is
+ * none. With `makes`, creates an empty closed one instead, whose age tells later sweeps how long they have waited.
  * Yields. Errors: `roblox`.
  */
 export function closeSpill(
@@ -200,7 +197,7 @@ export function closeSpill(
 }
 
 /**
- * Records in a server's DataStore log that a load could not apply the changes logged for one lock. Yields. Returns the
+ * Records in a server's spill log that a load could not apply the changes logged for one lock. Yields. Returns the
  * seconds since the first such call, or undefined if the key holds a foreign value. Errors: `roblox`.
  */
 export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Result<number | undefined> {
@@ -219,7 +216,7 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
 }
 
 /**
- * Removes an erased profile's changes from a server's DataStore log, and lists its lock in `E` so that no late write
+ * Removes an erased profile's changes from a server's spill log, and lists its lock in `E` so that no late write
  * restores them. A log from before 0.3.0 has no `E` and is closed instead. Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
@@ -246,7 +243,7 @@ function writing<R>(write: Generation, report: R): Change<R> {
 }
 
 /**
- * Treats missing API access in Studio as if there were no DataStore log. Otherwise a play test on another backend would
+ * Treats missing API access in Studio as if there were no spill log. Otherwise a play test on another backend would
  * wait forever.
  */
 function missingWithoutAccess({ platform }: Store, failed: Err): Result<undefined> {

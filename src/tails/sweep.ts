@@ -7,18 +7,18 @@ import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";
 import { closeSpill, isSpilling } from "./spill";
 
-/** The most servers that one sweep checks from the roster, and from the list of DataStore logs. */
+/** The most servers that one sweep checks from the roster, and from the list of spill logs. */
 const MAX_SERVERS = 20;
 const PAGE_SIZE = 100;
 /**
- * Sweeps list DataStore logs by a random key prefix. This is its minimum length in a large game, so that sweeps pick
+ * Sweeps list spill logs by a random key prefix. This is its minimum length in a large game, so that sweeps pick
  * different servers.
  */
 const LARGE_DIGITS = 2;
 const MAX_DIGITS = 6;
 /**
- * If a crashed server's changes could not be recovered, it is checked again after this share of the time since its
- * crash, and at most `max` seconds.
+ * If a crashed server's changes could not be recovered, it is checked again after this share of the time since its log
+ * was first due for deletion, and at most `max` seconds.
  */
 const REVISIT = { share: 0.05, max: 3600 };
 /**
@@ -58,18 +58,18 @@ export interface SweepContext {
 
 /**
  * Finds crashed servers, stores their logged changes and deletes their logs, even if none of their players returns. It
- * finds them on the roster of servers, and by listing the keys of DataStore logs.
+ * finds them on the roster of servers, and by listing the keys of spill logs.
  *
- * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The DataStore log goes last, so
- * a sweep can stop at any step and another can resume (rule T5.10).
+ * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The spill log goes last, so a
+ * sweep can stop at any step and another can resume (rule T5.10).
  */
 export class Sweep {
 	/** The {@link Finisher} of each driver on this server, by its store's name and scope. */
 	public readonly finishers = new Map<string, Finisher>();
 	private state: "new" | "running" | "stopped" = "new";
 	/**
-	 * The length of the random prefix for listing DataStore logs, chosen so that its keys fit one page. Removed keys
-	 * also take up pages, for 30 days.
+	 * The length of the random prefix for listing spill logs, chosen so that its keys fit one page. Removed keys also
+	 * take up pages, for 30 days.
 	 */
 	private digits = 0;
 	/** The JobIds of the servers whose check is scheduled or running. */
@@ -175,8 +175,8 @@ export class Sweep {
 	}
 
 	/**
-	 * Returns the JobIds on one page of DataStore log keys. The random prefix adapts its length so that its keys fit
-	 * one page. Yields.
+	 * Returns the JobIds on one page of spill log keys. The random prefix adapts its length so that its keys fit one
+	 * page. Yields.
 	 */
 	private list(): Array<string> {
 		const { platform, peers } = this;
@@ -197,8 +197,8 @@ export class Sweep {
 	private visit(jobId: string): number | undefined {
 		const { context, peers, roster } = this;
 		const isSilent = (): boolean => this.state === "running" && context.isSilent(jobId);
-		// A server that has only lost MemoryStore still writes its DataStore log. Leave it alone, since closing that
-		// log would make one of its writes fail.
+		// A server that has only lost MemoryStore still writes its spill log. Leave it alone, since closing that log
+		// would make one of its writes fail.
 		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
 		const proved = context.prove(jobId);
@@ -211,7 +211,7 @@ export class Sweep {
 			return undefined;
 		}
 		const { age, value: spill } = closed.value;
-		// Use the DataStore log that was just closed. With a backend outside DataStores, the proof skips an unannounced
+		// Use the spill log that was just closed. With a backend outside DataStores, the proof skips an unannounced
 		// one, whose changes would then be deleted without being recovered.
 		const tails: FoundTails = { ...proved, spill };
 		/**
@@ -251,15 +251,15 @@ export class Sweep {
 					`for 30 days no server could load these records`,
 			);
 		}
-		// Warn about missing changes now. Once the DataStore log is deleted, a server that takes one of the locks
-		// cannot tell that anything is missing.
+		// Warn about missing changes now. Once the spill log is deleted, a server that takes one of the locks cannot
+		// tell that anything is missing.
 		if (tails.gap !== undefined)
 			logWarning(
 				this.platform,
 				"log_missing",
 				`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`,
 			);
-		// Try only once. A retry in the background could remove a DataStore log that its server has opened again.
+		// Try only once. A retry in the background could remove a spill log that its server has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));
 		if (removed.success) roster.remove(jobId);
 		return undefined;

@@ -1,8 +1,9 @@
 // The write-ahead log. Three terms are used throughout:
 //
-// - A *tail* is the patch from a profile's stored record to its current data.
+// - A *tail* is one profile's logged changes: the patch from its stored record to its current data.
 // - A *generation* is one atomic write of all tails of a server, as of one moment.
-// - The *spill* is the secondary log, a DataStore key. It takes the generations that the primary log in MemoryStore cannot.
+// - The *spill* is the secondary log, in a DataStore key. It takes the generations that the primary log in MemoryStore
+//   cannot.
 //
 // The primary log is called `entry` in names that were released.
 import { Platform } from "../platform/platform";
@@ -45,17 +46,17 @@ export interface TailsContext extends WriterContext {
 }
 
 /**
- * Orders a server's log writes and saves. It makes one log write at a time through {@link GenerationWriter}, and makes
- * each save wait for the log write that has its data.
+ * Orders a server's log generations and saves. It makes one log generation at a time through {@link GenerationWriter},
+ * and makes each save wait for the log generation that has its data.
  *
- * Invariants: a record gets only data that an acknowledged log write has, and no save starts while a log write is in
- * flight. So all players of a crashed server are recovered as of one moment. Both are suspended while the log is down
- * or too slow (rules T3.1 to T3.3).
+ * Invariants: a record gets only data that an acknowledged log generation has, and no save starts while a log
+ * generation is in flight. So all players of a crashed server are recovered as of one moment. Both are suspended while
+ * the log is down or too slow (rules T3.1 to T3.3).
  */
 export class Tails {
 	/**
-	 * Fires right before the sessions' changes are collected for a log write. This is the last moment to add changes to
-	 * it.
+	 * Fires right before the sessions' changes are collected for a log generation. This is the last moment to add
+	 * changes to it.
 	 */
 	public readonly onCollect: Signal<[]>;
 	/** The stores of drop-ins, whose changes are known only after a scan. */
@@ -72,7 +73,7 @@ export class Tails {
 	private next = { at: math.huge, isAwaited: false };
 	/** The number of the last collection of changes that the log is known to hold. */
 	private confirmedRound = 0;
-	/** The bytes of the MemoryStore log that are reserved for each session's logged release. */
+	/** The bytes of the primary log that are reserved for each session's logged release. */
 	private readonly releaseBytes = new Map<TailSlot, number>();
 	/** The number of drivers that are closing. While there are any, saves wait less long for a slow log. */
 	private hurried = 0;
@@ -155,14 +156,14 @@ export class Tails {
 	}
 
 	/**
-	 * Call this before writing data to a record. Yields while a log write is in flight or unacknowledged. With
+	 * Call this before writing data to a record. Yields while a log generation is in flight or unacknowledged. With
 	 * `needsNew`, also yields until the log has the current data of `slot`, or of all profiles if there is no slot.
 	 * Returns false if it gave up because the log is down or too slow (rule T3.3).
 	 */
 	public writeAhead(needsNew: boolean, slot?: TailSlot): boolean {
 		const { writer, coverage, context } = this;
-		// If the log is down, do not wait for it. A log that is only too large is never sent, so the save that shrinks
-		// it may use current data.
+		// Do not wait while the log is down. If it is down because it is too large, the save must store current data,
+		// or it would not shrink the log.
 		if (coverage.isDown()) return false;
 		const { clock } = this.platform;
 		const began = clock();
@@ -175,9 +176,9 @@ export class Tails {
 		) {
 			if (this.isStopped || coverage.isDown()) return false;
 			// Heartbeats are failing, and this save must clear the lock's `Presence` flag before the last one expires.
-			// So it cannot wait long for the DataStore log.
+			// So it cannot wait long for the spill log.
 			if (context.isWithdrawing()) hold = TAILS.hold.primary;
-			// Allow time for two writes of the DataStore log: the one in flight, and the next.
+			// Allow time for two writes of the spill log: the one in flight, and the next.
 			else if (writer.built.store === "spill")
 				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * writer.spill.putSeconds());
 			else hold = math.max(hold, math.min(TAILS.hold.primary + 2.5 * context.lag(), TAILS.hold.spill));
@@ -192,14 +193,14 @@ export class Tails {
 		return true;
 	}
 
-	/** Yields like {@link writeAhead}, until an acknowledged log write has the storable data of all profiles. */
+	/** Yields like {@link writeAhead}, until an acknowledged log generation has the storable data of all profiles. */
 	public writeAllAhead(): void {
 		if (this.slots.listed.some((slot) => slot.isAhead())) this.writeAhead(true);
 	}
 
 	/**
-	 * Returns true if a profile's current data is consistent with the other profiles in the last log write: either it
-	 * has not changed since, or no other profile has. Does not yield.
+	 * Returns true if a profile's current data is consistent with the other profiles in the last log generation: either
+	 * it has not changed since, or no other profile has. Does not yield.
 	 */
 	public isCurrent(slot: TailSlot | undefined): boolean {
 		if (slot === undefined) return false;
@@ -209,7 +210,8 @@ export class Tails {
 	}
 
 	/**
-	 * Returns true if a profile outside the drop-ins has changed since the last acknowledged log write. Does not yield.
+	 * Returns true if a profile outside the drop-ins has changed since the last acknowledged log generation. Does not
+	 * yield.
 	 */
 	public hasUnscannedAhead(): boolean {
 		return this.slots.listed.some((slot) => slot.isAhead() && !this.scanned.has(slot.driver));
@@ -218,8 +220,8 @@ export class Tails {
 	/** Returns true if a crash would cost this profile only seconds of progress. Does not yield. */
 	public covers(slot: TailSlot): boolean {
 		const { confirmed, primary } = this.writer;
-		// Servers of 0.4.0 and earlier read the DataStore log only if the MemoryStore log announces it, so an
-		// unannounced one does not count as protection.
+		// Servers of 0.4.0 and earlier read the spill log only if the primary log announces it, so an unannounced one
+		// does not count as protection.
 		const isReadable = confirmed.store === "primary" || primary.announcesSpill;
 		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
@@ -241,21 +243,19 @@ export class Tails {
 	}
 
 	/**
-	 * Warns that the log lacks the changes that wait for a slow commit. `detail` names a participant. Does not yield.
+	 * Warns that the log lacks the changes that wait for a late commit. `detail` names a participant. Does not yield.
 	 */
 	public reportSlowCommit(detail: string): void {
 		this.coverage.report("trade", detail);
 	}
 
-	/** Returns true if the last write of the MemoryStore log failed. Does not yield. */
+	/** Returns true if the last write of the primary log failed. Does not yield. */
 	public isFailing(): boolean {
 		const { primary } = this.writer;
 		return primary.problem !== undefined && !primary.hasOlderCopy;
 	}
 
-	/**
-	 * Reserves room in the MemoryStore log for a session's release. Returns false if it does not fit. Does not yield.
-	 */
+	/** Reserves room in the primary log for a session's release. Returns false if it does not fit. Does not yield. */
 	public reserveMark(slot: TailSlot, bytes: number): boolean {
 		const { slots, releaseBytes, writer } = this;
 		if (writer.primary.hasOlderCopy) return false;
@@ -266,7 +266,7 @@ export class Tails {
 		return false;
 	}
 
-	/** Yields until the MemoryStore log has the session's release, for up to 5 s. Returns whether it has. */
+	/** Yields until the primary log has the session's release, for up to 5 s. Returns whether it has. */
 	public writeMark(slot: TailSlot): boolean {
 		const deadline = this.platform.clock() + TAILS.hold.spill;
 		const wanted = this.round.number + 1;
@@ -279,10 +279,12 @@ export class Tails {
 		this.writer.primary.exists = false;
 	}
 
-	/** Sends the next log writes to the DataStore, because a heartbeat in MemoryStore has failed. Does not yield. */
+	/**
+	 * Sends the next log generations to the DataStore, because a heartbeat in MemoryStore has failed. Does not yield.
+	 */
 	public skip(): void {
 		this.writer.avoid("primary");
-		// Games alert on this metric, so report the failed heartbeat even if the DataStore log takes over.
+		// Games alert on this metric, so report the failed heartbeat even if the spill log takes over.
 		this.coverage.report("heartbeat");
 		this.changes.tell();
 		if (this.writer.canFailOver()) this.platform.task.spawn(() => this.write(false));
@@ -290,8 +292,7 @@ export class Tails {
 	}
 
 	/**
-	 * Limits how long saves wait for a slow DataStore log, until the returned function is called. Closing drivers use
-	 * this.
+	 * Limits how long saves wait for a slow spill log, until the returned function is called. Closing drivers use this.
 	 */
 	public hurry(): () => void {
 		this.hurried += 1;
@@ -315,8 +316,8 @@ export class Tails {
 	}
 
 	/**
-	 * Stops writing the MemoryStore log, because an older copy of Baton on this server writes the same key and cannot
-	 * share it (rule T1.6). Yields.
+	 * Stops writing the primary log, because an older copy of Baton on this server writes the same key and cannot share
+	 * it (rule T1.6). Yields.
 	 */
 	public stepAside(): void {
 		const { primary } = this.writer;
@@ -360,7 +361,7 @@ export class Tails {
 		const run = (): void => {
 			if (this.next === planned) this.write(false);
 		};
-		// Never start the next log write in this thread: the saves that waited for the last one must start first.
+		// Never start the next log generation in this thread: the saves that waited for the last one must start first.
 		if (seconds > 0) taskLibrary.delay(seconds, run);
 		else taskLibrary.defer(run);
 	}

@@ -50,7 +50,10 @@ export class Coordinator {
 	private readonly holdsUpdates: boolean;
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
-	/** Resolves once all of the server's earlier changes are in the log, so that this commit may write its sessions. */
+	/**
+	 * Resolves once all of the server's earlier changes may be stored, and are logged if the commit needs that, so that
+	 * this commit may write its sessions.
+	 */
 	private readonly turn: Waiter<true>;
 	/** Set if the store has permanently rejected the write of the transaction's outcome. */
 	private refused?: BatonError;

@@ -65,7 +65,7 @@ export class TxRequest {
 			(each): each is LocklessParticipant<object> => each instanceof LocklessParticipant,
 		);
 		// A transaction that is started inside the function of another on the same lockless key would wait forever, so
-		// throw instead.
+		// it fails with `busy`.
 		const nested = this.lockless.find(({ profile }) => profile.isDeciding());
 		const problem = nested !== undefined ? busy(nested) : reserveAll(this.sessions, busy);
 		this.isReserved = problem === undefined;

@@ -48,9 +48,9 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
  * Changes two players' data atomically: both get what `mutate` returns, or neither changes, even if the server crashes.
  * Both profiles must be open on this server and belong to the same driver.
  *
- * `mutate` receives both players' data, and returns their new data or false to cancel. It must not yield or call
- * methods of these profiles. Its edits of other profiles become part of the trade. If it throws, `trade` throws the
- * same error and nothing is written.
+ * `mutate` receives both players' data, and returns their new data or false to cancel. It must not yield. It may call
+ * `edit`, `increment` and `set` of these profiles only if it is wrapped in `editing`. Its edits of other profiles
+ * become part of the trade. If it throws, `trade` throws the same error and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
  * trade is stored: two to three seconds, or for a whole outage if there are edits on top. It may first wait up to a
@@ -58,7 +58,7 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.
- * - `undecided`: the outcome is not known yet. Both players are kicked, and their next loads finish the trade.
+ * - `undecided`: the outcome is not known yet. Both players may be kicked, and their next loads then finish the trade.
  * - `busy`: a profile is in another trade or transaction, another commit is stuck, or the write quota stays used up.
  * - `same_profile`, or the error of a closed profile, such as `released` or `lock_lost`.
  */
@@ -199,8 +199,8 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 		commit.undo();
 		return err(off(profiles, closed));
 	}
-	// Both players' data must be in the log before their records are prepared. Start that log write now, so that it
-	// overlaps with creating the journal.
+	// Both players' data must be in the log before their records are prepared. Start that log generation now, so that
+	// it overlaps with creating the journal.
 	for (const profile of profiles) profile.startWritingAhead();
 	const ending = runTwoPhase(
 		context.store.platform,

@@ -17,8 +17,9 @@ import { txQueue } from "./txQueue";
  * crashes. The profiles may be lockless, and may belong to several drivers with the same `markers` option.
  *
  * `process` reads with `ctx.get`, writes with `ctx.edit` or `ctx.set`, and returns false to cancel. `ctx.send` sends a
- * message to a player who is not on this server. `process` must not yield or call methods of these profiles. If it
- * throws, `transaction` throws the same error and nothing is written.
+ * message to a player who is not on this server. `process` must not yield. It may call a listed profile's `edit`,
+ * `increment` and `set` only inside `ctx.edit` for that profile. If it throws, `transaction` throws the same error and
+ * nothing is written.
  *
  * This server's transactions on the same lockless profile run in order, and may share one commit. `process` runs at
  * most once, unless you set `rerun`.

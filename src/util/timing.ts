@@ -189,7 +189,7 @@ export const MESSAGES = {
 export const FLUSH = {
 	/** One may be unanswered for so long before its updates are given up as unknown. */
 	unanswered: 3600,
-	/** A writer's primary log in the record grows so old before anyone removes it. */
+	/** A writer's entry in the record's `Meta.Flushed` is removed only once it is this old. */
 	idle: DAY_SECONDS,
 	/** A server counts as a writer of the key for so long after its last one. */
 	recent: 300,

@@ -10,7 +10,9 @@ const HEAD = `<!-- npm run docs -- --write generates this page from the doc comm
 
 These are the doc comments of the options and calls that games use. Your editor shows them with their types. In Luau, call methods with a colon, and functions on the \`Baton\` module.
 
-A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.`;
+A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
+
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's API section documents every export.`;
 
 /** A declaration as `file#name`. The members of a class or interface are listed with `prefix` before their names. */
 type Source = readonly [declaration: string, prefix?: string];

@@ -8,12 +8,12 @@ import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
 
 /**
  * The number of further writes for which a session's data in a redo record stays valid. An outage causes about 20
- * writes a minute, and each log write renews the range.
+ * writes a minute, and each log generation renews the range.
  */
 const VALID_WRITES = 100;
 
 /**
- * One session's data for a redo record, which lets another server finish a slow commit after a crash. It is encoded as
+ * One session's data for a redo record, which lets another server finish a late commit after a crash. It is encoded as
  * a patch before it is logged.
  */
 export interface RedoPart {

@@ -9,7 +9,7 @@ export interface LateSession {
 	readonly isCommitRedoable: boolean;
 }
 
-/** Whether the next log write includes a redo record. `size` is the number of sessions in it. */
+/** Whether the next log generation includes a redo record. `size` is the number of sessions in it. */
 export type RedoPlan =
 	| { readonly kind: "none" }
 	| { readonly kind: "ready"; readonly size: number }

@@ -28,8 +28,8 @@ export interface RedoMember {
 /**
  * Plans a server's redo record, and keeps its parts consistent. No method yields.
  *
- * Invariant: whenever the redo record changes, all its sessions are marked for the next log write in the same frame.
- * One log write therefore never mixes sessions' data from different moments (rule E16).
+ * Invariant: whenever the redo record changes, all its sessions are marked for the next log generation in the same
+ * frame. One log generation therefore never mixes sessions' data from different moments (rule E16).
  */
 export class RedoTracker {
 	private readonly members = new Array<RedoMember>();
@@ -49,8 +49,8 @@ export class RedoTracker {
 	}
 
 	/**
-	 * Call this when the data or the outcome of a slow commit changes, so that the next log write rebuilds the whole
-	 * redo record.
+	 * Call this when the data or the outcome of a late commit changes, so that the next log generation rebuilds the
+	 * whole redo record.
 	 */
 	public touch(): void {
 		for (const { commit, touchTail } of this.members) if (commit.stage === "late") touchTail();

@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("never leave an primary log without a beat, which would say that the server has stopped", () => {
+		it("never leave a primary log without a beat, which would say that the server has stopped", () => {
 			simulate({ seed: 1 }, (world) => {
 				const late = { store: TAILS_NAME, effect: "delay", stage: "arrive", seconds: 0.5, count: 1 } as const;
 				world.faults.add({ service: "MemoryStore", ...late });
