@@ -1,5 +1,5 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, sep } from "node:path";
+import { basename, dirname, join, sep } from "node:path";
 import { DEPENDENCIES, dependencySource } from "../lib/dependencies.ts";
 import { StepFailure } from "../lib/failure.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -50,7 +50,8 @@ export function makeLuauPackage(folder: string): void {
 	const compiled = fromRoot("out");
 	for (const name of readdirSync(compiled, { recursive: true }) as Array<string>) {
 		if (!name.endsWith(".luau") || name === "init.luau") continue;
-		const depth = name.split(sep).length - 1;
+		// A folder's `init.luau` becomes the folder's own ModuleScript, so it is one level less deep.
+		const depth = name.split(sep).length - (basename(name) === "init.luau" ? 2 : 1);
 		const target = join(folder, name);
 		mkdirSync(dirname(target), { recursive: true });
 		writeFileSync(target, standalone(readFileSync(join(compiled, name), "utf8"), depth, name));
