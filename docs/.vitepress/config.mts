@@ -130,6 +130,8 @@ export default defineConfig({
 			options: {
 				miniSearch: {
 					searchOptions: {
+						// Fuzzy matching would find "callback" for "rollback".
+						fuzzy: false,
 						// Rank the guides above generated pages and internals, which repeat the same words many times.
 						boostDocument: (id) =>
 							/\/(api\/|internals\/|reference\.|warnings\.)/.test(String(id)) ? 0.2 : 1,

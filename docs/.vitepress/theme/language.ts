@@ -16,16 +16,24 @@ export function rememberLanguage(): void {
 		if (!isTrusted || !(target instanceof HTMLInputElement) || !target.matches(".vp-code-group input")) return;
 		const title = target.labels?.[0]?.textContent?.trim();
 		if (title === undefined) return;
-		const before = target.getBoundingClientRect().top;
+		// The input itself has a fixed position, so measure its group.
+		const group = target.closest(".vp-code-group")!;
+		const before = group.getBoundingClientRect().top;
 		localStorage.setItem(STORED, title);
 		show(title);
 		// The groups above may have another height now. The reader stays where the click was.
-		window.scrollBy(0, target.getBoundingClientRect().top - before);
+		window.scrollBy(0, group.getBoundingClientRect().top - before);
 	});
 }
 
 /** Shows the remembered language on a page that has just been opened. */
 export function showLanguage(): void {
 	const title = localStorage.getItem(STORED);
-	if (title !== null) show(title);
+	if (title === null) return;
+	// VitePress scrolls to each tab that is clicked, so return to the page's anchor or top.
+	const { scrollY } = window;
+	show(title);
+	const anchor = document.getElementById(decodeURIComponent(location.hash.slice(1)));
+	if (anchor === null) window.scrollTo(0, scrollY);
+	else anchor.scrollIntoView();
 }
