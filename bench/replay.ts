@@ -12,8 +12,8 @@ const TITLES = {
 	load: "Load of a stored profile",
 	save: "Save",
 	release: "Release",
-	hopReleased: "Hop, the holder releases",
-	hopKept: "Hop, the holder is asked",
+	hopReleased: "Server hop, lock released first",
+	hopKept: "Server hop, lock still held",
 	throttled: "Load behind a full request queue",
 };
 

@@ -15,7 +15,7 @@
  * - `invalid_key`: the key is empty, over 50 bytes, not valid UTF-8, or reserved by Baton. Nothing was written.
  * - `invalid_record`: the stored value is not a Baton record. Nothing was written.
  * - `outdated`: a newer version of the game wrote the record. Nothing was written.
- * - `migration_mismatch`: the record has had migrations that this driver lacks or lists in another order.
+ * - `migration_mismatch`: this driver lists other migrations than the record has had, or lists them in another order.
  * - `migration_failed`: a migration or `fill` threw or yielded, or a migration returned nothing. The record is
  *   unchanged.
  * - `unresolved_transaction`: an earlier trade or transaction of this record has not finished.

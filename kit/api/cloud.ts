@@ -173,11 +173,10 @@ export class Cloud {
 	}
 
 	/**
-	 * Handles the game's HTTP requests to URLs that start with `url`. Requests to other URLs fail.
+	 * Handles the game's HTTP requests to URLs that start with `url`. `answer` returns `{ status, body?, headers? }`.
+	 * Requests to other URLs fail.
 	 *
-	 * ```ts
-	 * cloud.serve("https://example.com/bans", () => ({ status: 200, body: "[7]" }));
-	 * ```
+	 * ```ts cloud.serve("https://example.com/bans", () => ({ status: 200, body: "[7]" })); ```
 	 */
 	public serve(url: string, answer: WebHandler): void {
 		this.world.services.web.serve(url, answer);

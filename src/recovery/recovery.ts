@@ -48,7 +48,8 @@ export interface JournalContext {
 
 /**
  * Finishes trades that a crash or a failed save has interrupted. Every load does this automatically, so games rarely
- * need this class. The trade's journal holds its outcome, and recovery aborts a trade that is still undecided.
+ * need this class. The trade's journal holds its outcome, and recovery aborts a trade that is still undecided. Unlike a
+ * driver's calls, a direct call stops if the calling script is destroyed.
  */
 export class Recovery {
 	private readonly store: Store;

@@ -428,8 +428,8 @@ const ESCROWS = {
 	 */
 	escrow_step_return: "warning",
 	/**
-	 * The shared key or the archive of an earlier session's request has not responded for a minute. The player plays on
-	 * without the payment.
+	 * The shared key or the archive of an earlier session's request has not responded for a minute. The payment stays
+	 * deducted until the request settles.
 	 * @fix Check [Roblox's status](https://status.roblox.com), or fix what the message names.
 	 */
 	escrow_unsettled: "warning",

@@ -76,7 +76,9 @@ function cellOf(runs: ReadonlyArray<OutageRun>): string {
 	const [lockedOut, kicks] = [worst((run) => run.lockedOut), worst((run) => run.kicks)];
 	if (lockedOut > 0) return `${lockedOut} of ${worst((run) => run.players)} locked out`;
 	const pets = worst((run) => run.duplicated + run.destroyed);
-	const figures = `${worst((run) => run.lostSeconds)} s / ${pets} / ${worst((run) => run.waitSeconds)} s`;
+	const [lost, wait] = [worst((run) => run.lostSeconds), worst((run) => run.waitSeconds)];
+	// Non-breaking spaces keep each number with its unit in a narrow column.
+	const figures = `${lost}\u00a0s lost, ${pets}\u00a0dupes, ${wait}\u00a0s wait`;
 	return kicks > 0 ? `${figures}, ${kicks} kick${kicks > 1 ? "s" : ""}` : figures;
 }
 
@@ -85,10 +87,7 @@ function tableOf(runs: ReadonlyArray<OutageRun>, by: "title" | "summary"): strin
 	const labels = [...new Set(ROWS.flatMap((row) => row[by] ?? []))];
 	const cells = (label: string): Array<string> =>
 		LIBRARIES.map((library) => cellOf(runs.filter((run) => run[by] === label && run.library === library)));
-	return markdownTable([
-		["Progress lost / pets duplicated or destroyed / wait", ...LIBRARIES],
-		...labels.map((label) => [label, ...cells(label)]),
-	]);
+	return markdownTable([["Outage and event", ...LIBRARIES], ...labels.map((label) => [label, ...cells(label)])]);
 }
 
 /** Plays each row `count` times for each library and pace, and prints the matrix. Returns whether Baton met every target. */

@@ -62,7 +62,7 @@ function cellText(cells: ReadonlyArray<BenchCell>): string {
 }
 
 const PARTS = {
-	replay: "Median, emulated at near (and on Roblox)",
+	replay: "Median time: emulated (measured on Roblox)",
 	pets: "Waits in the pet game, live",
 	requests: "Requests",
 	waits: "Waits, fast / live",

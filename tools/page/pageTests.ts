@@ -112,7 +112,7 @@ async function everyCase({ place, open, say }: PageSetting): Promise<void> {
 		assert.notEqual(await page.locator('.player[data-state="in"]').count(), 0, `${id}: somebody plays at first`);
 		await playToTheEnd(page, "16×");
 		expectSame(await verdict(page), played.live, `${id}, live`);
-		assert.match(await page.locator(".verdict").innerText(), /and kept/);
+		assert.match(await page.locator(".verdict").innerText(), /\(met\)/);
 		if (isCompared === true) {
 			const rows = await comparison(page);
 			assert.equal(rows.length, 3, `${id}: three libraries`);

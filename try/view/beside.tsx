@@ -17,13 +17,13 @@ export function Beside({ of }: { readonly of: Address }) {
 	return (
 		<section
 			class="beside"
-			aria-label="The same with other libraries"
+			aria-label="Other libraries"
 			aria-busy={problem === undefined && played.length < LIBRARIES.length}
 		>
 			<table>
 				<thead>
 					<tr>
-						<th scope="col">The same with</th>
+						<th scope="col">Library</th>
 						<th scope="col">The player rejoins</th>
 						<th scope="col">Coins lost</th>
 					</tr>
@@ -72,7 +72,7 @@ function lostText(row: Played): string {
 function waitText({ waitSeconds, kickedAfter }: Played): string {
 	if (kickedAfter === undefined) return waitSeconds === undefined ? "not known" : `after ${timeText(waitSeconds)}`;
 	const kicked = `kicked after ${timeText(kickedAfter)}`;
-	return waitSeconds === undefined ? kicked : `${kicked}; in after ${timeText(waitSeconds)} of trying`;
+	return waitSeconds === undefined ? kicked : `${kicked}; joined after ${timeText(waitSeconds)}`;
 }
 
 function timeText(seconds: number): string {

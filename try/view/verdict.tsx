@@ -72,14 +72,10 @@ export function Verdict({ recording, trace, info, latency, isOver }: Props) {
 						</div>
 					)}
 					<div>
-						<dt>Promised</dt>
+						<dt>Limit for this case</dt>
 						<dd>
 							{promiseText(info.promised, latency)}
-							{isKept
-								? ", and kept"
-								: isPlain
-									? ", and broken"
-									: "; with your faults it may end otherwise"}
+							{isKept ? " (met)" : isPlain ? " (not met)" : " (without your added faults)"}
 						</dd>
 					</div>
 				</dl>
@@ -91,9 +87,9 @@ export function Verdict({ recording, trace, info, latency, isOver }: Props) {
 function promiseText({ minSeconds, maxSeconds, fastMaxSeconds, maxLostSeconds }: Promised, latency: Latency): string {
 	const most = latency === "fast" ? (fastMaxSeconds ?? maxSeconds) : maxSeconds;
 	const parts: Array<string> = [];
-	if (minSeconds !== undefined && most !== undefined) parts.push(`${minSeconds} to ${most} s`);
-	else if (most !== undefined) parts.push(`at most ${most} s`);
-	else parts.push(minSeconds !== undefined ? `at least ${minSeconds} s` : "this end");
+	if (minSeconds !== undefined && most !== undefined) parts.push(`${minSeconds} to ${most} s of waiting`);
+	else if (most !== undefined) parts.push(`at most ${most} s of waiting`);
+	else parts.push(minSeconds !== undefined ? `at least ${minSeconds} s of waiting` : "this outcome");
 	if (maxLostSeconds !== undefined) parts.push(`at most ${maxLostSeconds} s lost`);
 	return parts.join(", ");
 }
