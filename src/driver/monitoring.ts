@@ -7,7 +7,8 @@ import { BatonWarning, warningSignalOf } from "../util/warnings";
 
 /**
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed
- * out, and the later one was within the last minute.
+ * out, until one succeeds. Without further requests, that expires after ten minutes for DataStores, and after one for
+ * the other services.
  */
 export type ServiceStatus = "ok" | "failing";
 

@@ -3,8 +3,11 @@ import { perPlatform } from "./perPlatform";
 
 /** One failed request is common on a healthy service. */
 const FAILURES_IN_A_ROW = 2;
-/** Baton retries a write well within this time. Without a newer failure, nothing shows that the service still fails. */
-const EXPIRY_SECONDS = 60;
+/**
+ * Seconds after which failures are forgotten if no request follows. A server with players can go almost eight minutes
+ * between DataStore requests, and a shorter time would report the end of an outage that is still going on.
+ */
+const EXPIRY_SECONDS = { dataStores: 600, other: 60 };
 
 /** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
 export class ServiceMonitor {
@@ -13,7 +16,10 @@ export class ServiceMonitor {
 	private failedWrites = 0;
 	private failedAt = -math.huge;
 
-	public constructor(private readonly clock: () => number) {}
+	public constructor(
+		private readonly clock: () => number,
+		private readonly expirySeconds = EXPIRY_SECONDS.other,
+	) {}
 
 	/** A request has ended. A timeout counts as a failure. */
 	public record(isSuccess: boolean, isWrite = false): void {
@@ -24,7 +30,7 @@ export class ServiceMonitor {
 
 	public status(): "ok" | "failing" {
 		const failures = math.max(this.failures, this.failedWrites);
-		return failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < EXPIRY_SECONDS ? "failing" : "ok";
+		return failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < this.expirySeconds ? "failing" : "ok";
 	}
 }
 
@@ -36,7 +42,7 @@ export interface MonitoredDriver {
 
 /** What `health` reads of a server. */
 export const healthMonitorOf = perPlatform(({ clock }) => ({
-	dataStores: new ServiceMonitor(clock),
+	dataStores: new ServiceMonitor(clock, EXPIRY_SECONDS.dataStores),
 	memoryStore: new ServiceMonitor(clock),
 	messaging: new ServiceMonitor(clock),
 	drivers: new Set<MonitoredDriver>(),

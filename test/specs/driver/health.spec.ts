@@ -70,6 +70,22 @@ export = () => {
 		});
 	});
 
+	it("reports DataStores until a request succeeds, although none is made for minutes", () => {
+		play((lobby, world) => {
+			lobby.join();
+			world.wait(10);
+			world.faults.add({ service: "DataStore", effect: "failBefore" });
+			for (const _ of $range(1, 2)) lobby.run(() => lobby.driver.peek("Player_9"));
+			for (const _ of $range(1, 30)) {
+				expect(healthOf(lobby).dataStores).to.equal("failing");
+				world.wait(30);
+			}
+			world.faults.clear();
+			world.wait(40);
+			expect(healthOf(lobby).dataStores).to.equal("ok");
+		});
+	});
+
 	it("reports MessagingService for a minute after its last failure", () => {
 		play((lobby, world) => {
 			new Game(world).attach().join();
