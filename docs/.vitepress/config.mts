@@ -1,5 +1,5 @@
 import { defineConfig } from "vitepress";
-import { groupCode } from "./codeGroups.ts";
+import { groupCode } from "./codeGroups.mts";
 import { writeForwards } from "./forwards.ts";
 import { writeLlmsText } from "./llms.ts";
 import { labelTables } from "./tableLabels.ts";

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
 import { test } from "node:test";
-import { withCodeGroups } from "../../docs/.vitepress/codeGroups.ts";
+import { withCodeGroups } from "../../docs/.vitepress/codeGroups.mts";
 import { writeLlmsText } from "../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../docs/apiIndex.ts";

@@ -106,7 +106,7 @@ test("the steps of a case name a player one way, count repeats, and leave out lo
 		[
 			"S1 Player 7 joins, is in with 0 coins",
 			"S1 Player 7 clicks Buy (3 times, until 5.30 s): 1 bought",
-			"S1 Player 7 is saved, but the call loses its answer",
+			"S1 Player 7 is saved, but the call loses its response",
 			"S1 a DataStore call fails",
 			"S1 writes the stock of Sword",
 			"S1 CRASHES",
@@ -185,7 +185,7 @@ test("without a flag, five cases and the count of all fit one screen of 80 by 24
 	assert.ok(text.split("\n").length <= 22, text);
 	for (const line of text.split("\n")) assert.ok(line.length <= 80, line);
 	assert.equal(text.match(/^✔/gm)?.length, 5);
-	assert.match(text, /is in after 11\.5 s[^]*in all 60 cases\.\n\n.*npm start -- --all\n/);
+	assert.match(text, /loads after 11\.5 s[^]*in all 60 cases\.\n\n.*npm start -- --all\n/);
 	assert.throws(() => told(STORY.slice(1)), /has no case/);
 	assert.throws(() => told(STORY.map((one) => ({ ...one, near: PLAYED.near }))), /has not measured/);
 });

@@ -31,7 +31,7 @@ export const EXEMPTIONS = {
 	},
 	noRedo: {
 		name: "commit without a redo record",
-		cause: "A slow commit has a lockless key, a message or a profile without a log; or it is aborted, loses a participant, or meets a failing log or a freeze.",
+		cause: "A late commit has a lockless key, a message or a profile without a log; or it is aborted, loses a participant, or meets a failing log or a freeze.",
 		permits: "Other edits are stored before the participants' edits, which are lost if the server ends.",
 	},
 	failedRedo: {
