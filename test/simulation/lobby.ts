@@ -336,7 +336,8 @@ export class Lobby {
 			this.broken(load.key, "a join was refused for a lock of its own server");
 		}
 		const open = this.driver.get(load.key);
-		if (cause.type === "already_loaded" && open?.player?.UserId === player.UserId) {
+		// `get` also returns an inactive profile whose release waits for a stuck commit. A rejoin cannot resume that one.
+		if (cause.type === "already_loaded" && open?.active === true && open.player?.UserId === player.UserId) {
 			this.broken(load.key, "a join was refused for the profile of its own user");
 		}
 	}
