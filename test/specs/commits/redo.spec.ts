@@ -200,6 +200,7 @@ export = () => {
 		playPets((shop, other, world) => {
 			const { outage, commit } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.outage({ service: "MemoryStore" });
+			shop.outage({ store: "CKTails" });
 			world.wait(8);
 			outage.remove();
 			shop.outage({ key: keyOf(BOB) });
@@ -230,6 +231,7 @@ export = () => {
 			c.Data.pets.push(b.Data.pets.pop()!);
 			world.wait(14);
 			shop.outage({ service: "MemoryStore" });
+			shop.outage({ store: "CKTails" });
 			world.wait(8);
 			outage.remove();
 			shop.outage({ key: "b" });

@@ -404,7 +404,7 @@ export = () => {
 				.select({ store: "Counters", since })
 				.filter(({ outcome }) => outcome !== "cached");
 			const updates = calls.filter(({ op }) => op === "UpdateAsync").size();
-			must(updates < 280 && calls.size() < 330, `${updates} updates of ${calls.size()} calls`);
+			must(updates < 260 && calls.size() < 330, `${updates} updates of ${calls.size()} calls`);
 			const longest = math.max(...calls.map(({ at, answeredAt = at }) => answeredAt - at));
 			must(longest < 2, `a call of ${longest} s`);
 			same(`${shop.counter().coins} ${stateOf(world)!.Next !== undefined}`, "90 true", "the bank");

@@ -20,7 +20,7 @@ function playFull(body: (holder: Game, world: World) => void, release?: Release)
 
 export = () => {
 	for (const hasEntry of [true, false]) {
-		it(`rule T4.7: a server without room for a heartbeat proves a stop ${hasEntry ? "with" : "without"} an entry`, () =>
+		it(`rule T4.7: a server without room for a heartbeat proves a stop ${hasEntry ? "with" : "without"} a primary log`, () =>
 			playFull((holder, world) => {
 				awaitBeat(holder.server);
 				holder.server.crash();
@@ -51,6 +51,8 @@ export = () => {
 				return map;
 			});
 			other.attach();
+			// A join adds quota for a moment, so the first heartbeat must be rejected before it.
+			awaitBeat(holder.server);
 			// Nor does the holder's primary log show that it lives.
 			withoutTails(holder);
 			same(other.arrive().cause?.type, "profile_locked", "the end of the join");

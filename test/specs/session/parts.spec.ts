@@ -14,23 +14,24 @@ import { Coins, KEY, recordOf, STORE } from "../game";
 const LOCK = { JobId: "here", Token: "token", Turn: 1, Seq: 0, Time: 0 };
 const partOf = (coins: number) => ({ data: { coins }, migrations: [] });
 
-function newLedger(): WriteSequence {
+function newSequence(): WriteSequence {
 	const platform = { clock: () => 0, time: () => 0, http: undefined as never };
 	return new WriteSequence(platform, LOCK.JobId, { token: LOCK.Token, turn: 1, seq: 0 }, { coins: 0 });
 }
 
+const gift = (Id: string): StoredMessage => ({ Id, Name: "gift" });
+const rules = {
+	deliver(_key: string, data: Coins, taken: ReadonlyArray<StoredMessage>) {
+		return { data: { coins: data.coins + taken.size() }, taken, refused: [] };
+	},
+	bytesOf() {
+		return 3000;
+	},
+};
+
 // The parts of a session, without a session or a cloud.
 export = () => {
 	it("a mailbox applies each message once, and holds it until a write has removed it", () => {
-		const gift = (Id: string): StoredMessage => ({ Id, Name: "gift" });
-		const rules = {
-			deliver(_key: string, data: Coins, taken: ReadonlyArray<StoredMessage>) {
-				return { data: { coins: data.coins + taken.size() }, taken, refused: [] };
-			},
-			bytesOf() {
-				return 3000;
-			},
-		};
 		const mailbox = new Mailbox<Coins>(rules, KEY, { Inbox: [gift("a")], MessageIds: ["old"] });
 		expect(mailbox.deliver({ coins: 0 })?.coins).to.equal(1);
 		mailbox.receive([gift("old"), gift("a"), gift("b")]);
@@ -42,8 +43,18 @@ export = () => {
 		);
 	});
 
+	it("rule E6: a save removes only the messages whose effect is in its version of the data", () => {
+		const mailbox = new Mailbox<Coins>(rules, KEY, { Inbox: [gift("a")] });
+		mailbox.deliver({ coins: 0 }, 1);
+		mailbox.receive([gift("a"), gift("b")]);
+		mailbox.deliver({ coins: 1 }, 2);
+		expect([0, 1, 2].map((version) => mailbox.heldIds(version)?.join("") ?? "none").join(" ")).to.equal(
+			"none a ab",
+		);
+	});
+
 	it("a tail fits the record whether an unanswered save has landed or not, and a later write voids it", () => {
-		const sequence = newLedger();
+		const sequence = newSequence();
 		sequence.next({}, { coins: 1 });
 		const tail = new Unsaved(sequence).collect(OPEN, partOf(9));
 		const coins = [0, 1, 2].map((Seq) => (withTail(recordOf(Seq), { ...LOCK, Seq }, tail).Data as Coins).coins);
@@ -51,7 +62,7 @@ export = () => {
 	});
 
 	it("data count as written ahead once their generation is answered, unless a save has gone meanwhile", () => {
-		const unsaved = new Unsaved(newLedger());
+		const unsaved = new Unsaved(newSequence());
 		const part = partOf(1);
 		unsaved.collect(OPEN, part);
 		expect(unsaved.confirmed).to.equal(undefined);
@@ -66,7 +77,7 @@ export = () => {
 	it("a sender repeats the last save under its number once two are unanswered", () => {
 		let record = recordOf(0, { Lock: LOCK });
 		let isDown = true;
-		const sequence = newLedger();
+		const sequence = newSequence();
 		const sender = new Sender(sequence, {
 			presence: () => undefined,
 			onStored: (_, written) => (record = written as StoredRecord),
