@@ -80,7 +80,7 @@ export function refreshMoves(setup: Setup, world: Running, move: Move<Running>, 
 	const { on } = setup;
 	const { server } = world;
 	const isInUse = server.lastAnswered.place === place;
-	if (server.budget.notes === 0 || (place === "spill" && (isInUse || !server.isTold))) return;
+	if (server.budget.refreshes === 0 || (place === "spill" && (isInUse || !server.isTold))) return;
 	const begin = (next: Running): Put => {
 		const left = on.empty ? undefined : world.places[place];
 		const repeated = isInUse && on.keep ? server.lastAnswered : (left ?? NO_GENERATION);
@@ -89,7 +89,7 @@ export function refreshMoves(setup: Setup, world: Running, move: Move<Running>, 
 				? tailOf(setup, server, player, false)
 				: repeated.tails[player],
 		);
-		next.server.budget.notes -= 1;
+		next.server.budget.refreshes -= 1;
 		next.server.form = 2;
 		return putOf(next, place, { rank: on.rank ? repeated.rank : server.writes + 1, tails });
 	};
@@ -98,7 +98,7 @@ export function refreshMoves(setup: Setup, world: Running, move: Move<Running>, 
 		world,
 		move,
 		"sure",
-	)(`note ${server.writes + 1} goes to the ${place}`, begin, (next, hasLanded, put) => {
+	)(`refresh ${server.writes + 1} goes to the ${place}`, begin, (next, hasLanded, put) => {
 		hear(setup, next, hasLanded, put);
 		const hasTails = PLAYERS.some((player) => put.value.tails[player]?.isLoggedRelease === false);
 		if (hasLanded && !isInUse && hasTails) next.violation = "old tails stay on a living server";

@@ -5,7 +5,7 @@ import type { Switch } from "./switches.ts";
 /** How often each thing may happen while S runs. */
 export interface ServerBudget {
 	generations: number;
-	notes: number;
+	refreshes: number;
 	save: number;
 	release: number;
 	loggedRelease: number;
@@ -191,7 +191,7 @@ export type Running = World & { server: Server };
 export function initialOf({ story, options }: Setup): World {
 	const {
 		generations = 0,
-		notes = 0,
+		refreshes = 0,
 		save = 0,
 		release = 0,
 		loggedRelease = 0,
@@ -213,7 +213,7 @@ export function initialOf({ story, options }: Setup): World {
 			confirmed: 0,
 			lastAnswered: { place: "primary", ...NO_GENERATION },
 			sessions: each(PLAYERS, () => ({ sent: 0, answered: 0, bases: [0], written: 0 })),
-			budget: { generations, notes, save, release, loggedRelease, blind, open, doubt, finer },
+			budget: { generations, refreshes, save, release, loggedRelease, blind, open, doubt, finer },
 		},
 		places: {
 			primary: { form, number: 0, ...NO_GENERATION },

@@ -47,7 +47,7 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 	if (tail?.isLoggedRelease)
 		move(`${player}: reads the logged release`, (next) => (next.loads[player] = { seq, tail }));
 	if (world.server !== undefined) return;
-	move(`${player}: ${primary ? "closes the" : "finds no"} entry`, (next) => {
+	move(`${player}: ${primary ? "closes the" : "finds no"} primary log`, (next) => {
 		const read = close(setup, next, "primary");
 		const readsSpill = primary ? primary.form === 2 || (on.always && !options.hasOtherBackend) : on.noPrimary;
 		next.loads[player] = readsSpill ? { seq, primary: read } : { seq, tail };
@@ -55,9 +55,9 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 
 	if (!options.hasOldServers) return;
 	if (primary === undefined || !on.sameMap) {
-		move(`${player}: an old server finds no entry`, (next) => (next.loads[player] = { seq }));
+		move(`${player}: an old server finds no primary log`, (next) => (next.loads[player] = { seq }));
 	} else if (primary.form === 1) {
-		move(`${player}: an old server closes the entry`, (next) => {
+		move(`${player}: an old server closes the primary log`, (next) => {
 			close(setup, next, "primary");
 			// A known limit: it misses a spill that is not announced, and may get only the last save.
 			next.isExempt ||= world.hasFailedOver === true;

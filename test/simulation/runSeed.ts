@@ -131,7 +131,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 				lockTtlSeconds: soonStale ? 20 : 180,
 				lockSkewSeconds: soonStale ? 10 : 60,
 				flushSeconds: random.chance(0.5) ? 30 : random.integer(1, 20),
-				// From tails that mostly fit the entry to ones that never do.
+				// From tails that mostly fit the primary log to ones that never do.
 				bulk: isBulky ? 500 * 24 ** tails.fraction() : undefined,
 				awaitsSweep: tails.chance(0.03),
 				lobbies,

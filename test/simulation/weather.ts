@@ -123,7 +123,7 @@ const shares: ReadonlyArray<readonly [max: number, fault: (random: SeededRandom)
 	[0.3, () => ({ service: "DataStore", op: "UpdateAsync", effect: "loseAnswer" })],
 ];
 
-/** What may go wrong with the spill, the entry and the sweep alone, while records and heartbeats work. */
+/** What may go wrong with the spill, the primary log and the sweep alone, while records and heartbeats work. */
 function tailFault(random: SeededRandom, duration: number): Fault {
 	const effects = [
 		"failBefore",

@@ -38,7 +38,7 @@ export = () => {
 					world.faults.add({ service: "MemoryStore", store, effect });
 					playFor(town, 45);
 					world.faults.clear();
-					same(town.entry()!.V, 1, "the form of the entry");
+					same(town.entry()!.V, 1, "the form of the primary log");
 					const coins = coinsAfterCrash(town, world);
 					must(coins[0] >= 41 && new Set(coins).size() === 1, `the coins are ${coins.join()}`);
 				});
