@@ -233,13 +233,13 @@ async function words({ open }: PageSetting): Promise<void> {
 	await page.keyboard.press("Escape");
 	await meaning.waitFor({ state: "hidden" });
 	await page.getByRole("button", { name: "JobId", exact: true }).first().tap();
-	assert.match(await meaning.innerText(), /each server a name/);
+	assert.match(await meaning.innerText(), /first characters of the server/);
 	await page.locator("h1").tap();
 	// A tap elsewhere closes it.
 	await meaning.waitFor({ state: "hidden" });
 	const wide = await open("");
 	await wide.getByRole("button", { name: "Heartbeats", exact: true }).hover();
-	assert.match(await wide.locator(".meaning:not([hidden])").innerText(), /still runs/);
+	assert.match(await wide.locator(".meaning:not([hidden])").innerText(), /heartbeat/);
 }
 
 async function counter({ open }: PageSetting): Promise<void> {
@@ -330,7 +330,7 @@ async function unsaved({ open }: PageSetting): Promise<void> {
 	assert.match(await kept.innerText(), /Player_7: .*played \d/);
 	await toTheEnd(page);
 	assert.match(await kept.innerText(), /Player_7: played \d.*closed by S2/);
-	assert.match(await page.locator(".verdict").innerText(), /Play lost\s+[0-3]\.\d s/);
+	assert.match(await page.locator(".verdict").innerText(), /Progress lost\s+[0-3]\.\d s/);
 }
 
 async function drop({ open }: PageSetting): Promise<void> {

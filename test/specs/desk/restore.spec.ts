@@ -113,7 +113,7 @@ export = () => {
 				office.ask((desk) => desk.restore(USER, then_)).unwrap();
 				must(world.now() - since < 8, `it took ${world.now() - since} s`);
 				same(profile.active, false, "whether the session goes on");
-				must(post.server.kicks[0]?.message?.find("looked after")[0] !== undefined, "what the player reads");
+				must(post.server.kicks[0]?.message?.find("being updated")[0] !== undefined, "what the player reads");
 				world.wait(900);
 				same(post.coins(), 5, "what is stored");
 			});

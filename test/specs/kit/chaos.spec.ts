@@ -254,7 +254,7 @@ export = () => {
 				for (const text of report.exceptions()) exceptions.push(text);
 			}
 			expectText(traces, "DataStore.UpdateAsync CKTails/");
-			expectText(exceptions.join("\n"), "just after Baton had failed to keep");
+			expectText(exceptions.join("\n"), "just after Baton had failed to write");
 		});
 
 		it("takes no order of keys for a change, and names the paths of real ones", () => {
@@ -300,7 +300,7 @@ export = () => {
 				() => {},
 				({ platform }) => platform.players.PlayerAdded.Connect((player) => player.Kick("full")),
 			);
-			expectText(playChaos(1, NOTHING, closed).failure, "everybody can play again", "is turned away: full");
+			expectText(playChaos(1, NOTHING, closed).failure, "everybody can play again", "is kicked: full");
 			const paid = gameOf({ ...moving, products: [1] }, () => {});
 			expectText(firstBroken(paid).failure, "every purchase is granted in the end");
 		});

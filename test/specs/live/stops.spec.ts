@@ -49,7 +49,7 @@ export = () => {
 			{},
 			(_server, world, said) => {
 				world.waitUntil(() => said("done after"), 90);
-				expect(said("No case was played. MemoryStoreService does not answer")).to.equal(true);
+				expect(said("No case was run. MemoryStoreService does not answer")).to.equal(true);
 				expect(said("0 of 0 as promised, ")).to.equal(true);
 			},
 			prepare,

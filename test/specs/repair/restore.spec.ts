@@ -100,7 +100,7 @@ export = () => {
 			const lobby = new Game(world).attach();
 			lobby.set(lobby.join().profile, 1000).unwrap();
 			lobby.run(() => lobby.driver.restoreAt(USER, moment, { waitForLock: true })).unwrap();
-			expectText(lobby.server.kicks[0].message, "looked after");
+			expectText(lobby.server.kicks[0].message, "being updated");
 			same(lobby.joinUntilIn().profile.data.coins, 70, "coins");
 		});
 	});
