@@ -47,6 +47,15 @@ export async function checkSite(): Promise<void> {
 
 		await page.goto(`${site.url}trades.html`);
 		assert.deepEqual(await page.locator(".vp-code-group label").allTextContents(), ["TypeScript", "Luau"]);
+
+		// Choosing a language switches every sample on the page, and must not scroll away from the clicked one.
+		await page.goto(`${site.url}getting-started.html`, { waitUntil: "networkidle" });
+		const tab = page.locator(".vp-code-group label", { hasText: "Luau" }).nth(1);
+		await tab.scrollIntoViewIfNeeded();
+		const before = (await tab.boundingBox())!.y;
+		await tab.click();
+		const moved = Math.abs((await tab.boundingBox())!.y - before);
+		assert.ok(moved < 2, `the page jumped by ${moved} pixels`);
 	} finally {
 		await browser.close();
 		await site.close();
