@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
 import { test } from "node:test";
+import ts from "typescript";
 import { withCodeGroups } from "../../docs/.vitepress/codeGroups.mts";
 import { writeLlmsText } from "../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../docs/.vitepress/moved.ts";
@@ -97,11 +98,16 @@ void test("the reference is up to date, and has every call of the kit", () => {
 		["gameServer", "server"],
 		["client", "client"],
 	] as const) {
-		const methods = read(`kit/api/${file}.ts`).matchAll(/(?<!@internal\s*\*\/\s*)public (?!constructor)(\w+)[(<]/g);
-		const names = [...methods].map((match) => match[1]!);
+		const source = ts.createSourceFile(file, read(`kit/api/${file}.ts`), ts.ScriptTarget.ESNext, true);
+		const names = source.statements
+			.filter(ts.isClassDeclaration)
+			.flatMap(({ members }) => [...members])
+			.filter((member) => /^public (?!constructor)/.test(member.getText()))
+			.filter((member) => !member.getFullText().includes("@internal"))
+			.map((member) => member.name!.getText());
 		assert.ok(names.length > 0);
 		assert.deepEqual(
-			names.filter((name) => !reference.includes(`### \`${prefix}.${name}(`)),
+			names.filter((name) => !new RegExp(`### \`${prefix}\\.${name}[(\`]`).test(reference)),
 			[],
 		);
 	}
