@@ -85,7 +85,7 @@ export class Desk {
 	}
 
 	/** Tells what a load would have found at a moment. Errors: those of `snapshotAt`. */
-	public readShape(who: number | string, unixSeconds: number): Result<Look> {
+	public lookAt(who: number | string, unixSeconds: number): Result<Look> {
 		return this.withKey(who, (key) => {
 			const found = recordAt(this.at, key, unixSeconds);
 			if (found.success) return ok(lookOf(this.at, key, { value: found.value.record, info: found.value.info }));

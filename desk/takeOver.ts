@@ -4,7 +4,7 @@ import { DeskStore } from "./deskStore";
 /** How long the server that has the record may take to give it up, in seconds. Then the record is taken. */
 const ASK_SECONDS = 20;
 /** Seconds between two looks whether it has, and between two times that it is asked. */
-const POLL_INTERVAL = 1;
+const POLL_SECONDS = 1;
 const REPEAT_SECONDS = 4;
 /** How long the store may go without an answer, in seconds. */
 const PATIENCE_SECONDS = 60;
@@ -35,7 +35,7 @@ export function takeOver(
 			if (obstacle === undefined && (why.retryable === false || seconds > PATIENCE_SECONDS)) return why;
 			if (seconds > 2 * PATIENCE_SECONDS) return why;
 			if (seconds > ASK_SECONDS) context.takesAnyLock = true;
-			if (!atOnce) platform.task.wait(POLL_INTERVAL);
+			if (!atOnce) platform.task.wait(POLL_SECONDS);
 			return undefined;
 		},
 	});

@@ -62,7 +62,7 @@ function begin({ url, cloud, store, scope, key, perMinute }: Opening): OpenDesk 
 function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments): Result<unknown> {
 	const { who, savesFirst, at, limit, message, value, id, isDry, perMinute } = args;
 	const asked = id !== undefined ? { id, toHandler: args.to === "handler" } : undefined;
-	if (name === "look") return at !== undefined ? desk.readShape(who, at) : desk.look(who, savesFirst, asked);
+	if (name === "look") return at !== undefined ? desk.lookAt(who, at) : desk.look(who, savesFirst, asked);
 	if (name === "versions") return desk.versions(who, limit);
 	if (name === "dataAt") return desk.dataAt(who, at!);
 	if (name === "send" && args.to === "handler") return desk.sendToHandler(who, message, value, id, args.create);

@@ -29,7 +29,7 @@ function both(name: Name, budget: Budget, more: More = {}): Array<Case<Switch>> 
 const TORN = "a gift is torn";
 const NO_MESSAGE = "a transaction counts without its message";
 
-/** With redo records, a pass exemptions no torn gift. */
+/** With redo records, a late commit must not split a gift either. */
 function redone(name: Name, budget: Budget, more: More = {}): Case<Switch> {
 	return one(name, "marker", { pass: 1, ...budget }, { hasRedoRecords: true, ...more });
 }

@@ -59,7 +59,7 @@ function pollMove(setup: Setup, world: World, move: Move<World>, player: Player)
 	// A logged release needs no proof that S is dead, and closes nothing.
 	const isReleaseLogged = givesUp(setup, loggedRelease, lock);
 	if (!isReleaseLogged && world.server !== undefined && isOfS(lock)) return;
-	move(`${player}: reads the ${isReleaseLogged ? "loggedRelease" : "lock"} and the tail`, (next) => {
+	move(`${player}: reads the ${isReleaseLogged ? "logged release" : "lock"} and the tail`, (next) => {
 		const readsTail = isOfS(lock) || !setup.on.bound;
 		const tail = readsTail ? world.primary?.tails[player] : undefined;
 		const grounds = isReleaseLogged ? { loggedRelease } : { proof: lock };

@@ -15,7 +15,7 @@ const MAX_TICKETS = 100;
 /** A ticket that is first for this many seconds is dropped: its server may have crashed. */
 const STALL_SECONDS = 5;
 /** Seconds between two looks at the line: for each ticket ahead, and at most. */
-const [POLL_INTERVAL, MAX_POLL_SECONDS] = [0.4, 10];
+const [POLL_SECONDS, MAX_POLL_SECONDS] = [0.4, 10];
 /** For how many seconds a key counts as contended, or a lock as following the one before. */
 const RECENT_SECONDS = 5;
 /** After so many locks in a row a server looks whether others wait. */
@@ -97,7 +97,7 @@ export class Turnstile {
 				`line of ${this.name}`,
 			);
 		for (let ahead = line.indexOf(ticket); ahead > 0; ahead = line.indexOf(ticket)) {
-			if (!pause(math.min(ahead * POLL_INTERVAL, MAX_POLL_SECONDS))) return false;
+			if (!pause(math.min(ahead * POLL_SECONDS, MAX_POLL_SECONDS))) return false;
 			line = this.read();
 			const [first] = line;
 			if (first !== undefined && head.secondsOf(first) >= STALL_SECONDS) line = this.remove(first);

@@ -18,7 +18,7 @@ import { logWarning } from "../util/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
-const [LINE_SECONDS, POLL_INTERVAL] = [2, 0.25];
+const [LINE_SECONDS, POLL_SECONDS] = [2, 0.25];
 
 /** A message that was answered as stored. */
 export interface Sent {
@@ -128,7 +128,7 @@ export class Outbox<T extends object> {
 			if (line === undefined) this.work(key);
 		});
 		if (step?.canKeep === undefined) return sending.reply.wait()!;
-		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = POLL_INTERVAL) {
+		for (let seconds = LINE_SECONDS; sending.reply.wait(seconds) === undefined; seconds = POLL_SECONDS) {
 			if (sending.isTried !== true && step.doubts === 0 && step.canKeep())
 				sending.reply.resolve(err(this.slow(key)));
 		}

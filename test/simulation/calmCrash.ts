@@ -9,7 +9,7 @@ import { failureText } from "./timeline";
 import { drawWorld } from "./platforms";
 
 /**
- * One busy server crashes while its tails can be written, so that nothing exemptions a loss. Saves may fail, and another
+ * One busy server crashes while its tails can be written, so that no loss is exempt. Saves may fail, and another
  * server may erase one of its records: neither may cost anybody more.
  */
 export function playCalmCrash(seed: number): SideReport {

@@ -10,7 +10,7 @@ const SMALL_WEIGHT = SMALL_BYTES / MAX_ESCAPED;
 
 /**
  * The loop of `Validator.receive`. Every load runs it over all data, so it does no more than it must. Throws at
- * whatever it does not know: `Validator.admit` says what is wrong.
+ * whatever it does not know: `Validator.validate` says what is wrong.
  */
 export function receiveTable(
 	value: Map<string, unknown>,

@@ -33,7 +33,7 @@ export function audit(ledger: Ledger, purses: Purses): void {
 		if (extra !== 0) ledger.breaks(`pet ${pet} ${extra > 0 ? "is copied" : "has vanished"}`);
 }
 
-/** Nothing exemptions half a commit or a false answer. Returns whether it is whole. */
+/** Half a commit and a false answer are never exempt. Returns whether it is whole. */
 function judgeCommit(ledger: Ledger, { id, kind, moves, told }: Act, kept: number): boolean {
 	if (told === "committed" && kept === 0) ledger.breaks(`${kind} ${id} was called committed, and is not stored`);
 	if (told === "failed" && kept > 0) ledger.breaks(`${kind} ${id} was called failed, and is stored`);

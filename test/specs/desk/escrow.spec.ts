@@ -106,7 +106,7 @@ export = () => {
 				const now = world.cloudTime();
 				for (const look of [
 					office.ask((desk) => desk.look(USER)),
-					office.ask((desk) => desk.readShape(USER, now)),
+					office.ask((desk) => desk.lookAt(USER, now)),
 				]) {
 					const { data, migrations, requests, answers } = look.unwrap();
 					same(textOf([data, migrations]), '[{"coins":70},["first"]]', "data and migrations");

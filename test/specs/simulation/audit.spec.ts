@@ -48,7 +48,7 @@ export = () => {
 		expectText(verdictOn({ stored: ["seller"], told: "unknown" }), "pet 1 has vanished");
 	});
 
-	it("nothing exemptions a false answer or half a trade", () => {
+	it("a false answer and half a trade are never exempt", () => {
 		expect(verdictOn({ stored: [], told: "unknown" })).to.equal("");
 		expectText(verdictOn({ stored: [], told: "committed" }), "called committed");
 		expectText(verdictOn({ stored: ["seller", "buyer"], told: "failed" }), "called failed");

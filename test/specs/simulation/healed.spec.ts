@@ -175,7 +175,7 @@ export = () => {
 	});
 
 	// Each of these was taken for a fault of Baton's once.
-	describe("a game that has healed: the search exemptions", () => {
+	describe("a game that has healed: the search exempts", () => {
 		for (const [what, store, key, count] of [
 			["a session of a user", WALLETS, "Player_1", "late acquire cleared for the next join"],
 			["a session of a guild", GUILDS, "Guild_1", "late acquire of a guild went by age"],

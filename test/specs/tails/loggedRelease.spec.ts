@@ -78,7 +78,7 @@ function released(servers: Servers, world: World) {
 // Rules T4a.1, T4a.4 and T4a.5: a living server whose writes fail gives its locks up through MemoryStore.
 export = () => {
 	for (const unsaved of [0, 4]) {
-		it(`rule T4a.3: a release that its logged release has overtaken is no lost lock, with ${unsaved} coins unsaved`, () => {
+		it(`rule T4a.3: a release that reaches the record after its logged copy is not a lost lock, with ${unsaved} coins unsaved`, () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { profile } = servers.settle(s1, 5, unsaved);

@@ -142,7 +142,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.5: a later note in the primary log does not outrank the spill", () => {
+	it("rule T5.5: a later refresh of the primary log does not outrank the spill", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
 			town.beat();
