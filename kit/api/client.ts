@@ -18,7 +18,9 @@ export class Client {
 	public constructor(
 		/** The server that the player is on, or was on last. */
 		public server: GameServer,
+		/** The player's `UserId`, which stays the same after a teleport or a rejoin. */
 		public readonly userId: number,
+		/** The player's `Name`. */
 		public readonly name: string,
 	) {
 		this.player = server.cloud.act(() => this.enter(server));

@@ -105,7 +105,9 @@ function entriesOf([declaration, prefix = ""]: Source): Array<string> {
 		.filter((statement) => statement.name?.text === name)
 		.flatMap((node): ReadonlyArray<ts.NamedDeclaration> =>
 			ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [node],
-		);
+		)
+		// A constructor can declare properties as its parameters.
+		.flatMap((node) => (ts.isConstructorDeclaration(node) ? node.parameters : [node]));
 	// Of several overloads, the last documented one is the general case.
 	const entries = new Map<string, string>();
 	for (const node of nodes) {
