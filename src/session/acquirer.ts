@@ -28,7 +28,7 @@ export interface Acquisition {
 interface Return {
 	readonly key: string;
 	/**
-	 * The lock's token, if its release is being retried in the background. It keeps a second retry loop from starting.
+	 * Set if the release is retried in the background, so that `clearOrphan` starts no second loop for this lock token.
 	 */
 	readonly token?: string;
 	readonly backOff: BackOff;
@@ -59,8 +59,8 @@ export class Acquirer<T extends object> {
 	public acquire(request: LockRequest): Result<Acquisition> {
 		const { store } = this.context;
 		const wait = new LockWait(this.context, request);
-		// Remember the result of the last attempt that wrote, in case its response is lost and a retry finds the lock
-		// already taken.
+		// Remembers what the last try that wrote did to the record. If that try's response is lost, the retry finds its
+		// own lock and writes nothing, so it reports this instead.
 		const admitted = new LandedRun<Admitted>();
 		const taken = wait.run((known) => this.attempt(request, known, wait, admitted));
 		if (!taken.success) {
@@ -69,8 +69,8 @@ export class Acquirer<T extends object> {
 			this.releaseOrphan(request.key, wait);
 			return taken;
 		}
-		// Stop retrying releases of earlier failed loads of this key. They would overwrite the `ReleasedToken` that
-		// this session needs to resume (rule 4.3).
+		// Stop retrying the releases of earlier failed loads of this key. One could overwrite the `ReleasedToken` that
+		// this session's own release stores, without which the session cannot be resumed (rule 4.3).
 		for (const each of this.returning) if (each.key === request.key) this.finish(each);
 		const { Token, Turn, Seq, Presence } = taken.value.Lock!;
 		const [now, before] = [store.now(), wait.quota.found?.writtenAt];
@@ -82,7 +82,10 @@ export class Acquirer<T extends object> {
 		});
 	}
 
-	/** Retries a write that takes no lock until the record is free, with the same waits as a load. Yields. */
+	/**
+	 * Retries `attempt`, a write that needs an unlocked record, such as a restore. It waits for the lock's holder as a
+	 * load does, but takes no lock. Yields.
+	 */
 	public whenFree<R>(request: LockRequest, attempt: (known: Known) => Result<Tried<R>>): Result<R> {
 		const wait = new LockWait(this.context, request);
 		const result = wait.run(attempt);
@@ -92,7 +95,8 @@ export class Acquirer<T extends object> {
 
 	/**
 	 * Releases a lock without changing the data, and retries in the background until that succeeds. Pass `fresh` if it
-	 * is unknown whether the lock was taken, so that a late acquire cannot take it either. Does not yield.
+	 * is unknown whether the lock was taken: a missing record is then created as already released, so that a delayed
+	 * write cannot lock it. Does not yield.
 	 */
 	public giveBack(key: string, token: string, fresh?: GiveBackRequest["fresh"]): void {
 		this.tryUntilDone(key, token, (value, _, keyInfo) =>
@@ -161,7 +165,7 @@ export class Acquirer<T extends object> {
 			resolver.reportAdmitted(report.write !== undefined ? report.admitted : admitted.decided!);
 			return ok({ through: report.write ?? report.record });
 		}
-		// This token was already released, so it can never take the lock.
+		// The record's `ReleasedToken` is this load's own token, so the load can never take the lock.
 		if (report.keep === "released") return ok({ failed: givenBack(store.name, key) });
 		if (report.keep === "superseded") return ok({ failed: superseded(store.name, key, report.asker) });
 		return ok({ obstacle: report });

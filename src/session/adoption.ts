@@ -14,8 +14,8 @@ export interface ReacquireHooks {
 	/** Returns an error if the session must not continue, because its player has left or the driver is closing. */
 	readonly unwanted: () => BatonError | undefined;
 	/**
-	 * Reserves the key on this server again for a released session, and returns its notifier of state changes. Fails if
-	 * the key is in use.
+	 * Marks a released session's key as open on this server again, and returns the `Changes` that wakes the threads
+	 * waiting for that key. Fails if the key is in use.
 	 */
 	readonly reopen: () => Result<Changes>;
 	/** Called when `reacquire` finishes, with its error if it failed. */
@@ -60,9 +60,9 @@ export class Adoption {
 	}
 
 	/**
-	 * Resumes a session whose release is failing. Yields for one attempt to write, up to `seconds`. If the release was
-	 * written to the log, that attempt must succeed, since another server may have the record. Returns true if the
-	 * session continues.
+	 * Resumes a session whose release is failing. Yields for up to `seconds`, for one try to write the new lock token.
+	 * If that fails, the session still continues, unless its release was written to the write-ahead log: another server
+	 * may then have the record. Returns true if the session continues.
 	 */
 	public adopt(seconds: number): boolean {
 		const { session } = this;
@@ -70,7 +70,8 @@ export class Adoption {
 		const tell = session.writes.queue.dismiss("releases");
 		session.dispatch({ kind: "back", by: "rejoin" });
 		session.writes.queue.hurry();
-		// Tell the callers of `release` last, since they may load the key again at once.
+		// Resume the waiting callers of `release` only after the state has changed, since they may load the key again
+		// at once.
 		tell(err(calledOffRelease(session.name)));
 		const deadline = session.context.store.platform.clock() + seconds;
 		if (!session.changes.until(() => session.state.kind !== "returning", deadline)) session.goOnUnsaved();
@@ -101,7 +102,8 @@ export class Adoption {
 			if (state.kind === "unsure" || state.kind === "barred" || state.kind === "lost") return err(state.why);
 			if (state.kind === "free") return this.takeFree();
 			if (state.kind === "leaving") {
-				// A commit is unfinished, so the record may differ from memory. The key needs a fresh load.
+				// The release omits the data, for example because a commit is unfinished. The record may differ from
+				// memory, so only a new load can open the key.
 				if (state.why !== undefined) return err(state.why);
 				// Do not resume a session that nothing would release again, such as that of a player who has left.
 				const unwanted = this.isTakenOver ? releasedProfile(session.name) : hooks.unwanted();
@@ -112,8 +114,8 @@ export class Adoption {
 					// may have the record.
 					return err(session.closedError() ?? releasedProfile(session.name));
 				}
-				// An earlier `reacquire` failed, and its lock must be released first. Skip the retry pause of up to 30
-				// s.
+				// An earlier `reacquire` failed, and the lock that it may have taken must be released first. Retry that
+				// release now, instead of after a pause of up to 30 s.
 				if (!state.withData && !isHurried) {
 					isHurried = true;
 					session.writes.queue.hurry();

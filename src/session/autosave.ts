@@ -8,8 +8,8 @@ const TICK_SECONDS = 1;
 const SPREAD = 0.6180339887;
 
 /**
- * A lock that one check renews can be slightly older than the renewal period at the next check. This factor adds a
- * margin, so that the lock is not renewed twice in a row.
+ * A lock is renewed only if it is older than `renewSeconds` times this factor. Without the margin, a lock that one
+ * check has renewed could count as too old again at the next check.
  */
 const TURN_SLACK = 1.02;
 

@@ -46,7 +46,7 @@ export interface Backlogged {
 export interface ChangeScanner {
 	/** Scans all profiles in this frame. Does not yield. */
 	runNow(): void;
-	/** Yields until a scan at the usual pace has found all changes so far. */
+	/** Yields until the periodic scan has found all changes that were made before this call. */
 	awaitScan(): void;
 }
 
@@ -61,8 +61,8 @@ interface Batch {
 	readonly changes: Map<Backlogged, Snapshot>;
 	wasDelayed: boolean;
 	/**
-	 * True if this change had to wait outside the queue for a late commit. Other profiles' changes from the same moment
-	 * have already left the queue, so no later change may join this batch and delay it further.
+	 * True if the batch holds one change that waited in `Backlog.parked` until its commit ended. Other profiles'
+	 * changes from the same moment may already be stored, so no later change may join this batch and delay it further.
 	 */
 	readonly wasParked: boolean;
 }
@@ -77,7 +77,10 @@ interface Batch {
  */
 export class Backlog {
 	public scanner?: ChangeScanner;
-	/** True if a queued change may be half of a transfer whose other half is in a drop-in's unscanned tables. */
+	/**
+	 * True if the drop-in profiles must be scanned before the queue advances. A queued change may be half of a transfer
+	 * between two profiles, whose other half only a scan can find.
+	 */
 	private owesScan = false;
 	private readonly items = new Array<Batch | QueuedCommit>();
 	/** The commit that each participant is in. */
@@ -88,7 +91,7 @@ export class Backlog {
 	 */
 	private readonly parked = new Map<Backlogged, Snapshot>();
 	private readonly turns: Changes;
-	/** The batch that a commit is blocking, for which the 5 s timer is running. */
+	/** The batch that is waiting for a commit. A timer lets it leave the queue 5 s after it was created. */
 	private timed?: Batch;
 	private drainAt = math.huge;
 	/** The number of edits whose `onChanged` handlers are running. */
@@ -119,8 +122,8 @@ export class Backlog {
 	}
 
 	/**
-	 * Returns the profile's change that waits for a late commit, if any. It is from the same moment as the data that
-	 * other profiles may store.
+	 * Returns the latest change that was set aside because the profile's commit has taken over 5 s, if any. It is from
+	 * the same moment as the data that other profiles may store.
 	 */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
 		return this.parked.get(profile);
@@ -137,7 +140,8 @@ export class Backlog {
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
 		if (last === undefined || "stage" in last || last.wasParked) {
 			this.items.push(this.batchOf(profile, change, false));
-			// During a commit, wait half a second before scanning. A scan in every frame would cost too much.
+			// If the flush must scan the drop-in profiles during a commit, delay it by half a second. A scan in every
+			// frame would cost too much.
 			return this.planDrain(this.owesScan && !this.commits.isEmpty() ? USUAL_SECONDS : 0);
 		}
 		if (!last.changes.has(profile)) last.profiles.push(profile);
@@ -202,14 +206,18 @@ export class Backlog {
 	}
 
 	/**
-	 * Collects the drop-ins' changes now, so that they join the batch of other changes from the same moment (rule E23).
+	 * Scans the tables of all drop-in profiles now, so that their changes join the same batch as other profiles'
+	 * changes from this moment (rule E23).
 	 */
 	public scan(): void {
 		this.scanner?.runNow();
 		this.owesScan = false;
 	}
 
-	/** Scans if needed, then calls {@link drain}. Call this only while no game code is running. Does not yield. */
+	/**
+	 * Scans the drop-in profiles if `owesScan` is set, then calls {@link drain}. Call this only while no game code is
+	 * running. Does not yield.
+	 */
 	public flush(force = false): void {
 		if (this.owesScan) this.scan();
 		if (!this.items.isEmpty()) this.drain(force);
@@ -227,8 +235,9 @@ export class Backlog {
 	}
 
 	/**
-	 * Releases queued changes for storing, in order, until a commit blocks the rest. With `force`, sets that commit and
-	 * its participants' changes aside and continues. Does not yield.
+	 * Removes changes from the queue in order, so that they may be stored. Stops at a batch that changes a participant
+	 * of a running commit. With `force`, it instead marks that commit `late`, moves the participants' changes to
+	 * `parked`, and continues. Does not yield.
 	 */
 	public drain(force = false): void {
 		const { items, commits } = this;
@@ -289,16 +298,16 @@ export class Backlog {
 		batch.wasDelayed = true;
 		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
 			if (this.timed === batch) this.timed = undefined;
-			// The blocking commit may have ended in this frame, so first try to empty the queue without setting that
-			// commit aside.
+			// The commit that blocks `batch` may have ended in this frame, so try a normal flush before one that marks
+			// the commit `late`.
 			this.flush();
 			if (this.items[0] === batch) this.flush(true);
 		});
 	}
 
 	/**
-	 * Schedules a flush. It cannot run at once, since the caller may be between the halves of a transfer. It uses
-	 * `delay`, since Roblox limits how deeply `defer` can nest.
+	 * Schedules {@link flush}. It cannot run at once, since the caller may have edited only the first of a transfer's
+	 * two profiles. It uses `task.delay`, since Roblox limits how deeply `task.defer` can nest.
 	 */
 	private planDrain(seconds = 0): void {
 		const at = this.platform.clock() + seconds;

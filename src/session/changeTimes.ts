@@ -2,16 +2,16 @@
  * Tracks the age of a session's oldest change that neither the record nor the log has, for `health()` and warnings. No
  * method yields.
  *
- * Invariant: each version of the data that goes to storage gets the time at which it was replaced. Only that one change
- * reads the clock, which keeps edits cheap.
+ * Invariant: for each version of the data that went to the record or the log, `replacedAt` gets the time of the next
+ * change. Other changes do not read the clock, which keeps edits cheap.
  */
 export class ChangeTimes {
-	/** The session's data as last collected for a log generation. `logged` is its data in the last acknowledged one. */
+	/** The session's data in the newest write of the write-ahead log. `logged` is that of the last acknowledged one. */
 	public collected?: object;
 	public logged?: object;
 	/**
-	 * The session's latest data if a save or the log has taken it, so that the next change must call {@link record}.
-	 * Otherwise false.
+	 * The session's latest data, if it has gone to the record or the log. The next change must then call
+	 * {@link record}. Otherwise false.
 	 */
 	public watched: object | false;
 	private readonly replacedAt = new WeakMap<object, number>();
@@ -28,8 +28,8 @@ export class ChangeTimes {
 	/** Call this when `data` goes to the record or the log. */
 	public watch(data: object): void {
 		if (data === this.live.latest) this.watched = data;
-		// This data waited for a commit and has been replaced since, at an unknown time. Use the last recorded time,
-		// which can only overstate the age of the unsaved changes.
+		// `data` waited for a commit, and a later change has already replaced it at an unknown time. Use the last
+		// recorded time, which can only overstate the age of the unsaved changes.
 		else if (!this.replacedAt.has(data)) this.replacedAt.set(data, this.recordedAt);
 	}
 
@@ -50,8 +50,8 @@ export class ChangeTimes {
 	}
 
 	private outdatedAt(data: object): number {
-		// The data of a migrated profile differs from its record from the start, without any edit, so no time was
-		// recorded for that change.
+		// If the load migrated the data, the stored version was never `latest` and so is not in `replacedAt`. Use the
+		// time of the session's first change then.
 		return data === this.live.latest ? math.huge : (this.replacedAt.get(data) ?? this.firstChangeAt);
 	}
 }

@@ -7,7 +7,9 @@ import { COMMIT } from "../util/timing";
 import { backlogOf, QueuedCommit } from "./backlog";
 import { RedoCommit, redoTrackerOf } from "./redo/tracker";
 
-/** What a {@link Commit} shows to the game for one participant. No method yields. */
+/**
+ * The interface through which a {@link Commit} changes the data that the game sees of one profile. No method yields.
+ */
 export interface CommitView {
 	/** The commit whose outcome this participant shows, if any. */
 	readonly commit?: Commit;
@@ -19,7 +21,10 @@ export interface CommitView {
 	announce(): void;
 	/** Returns true if the game has edited the profile since it first saw the commit's outcome. */
 	hasEditsOnTop(): boolean;
-	/** Called when a step has failed for its whole time limit, and is being retried. */
+	/**
+	 * Called when one of the commit's requests has failed for its whole time limit, and is still retried because later
+	 * edits depend on the commit.
+	 */
 	reportStuck?(cause: BatonError): void;
 }
 
@@ -43,8 +48,8 @@ export class Commit implements QueuedCommit, RedoCommit {
 	public constructor(
 		private readonly platform: Platform,
 		/**
-		 * True if the commit also writes a lockless key or sends a message. Another server cannot finish such a commit
-		 * from a redo record.
+		 * True if the commit also writes a lockless key or sends a message. A redo record holds only sessions' data, so
+		 * another server could not finish such a commit from the log after a crash.
 		 */
 		private readonly reachesOut = false,
 	) {}
@@ -93,14 +98,14 @@ export class Commit implements QueuedCommit, RedoCommit {
 	}
 
 	public isRedoable(): boolean {
-		// Once the commit is undone, its redo record needs to hold only the later edits, so lockless keys and messages
-		// no longer matter.
+		// The redo record that lets another server finish this commit can hold only the data of sessions that are still
+		// in it. An undone commit needs to log only the later edits, so that limit does not apply.
 		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
 	}
 
 	/**
-	 * Returns true if the commit's outcome was written to the log in a redo record. Another server may then store that
-	 * outcome even if this one aborts (rule E20).
+	 * Returns true if the commit's outcome went to the write-ahead log as a redo record. Another server may then store
+	 * that outcome from the log, even if this one aborts the commit (rule E20).
 	 */
 	public mayBeReplayed(): boolean {
 		return redoTrackerOf(this.platform).hasIssuedOutcome(this);
@@ -116,8 +121,8 @@ export class Commit implements QueuedCommit, RedoCommit {
 	}
 
 	/**
-	 * Runs `step`, which has its own time limit, and repeats it after a failure as long as `isNeeded`. Yields. Errors:
-	 * those of `step`, preferring one whose write may still be applied.
+	 * Runs `step`, a request of the commit with its own retries and time limit. Repeats it after a failure while
+	 * `isNeeded` returns true. Yields. Errors: those of `step`, preferring one whose write may still be applied.
 	 */
 	public insist<R>(step: () => Result<R>, isNeeded: () => boolean = () => this.mustCommit()): Result<R> {
 		const terms = { isCancelled: () => !isNeeded(), onRetry: (cause: BatonError) => this.reportOverdue(cause) };
@@ -133,8 +138,8 @@ export class Commit implements QueuedCommit, RedoCommit {
 	}
 
 	/**
-	 * Waits `seconds` before retrying a step that is past its time limit. The wait is shorter once later edits depend
-	 * on the commit. Yields.
+	 * Waits `seconds` before the retry of a request that has failed for its whole time limit. Returns early once the
+	 * game has edited a participant, since those edits cannot be stored until the commit ends. Yields.
 	 */
 	public pause(seconds: number, cause: BatonError): void {
 		this.reportOverdue(cause);

@@ -40,7 +40,7 @@ export interface CommitHost<T extends object> {
  * The operations that trades, transactions and purchases perform on one session. Methods yield only if they say so.
  *
  * Invariants: at most one commit has reserved the session, and no save comes between that commit's writes (rule E6).
- * Before the first of them, the log gets the session's data (rule T2.3).
+ * The write-ahead log gets the session's data before the commit's first write (rule T2.3).
  */
 export class CommitSide<T extends object> {
 	public readonly key: string;
@@ -57,7 +57,7 @@ export class CommitSide<T extends object> {
 		private readonly session: CommitHost<T>,
 		private readonly mailbox: Pick<Mailbox<T>, "keptCount">,
 		/**
-		 * Called when a trade cannot be finished here, so that the session must end and the next load must recover it.
+		 * Called when this server cannot finish a trade. The driver must end the session, so that the next load can.
 		 */
 		private readonly onBarred: () => void,
 		/** The ids of the trades and transactions that were committed on this record. */
@@ -122,7 +122,10 @@ export class CommitSide<T extends object> {
 		return this.session.writes.traffic.secondsUntilRoom(data, copies);
 	}
 
-	/** Returns the number of rejected messages that this record holds for later delivery to other players. */
+	/**
+	 * Returns the number of messages that this player has sent and the recipients' inboxes have rejected. This record
+	 * keeps them until they can be delivered.
+	 */
 	public keptCount(): number {
 		return this.mailbox.keptCount;
 	}
@@ -152,7 +155,10 @@ export class CommitSide<T extends object> {
 		this.session.writes.awaitQuiet();
 	}
 
-	/** Yields until the session's commit may write. Saves of earlier changes continue until then. */
+	/**
+	 * Yields until the session's commit may write: the server's earlier changes have left the `Backlog`, and no write
+	 * of this session is in flight. Saves of those changes continue meanwhile.
+	 */
 	public awaitTurn(): void {
 		const { commit } = this.live;
 		if (commit?.stage === "queued") {
@@ -164,8 +170,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Starts the log generation that must precede the commit's first DataStore write, so that the commit waits less.
-	 * Does not yield.
+	 * Starts writing the session's data to the write-ahead log. The commit's first DataStore write must wait for that,
+	 * so an early start shortens the wait. Does not yield.
 	 */
 	public startWritingAhead(): void {
 		this.session.writes.tail.startWritingAhead();
@@ -181,8 +187,9 @@ export class CommitSide<T extends object> {
 		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {
 			if (session.state.kind === "reserved" && !session.state.sent) {
-				// ProfileStore cannot load a shared record while it holds an unfinished commit. Keep the session in the
-				// write-ahead log, so that another server finds and repairs the record if this one crashes.
+				// ProfileStore cannot load a record that it shares with Baton while that holds an unfinished commit.
+				// Keep the session in the write-ahead log, so that another server finds and repairs the record if this
+				// one crashes.
 				if (session.context.foreign !== undefined && unsaved.list()) tail.touch(true);
 				tail.writeAheadOfTrade();
 				unsaved.freeze(session.writes.partOf(live.stable));
@@ -235,8 +242,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Allows the edits that were made after `commit` began to be stored, without waiting for the commit's cleanup
-	 * writes.
+	 * Lets saves store the edits that were made since `commit` began, without waiting for the commit's cleanup writes.
+	 * The session stays reserved until {@link unreserve}.
 	 */
 	public finish(commit: Commit): void {
 		const { session, live } = this;
@@ -262,8 +269,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Continues a suspended session once the outcome is known. If the session has begun to release its lock without its
-	 * data, `isDecided` lets that release store the data after all.
+	 * Allows saves again after {@link suspend}, once the commit's outcome is known. If the session has meanwhile begun
+	 * a release without its data, that release includes the data only if `isDecided` is true.
 	 */
 	public resume(isDecided: boolean): void {
 		const { session } = this;
@@ -282,15 +289,15 @@ export class CommitSide<T extends object> {
 	public cut(): void {
 		const { session, context, live } = this;
 		if (session.state.kind !== "reserved") return;
-		// If a redo record is planned, keep the lock even before it reaches the log. Releasing now could leave the log
-		// with only one half of a transfer between two players.
+		// If the commit's data goes to the log as a redo record, keep the lock, even if the log does not have it yet.
+		// Releasing now could leave the log with only one half of a transfer between two players.
 		const redoPart = session.redo.issue();
 		if (redoPart !== undefined) return this.leaveToRedo(redoPart.data);
-		// Do not wait for the write in flight. The release has a higher sequence number and keeps the data, so either
-		// order is safe.
+		// Do not wait for the write in flight. If a write of the commit arrives before the release, the release does
+		// not overwrite its data. If it arrives afterwards, its lock is gone and it changes nothing.
 		this.session.writes.queue.overtake();
-		// This record already has the trade's outcome, so its later edits can be saved. Only the trading partner's
-		// record is left for its next load to finish.
+		// This record already has the trade's outcome, so the release can store the edits made since. The trading
+		// partner's next load finishes the trade on the partner's record.
 		if (this.progress === "settled" && live.hasEditsOnTop()) this.finish(live.commit!);
 		if (isWrittenByTrade(session.state))
 			logWarning(context.store.platform, "commit_left_over", cutShort(session.name), session.name);
@@ -298,8 +305,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Handles a commit that is past its time limit and may last as long as an outage: warns, fails waiting saves, and
-	 * keeps the lock renewed.
+	 * Called while a commit is retried past its time limit, which may last as long as an outage. Warns once, fails the
+	 * waiting saves, and renews the lock so that it does not expire.
 	 */
 	public endure(cause: BatonError): void {
 		const { session, context, live } = this;
@@ -318,21 +325,22 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * At a shutdown, saves the data that a release would save, but keeps the lock. Releasing it would stop the next
-	 * server from applying the session's redo record (rule E21).
+	 * At a shutdown, saves what a release would save, but keeps the lock. The next server can finish the commit from
+	 * the redo record in the log only while this lock is on the record (rule E21). `redone` is the session's data in
+	 * that redo record.
 	 */
 	private leaveToRedo(redone: object): void {
 		const { session, live, context } = this;
 		const { queue, tail, unsaved } = session.writes;
 		logWarning(context.store.platform, "commit_left_over", leftToRedo(session.name), session.name);
-		// If a write of the commit is being retried, it already carries this data, so no extra write is needed.
+		// A write of the commit that is being retried already carries the data to save, so send no other.
 		if (queue.isWorking()) return;
 		const part = this.progress === "settled" && tail.isWritten() ? this.partOf(redone) : undefined;
 		const body = part !== undefined ? saving(part) : unsaved.withoutData(session.state, live.stable);
 		this.sendAside({ body, part });
 	}
 
-	/** Makes one try of a write in the background, between the commit's steps. */
+	/** Makes one try of a write in the background, once no write of the commit is in flight. */
 	private sendAside(write: SessionWrite): void {
 		this.context.store.platform.task.spawn(() => {
 			const answer = this.session.writes.queue.take(() => this.send(write));
@@ -342,7 +350,8 @@ export class CommitSide<T extends object> {
 	}
 
 	/**
-	 * Returns the error for a step on a session that has left its commit. A save may have found the lock lost first.
+	 * Returns the error for a commit's request after the session has left that commit: the lock's loss if that was the
+	 * cause, and otherwise `profile_closed`.
 	 */
 	private whyLeft(): BatonError {
 		const { state, name } = this.session;

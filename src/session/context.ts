@@ -18,8 +18,8 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	readonly isRestarting: boolean;
 	readonly isClosing: boolean;
 	/**
-	 * Returns a key's score state for the weekly leaderboard. It is logged with the session's changes, for the server
-	 * that recovers them after a crash. Does not yield.
+	 * Returns the last week in which a key's player played, and their final scores that the weekly leaderboard may
+	 * still lack. These are logged with the session's changes, so that a crash does not lose them. Does not yield.
 	 */
 	readonly playedWeek?: (key: string, userIds?: ReadonlyArray<number>) => PlayedWeek | undefined;
 }

@@ -9,9 +9,9 @@ export interface DataField<D> {
 }
 
 /**
- * Adds the field `data` to a new profile. The field is in an `__index` table, because `__newindex` fires only for
- * fields that the profile itself lacks. Assigning it warns, and so does the first read of ProfileStore's `Data`. That
- * read returns nil, since code for both libraries uses `profile.Data or profile.data`.
+ * Adds the field `data` to a new profile, and returns the table that holds it. That is the profile's `__index` table,
+ * so that assigning `profile.data` fires `__newindex`, which warns. The first read of `profile.Data`, ProfileStore's
+ * spelling, also warns. It returns nil, since code for both libraries uses `profile.Data or profile.data`.
  */
 export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, platform: Platform): DataField<D> {
 	const ownClass = getmetatable(profile) as Record<string, unknown>;

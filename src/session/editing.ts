@@ -45,13 +45,16 @@ export interface JoinedDraft {
 	linger(): void;
 }
 
-/** A profile whose nested `edit`, `increment` and `set` calls can join a draft of its data. */
+/**
+ * A profile that can redirect its `edit`, `increment` and `set` calls to a draft, while a function of the game is
+ * changing that draft.
+ */
 export interface DraftOwner {
-	/** Sends the profile's nested calls to this draft, and adds it to the stack `opened`. Does not yield. */
+	/** Redirects those calls to `draft`, a writable copy of `base`, until `closeOpened` closes it. Does not yield. */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
 }
 
-/** Called if an edit's function changed nothing, with its return value and its second argument. */
+/** Called if the edit function `change` left its draft unchanged. `second` was its argument after the draft. */
 type OnIdle = (platform: Platform, change: Callback, returned: unknown, second: unknown) => void;
 
 /** Validates the arguments of the public function named `what`. Throws at that function's caller. */
@@ -106,8 +109,8 @@ export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle
 }
 
 /**
- * Warns if the return value of an edit's function looks like a mistake. Returns true if it changed nothing and got no
- * warning.
+ * Warns if the edit function `change` returned new data or tried to cancel, since its return value is ignored. Returns
+ * true if it changed nothing and got no warning.
  */
 export function warnOfResult(
 	platform: Platform,
@@ -155,8 +158,8 @@ export function editedTogether(
 	}
 	if (!typeIs(returned, "table")) return changed;
 	all.forEach((data, index) => {
-		// Detect a function that returns data instead of editing its draft. For `ctx.edit` that would be one profile's
-		// data, and for a trade or transaction a list.
+		// Warn if the function returned new data instead of editing its draft. `own` is what it returned for this
+		// profile: an entry of a list for a trade or transaction, or the whole value for `ctx.edit`.
 		const own = rawget(returned, index + 1) ?? (count === 0 || all.size() === 1 ? returned : undefined);
 		if (count === 0) warnOfIgnoredData(platform, edit.change, own, data);
 		else warnOfSplitChange(platform, edit.change, own, drafts[index], data);
@@ -189,8 +192,9 @@ export function editing<D, M = defined | void, R = D>(
 }
 
 /**
- * Adapts the function of a message or receipt so that it also takes the recipient's open profile. If {@link editing}
- * created the function, it gets a draft, and its mistakes are reported on `platform`.
+ * Wraps the function of a message or receipt, adding the recipient's open profile as the argument `owner`. If
+ * {@link editing} created the function, it gets a draft, which the profile's own edit methods also change, and mistakes
+ * such as returning new data cause a warning.
  */
 export function forOne<D, M>(
 	change: (data: D, second: M) => object,

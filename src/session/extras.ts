@@ -29,15 +29,17 @@ export interface Decider {
 }
 
 /**
- * Watches drop-in profiles during a commit's function. It is called before the function, with the listed sessions. The
- * callback that it returns is called afterwards, and adds changes to other profiles to `extras`. Neither yields.
+ * Finds the changes that a commit's function makes in place to drop-in profiles. It is called before the function, and
+ * `listed` are the commit's own sessions. The callback that it returns is called after the function, and adds the
+ * changes of all other drop-in profiles to `extras`. Neither yields.
  */
 export type TableWatch = (extras: Extras, listed: ReadonlyArray<object>, decider: Decider) => () => void;
 
 export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 
 /**
- * Collects what a commit's functions do to profiles that the call does not list. No method yields.
+ * Tracks the changes that the game's function of a trade, transaction or purchase makes to *unlisted* profiles: those
+ * that were not passed to that call. No method yields.
  *
  * Invariant (rule E24): each such change is stored with the commit, or undone with it.
  */
@@ -45,14 +47,14 @@ export class Extras {
 	public guests: ReadonlyArray<Guest> = [];
 	/** The session that made the last {@link join} fail, because it was busy in another commit. */
 	public blocker?: CommitSide<object>;
-	/** True if the last function changed a profile that its call does not list. */
+	/** True if the function that {@link decide} last ran changed a profile that was not passed to its call. */
 	public hasChangedOthers = false;
 	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
 	private undos = new Array<() => void>();
 	/**
-	 * When several calls share one commit, this many entries of `undos` belong to earlier calls, and must survive a
-	 * rollback of the current one.
+	 * The number of entries in `undos` that {@link undoLast} leaves alone. When several transactions share one commit,
+	 * they belong to the earlier transactions.
 	 */
 	private kept = 0;
 	private steps = new Array<() => BatonError | undefined>();
@@ -81,8 +83,8 @@ export class Extras {
 		const afterWatch = tableWatchOf(this.platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
 		const ran = decide(this.platform, run, change);
-		// Restore the old data of the unlisted profiles for now. Other code must see their new data only together with
-		// the commit's outcome.
+		// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
+		// data again, since other code must not see those edits before it sees the commit's outcome.
 		for (const { show, side } of this.guests) show?.(side.live.latest);
 		afterWatch?.();
 		this.hasChangedOthers = this.undos.size() > undosBefore;
@@ -90,19 +92,25 @@ export class Extras {
 		return ran;
 	}
 
-	/** Calls `check` after the running function has returned. Only then are its changes to drop-in profiles known. */
+	/**
+	 * Calls `check` after the commit's function has returned, with whether it changed an unlisted profile. That is not
+	 * known earlier, since drop-in profiles are compared only then.
+	 */
 	public onReturn(check: (hasChangedOthers: boolean) => void): void {
 		this.checks.push(check);
 	}
 
-	/** Returns true if updates of lockless profiles are waiting for the commit's outcome. */
+	/**
+	 * Returns true if the commit's function has updated a lockless profile that was not passed to its call. Such an
+	 * update waits for the commit's outcome.
+	 */
 	public holdsUpdates(): boolean {
 		return !this.endings.isEmpty();
 	}
 
 	/**
-	 * Returns true if the commit must store its outcome in a transaction marker, because something needs that outcome
-	 * after the sessions have ended (rule E24).
+	 * Returns true if the commit's function changed unlisted sessions or lockless profiles. The commit must then record
+	 * its outcome in a transaction marker, which outlasts the sessions (rule E24).
 	 */
 	public needsMarker(): boolean {
 		return !this.guests.isEmpty() || this.holdsUpdates();
@@ -129,13 +137,17 @@ export class Extras {
 		show?.(data);
 	}
 
-	/** Calls `undo` if the running function is rolled back before the commit shows its outcome. */
+	/**
+	 * Registers `undo`, which reverts one change of the commit's function. It runs if that function is rolled back
+	 * before the game sees the commit's outcome.
+	 */
 	public onUndo(undo: () => void): void {
 		this.undos.push(undo);
 	}
 
 	/**
-	 * Calls `step` if the function's changes are kept. It may add a guest, or return an error that stops the commit.
+	 * Registers `step` for {@link collect}. It may add an unlisted session to the commit, or return an error that stops
+	 * the commit.
 	 */
 	public onCollect(step: () => BatonError | undefined): void {
 		this.steps.push(step);
@@ -148,7 +160,10 @@ export class Extras {
 		this.onUndo(() => endings.pop()!(false));
 	}
 
-	/** Adds the last function's changes to drop-in profiles. Returns an error if they cannot be stored. */
+	/**
+	 * Adds the drop-in profiles that the last function changed to the commit, by running the `onCollect` steps. Returns
+	 * an error if those changes cannot be stored.
+	 */
 	public collect(): BatonError | undefined {
 		for (const step of this.steps) {
 			const problem = step();
@@ -188,8 +203,8 @@ export class Extras {
 	}
 
 	/**
-	 * Passes responsibility for rolling back the unlisted sessions to the `Commit`. Call this before the game sees the
-	 * outcome.
+	 * Discards the `onUndo` callbacks, because from now on the `Commit` rolls back the unlisted sessions. Call this
+	 * just before the game sees the outcome.
 	 */
 	public hand(): void {
 		this.undos = [];

@@ -3,16 +3,16 @@ import { Body } from "../record/write";
 import { LiveData } from "./liveData";
 
 /**
- * Seconds in which a DataStore usually reads a record. If a drop-in's release has not been sent by then, its tables are
- * scanned for last changes anyway.
+ * Seconds that a DataStore usually takes to run an `UpdateAsync` transform. If a drop-in profile's release has not been
+ * sent by then, its tables are scanned for last changes without waiting for it.
  */
 const READ_SECONDS = 0.3;
 /**
- * A drop-in's save is normally cancelled and resent if the game has changed `Data` meanwhile. It is not if it took this
- * many seconds to reach the record, since a retry would take as long.
+ * A drop-in profile's save is cancelled and sent again if the game has changed `Data` before its transform runs. A save
+ * that took this many seconds to get there is not cancelled, since the next would be as slow.
  */
 const SLOW_SECONDS = 1;
-/** The most seconds to wait for a drop-in's last scan of `Data` before its release is written to the log instead. */
+/** Seconds after `FinalScan.plan` at which `FinalScan.hurry` runs the scan, if no write has run it by then. */
 const LOGGED_RELEASE_SECONDS = 1;
 
 /** Changes that a game has made in place to a drop-in profile's tables since the last scan. */
@@ -36,12 +36,13 @@ type ScanState = { readonly kind: "off" } | DueScan | { readonly kind: "taking" 
 const OFF: ScanState = { kind: "off" };
 
 /**
- * Checks a drop-in profile for late changes at the moment its write reaches the store. ProfileStore reads `Data` only
- * then, so its games may change `Data` after calling `Save` or `EndSession`. Baton must read it earlier, to log it
- * first.
+ * Scans a drop-in profile's tables once more when a write's `UpdateAsync` transform runs. ProfileStore reads `Data`
+ * only then, so its games may change `Data` after calling `Save` or `EndSession`. Baton reads it before sending the
+ * write, because the write-ahead log must get it first.
  *
- * Invariant: if the written data is outdated at that moment, another write follows. A quick save is cancelled for it.
- * After the player has left no write is cancelled, since other servers may read the record from then on.
+ * Invariant: if the scan finds changes, another write follows. The outdated write is cancelled only if it is a save
+ * faster than `SLOW_SECONDS`. After the player has left no write is cancelled, since other servers may read the record
+ * from then on.
  */
 export class FinalScan {
 	private state: ScanState = OFF;
@@ -68,8 +69,8 @@ export class FinalScan {
 		this.state = planned;
 		this.isLast = isLast;
 		if (!isLast) return;
-		// Scan after a fixed delay, even if the release is still waiting to be sent. ProfileStore reads `Data` that
-		// soon, and games clear the tables of a player who has left.
+		// Scan after `READ_SECONDS` even if the release has not been sent yet. ProfileStore would have read `Data` by
+		// then, and games clear the tables of a player who has left.
 		this.platform.task.delay(READ_SECONDS, () => {
 			if (!planned.isSent) this.scan(planned, this.live.latest);
 		});
@@ -86,8 +87,9 @@ export class FinalScan {
 	}
 
 	/**
-	 * Call this when sending a write that leaves the record with `data`. Its transform must call the result, which
-	 * makes the scan and returns true if `data` is outdated. Neither yields.
+	 * Call this when sending a write that leaves the record with `data`. Returns a function for the write's transform,
+	 * which runs the planned scan and returns true if `data` is outdated. Returns undefined if the write needs no such
+	 * check. Neither function yields.
 	 */
 	public watch(data: object): (() => boolean) | undefined {
 		const planned = this.state;
@@ -99,7 +101,10 @@ export class FinalScan {
 		};
 	}
 
-	/** Wraps the body of a save or renewal with the scan. A late or repeated run can at worst cancel that write. */
+	/**
+	 * Wraps `body`, the record change of a save or lock renewal, so that it first runs the planned scan. If `data` is
+	 * outdated, the write is cancelled or another must follow. Safe if the transform runs late or twice.
+	 */
 	public guard(body: Body, data: object): Body {
 		const isBehind = this.watch(data);
 		if (isBehind === undefined) return body;
@@ -113,8 +118,8 @@ export class FinalScan {
 	}
 
 	/**
-	 * Returns true if a write was stored without changes that the scan found, so that another write must follow. Clears
-	 * that flag.
+	 * Returns true if {@link guard} has let a write proceed with outdated data since the last call, so that another
+	 * write may have to follow.
 	 */
 	public takeDebt(): boolean {
 		const { owesWrite } = this;
@@ -123,8 +128,8 @@ export class FinalScan {
 	}
 
 	/**
-	 * Runs the planned scan within a second even if the DataStore does not respond, so that the release can be written
-	 * to the log instead. Does not yield.
+	 * Runs the planned scan at most a second after {@link plan}, even if the DataStore does not respond. The release
+	 * cannot be written to the write-ahead log before that scan. Does not yield.
 	 */
 	public hurry(): void {
 		const { state, platform } = this;

@@ -10,7 +10,7 @@ export class Slot<T extends object> {
 	public session?: Session<T>;
 	/** Wakes the threads that wait for this key's state to change. */
 	public readonly changes: Changes;
-	/** The running load. Waking it ends its pause, for example when the holder replies. */
+	/** The running load. Its `wake` ends the pause before the next try, for example when the lock's holder replies. */
 	public load?: Operation;
 
 	public constructor(

@@ -39,8 +39,8 @@ export class KeyTraffic {
 	/** The recent writes that the record's `Meta.Traffic` listed at this server's last write. */
 	private counted: Writes = [];
 	/**
-	 * Used to estimate recent writes if the record had no `Meta.Traffic`: the times of the load and of the write before
-	 * it, and an upper bound on the data's size.
+	 * Set if the loaded record had no list of recent writes in `Meta.Traffic`. The load and the write before it are
+	 * then counted at their `times`, each with at most `bound` bytes of data.
 	 */
 	private uncounted?: { readonly times: ReadonlyArray<number>; readonly bound: number };
 	private metaBytes = 0;
@@ -67,8 +67,8 @@ export class KeyTraffic {
 	}
 
 	/**
-	 * Returns the size in bytes of the record if it held `data`, and a transaction's `outcome` in `Pending`. Returns 0
-	 * if the backend has no write quota.
+	 * Returns the record's estimated size in bytes if it held `data`. If it has a transaction's `Pending` field, the
+	 * size of `outcome` is added for that. Returns 0 if the backend has no write quota.
 	 */
 	public recordBytes({ Pending, Meta }: StoredRecord, data: object, outcome: object = data): number {
 		const { store } = this.sizing;

@@ -13,7 +13,10 @@ export interface LiveListener<D> {
 	 * commit. Must not run game code.
 	 */
 	readonly onStable: (hasNewData: boolean, wasDelayed: boolean) => void;
-	/** All profiles that change together have changed, so handlers may run and writes may start. */
+	/**
+	 * Called once a change has reached all profiles that it affects, so that the game's handlers may run and writes may
+	 * start.
+	 */
 	readonly onAnnounce: () => void;
 	/** Called when edits were discarded, because the commit that they were based on was undone or could not finish. */
 	readonly onDropped: () => void;
@@ -106,8 +109,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * Makes `data`, the stored outcome of a commit, the data that saves use. The session may have left that commit
-	 * already. Does not yield.
+	 * Sets `stable` to `data`, a commit's outcome that is now stored. If the session has already left that commit, it
+	 * sets `latest` too. Does not yield.
 	 */
 	public settle(data: D): void {
 		const stored: Snapshot<D> = { data, version: (this.savepoint?.base ?? this).version };
@@ -117,8 +120,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * Ends the session's part in its commit. Edits made since the commit began are kept if the data that they build on
-	 * is stored and the session `canSave` them. Otherwise they are rolled back. Runs no game code, so call
+	 * Ends the session's part in its commit. Edits made since the commit began are kept if `canSave` is true and the
+	 * data that they build on has become `stable`. Otherwise they are rolled back. Runs no game code, so call
 	 * {@link announce} afterwards.
 	 */
 	public leaveCommit(canSave: boolean): void {
@@ -133,8 +136,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * For a session whose commit has taken over 5 s, returns its data before and after that commit. `latest` adds the
-	 * later edits, up to the same moment as the data that other sessions may store.
+	 * For a session whose commit has taken over 5 s, returns its data `before` that commit and the commit's `outcome`.
+	 * `latest` is the outcome plus later edits, as of the same moment as the data that other sessions may store.
 	 */
 	public lateVersions(): { readonly before: object; readonly outcome: object; readonly latest: object } {
 		const { before, base } = this.savepoint!;
@@ -155,7 +158,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 
 	public undo(): void {
 		const { before, base } = this.savepoint!;
-		// If the commit only read this participant, its edits do not depend on the outcome and can stay.
+		// If the commit did not change this profile's data, later edits do not depend on its outcome and can stay.
 		if (base !== before) this.rollBack(before);
 		this.savepoint = { before, base: before };
 	}

@@ -31,7 +31,8 @@ export class LoadPace {
 	public constructor(private readonly store: Store) {}
 
 	/**
-	 * Runs a try or a pause, and yields if that does. If the budget is empty, its duration is added to the deadline.
+	 * Runs `step`, one of the load's tries or pauses, and yields if that does. If the server's DataStore request budget
+	 * was empty when it began, its duration extends the load's deadline.
 	 */
 	public queueing<R>(step: () => R): R {
 		const { budget, platform } = this.store;
@@ -99,9 +100,9 @@ export class LoadPace {
 	}
 
 	/**
-	 * Returns the seconds added to the deadline in case the key's write quota is used up. A large record gets them even
-	 * without an error, since Roblox may queue a throttled write silently. It gets two quota windows, because the
-	 * previous holder's release may need the first.
+	 * Returns the seconds added to the load's deadline in case the key's write quota is used up: one minute after a
+	 * throttling error. A large record gets extra time even without an error, since Roblox may queue a throttled write
+	 * silently. It gets two minutes or more, because the previous holder's release may use up the first.
 	 */
 	private limitSeconds(): number {
 		if ((this.bytes ?? 0) >= LARGE_BYTES) return 2 * (WINDOW_SECONDS + this.leastPause());

@@ -25,15 +25,15 @@ export interface LockWaiter {
 	 */
 	meet(record: StoredRecord | undefined): number;
 	/**
-	 * Returns a reason that lets the next try take the lock, such as a holder that has ignored the request for too
-	 * long. Undefined if there is none.
+	 * Returns the grounds on which the next try may take the lock from its holder, for example that the holder has
+	 * ignored a release request for too long. Undefined if there are none.
 	 */
 	evidence?(): Evidence | undefined;
 	/** Called when the load ends. Does not yield. */
 	stop?(): void;
 	/**
-	 * Limits how long the load waits for the log of the server that held this expired lock: a time on the platform's
-	 * clock, or `skip` to not wait.
+	 * Before a load takes an expired `lock`, it waits to read the holder's write-ahead log. Returns when to stop
+	 * waiting, on the platform's clock, or `skip` to not wait.
 	 */
 	watchDeadline?(lock: StoredLock): number | "skip";
 	/** Set if the newest load of a record must win, as in ProfileStore. */
@@ -64,12 +64,16 @@ export interface LockRequest {
 	readonly userIds?: ReadonlyArray<number>;
 	/** Whether to wait for another server's lock, instead of failing with `profile_locked`. */
 	readonly waitsForLock: boolean;
-	/** True if no player has joined for this load. The holder then kicks its player with a maintenance message. */
+	/**
+	 * True if the load is not for a player who has joined this server. If it requests the lock, the holder kicks its
+	 * player with a maintenance message.
+	 */
 	readonly isForNobody: boolean;
 	/** The value of the load option `abandonTransaction`. */
 	readonly abandons?: string;
 	/**
-	 * Its deadline may be extended for a running proof, a throttled key, an empty budget or another library's protocol.
+	 * Has the load's deadline and cancellation. The load may outlast that deadline if its key is throttled, the request
+	 * budget is empty, another library's lock takes longer, or a check for the holder's crash is running.
 	 */
 	readonly operation: Operation;
 }
@@ -140,8 +144,8 @@ export class LockWait<T extends object> {
 		quota.failed(why);
 		this.moveDeadline();
 
-		// Ask the holder to release the lock. Stop asking if only the key's quota delays the load, since each request
-		// makes the holder read the key too.
+		// Ask the holder to release the lock. Stop asking once the record is unlocked and only the key's write quota
+		// delays the load, since each request makes the previous holder read the key.
 		if (held !== undefined && !atOnce) this.ask(held.lock);
 		if (quota.waitsForLimitOnly()) this.stopAsking();
 		// If the load was cancelled, stop now. Taking the lock only to release it would cost two writes.

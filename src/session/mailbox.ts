@@ -28,7 +28,7 @@ export class Mailbox<T extends object> {
 	/** The ids of the processed messages whose function failed. */
 	private readonly refused = new Set<string>();
 
-	/** Takes the loaded record's inbox. `taken` are messages that the load has already applied. */
+	/** `taken` are the messages in `Inbox` that the load has already applied to the data. */
 	public constructor(
 		private readonly rules: Pick<MessageRules<T>, "deliver" | "bytesOf">,
 		private readonly key: string,
@@ -48,8 +48,8 @@ export class Mailbox<T extends object> {
 	}
 
 	/**
-	 * Applies the waiting messages to `current`, and returns the data for `version`. Returns undefined if none was
-	 * applied.
+	 * Applies the waiting messages to `current` and returns the new data, or undefined if none was applied. `version`
+	 * is the `LiveData.version` that the new data will have.
 	 */
 	public deliver(current: DeepReadonly<T>, version = 0, recipient?: object): DeepReadonly<T> | undefined {
 		if (this.waiting.isEmpty()) return undefined;

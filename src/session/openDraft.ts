@@ -30,9 +30,10 @@ export interface DraftHost {
 }
 
 /**
- * The draft that a running function has of a profile. Nested calls of `edit`, `increment` and `set` change its tables in
- * place, so the tables that the outer function holds stay valid, and the outer call stores or discards everything. A nested
- * call that fails leaves the tables as they were. Nothing here yields.
+ * The writable copy of a profile's data that a running function of the game, the *outer function*, is changing. Calls
+ * of the profile's `edit`, `increment` and `set` from inside that function are *nested calls*. They change the draft in
+ * place, so the outer function's tables stay valid and everything is stored or discarded together. A nested call that
+ * fails changes nothing. No method yields.
  */
 export class OpenDraft implements Closable {
 	/**
@@ -52,11 +53,17 @@ export class OpenDraft implements Closable {
 	private readonly tables!: object;
 	private readonly base!: object;
 	private readonly sources!: Sources;
-	/** A frozen copy of the draft as of the last nested call. */
+	/**
+	 * What `profile.data` returns: a frozen copy of the draft, made after the last `edit`, `increment` or `set` call
+	 * inside the outer function. False before the first such call.
+	 */
 	private snapshot!: object | false;
 	private reads?: { count: number; readonly maxChecked: number };
 
-	/** Opens a draft until its function returns. Every edit calls this, and a table literal is much cheaper than `new`. */
+	/**
+	 * Creates a draft, and sends the profile's calls to it until {@link close}. It builds a table literal, because
+	 * every edit calls this and `new` is much slower.
+	 */
 	public static open(
 		host: DraftHost,
 		outer: OpenDraft | false,
@@ -80,8 +87,8 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Keeps serving reads after {@link close}, until the surrounding function returns. A transaction's function reads
-	 * `profile.data` between its calls of `ctx.edit`.
+	 * Reopens a closed draft for reads of `profile.data` only, until the transaction's function returns. That function
+	 * may read `profile.data` between its calls of `ctx.edit`, each of which closes its draft.
 	 */
 	public linger(): void {
 		this.takesCalls = false;
@@ -94,8 +101,8 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Returns the value of `profile.data` while the draft is open: `stored` until the first nested call, and the draft
-	 * as of that call afterwards. Warns if the draft has changed since.
+	 * Returns the value of `profile.data` while the draft is open: `snapshot` if there is one, and otherwise `stored`.
+	 * Warns if that value lacks changes that the outer function has written to the draft.
 	 */
 	public read(stored: object): object {
 		const shown = this.snapshot || stored;
@@ -217,8 +224,8 @@ function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sources): 
 }
 
 /**
- * Copies the tables that a nested function has inserted, as a separate edit would. Otherwise a helper that inserts the same
- * template twice would make two items that share one table.
+ * Copies the tables that the function of a nested `edit` has inserted, as a separate edit would. Otherwise a helper
+ * that inserts the same template twice would make two items that share one table.
  */
 function copyInserted(parent: Table, isOwn: (value: unknown) => boolean): Table {
 	for (const [key, child] of parent) {

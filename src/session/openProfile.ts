@@ -99,8 +99,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	/**
-	 * Like `update`, on behalf of the public function named `what`. `attach` runs after `change`, and may return new
-	 * attachments. `by` is the game's function, for warnings. Does not yield.
+	 * Like `update`, on behalf of the public function named `what`. `attach` runs after `change`, and may return
+	 * Baton's own fields to store with the data, such as open escrow requests. `by` is the game's function, for
+	 * warnings. Does not yield.
 	 */
 	public static updateWith<D extends object>(
 		profile: Profile<D>,
@@ -214,8 +215,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	/**
-	 * Returns and reports the error that keeps the method `what` from changing data now. Throws if it is nested in
-	 * another call.
+	 * Returns and reports the error that keeps the method `what` from changing data now, if any. Throws if that method
+	 * was called inside the function of an edit, a commit or a message that is changing this profile.
 	 */
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
@@ -280,7 +281,10 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return shown === validated.value ? validated : ok(shown);
 	}
 
-	/** Applies a change. Inside a commit's function, the change joins that commit instead. */
+	/**
+	 * Makes `data` the profile's data. Inside the function of a trade or transaction, it adds the change to that commit
+	 * instead, so that both are stored or undone together.
+	 */
 	private change(data: DeepReadonly<T>, before: DeepReadonly<T>): void {
 		const { live, context } = this.session;
 		const extras = this.deciding.now && extrasOf(context.store.platform);
@@ -299,8 +303,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	/**
-	 * Returns the new data that the function of a running commit has given this profile, if the profile was not passed
-	 * to that commit's call.
+	 * If the running function of a trade or transaction has edited this profile although it was not passed to that
+	 * call, returns the edited data. The session does not have that data yet.
 	 */
 	private staged(): DeepReadonly<T> | undefined {
 		const extras = this.deciding.now && extrasOf(this.session.context.store.platform);

@@ -22,7 +22,9 @@ export function isRelease(kind: WriteKind): boolean {
 export type Outcome =
 	/** The write is stored. */
 	| { readonly kind: "written" }
-	/** The write is not known to be stored. `isDefinite` means that quick retries cannot help. */
+	/**
+	 * The write is not known to be stored. With `isDefinite`, waiting callers get the error without further retries.
+	 */
 	| { readonly kind: "failed"; readonly error: BatonError; readonly isDefinite?: boolean }
 	/** The write was abandoned, for example because the state changed. The queue starts a new one. */
 	| { readonly kind: "interrupted" }
@@ -32,7 +34,8 @@ export type Outcome =
 /** The session or lockless profile whose writes a {@link WriteQueue} makes. */
 export interface QueueHost {
 	/**
-	 * Returns the kind of write to make now, if any. `isWanted` means that one was requested, or that a try has failed.
+	 * Returns the kind of write to make now, if any. `isWanted` is true if a save or lock renewal was requested, or the
+	 * last try failed.
 	 */
 	due(isWanted: boolean): WriteKind | undefined;
 	/** Makes one try of a write. Yields. */
@@ -216,8 +219,8 @@ export class WriteQueue {
 	}
 
 	/**
-	 * Runs `work` as the next item of the queue, ahead of saves and while no other write is in flight. Stops waiting
-	 * for a write that hangs. Yields. Rethrows the errors of `work`.
+	 * Runs `work` in the queue's thread, before any waiting save and while no other write is in flight. If the write in
+	 * flight hangs, `patience` selects how long to wait for it. Yields. Rethrows the errors of `work`.
 	 */
 	public take<R>(work: () => R, patience: Patience = "save"): R {
 		const ended = new Waiter<() => R>(this.platform);
@@ -290,8 +293,8 @@ export class WriteQueue {
 	}
 
 	/**
-	 * Runs a state transition. If that breaks an invariant, this rethrows, and the profile ends later in this frame.
-	 * Does not yield.
+	 * Runs `change`, a state transition, and rethrows its errors. If the error is a broken invariant, it also calls the
+	 * host's `onBroken` later in this frame. Does not yield.
 	 */
 	public guard<R>(change: () => R): R {
 		const [isOk, result] = pcall(change);

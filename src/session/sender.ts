@@ -8,8 +8,8 @@ import { ok, Result } from "../result";
 import { WriteSequence, SentWrite } from "./writeSequence";
 
 /**
- * The most versions of the data that the record may hold after failed saves. The write-ahead log needs a patch that
- * applies to each of them, so this bounds its size.
+ * The most versions of the data that the record may hold after failed saves (`WriteSequence.bases`). The patch in the
+ * write-ahead log must apply to each of them, so this bounds its size.
  */
 const MAX_BASES = 3;
 
@@ -64,9 +64,9 @@ export class Sender {
 	) {}
 
 	/**
-	 * Once failed saves have left `MAX_BASES` versions that the record may hold, returns the last of those saves, to be
-	 * sent again instead of a new one. That keeps memory use and the log from growing with each try during an outage.
-	 * Does not yield.
+	 * Returns the last failed save if it must be sent again instead of a new one, because the record may already hold
+	 * any of `MAX_BASES` versions of the data. Otherwise each try during an outage would add a version, and memory use
+	 * and the log would grow. Does not yield.
 	 */
 	public toRepeat(): SessionWrite | undefined {
 		const { unanswered, sequence, context } = this;
@@ -76,8 +76,8 @@ export class Sender {
 	}
 
 	/**
-	 * Makes one try of a write. `current` is the session's stable data. Yields. After an error, the write may still be
-	 * applied.
+	 * Makes one try of a write. `current` is the data that a save would store now. Yields. After an error, the write
+	 * may still be applied.
 	 */
 	public send(
 		write: SessionWrite,
@@ -111,15 +111,15 @@ export class Sender {
 		const { sequence, decisions } = this;
 		if (report.write !== undefined || report.keep === "mine") {
 			const seq = report.write !== undefined ? sent.seq : report.seq;
-			// Roblox may run a transform and then discard its result. So this write counts as stored only if the
-			// returned record has its sequence number.
+			// `mine` means that the record already has this write's effect, possibly from an earlier try. Only the
+			// stored sequence number shows which, since Roblox may run a transform and then discard its result.
 			const isOwn = report.write !== undefined || seq === sent.seq;
 			if (isOwn) sequence.landed(sent, seq);
 			// This write changed nothing because an earlier try was already stored, so the lock has the `Presence` flag
 			// of that earlier try.
 			else if (sent.releases !== true) sequence.landed({ ...sent, presence: sequence.maySayPresent }, seq);
-			// This release carried no data, and may have been applied before an earlier release that did. So that
-			// earlier data is not known to be stored.
+			// The record is released, possibly by an earlier run of this write's transform, which carries no data. So
+			// do not count the data of an earlier release as stored.
 			else if (mayHaveWritten === true && sent.data === undefined) sequence.landed(sent, seq);
 			else sequence.foundReleased(sent);
 			// Only a write that was just applied is known to have removed the decided transactions' `Pending`. An

@@ -27,8 +27,8 @@ export interface Session<T extends object> {
 	readonly inbox: SessionInbox<T>;
 	readonly writes: SessionWrites;
 	/**
-	 * Starts the writes that are needed right after a load. `idleSeconds` is the time since the record's previous
-	 * write.
+	 * Starts the writes that a load may leave to do: correcting the lock's `Presence` flag, and saving large migrated
+	 * data. `idleSeconds` is the time between the record's previous write and the load.
 	 */
 	finishLoad(loaded: Loaded<T>, idleSeconds: number | undefined): void;
 	/**
@@ -82,8 +82,8 @@ export interface Loaded<T extends object> extends GatedData<T> {
 }
 
 /**
- * Returns true if the driver's lookups should return the profile. It may still accept edits while its release is
- * pending.
+ * Returns true if lookups such as `driver.profileOf` should return the profile: it is active, or it still accepts edits
+ * while its release waits for a commit.
  */
 export function isInUse<T extends object>(session: Session<T>): boolean {
 	return session.profile.active || session.editError() === undefined;

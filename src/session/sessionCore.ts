@@ -30,8 +30,8 @@ import { closedBy, hasEnded, isActive, isHeld, OPEN, SessionEvent, SessionState,
 import { Writer, WriterHost } from "./writer";
 
 /**
- * Holds a session's state and connects its parts. Each part and each user sees it through an interface that documents
- * the members.
+ * Holds a session's state, and connects the objects that make up the session. Those objects and the driver each use it
+ * through one of the interfaces below, which document its members.
  *
  * Invariant: the state changes only in `turnTo`, through the pure function `transition`.
  */
@@ -137,7 +137,7 @@ export class SessionCore<T extends object>
 
 	public assign(player: Player | undefined, userIds?: ReadonlyArray<number>): void {
 		const { profile, adoption } = this;
-		// Keep `isTakenOver` set if a second `driver.load` assigns the same session again.
+		// `isTakenOver` is set when `driver.load` gets a player's session, and stays set until a player gets it.
 		adoption.isTakenOver = (adoption.isTakenOver || profile.player !== undefined) && player === undefined;
 		profile.player = player;
 		profile.userIds = userIds ?? profile.userIds;
@@ -159,7 +159,10 @@ export class SessionCore<T extends object>
 		this.profile.onReleaseRequested.fire(requester);
 	}
 
-	/** During a commit, even an undecided one, edits are accepted until a release is requested. */
+	/**
+	 * Returns the error that an edit would fail with now, if any. During a commit, edits are accepted until a release
+	 * is requested, even while saves fail because the commit's outcome is unknown.
+	 */
 	public editError(): BatonError | undefined {
 		if (this.live.commit === undefined) return this.closedError();
 		return this.profile.active ? undefined : releasedProfile(this.name);
@@ -223,8 +226,8 @@ export class SessionCore<T extends object>
 	}
 
 	/**
-	 * Called when the write that resumes a session for a rejoined player has failed. The session continues, unless its
-	 * release is already in the log.
+	 * Called when the write that resumes a session for a rejoined player has failed or timed out. The session continues
+	 * with a warning, unless its release was written to the write-ahead log, in which case the release continues.
 	 */
 	public goOnUnsaved(): void {
 		this.dispatch({ kind: "failed" });
@@ -246,8 +249,8 @@ export class SessionCore<T extends object>
 		if (state.kind === "unsure") this.live.dismiss(state.why);
 		this.live.announce();
 		this.writes.queue.wake();
-		// Do not wake waiters while a commit's function runs, since the profile would reject their calls. The next
-		// phase wakes them.
+		// Do not wake the threads that wait for a state change while the game's function of a commit runs, since their
+		// edits and saves would throw. The commit's next phase wakes them.
 		if (state.kind !== "reserved" || state.phase !== "deciding") this.changes.tell();
 	}
 
@@ -265,8 +268,8 @@ export class SessionCore<T extends object>
 	public end(event: SessionEvent): void {
 		const lost = event.kind === "lost" ? event.why : undefined;
 		this.turnTo(event);
-		// Warn about lost changes as the session ends. The player may be gone by now, and the last warning may have
-		// said that nothing is lost.
+		// Warn if the session ends with changes that neither the record nor the lock's next holder is known to get. The
+		// player may be gone by now, and an earlier `save_failing` warning may have said that nothing is lost.
 		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
@@ -287,7 +290,7 @@ export class SessionCore<T extends object>
 		const { saveFrom, live, writes } = this;
 		if (saveFrom !== undefined && saveFrom <= live.stableVersion) {
 			this.saveFrom = undefined;
-			// Deferred, because during a load the constructor has not returned yet.
+			// Start the save in a deferred thread, since the constructor gets here when it applies messages.
 			this.context.store.platform.task.defer(() => writes.queue.keepUp());
 		}
 		this.profile.announce();

@@ -21,7 +21,10 @@ export interface InboxHost<T extends object> {
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: { readonly traffic: KeyTraffic };
 	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly isUpdating: boolean };
-	/** If set, a save starts once this version of the data no longer waits for a commit. */
+	/**
+	 * If set, a background save starts once `live.stableVersion` reaches this, which means that the changes up to this
+	 * version no longer wait for a commit.
+	 */
 	saveFrom?: number;
 	lose(lost: Lost): BatonError;
 }
@@ -116,8 +119,8 @@ export class SessionInbox<T extends object> {
 
 	private readOnce(): Result<unknown> {
 		const { host } = this;
-		// Number the read before sending it. Otherwise a save that finishes meanwhile would make the result look like a
-		// restored older version.
+		// Note the lock's sequence number before the read. If a save finished meanwhile, the record that was read would
+		// be older than the new number, and would look as if someone had restored an old version.
 		const id = this.sequence.nextId();
 		const found = host.context.store.readSparing(host.profile.key, "caller");
 		if (!found.success || hasEnded(host.state)) return found;

@@ -22,11 +22,12 @@ export interface LockHost {
 }
 
 /**
- * Keeps a session lock's `Presence` flag in step with the server's heartbeat. If the DataStore release fails, writes
- * the release to the write-ahead log instead. Methods yield only if they say so.
+ * Keeps a session lock's `Presence` flag in step with the server's heartbeat. If the release cannot be written to the
+ * record, also writes it to the write-ahead log, which lets another server take the lock. Methods yield only if they
+ * say so.
  *
- * Invariant: a logged release is final, so it is written only with all of the session's data, and not while that waits
- * for a commit (rules T4a.2 and T4a.3).
+ * Invariant: a release in the log cannot be withdrawn, so it is written only with all of the session's data, and not
+ * while any of that data waits for a commit (rules T4a.2 and T4a.3).
  */
 export class SessionLock {
 	/** When this server last found that other servers had considered it crashed, on the platform's clock. */
@@ -87,17 +88,17 @@ export class SessionLock {
 		if (state.isReleaseLogged === true || isWrittenByTrade(state)) return state.isReleaseLogged === true;
 		writes.finalScan.hurry();
 		if (writes.finalScan.isPending()) return false;
-		// A closing server's other players will be recovered from its last log generation. This session must not hand
-		// over newer data than that, or a transfer between them could be half stored (rule T4a.6).
+		// A closing server's other players will be recovered from its last write of the log. This session must not pass
+		// on newer data than that write has, or only half of a transfer between them could be stored (rule T4a.6).
 		if (context.isClosing && !writes.tail.isWritten()) return false;
 		const tail = writes.unsaved.tailOf(writes.partOf(live.stable), true);
-		// A release in the log cannot be withdrawn, so add one only if the primary log has room for all of the
-		// session's unsaved changes.
+		// Log the release only if the primary log in MemoryStore has room for it with all of the session's unsaved
+		// changes. Another server may take the lock as soon as it reads the release, so omitted changes would be lost.
 		if (writes.tail.reserveMark(context.store.platform.http.JSONEncode([[name.key], tail]).size()))
 			this.host.dispatch({ kind: "logRelease" });
 		if (this.host.state === state) return false;
-		// If the log already has this data, the lock's next holder gets it even if the release itself is logged too
-		// late.
+		// If an earlier write of the log has this data, the lock's next holder gets it even if it takes the lock before
+		// the release reaches the log.
 		if (writes.tail.isWritten()) this.handOn(live.stable);
 		return true;
 	}
@@ -123,8 +124,9 @@ export class SessionLock {
 	}
 
 	/**
-	 * Records that the lock's next holder will get `data` from the log. Does nothing if that is uncertain: another
-	 * server may have taken the lock earlier, or the session is being resumed.
+	 * Records that the lock's next holder will get `data` from the log, so that the session's end reports no loss. Does
+	 * nothing while the session is being resumed, or if no write has succeeded since {@link doubt}: another server may
+	 * then have taken the lock before `data` was logged.
 	 */
 	private handOn(data: object): void {
 		const { writes } = this.host;

@@ -25,7 +25,10 @@ export type SessionState =
 	| {
 			readonly kind: "reserved";
 			readonly phase: ReservedPhase;
-			/** True once the commit has sent a write. From then on, the record may hold other data than memory. */
+			/**
+			 * True once the commit has sent a write. From then on, the record may hold data that the session does not
+			 * have.
+			 */
 			readonly sent: boolean;
 			/** True if the session must be released when the commit ends. */
 			readonly leaveAsked: boolean;
@@ -55,13 +58,14 @@ export type SessionState =
 			readonly isReleaseLogged?: boolean;
 	  }
 	/**
-	 * The session is being resumed under a new lock token, for a player who rejoined or for `reacquire`. With `logged`,
-	 * the player rejoined after a logged release, so the session continues only if that write succeeds.
+	 * The session is being resumed by a write with a new lock token, for a player who rejoined or for `reacquire`.
+	 * `logged` is a rejoin after the release went to the write-ahead log. Another server may have the record by then,
+	 * so the session continues only if that write succeeds.
 	 */
 	| { readonly kind: "returning"; readonly by: "rejoin" | "reacquire" | "logged"; readonly leaveAsked: boolean }
 	/**
-	 * The lock is released. `why` is set if a commit was unfinished then, so that only a new load can tell what is
-	 * stored.
+	 * The lock is released. `why` is set if the release omitted the data, because a commit was unfinished or the store
+	 * rejected it. Only a new load can then tell what is stored.
 	 */
 	| { readonly kind: "free"; readonly why?: BatonError }
 	/** Another server has the lock, or the record is gone. `reason` is missing if it is unknown. */
@@ -140,8 +144,8 @@ function after(state: SessionState, event: SessionEvent): SessionState | undefin
 		case "leave":
 			if (state.kind === "open") return parting(true);
 			if (state.kind === "reserved" || state.kind === "returning") return { ...state, leaveAsked: true };
-			// Delay the release until the transaction's outcome is known. Otherwise the next load would abort the
-			// commit that later edits depend on.
+			// The game has edited the profile since it saw the transaction's outcome, so delay the release until it is
+			// known whether that is committed. Otherwise the next load would abort it, and those edits would be lost.
 			if (state.kind === "unsure" && event.hasEditsOnTop === true) {
 				return { kind: "reserved", phase: "frozen", sent: true, leaveAsked: true };
 			}

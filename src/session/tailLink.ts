@@ -2,8 +2,8 @@ import { TailSlot, TailSource } from "../tails/slots";
 import { Tails } from "../tails/tails";
 
 /**
- * Connects one session to the server's write-ahead log. Until {@link join} gets a log, no method waits and no change
- * counts as protected.
+ * Connects one session to the server's write-ahead log. A log *generation* is one write of all sessions' unsaved
+ * changes. Until {@link join} is called with a log, no method yields and no change counts as logged.
  */
 export class TailLink {
 	private joined?: { readonly tails: Tails; readonly slot: TailSlot };
@@ -25,7 +25,10 @@ export class TailLink {
 		this.joined = undefined;
 	}
 
-	/** Makes the next log write collect this session's changes again. Does not yield. */
+	/**
+	 * Makes the next write of the log collect this session's unsaved changes again. `hasNewData` is false if only its
+	 * sequence numbers or state have changed. Does not yield.
+	 */
 	public touch(hasNewData = false): void {
 		const { joined } = this;
 		joined?.tails.touch(joined.slot, hasNewData);
@@ -35,24 +38,30 @@ export class TailLink {
 		return this.joined?.tails.covers(this.joined.slot) === true;
 	}
 
-	/** Returns true if an acknowledged log generation has all the data that the session may store. */
+	/** Returns true if the last acknowledged write of the log has the data that a save would store now. */
 	public isWritten(): boolean {
 		return this.joined?.slot.isAhead() === false;
 	}
 
-	/** Returns true if the last acknowledged log generation has this session's data for a redo record. */
+	/**
+	 * Returns true if the last acknowledged write of the log has this session's `RedoPart`: the data from which another
+	 * server can finish a commit that has taken over 5 s, if this server crashes.
+	 */
 	public hasLoggedRedoPart(): boolean {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
 	/**
-	 * Yields until the log has the server's changes so far, since a save must not be newer than the log. Returns which
-	 * data the save may store: the current data, or that of the last log generation.
+	 * Call this before a save, which must not store newer data than the log has. Yields while a write of the log is
+	 * unacknowledged. With `needsNew`, also waits until the session's changes are logged, unless no other profile has
+	 * changed. Returns which data the save may store: the `current` data, or the older data that the log has
+	 * `confirmed`.
 	 */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {
 		if (this.joined === undefined) return "current";
 		const { tails, slot } = this.joined;
-		// Data that is unchanged since the load cannot be half of a transfer, so its save need not wait for the log.
+		// A save waits for the log so that a crash cannot keep only one half of a transfer between two profiles. Data
+		// that is unchanged since the load is part of no transfer.
 		if (slot.version === 0) return "current";
 		return tails.writeAhead(needsNew, slot) && !tails.isCurrent(slot) ? "confirmed" : "current";
 	}
@@ -63,16 +72,16 @@ export class TailLink {
 	}
 
 	/**
-	 * Retries a failing log at once. Call this when the record accepts writes again after an outage, since it may now
-	 * be newer than the log.
+	 * Retries a failing write-ahead log at once. Call this when a write of the record succeeds after failures, since
+	 * the record may now have newer data than the log has for the other profiles.
 	 */
 	public retryAfterOutage(): void {
 		this.joined?.tails.retryAfterOutage();
 	}
 
 	/**
-	 * Waits until the log has the session's data, before a commit's first write. This is needed even if no other
-	 * profile has changed, because that write may never be stored.
+	 * Yields until the log has the session's data. Call this before a commit's first write. Unlike a save, it waits
+	 * even if no other profile has changed, because the commit's write may never be stored.
 	 */
 	public writeAheadOfTrade(): void {
 		const { joined } = this;

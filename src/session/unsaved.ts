@@ -10,11 +10,11 @@ import { isWrittenByTrade, SessionState } from "./state";
 
 /**
  * Builds one session's *tail*, the patch of its unsaved changes that goes to the write-ahead log, and remembers which
- * data each log generation holds. Its methods take `now`, the data that a save would store at that moment. No method
- * yields.
+ * data each *generation* (one write of that log) holds. Its methods take `now`, the data that a save would store at
+ * that moment. No method yields.
  *
- * Invariants: the patch applies to every version that the record may hold, and it stays frozen while a commit writes
- * the record (rule T1.4, rule T2.3).
+ * Invariants: the patch applies to every version of the data that the record may hold, and it is not rebuilt while a
+ * commit writes the record (rule T1.4, rule T2.3).
  */
 export class Unsaved {
 	/** The session's data in the last acknowledged log generation. Cleared when newer data is sent to the record. */
@@ -63,8 +63,9 @@ export class Unsaved {
 	}
 
 	/**
-	 * Adds the session's data for a redo record to its logged changes. That patch applies to the record before the
-	 * commit, after it, and after a replay (rule E15).
+	 * Returns `tail` with a second patch, `N`, from which another server can finish a commit that has taken over 5 s.
+	 * That patch gives `part.data` whether the record holds the data from before the commit, its outcome, or
+	 * `part.data` already (rule E15).
 	 */
 	public withRedoPart(tail: StoredTail | undefined, part: RedoPart, migrations: ReadonlyArray<string>): StoredTail {
 		const { data, ranges: L, size: Of, ids: Ids } = part;
@@ -94,22 +95,25 @@ export class Unsaved {
 	}
 
 	/**
-	 * Call this when data is sent to the record. It forgets the data of earlier log generations, so that no later save
-	 * falls back to that older data.
+	 * Call this when data is sent to the record. It clears `confirmed` and `collected`, since a later save could
+	 * otherwise store that older data over this write.
 	 */
 	public supersede(): void {
 		this.collected = undefined;
 		this.confirmed = undefined;
 	}
 
-	/** Builds the logged patch that stays unchanged while a trade or transaction writes the record. */
+	/**
+	 * Rebuilds the logged patch from `now` before a commit's first write. The log keeps that patch until the commit has
+	 * finished writing.
+	 */
 	public freeze(now: DataPart): void {
 		this.tail = this.tailOf(now, false);
 		this.tailData = now.data;
 		this.supersede();
 	}
 
-	/** Returns what happens to the data if the lock is lost now. */
+	/** Returns whether `data` would be stored, lost or possibly either if the session lost its lock now. */
 	public changesIn({ data, messages }: DataPart): LostChanges {
 		const changes = this.sequence.changesIn(data);
 		// The changes are not certainly lost: the lock's next holder may have recovered them from the log, and applied
@@ -118,15 +122,15 @@ export class Unsaved {
 	}
 
 	/**
-	 * Returns the body of a write that stores no new data. During a commit the body still applies the logged patch,
-	 * because the write raises the sequence number and so makes that patch unusable for recovery.
+	 * Returns the record change for a write that carries no data of its own, such as a lock renewal. During a commit or
+	 * release it still applies the logged patch `tail`, because crash recovery ignores that patch once this write has
+	 * raised the sequence number or removed the lock.
 	 */
 	public withoutData(state: SessionState, current: object): Body {
 		const { tail } = this;
 		const isCommitting = state.kind === "reserved" && state.sent;
 		if (isCommitting || state.kind === "unsure" || state.kind === "barred") this.sequence.mayGet(current);
-		// This write raises the record's sequence number, after which recovery would ignore the changes in the log. So
-		// it must store those changes itself.
+		// The commit has sent no write yet, so this write applies `tail`, and the record may then hold `tailData`.
 		else if (state.kind === "reserved" && tail !== undefined) this.sequence.mayGet(this.tailData!);
 		// Leave out data that the store rejects, or the lock could never be released.
 		else if (state.kind !== "leaving" || state.refusals > 0) return lockOnly;
@@ -134,8 +138,9 @@ export class Unsaved {
 	}
 
 	/**
-	 * Returns the patch that turns any version the record may hold into `now`. If the session's release goes to the
-	 * log, this returns a patch even if it is empty.
+	 * Returns the session's entry for the log, with the patch that turns any version the record may hold into `data`.
+	 * Returns undefined if there is nothing to log. With `isReleaseLogged`, there is always an entry, and it also
+	 * releases the lock.
 	 */
 	public tailOf({ data, migrations, messages }: DataPart, isReleaseLogged: boolean): StoredTail | undefined {
 		const { bases } = this.sequence;
@@ -146,8 +151,8 @@ export class Unsaved {
 		this.last = { data, bases, patch: P };
 		const C = bare(data) !== data && !this.sequence.isStored(data) ? carriedIn(data) : undefined;
 		const W = this.playedWeek?.();
-		// If the data has open escrow requests, log the migration name that marks them. Releases without escrows then
-		// reject the data instead of ignoring those requests.
+		// If the data has open escrow requests, log the extra migration name that marks them. Versions of Baton without
+		// escrows do not know that name, so they reject the data instead of ignoring those requests.
 		const isFenced = P !== undefined && requestsIn(data) !== undefined;
 		const M = isMigrated || isFenced ? migrationsFor(data, migrations) : undefined;
 		// If a message was applied, the log must list its id even if the data is unchanged: the game may have reverted
@@ -175,7 +180,10 @@ export class Unsaved {
 	}
 }
 
-/** Returns a payload in the form that the record stores, without the wrapper that arrays get for their attachments. */
+/**
+ * Returns the game's array if `payload` is the table that wraps one with Baton's own fields, since an array cannot have
+ * named fields. Otherwise returns `payload`.
+ */
 function bare(payload: object): object {
 	return listIn(payload) ?? payload;
 }

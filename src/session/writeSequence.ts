@@ -22,10 +22,7 @@ export interface SentWrite extends WriteRequest {
 	readonly decided: ReadonlyArray<Decided>;
 	/** The data that the record holds after this write. Undefined if the write leaves the data unchanged. */
 	readonly data?: object;
-	/**
-	 * The versions of the data that the record may have held before this write. They are restored if the write is
-	 * rejected.
-	 */
+	/** The value of `WriteSequence.bases` before this write, which `refused` restores if the write was not applied. */
 	readonly basesBefore: ReadonlyArray<object>;
 }
 
@@ -51,8 +48,8 @@ export class WriteSequence {
 	/** The data of the last acknowledged write, and of every write sent since. The record holds one of them. */
 	public bases: ReadonlyArray<object>;
 	/**
-	 * The data that the record held before a trade's write replaced it. Saves and the log keep using that data until
-	 * the trade ends.
+	 * The data that the record held before the last acknowledged write. After a trade's write, the session keeps using
+	 * it until the trade ends, and {@link changesIn} must not report it as lost.
 	 */
 	private replaced?: object;
 	/** The result of {@link ranges}. Cleared whenever a write is sent or acknowledged. */
@@ -79,8 +76,8 @@ export class WriteSequence {
 	}
 
 	/**
-	 * Returns the lock tokens and sequence numbers that the record may have now. Changes that are logged now may be
-	 * recovered only onto such a record (rule T2.1).
+	 * Returns the lock tokens and sequence numbers that the record may have now. The write-ahead log stores them with
+	 * the session's changes, and recovery applies those changes only to a record that matches (rule T2.1).
 	 */
 	public ranges(): StoredTail["L"] {
 		const { lock, adopted, answeredSeq, seq } = this;
@@ -179,8 +176,8 @@ export class WriteSequence {
 		const { token, turn } = lock;
 		this.seq += 1;
 		this.cachedRanges = undefined;
-		// A commit's outcome is not one of the versions that the log must patch. Adding it to `bases` would make the
-		// session's stored data count as unsaved.
+		// If `data` is not `current`, it is a commit's outcome. Leave it out of `bases` if the record is known to hold
+		// `current`, which would otherwise count as unsaved again.
 		const isOutcome = data !== current && current !== undefined && this.isStored(current);
 		if (data !== undefined && !isOutcome) this.mayGet(data);
 		if (presence === true) this.maySayPresent = true;
@@ -194,8 +191,8 @@ export class WriteSequence {
 	}
 
 	/**
-	 * Returns the last write for another try with the same number. If this try is rejected, earlier ones may still be
-	 * applied.
+	 * Returns a copy of the failed write `sent`, for another try with the same sequence number. Its `basesBefore`
+	 * includes that write's data, since an earlier try may still be applied even if this one is rejected.
 	 */
 	public again(sent: SentWrite): SentWrite {
 		return { ...sent, time: this.platform.time(), basesBefore: this.bases };
@@ -220,8 +217,8 @@ export class WriteSequence {
 	}
 
 	/**
-	 * Records that a release found the record already released under this token, by an earlier try or an earlier
-	 * release.
+	 * Records that the release `write` found the lock already released by this session. The data of the last release
+	 * that carried any counts as stored, unless an earlier release without data may have been the one applied.
 	 */
 	public foundReleased(write: SentWrite): void {
 		const isByData = this.releasesWithoutData === (write.data === undefined ? 1 : 0);
@@ -249,7 +246,7 @@ export class WriteSequence {
 		this.replaced = undefined;
 	}
 
-	/** Forgets the data that a trade's write replaced. Call this once saves use newer data. */
+	/** Clears `replaced`. Call this whenever the data that a save would store advances. */
 	public forgetReplaced(): void {
 		this.replaced = undefined;
 	}

@@ -31,7 +31,7 @@ export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
 	readonly finalScan: Pick<FinalScan, "plan" | "isPending">;
 	readonly changeTimes: Pick<ChangeTimes, "unprotectedSince">;
-	/** Adds the session to the server's write-ahead log, if handoff was attached to the driver after the load. */
+	/** Adds the session to the server's write-ahead log. Call this if the driver got its log only after the load. */
 	joinTails(): void;
 	/** Returns true if the record may lack the latest data. */
 	hasChanges(): boolean;
@@ -45,8 +45,8 @@ export interface SessionWrites extends Autosaved {
 	/** Yields until no write is in flight. */
 	awaitQuiet(patience?: Patience): void;
 	/**
-	 * Speeds up the release for a load on this server that waits for it. It skips retry pauses and no longer gives way
-	 * to commits.
+	 * Speeds up the session's release, because a load of the same key on this server waits for it. The release skips
+	 * its retry pause, and no longer waits to leave the DataStore request budget to commits.
 	 */
 	urge(): void;
 	/** Writes the record even if nothing has changed. Yields until that succeeds or the session ends. */
@@ -94,8 +94,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	public readonly finalScan: FinalScan;
 	public readonly changeTimes: ChangeTimes;
 	/**
-	 * Data that the lock's next holder is known to get, either from the write-ahead log or because the record already
-	 * has it.
+	 * Data that the next server to hold the lock is known to get, from the write-ahead log or from the record. A
+	 * session that ends with this data does not warn of lost changes.
 	 */
 	public handedOn?: object;
 	private isUrged = false;
@@ -124,7 +124,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.tail = new TailLink(context.store.place, key, {
 			prepare: () => this.unsaved.prepare(live.stable),
 			collect: () => {
-				// Check the size here too, since with a working log the next save may be minutes away.
+				// Check for the `large_profile` warning here too, since with a working log the next save may be minutes
+				// away.
 				this.traffic.warnIfLarge(live.stable);
 				const tail = this.unsaved.collect(host.state, this.partOf(live.stable));
 				const redoPart = host.redo.issue();
@@ -241,8 +242,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	/**
-	 * Returns `data` with the migration names and applied message ids for a write. `data` must include the effects of
-	 * the same messages as the data that a save would store.
+	 * Returns `data` together with the migration names and the ids of the applied messages, for a write. The ids are
+	 * those of `live.stable`, so `data` must include the effects of the same messages.
 	 */
 	public partOf(data: object): DataPart {
 		this.changeTimes.watch(data);
@@ -255,7 +256,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public due(isWanted: boolean): WriteKind | undefined {
 		if (this.finalScan.isTaking()) return undefined;
-		// The release is the last write, so it must wait until no change waits for a commit.
+		// The release is the session's last write, so delay it while some changes still wait for a commit.
 		if (this.host.state.kind === "leaving" && !this.live.isStable()) return undefined;
 		return isWanted || this.host.state.kind !== "open"
 			? dueWrite(this.host.state, isWanted, this.isDirty())
@@ -301,10 +302,11 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		this.hasFailed = !answer.success;
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
-		// This was the retry of an earlier save, with old data. The store works again, so save the current data next.
+		// This write repeated an earlier failed save, with that save's old data. The store works again, so save the
+		// current data next.
 		if (repeated !== undefined && this.isDirty()) return { kind: "interrupted" };
-		// An earlier write that timed out may have missed a drop-in's last changes. Write again only if this write
-		// lacks them too.
+		// This write, or an earlier one that timed out, may have proceeded although the game had just changed a drop-in
+		// profile's tables. Write again, unless the record has those changes by now.
 		const isOwed = this.finalScan.takeDebt() && (this.finalScan.isTaking() || this.isDirty());
 		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
@@ -341,15 +343,16 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	/**
-	 * Waits for the log, and returns the data that a save may store. If the save `isAwaited`, that includes all changes
-	 * so far. Yields.
+	 * Waits for the write-ahead log, and returns the data that a save may store. Set `isAwaited` for a release, or if a
+	 * caller waits for the save. Otherwise the result may be older data that the log already has. Yields.
 	 */
 	private writeAhead(isAwaited: boolean): DataPart {
 		const { sequence, unsaved } = this;
 		backlogOf(this.host.context.store.platform).awaitEditor();
 		const needsNew = isAwaited || unsaved.confirmed === undefined || sequence.isStored(unsaved.confirmed.data);
-		// Data that an earlier write has sent need not be logged again, unless releasing it would invalidate a redo
-		// record (rule E16).
+		// Skip the wait if an earlier write has already sent this data, unless the log holds the session's part of a
+		// redo record. A release would invalidate that whole redo record, possibly before the log has the other
+		// participants' edits (rule E16).
 		const isKnown = sequence.mayHold(this.live.stable) && !this.tail.hasLoggedRedoPart();
 		const allowed = isKnown ? "current" : this.tail.writeAhead(needsNew);
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
@@ -369,7 +372,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			this.host.context.saved(this.host.name.key, part.data, this.host.profile.userIds);
 	}
 
-	/** Handles a write whose transform changed nothing. */
+	/** Handles a write that its transform cancelled for the reason `kept`. Ends the session if the lock is gone. */
 	private kept(kept: Kept, releases: boolean): Outcome {
 		if (kept.keep === "behind") return { kind: "interrupted" };
 		if (kept.keep === "superseded") return { kind: "failed", error: supersededSave(this.host.name) };

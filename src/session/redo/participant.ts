@@ -7,14 +7,14 @@ import { IDLE, RedoEvent, RedoState, redoTransition } from "./state";
 import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
 
 /**
- * The number of further writes for which a session's data in a redo record stays valid. An outage causes about 20
- * writes a minute, and each log generation renews the range.
+ * A session's data in a redo record may be replayed until the session has sent this many more writes. An outage causes
+ * about 20 writes a minute, and the count restarts whenever that data is logged again.
  */
 const VALID_WRITES = 100;
 
 /**
- * One session's data for a redo record, which lets another server finish a late commit after a crash. It is encoded as
- * a patch before it is logged.
+ * One session's part of a redo record: the data that the write-ahead log keeps for a commit that has taken over 5 s, so
+ * that another server can finish it after a crash. It is logged as a patch.
  */
 export interface RedoPart {
 	/** The data that another server stores when it replays the redo record. */
@@ -22,8 +22,8 @@ export interface RedoPart {
 	/** The data before and after the commit. The stored record may hold either, so the patch must apply to both. */
 	readonly bases: ReadonlyArray<object>;
 	/**
-	 * The write sequence numbers for which this data may be replayed. A record whose lock has a number outside them has
-	 * newer data.
+	 * The lock tokens and write sequence numbers that the profile's record must have for `data` to be stored. A record
+	 * with a higher number has newer data.
 	 */
 	readonly ranges: StoredTail["L"];
 	/** The number of sessions in the redo record. A replay must find all of them. */
@@ -41,11 +41,11 @@ export interface RedoHost {
 }
 
 /**
- * Supplies one session's part of a redo record, and invalidates that part when it is no longer needed. No method
- * yields.
+ * Supplies one session's {@link RedoPart} to the write-ahead log. Once the session has newer data, it invalidates that
+ * part by skipping the write sequence numbers in its `ranges`. No method yields.
  *
- * Invariants: a part stays valid for every write of its commit, and no write with newer data than the part has a
- * sequence number inside the part's range (rule E17).
+ * Invariants: the part stays valid for every write of its commit, and no write with newer data than the part has a
+ * sequence number in its `ranges` (rule E17).
  */
 export class RedoParticipant {
 	private state: RedoState = IDLE;
@@ -73,7 +73,8 @@ export class RedoParticipant {
 	}
 
 	/**
-	 * Called once the session's commit has taken over 5 s. Logs a redo record at once, or warns that none is possible.
+	 * Called once the session's commit has taken over 5 s. Requests a log write with the participants' latest data (a
+	 * redo record), or warns if the log cannot protect that data.
 	 */
 	public onCommitLate(): void {
 		const commit = this.member?.commit;
@@ -88,19 +89,22 @@ export class RedoParticipant {
 	}
 
 	public onDataStable(hasNewData: boolean): void {
-		// Every edit calls this, so skip the state transition unless a redo part is waiting to be invalidated.
+		// Every edit calls this, so skip the state transition unless the log still holds data of a finished commit.
 		if (this.state.kind === "draining") this.dispatch({ kind: "dataStable", hasNewData });
 	}
 
-	/** Returns the session's part of the redo record, if there is one. From then on, another server may store that part. */
+	/**
+	 * Returns the session's latest data for the redo record, or undefined unless its commit has taken over 5 s and a
+	 * redo record is possible. From then on, assume that another server may store that data.
+	 */
 	public issue(): RedoPart | undefined {
 		const { tracker, sequence, host } = this;
 		const commit = this.member?.commit;
 		if (commit?.stage !== "late") return undefined;
 		const plan = tracker.planFor(commit);
 		if (plan.kind !== "ready") {
-			// A redo record was planned for this commit but is no longer possible. Warn now, since `onCommitLate` did
-			// not.
+			// The log could protect this commit's data earlier, but no longer can. Warn now, since `onCommitLate` had
+			// no reason to.
 			if (this.state.kind !== "committing") this.reportUnprotected();
 			return undefined;
 		}
@@ -112,7 +116,10 @@ export class RedoParticipant {
 		return { data: latest, bases: [before, outcome], ranges, size: plan.size, ids: commit.idsOf(host.live) };
 	}
 
-	/** Returns true if another server may store changes that still wait for the session's commit here. */
+	/**
+	 * Returns true if the outcome of the session's running commit, or edits made since, went to the log in a redo
+	 * record. Another server may then store them, although this one has not.
+	 */
 	public mayBeReplayed(): boolean {
 		const { state, member } = this;
 		return member !== undefined && (member.commit.mayBeReplayed() || (state.kind === "issued" && state.hasEdits));

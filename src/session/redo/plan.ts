@@ -5,11 +5,17 @@ export interface LateSession {
 	 * session's log or record.
 	 */
 	readonly markers: object | undefined;
-	/** False if its commit includes a lockless key or a message, or has lost a participant. */
+	/**
+	 * False if the session's commit also writes a lockless key or sends a message, or if a participant has left it.
+	 * Another server could not finish such a commit from the log.
+	 */
 	readonly isCommitRedoable: boolean;
 }
 
-/** Whether the next log generation includes a redo record. `size` is the number of sessions in it. */
+/**
+ * Whether the next write of the log includes a redo record. `none`: no commit needs one. `ready`: it does, with the
+ * data of `size` sessions. `blocked`: one is needed but not possible.
+ */
 export type RedoPlan =
 	| { readonly kind: "none" }
 	| { readonly kind: "ready"; readonly size: number }

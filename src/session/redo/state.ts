@@ -1,29 +1,34 @@
 import { invariant } from "../../util/invariant";
 
-/** Summarizes what a session has written to the log for a redo record during one commit. */
+/** Describes the data that a session has supplied for the redo record during one commit. */
 interface Issued {
 	/**
-	 * Another server may replay the logged data as long as the record's write sequence number is at most this (rule
-	 * E17).
+	 * Another server may store that data from the log as long as the write sequence number in the profile's record is
+	 * at most this (rule E17).
 	 */
 	readonly lastSeq: number;
 	/** True if the logged data included edits that the game made after it saw the commit's outcome. */
 	readonly hasEdits: boolean;
 }
 
-/** One session's position in the life cycle of a redo record. */
+/**
+ * Whether a session's data is in the *redo record*: the part of the write-ahead log from which another server can
+ * finish a commit that has taken over 5 s, if this server crashes.
+ */
 export type RedoState =
-	/** The session is in no commit, and the log holds no redo data of it that could still be replayed. */
+	/** The session is in no commit, and no data that it logged for an earlier one can overwrite its next save. */
 	| { readonly kind: "idle" }
-	/** The session is in a commit for which no redo record has been planned. */
+	/**
+	 * The session is in a commit that has not delayed other changes for 5 s, or for which no redo record is possible.
+	 */
 	| { readonly kind: "committing" }
-	/** The commit has taken over 5 s and a redo record is planned, but the session's data is not in it yet. */
+	/** The commit has taken over 5 s, so the next write of the log will collect the session's latest data. */
 	| { readonly kind: "planned" }
-	/** The session's data is in a redo record, which another server may replay at any time. */
+	/** The session's latest data was collected for the log, so another server may store it at any time. */
 	| ({ readonly kind: "issued" } & Issued)
 	/**
-	 * The commit is over, but the session's data in the redo record must stay replayable: another participant's edits
-	 * may be stored nowhere else yet.
+	 * The commit is over, but the session's logged data must stay valid. Recovery stores all participants' data or
+	 * none, and another participant's edits may be stored nowhere else yet.
 	 */
 	| ({ readonly kind: "draining" } & Issued);
 
@@ -39,8 +44,8 @@ export type RedoEvent =
 export interface RedoTransition {
 	readonly state: RedoState;
 	/**
-	 * If set, the session's next write must have a higher sequence number than this. Otherwise replaying the redo
-	 * record could overwrite that newer save (rule E17).
+	 * If set, the session's next write must have a higher sequence number than this. Otherwise another server could
+	 * store the redo record's older data over that write (rule E17).
 	 */
 	readonly skipTo?: number;
 }
@@ -67,8 +72,9 @@ export function redoTransition(state: RedoState, event: RedoEvent): RedoTransiti
 		case "commitEnded":
 			return { state: state.kind === "issued" ? { ...state, kind: "draining" } : IDLE };
 		case "dataStable":
-			// A drop-in's tables count as edited even if they are unchanged, so `hasEdits` covers them without a
-			// separate check (rule E12).
+			// Invalidate the logged data once it may be outdated: the data has changed, or the logged data has edits
+			// that this change may have reverted. A change that keeps the same data is not enough, since a commit
+			// always adds one for each drop-in profile (rule E12).
 			if (state.kind !== "draining" || !(event.hasNewData || state.hasEdits)) return { state };
 			return { state: IDLE, skipTo: state.lastSeq };
 	}

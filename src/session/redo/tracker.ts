@@ -1,7 +1,8 @@
-// A commit is *late* once it has delayed other profiles' changes for 5 s. Those changes then go to the log without it, so
-// the log could hold one half of a transfer whose other half waits for the commit. To prevent that, each generation also
-// carries a *redo record*: the latest data of all sessions in late commits. If the server ends, the next one stores that
-// data in one transaction (`recovery/replayer`). This folder holds all the state for writing redo records.
+// A commit is *late* once it has delayed other profiles' changes for 5 s. Those changes then go to the log without it,
+// so the log could hold one half of a transfer whose other half waits for the commit. To prevent that, each write of
+// the log also carries a *redo record*: the latest data of all sessions in late commits. If the server ends, the next
+// one *replays* it: it stores that data in one transaction (`recovery/replayer`). This folder holds all the state for
+// writing redo records.
 import { perPlatform } from "../../util/perPlatform";
 import { planRedo, RedoPlan } from "./plan";
 
@@ -21,21 +22,21 @@ export interface RedoMember {
 	readonly markers: () => object | undefined;
 	/** Makes the next log write collect this session's changes again. Must not run game code. */
 	readonly touchTail: () => void;
-	/** Called when a redo record is planned for `commit`. */
+	/** Called when `commit` has taken over 5 s, and the log can hold its sessions' data as a redo record. */
 	readonly onPlanned: () => void;
 }
 
 /**
- * Plans a server's redo record, and keeps its parts consistent. No method yields.
+ * Tracks the server's sessions that are in commits, and decides whether the log gets a redo record. No method yields.
  *
- * Invariant: whenever the redo record changes, all its sessions are marked for the next log generation in the same
- * frame. One log generation therefore never mixes sessions' data from different moments (rule E16).
+ * Invariant: whenever one session's data in the redo record changes, the next write of the log collects the data of all
+ * its sessions again. It therefore never mixes sessions' data from different moments (rule E16).
  */
 export class RedoTracker {
 	private readonly members = new Array<RedoMember>();
 	/**
-	 * The commits whose outcome was logged in a redo record. The set outlives their sessions, because an aborting
-	 * commit checks it afterwards (rule E20).
+	 * The commits whose outcome went to the log in a redo record. They stay here after their sessions have left,
+	 * because such a commit must report `undecided` instead of `aborted` (rule E20).
 	 */
 	private readonly issuedOutcomes = new WeakSet<RedoCommit>();
 
