@@ -30,13 +30,14 @@ import { StoreDriver } from "./storeDriver";
 /** The backoff for polling a trade's commit marker, and for retrying the delivery of its messages. */
 const RETRY = doubling(2, 60);
 /**
- * Seconds after which an undecided trade is aborted as crashed. It is long, since an abort would drop a running
- * server's edits.
+ * Seconds after which the recipient's server assumes that the sender has crashed, and aborts its undecided trade. It is
+ * long, because aborting the trade of a running server would drop the edits that its players have made since.
  */
 const UNDECIDED_SECONDS = 3600;
 
 /**
- * The messages that one trade sends to one key. A sender's record may store this value, so field names must not change.
+ * The messages that one trade sends to one key. If the recipient's record rejects them, this value is stored in the
+ * sender's record, so field names must not change.
  */
 interface PostValue {
 	readonly Updates: ReadonlyArray<GlobalUpdate>;
@@ -47,12 +48,15 @@ interface PostValue {
 	readonly Template: object;
 }
 
-/** The state of one attempt to store a trade's messages in a record. */
+/** The state of storing a trade's messages in the recipient's record, shared by all tries. */
 interface Posting {
 	readonly key: string;
 	readonly post: BoundPost;
 	readonly template: object;
-	/** True if a try may have stored the messages. The sender must then not keep a copy (rule E11). */
+	/**
+	 * True if a try may have stored the messages. The sender must then not keep a copy to forward later, or they could
+	 * arrive twice (rule E11).
+	 */
 	mayBeStored: boolean;
 }
 
@@ -77,14 +81,15 @@ export class BoundPosts implements Carrier {
 		private readonly driver: StoreDriver,
 		private readonly records: Records,
 	) {
-		// Give undelivered messages a store name that no driver has, so that older releases do not try to forward them.
+		// A message that its sender keeps for later names this `place` as its destination. No driver's store has such a
+		// name, so older releases do not try to forward it.
 		this.place = `${driver.core.parts.context.store.place}\nGlobalUpdates`;
 		this.context = driver.library;
 		if (!driver.id.isMock) carriersOf(driver.library.platform).set(this.place, this);
 		driver.watches.onBound = (key, post) => this.watch(key, post);
 	}
 
-	/** Wraps global updates as one message of a commit. Does not yield. */
+	/** Wraps all global updates for `key` as a single message that a trade's commit can send. Does not yield. */
 	public postOf(key: string, Updates: ReadonlyArray<GlobalUpdate>, Template: object): Post {
 		const value: PostValue = { Updates, Template };
 		return { messenger: this, envelope: { key, name: "TradeAsync", value } };
@@ -132,8 +137,8 @@ export class BoundPosts implements Carrier {
 		const now = library.platform.time();
 		let isGivenUp = false;
 		const bound = (record: RawRecord): RawRecord | undefined => {
-			// Write nothing after a timeout. The next attempt may be rejected and the sender may keep the message,
-			// which would then arrive twice.
+			// Write nothing if this transform runs after its request has timed out. The next try may be rejected, and
+			// the sender would then keep and forward a message that this run has already stored.
 			if (isGivenUp || isUnshared(record)) return undefined;
 			const after = withPost(record.Data === undefined ? withTemplate(record, template, now) : record, post);
 			// Check the size here, because an error from the DataStore would count toward `IsCriticalState` on every
@@ -146,8 +151,8 @@ export class BoundPosts implements Carrier {
 		isGivenUp = true;
 		if (!answer.success) return answer;
 		const { before, after = before } = answer.value;
-		// If the record rejects the messages, it has changed since any run that accepted them, so that run's write
-		// cannot be applied.
+		// This response overrides earlier tries. If one of them accepted the messages and this one does not, the record
+		// has changed in between, so the earlier write can no longer be applied.
 		posting.mayBeStored = hasPost(after, post.Tx);
 		if (posting.mayBeStored) return ok(undefined);
 		const message = `Baton: "${key}" in store "${id.name}" takes no message until it ${isUnshared(before) ? "is shared" : "has room"}`;
@@ -165,8 +170,8 @@ export class BoundPosts implements Carrier {
 	}
 
 	/**
-	 * Polls the outcome of the trade that sent a waiting message, and then delivers or drops the message. Stops if this
-	 * server closes the key. Does not yield.
+	 * Polls the outcome of the trade that sent a message in `CKBound`, and then delivers or drops the message. Stops
+	 * when this server no longer has the key open, or shuts down. Does not yield.
 	 */
 	private watch(key: string, { Tx, At }: BoundPost): void {
 		const { library, core, watches } = this.driver;

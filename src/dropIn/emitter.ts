@@ -23,7 +23,7 @@ class Listener<T extends Array<unknown>> implements RBXScriptConnection {
 		this.Connected = false;
 	}
 
-	/** For maids and janitors. */
+	/** An alias of `Disconnect`, for cleanup libraries such as Maid and Janitor. */
 	public Destroy(): void {
 		this.Disconnect();
 	}

@@ -12,7 +12,7 @@ function hiddenIn<H>(value: unknown): Partial<H> | undefined {
 	return typeIs(hidden, "table") ? hidden : undefined;
 }
 
-/** Returns the driver behind a drop-in's store object, or undefined for any other value. */
+/** Returns the `StoreDriver` of a store from `ProfileStore.New` or `GetProfileStore`, and otherwise undefined. */
 export function driverOf(store: unknown): StoreDriver | undefined {
 	return hiddenIn<StoreContext>(store)?.driver;
 }

@@ -13,7 +13,7 @@ type Listener = (id: number, data: GlobalUpdateData) => void;
  * Invariant: a session only records which updates to lock or clear. The next save stores that together with `Data`.
  */
 export class Updates implements ServiceGlobalUpdates {
-	/** The ids of the updates that the session has locked, and cleared. */
+	/** The ids that the game has passed to `LockActiveUpdate`, and to `ClearLockedUpdate`, in this session. */
 	public readonly locked = new Array<number>();
 	public readonly cleared = new Array<number>();
 	private readonly onActive: Emitter<ListedUpdate>;
@@ -95,7 +95,7 @@ export class Updates implements ServiceGlobalUpdates {
 		for (const [id, version, isLocked, data] of this.entries) {
 			const before = known.get(id);
 			if (before?.[1] === version && before[2] === isLocked) continue;
-			// A message from ProfileStore's `MessageAsync` has no lock flag, so it matches neither case.
+			// A message from ProfileStore's `MessageAsync` has no `isLocked` flag, so it fires neither signal.
 			if (isLocked === true) this.onLocked.fireWhile(() => !this.cleared.includes(id), id, data);
 			else if (isLocked === false && !this.locked.includes(id)) this.onActive.fire(id, data);
 		}

@@ -3,7 +3,10 @@ import { Library } from "./library";
 
 type Fields = ReadonlyMap<string, unknown>;
 
-/** The values that have changed during a session: `true` for a whole value, or a map for some of its fields. */
+/**
+ * The parts of `Data` that have changed in the middle of any session of a store, rather than at its start or end:
+ * `true` for a whole value, or a map for some of its fields.
+ */
 type Played = true | Map<string, Played>;
 
 /** A table with more changing keys than this is treated as a dictionary, and counts as one value. */
@@ -11,7 +14,7 @@ const MAX_FIELDS = 100;
 /** A warning names up to this many fields of one table. With more, it names the table. */
 const MAX_NAMED = 3;
 const MAX_WARNINGS = 20;
-/** If a session is still active this many scans after its player left, its changes count as normal ones again. */
+/** If a session is still active this many scans after its player left, its changes count as mid-session again. */
 const LEAVE_SCANS = 2;
 
 const hasFields = (value: unknown): value is Fields => typeIs(value, "table") && typeIs(next(value)[0], "string");
@@ -37,7 +40,7 @@ function withChanges(played: Played | undefined, before: unknown, after: unknown
 	return fields.size() > MAX_FIELDS ? true : fields;
 }
 
-/** Returns the paths that differ between two snapshots but never changed during play (`played`). */
+/** Returns the paths that differ between two snapshots, except emptied values and those that `played` lists. */
 function latePaths(played: Played | undefined, before: unknown, after: unknown, path: string): Array<string> {
 	if (played === true || isEmptied(after) || sameData(before, after)) return [];
 	if (!hasFields(after) || (played === undefined && !hasFields(before))) return [path];
@@ -56,8 +59,8 @@ function latePaths(played: Played | undefined, before: unknown, after: unknown, 
 export class LateFields {
 	private played: Played = new Map();
 	/**
-	 * Paths that changed only at one session's end, when that may have been ordinary play. A second occurrence causes a
-	 * warning.
+	 * The paths that have changed at the end of one session, possibly through the player's last actions. They cause a
+	 * warning only if that happens again.
 	 */
 	private readonly suspects = new Set<string>();
 	private warnings = 0;
@@ -73,9 +76,9 @@ export class LateFields {
 	}
 
 	/**
-	 * Checks the changes that the game makes at a session's end. With `isDoubtful`, they may include the player's last
-	 * actions, so a field must show up twice before it warns. Studio warns at once, since a play test has only one
-	 * session.
+	 * Warns about fields that changed at a session's end, but never in the middle of one. `isDoubtful` means that the
+	 * changes may include the player's last actions, so a field must be found twice to cause a warning. Studio warns at
+	 * once, since a play test has only one session.
 	 */
 	public noteEnd(before: object, after: object, isDoubtful: boolean): void {
 		const { library, store, suspects } = this;
@@ -98,12 +101,12 @@ export class LateFields {
 }
 
 /**
- * Separates one session's changes to `Data` into those at the join, during play and at the leave, so that
- * {@link LateFields} can find fields that change only at the leave.
+ * Sorts one session's changes to `Data` by when they happen. It ignores those up to the first scan, and reports the
+ * others to {@link LateFields} as made in the middle of the session or at its end.
  */
 export class SessionChanges {
 	private isJoining = true;
-	/** The number of scans since the session seemed to be ending. Undefined before that. */
+	/** The number of scans since {@link leaving} was called. Undefined if the session does not seem to be ending. */
 	private scansSinceLeave?: number;
 
 	/** @param seen The snapshot of the loaded data. */
@@ -118,8 +121,8 @@ export class SessionChanges {
 
 	/** Call this with the snapshot of `Data` after each scan of an active session. */
 	public scanned(snapshot: object): void {
-		// Wait a few scans, since the game's leave handler may yield. After that, assume the session continues without
-		// the player.
+		// After the player has left, ignore a few scans, since the game's leave handler may yield before it ends the
+		// session. After that, assume that the session continues without the player.
 		if (this.scansSinceLeave !== undefined && ++this.scansSinceLeave <= LEAVE_SCANS) return;
 		this.scansSinceLeave = undefined;
 		if (!this.isJoining) this.fields.notePlay(this.seen, snapshot);
@@ -128,7 +131,8 @@ export class SessionChanges {
 	}
 
 	/**
-	 * Call this when the session begins to end. `isDoubtful` means the game may already have written its final fields.
+	 * Call this when the player leaves or the session begins to end. `isDoubtful` means that `snapshot` may already
+	 * have fields that the game writes only at the end.
 	 */
 	public leaving(snapshot: object, isDoubtful: boolean): void {
 		if (isDoubtful && !this.isJoining) this.ended(snapshot, true);

@@ -1,9 +1,9 @@
 import { Platform } from "../frontEnd";
 
 /**
- * Calls `handler` when a player leaves, before the game's own handlers and possibly again after them. Roblox guarantees
- * no handler order, so it keeps two connections: the one made now, and one that the returned function renews. One of
- * them is always first. Neither yields.
+ * Calls `handler` when a player leaves, before the game's own `PlayerRemoving` handlers and possibly again after them.
+ * Roblox does not guarantee whether the oldest or the newest connection runs first, so this keeps one of each. The
+ * returned function reconnects the newest one. Neither function yields.
  */
 export function beforeLeaves(platform: Platform, handler: (player: Player) => void): () => void {
 	const { players, task: tasks } = platform;

@@ -18,8 +18,8 @@ import { scannerOf } from "./scanner";
 import { DataStoreState, ProfileConstant } from "./storeTypes";
 
 /**
- * The most unstorable values to report on a server, and to `OnError` for one profile, so that a bad array cannot flood
- * the output.
+ * Limits the warnings about unstorable values on a server, and their `OnError` events for one profile, so that a bad
+ * array cannot flood the output. Values that would have failed the whole save may use twice as many warnings.
  */
 const MAX_REPORTS = 50;
 
@@ -135,8 +135,8 @@ export class Library {
 	}
 
 	/**
-	 * Returns a function that reports values that Roblox cannot store. It warns once per path in a store, and fires
-	 * `OnError` for each key.
+	 * Returns a function that reports values that Roblox cannot store unchanged. It warns once per store, path and
+	 * problem. For a value that would have failed the whole save, it also fires `OnError` for this key.
 	 */
 	public reporter(store: string, key: string): Report {
 		const errors = new Set<string>();

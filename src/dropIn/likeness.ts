@@ -1,13 +1,14 @@
 import { sameData } from "../frontEnd";
 
-// Pure functions that tell whether a value looks like its state before a change, rather than after it.
+// Pure functions with which `Overwrites` detects that a trade's or escrow's change was undone. Each compares a value as
+// it is `now` with its states `before` and `after` that change.
 
-/** The most added or removed items to compare. Each costs a few passes through its array, all in one frame. */
+/** The most added or removed items that `hasOldItems` checks. Each costs a few passes through the array. */
 const MAX_MOVED = 50;
 
 /**
- * Returns true if a number is closer to its old value than to its new one. The game's own copy may have changed a
- * little.
+ * Returns true if the number `now` is closer to `before` than to `after`. Equality would be too strict, since the game
+ * may overwrite `Data` from its own copy of the old value, which has changed a little in the meantime.
  */
 export function isNearer(now: unknown, before: unknown, after: unknown): boolean {
 	if (!typeIs(now, "number") || !typeIs(before, "number") || !typeIs(after, "number")) return false;

@@ -28,8 +28,8 @@ const RELEASE_SECONDS = 5;
 /** Extra seconds after `START_SESSION_TIMEOUT` to wait for a lock, as long as the store responds. */
 const LOCK_SECONDS = 60;
 /**
- * The extra seconds for a large record. Its key may accept only one write a minute, and the release and the load each
- * need one.
+ * Replaces `LOCK_SECONDS` for a large record. Its key may accept only one write a minute, and the holder's release and
+ * this load each need one.
  */
 const QUOTA_SECONDS = 2 * WINDOW_SECONDS;
 
@@ -39,7 +39,9 @@ export interface LoadRequest<P extends SessionHost = SessionHost> {
 	readonly template: object;
 	/** What to do if another server holds the lock. The function may yield and throw. */
 	readonly onLocked: Takeover | ((holder: SessionTag) => Takeover | "Repeat" | "Cancel");
-	/** Returns true to give up, and replaces the timeout. May throw. */
+	/**
+	 * The game's `Cancel` function, which returns true to give up. If it is set, the load has no timeout. May throw.
+	 */
 	readonly cancel?: () => boolean;
 	readonly makeHost: (session: Session) => P;
 }
@@ -186,8 +188,8 @@ export class Loads {
 	private steal(key: string, caller: Caller): void {
 		const { driver } = this;
 		const met = driver.watches.byKey.get(key)?.stored?.record ?? {};
-		// Keep the holder's logged changes. Its other players recover theirs, so dropping these could duplicate a
-		// transferred item.
+		// Include the holder's changes from its write-ahead log in the write that removes its lock. Its other players
+		// keep their changes, so dropping this player's could duplicate an item that was transferred between them.
 		const viewed = met.Lock?.Presence !== undefined ? driver.core.view(key) : undefined;
 		const newest = viewed?.success === true ? viewed.value : undefined;
 		const withTail = (record: RawRecord): RawRecord =>

@@ -43,7 +43,10 @@ export class Mail {
 		running(this.platform).now = undefined;
 	}
 
-	/** Adds global updates, which have no ids yet. Returns true if they can be stored. Does not yield. */
+	/**
+	 * Adds global updates for `key`. They get their ids on delivery. Returns true if they can be stored. Does not
+	 * yield.
+	 */
 	public add(context: StoreContext, key: string, updates: ReadonlyArray<GlobalUpdate>): boolean {
 		const { library, id } = context.driver;
 		const report = library.reporter(id.name, key);

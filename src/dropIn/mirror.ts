@@ -17,13 +17,13 @@ export class Mirror {
 	public losses = 0;
 	private readonly sources: Sources = new WeakMap<object, object>();
 	/**
-	 * The last fully storable snapshot of each table that now has an unstorable value, which supplies that value's
-	 * replacement.
+	 * The earlier snapshot of each game table that `normalize` had to copy, which `sources` then no longer has. If such
+	 * a table is an array element, its unstorable fields keep their values from this snapshot.
 	 */
 	private readonly lastGood = new WeakMap<object, object>();
 	/**
-	 * The tables that needed repair in the last scan. The next scan repairs only these and new tables, instead of all
-	 * of the data.
+	 * The copies that `normalize` made of game tables in the last scan. If there are any, the next scan normalizes only
+	 * their originals and new tables at first, instead of all of the data.
 	 */
 	private copies = new Set<object>();
 
@@ -61,8 +61,8 @@ export class Mirror {
 	private take(draft: object): boolean {
 		let hasRawText = false as boolean;
 		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, (text, holder) => {
-			// Escape a game's string that looks like Baton's encoding of NaN or a gap. It would pass validation, but
-			// load as another value.
+			// Detect a game's string that looks like Baton's encoding of NaN or an array gap, so that `scan` retries
+			// with it escaped. Otherwise it would pass validation, but load as another value.
 			hasRawText ||= readsAsMarker(text) && !this.copies.has(holder);
 		});
 		if (hasRawText) return false;

@@ -25,7 +25,8 @@ export interface NormalizeOptions {
 	/** Tables that are known to be storable, and are skipped. */
 	readonly trusted?: ReadonlyMap<object, unknown>;
 	/**
-	 * Returns the previous snapshot of an array element. Its index cannot tell that, since the array may have shifted.
+	 * Returns the previous snapshot of a table that is an array element. It cannot be looked up by index, since the
+	 * elements may have moved.
 	 */
 	readonly lastOf?: (value: object) => object | undefined;
 	/** Called for each value that is left out. */
@@ -97,7 +98,8 @@ function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): u
 }
 
 /**
- * Returns the string under which a dictionary key is stored. A repaired key gets a suffix if `others` already has it.
+ * Returns the string under which a dictionary key is stored, or undefined if it cannot be stored. A key with invalid
+ * UTF-8 is repaired, and gets a suffix if the result is already a key of `others`.
  */
 function nameOf(key: defined, others: Table, walk: Walk): string | undefined {
 	if (typeIs(key, "number")) return string.format("%d", key);

@@ -3,7 +3,7 @@ import { hasOldItems, isNearer } from "./likeness";
 
 type Table = ReadonlyMap<defined, unknown>;
 
-/** The most values from earlier changes that stay watched, in addition to those from the latest one. */
+/** The most values from earlier trades and escrows to keep checking, in addition to those from the latest one. */
 const MAX_EARLIER = 200;
 
 export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
@@ -25,11 +25,11 @@ interface Difference {
 
 interface Watched extends Difference {
 	readonly author: Author;
-	/** The watched value in the most recent snapshot of `Data`. */
+	/** The value at `keys` in the most recent snapshot of `Data`. */
 	readonly seen: unknown;
 	/**
-	 * True if `OnSave` listeners have run without undoing the change, so the game's own copy of this value must have it
-	 * too.
+	 * True if `OnSave` listeners have run once without changing this value. Any copy that the game keeps outside `Data`
+	 * must then have the change too, so later runs of the listeners cause no warning.
 	 */
 	readonly isSaved?: boolean;
 }
@@ -61,17 +61,17 @@ function valueAt(root: unknown, keys: ReadonlyArray<defined>): unknown {
 }
 
 /**
- * Warns if a game that keeps a copy of its state outside `Data` overwrites a change by a trade or escrow. Normal play
- * can undo a change too, so it warns only if the next `OnSave` undoes it, or the leave handler restores exactly the old
- * value. It only compares snapshots, and never changes data. No method yields.
+ * Warns if a game overwrites a trade's or escrow's change to `Data` from its own outdated copy of that data. A player's
+ * actions can undo a change too, so it warns only if the next `OnSave` undoes it, or if exactly the old value returns
+ * when the player leaves. It only compares snapshots, and never changes data. No method yields.
  */
 export class Overwrites {
 	private watched: ReadonlyArray<Watched> = [];
-	/** True if `OnSave` listeners have run since the last check. */
+	/** True if `OnSave` listeners have run since the last {@link check}, so that new changes are attributed to them. */
 	private isFilled = false;
 	/**
-	 * True if the player has left or the session has begun to end since the last watched change. Later changes are then
-	 * not play.
+	 * True if the player has left or the session has begun to end since the last {@link note}. Later changes to `Data`
+	 * are then attributed to the game's leave handlers, and not to the player's actions.
 	 */
 	private hasLeft = false;
 
@@ -84,7 +84,7 @@ export class Overwrites {
 		return !this.watched.isEmpty();
 	}
 
-	/** Starts watching the values that `author` has changed between two snapshots. */
+	/** Remembers the values that `author` has changed between two snapshots, so that {@link check} can follow them. */
 	public note(author: Author, before: object, after: object): void {
 		const kept = this.watched.mapFiltered((each) => {
 			const seen = valueAt(after, each.keys);
@@ -96,23 +96,25 @@ export class Overwrites {
 	}
 
 	/**
-	 * Call this right before the game's `OnSave` or leave handlers run, so that the next check attributes changes to
-	 * them.
+	 * Call this right before the game's `OnSave` listeners (`save`) or leave handlers (`end`) run, so that
+	 * {@link check} attributes the following changes to them.
 	 */
 	public expect(writer: "save" | "end"): void {
 		if (writer === "save") this.isFilled = true;
 		else this.hasLeft = true;
 	}
 
-	/** Returns a function that restores the current watches. Call it when the game's tables are rolled back. */
+	/**
+	 * Returns a function that resets `watched` to its current state. Call that if the game's tables are rolled back.
+	 */
 	public checkpoint(): () => void {
 		const { watched } = this;
 		return () => (this.watched = watched);
 	}
 
 	/**
-	 * Compares a new snapshot with the watched values, and warns of overwrites. Stops watching values that were
-	 * reverted or rewritten.
+	 * Warns if `snapshot` shows that an `OnSave` listener or leave handler has undone a change in `watched`. Forgets a
+	 * value once such a function has changed it, or once it is back to its old state.
 	 */
 	public check(snapshot: object): void {
 		const { isFilled, hasLeft } = this;
@@ -123,8 +125,8 @@ export class Overwrites {
 			if (sameData(now, seen)) return isFilled ? { ...each, isSaved: true } : each;
 			const isBack = sameData(now, before);
 			if (!isFilled && !hasLeft) return isBack ? undefined : { ...each, seen: now };
-			// `OnSave` runs right after the trade, so a value that is closer to its old state than its new one was
-			// overwritten.
+			// The first `OnSave` runs right after the trade, so a value that only resembles its old state counts as
+			// overwritten. At the session's end, it must equal its old state.
 			const isUndone = isFilled
 				? !each.isSaved &&
 					(isBack || (seen === after && isNearer(now, before, after)) || hasOldItems(now, before, after))
@@ -146,7 +148,10 @@ export class Overwrites {
 		);
 	}
 
-	/** Warns if `Data` changed right after a trade's function that itself changed nothing. */
+	/**
+	 * Warns if `Data` differs between two snapshots. Call it shortly after a trade whose function changed nothing,
+	 * since a change that the game applies later is not part of the trade.
+	 */
 	public noteLate({ what, by }: Author, before: object, after: object): void {
 		const [first] = differences(before, after);
 		if (first === undefined) return;

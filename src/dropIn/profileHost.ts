@@ -25,17 +25,17 @@ export interface Assignable {
 }
 
 /**
- * Holds the private state of a drop-in profile, so that the profile has only the original's members plus `_baton`.
- * Games add their own fields to profiles, which must not collide with Baton's. A host without a session belongs to a
- * view.
+ * Holds the private state of a drop-in profile, so that the profile has only the original library's members plus
+ * `_baton`. Games add their own fields to profiles, which must not collide with Baton's. A host without a session
+ * belongs to a *view*: a profile that was read without a lock, as by `GetAsync`.
  */
 export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
 	private readonly seen: Seen;
 	private readonly seenUpdates: GlobalUpdates;
 	/**
-	 * For a view: the unsettled escrow requests whose payments its data includes. Overwriting the record must keep
-	 * them.
+	 * For a view: the open escrow requests that were stored with its data. The game does not see them, but the data
+	 * includes their payments, so {@link overwrite} must write them back.
 	 */
 	private readonly requests?: OpenRequests;
 

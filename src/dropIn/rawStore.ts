@@ -13,15 +13,15 @@ export interface StoreId {
 export interface Stored {
 	readonly record: RawRecord;
 	readonly info: KeyInfo;
-	/** For a view: the holder's unsaved changes to fields outside `Data`. */
+	/** For a read without a lock: the holder's logged changes to fields outside `Data`, such as `UserIds`. */
 	readonly carried?: Carried;
-	/** For a view of the newest version: when it was read, on the platform's clock. */
+	/** For a read of the newest version without a lock: when it was read, on the platform's clock. */
 	readonly readAt?: number;
 }
 
 /**
- * Opens one DataStore, or its in-memory replacement, and keeps using that. Views read it directly, since games need its
- * `KeyInfo`.
+ * Opens one DataStore, or its in-memory replacement, on first use. Reads without a session use it directly instead of
+ * going through the core, since the game needs the `KeyInfo` that Roblox returns.
  */
 export class RawStore {
 	private opened?: KeyValueStore;

@@ -32,8 +32,8 @@ import { StoreDriver } from "./storeDriver";
 /** The same retry pauses as in ProfileStore. */
 const RETRY = doubling(1, 20);
 /**
- * An overwrite that finds a session within this many seconds of its call assumes that the session started before the
- * call, and may end it.
+ * An overwrite may end a session that began before its call, but not a later one. If it finds a session within this
+ * many seconds, and its view is older than that, it assumes that the session began before the call (rule S28).
  */
 const PROMPT_SECONDS = 0.75;
 
@@ -44,7 +44,8 @@ export interface Seen extends Pick<Stored, "readAt"> {
 }
 
 /**
- * Returns true if Baton must load the record before a raw write, to finish a commit or to add ProfileStore's fields.
+ * Returns true if the record must be loaded and released before a write that ignores its lock. That load finishes an
+ * interrupted commit, or adds ProfileStore's fields to a record that a `DataDriver` created.
  */
 function needsLoad(record: RawRecord): boolean {
 	return isClosed(record) && (record.MetaData === undefined || hasCommit(record));
@@ -53,7 +54,8 @@ function needsLoad(record: RawRecord): boolean {
 /**
  * Reads and writes a drop-in store's records without a session. Methods yield unless they say otherwise.
  *
- * Invariant: each operation waits for this server's own release of the key, so that it sees the last save.
+ * Invariant: each read or change, except {@link write} itself, first waits for this server's own release of the key, so
+ * that it sees the last save.
  */
 export class Records {
 	public constructor(private readonly driver: StoreDriver) {}
@@ -142,8 +144,8 @@ export class Records {
 			const calledAt = platform.clock();
 			let answer = attempt(loads);
 			if (answer.success && answer.value.after === undefined) {
-				// A session has begun since the view was read. Overwrite it only if it began before this call, as a
-				// rollback intends.
+				// Nothing was written, because a session has begun since the view was read, or the record needs a load.
+				// Retry only for a session that began before this call, which a rollback means to end.
 				const { before, writtenAt = math.huge } = answer.value;
 				const seconds = platform.clock() - calledAt;
 				const isPrompt = seconds <= PROMPT_SECONDS && calledAt - readAt > PROMPT_SECONDS;
@@ -151,7 +153,7 @@ export class Records {
 				if (!needsLoad(before)) {
 					if (isEarlier) answer = attempt(before.MetaData?.SessionLoadCount);
 				} else if ((isEarlier || before.Meta!.Turn === loads) && core.settle(key)) {
-					// The load that finished the commit has raised the count by one.
+					// The load in `settle` has raised `SessionLoadCount`, which follows `Meta.Turn`, by one.
 					answer = attempt(before.Meta!.Turn + 1);
 				}
 			}

@@ -4,9 +4,9 @@ import { Library } from "./library";
 type Fields = ReadonlyMap<defined, unknown>;
 
 /**
- * Warns if an `OnSave` listener removes a top-level field from `Data`, and `OnSave` fires again before `OnAfterSave`
- * could restore it. That happens before scans and trades. Baton cannot fire `OnAfterSave` without a save, since receipt
- * code relies on it. No method yields.
+ * Warns if an `OnSave` listener removes a top-level field from `Data`, and `OnSave` fires again before an `OnAfterSave`
+ * listener could restore it. Baton also fires `OnSave` for scans and trades, but `OnAfterSave` only after a real save,
+ * since games confirm purchases on it. No method yields.
  */
 export class RemovedFields {
 	/** The fields that listeners have removed since `OnAfterSave` last fired. */

@@ -1,4 +1,4 @@
-/** The sentences that tell what Baton does with a value for which Roblox would have failed the whole save. */
+/** The last sentence of the warning about a value that Roblox would reject. It says what Baton does instead. */
 export const EFFECTS = {
 	skipped: "Saves go on without this change",
 	repaired: "It is stored with U+FFFD in place of the broken bytes; cut text with utf8.offset, not with string.sub",
@@ -7,7 +7,8 @@ export const EFFECTS = {
 export const TOO_LARGE = "is larger than a record's 4 MB";
 
 /**
- * Receives a value that cannot be stored unchanged. Without `effect`, it is converted as Roblox would convert it.
- * `which` lists the affected keys, which differ between players.
+ * Reports that the value at `path` cannot be stored unchanged. Without `effect`, it is converted as Roblox would
+ * convert it. `which` lists the affected table keys. It is separate from `problem` so that warnings can be deduplicated
+ * across players.
  */
 export type Report = (path: string, problem: string, effect?: keyof typeof EFFECTS, which?: string) => void;

@@ -6,8 +6,8 @@ const HOLD_SECONDS = 5;
 /** What {@link Saves} needs from its session. */
 export interface Saver {
 	/**
-	 * Saves the game's tables, and returns true on success. `heardAt` is the time of the request, on the platform's
-	 * clock, if the game may be waiting for this particular save. Yields.
+	 * Saves the game's tables, and returns true on success. `heardAt` is set if the game may be waiting for this save's
+	 * signal, and is the time at which the save was requested, on the platform's clock. Yields.
 	 */
 	readonly write: (heardAt: number | undefined) => boolean;
 	/**
@@ -21,8 +21,8 @@ export interface Saver {
 /**
  * Runs the saves of one drop-in session. Saves that are requested during a write share the next one.
  *
- * Invariant: no after-save signal fires while a later save is due, for up to 5 s. A game cannot tell which save a
- * signal belongs to, and uses it to confirm purchases.
+ * Invariant: a save's `OnAfterSave` waits up to 5 s for saves that were requested later. Games confirm purchases on
+ * that signal and cannot tell which save it belongs to, so an early one could confirm a purchase that is not stored.
  */
 export class Saves {
 	private asked = 0;
@@ -90,8 +90,9 @@ export class Saves {
 	}
 
 	/**
-	 * Fires a delayed signal after 5 s, in case the next write keeps failing. It does not if another save is requested
-	 * meanwhile, since the game could mistake the signal for that save's. Does not yield.
+	 * Fires the outstanding after-save signals of the first `written` saves in 5 s, in case the next write keeps
+	 * failing. It fires none if another save is requested meanwhile, since the game could mistake them for that save's
+	 * signal. Does not yield.
 	 */
 	private tellLater(written: number, coversUntil: number): void {
 		const { platform, saver, asked } = this;

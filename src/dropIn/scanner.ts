@@ -1,24 +1,24 @@
 import { Changes, collectsOf, HEARTBEAT, logWarning, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd";
 
 /**
- * The share of the server's time that scanning all profiles may use. Scans for the log get more, so that scans for
- * saves cannot crowd them out.
+ * The share of the server's time that scanning all profiles may use, for scans before a save (`saves`) and before a
+ * write of the write-ahead log (`tails`). The latter is higher, so that frequent saves cannot crowd out the log.
  */
 const TIME_SHARE = { saves: 0.05, tails: 0.1 };
 /**
- * Seconds between scans if no heartbeat triggers them, and the longest pause between scans. It must stay well below
- * ProfileStore's 45 s lock timeout.
+ * Seconds between scans if neither saves nor the write-ahead log trigger any, and the longest pause that `TIME_SHARE`
+ * may impose. It must stay well below the 45 s after which ProfileStore takes a lock that was not released.
  */
 const IDLE_SECONDS = 10;
 /**
- * Seconds by which a multi-frame scan starts early, because the heartbeats that it must finish before are unevenly
- * spaced.
+ * Extra seconds by which a scan that needs several frames starts early. It must finish before the next heartbeat writes
+ * the write-ahead log, and heartbeats are not evenly spaced.
  */
 const MARGIN_SECONDS = 0.1;
 const FRAME_SECONDS = 1 / 60;
 /**
- * How many recently closed sessions a commit checks for changes, and for how long. Weak references would make that
- * depend on garbage collection.
+ * How many closed sessions are remembered, and for how long, so that a commit can detect that its function has changed
+ * one of their profiles. With weak references, that would depend on garbage collection.
  */
 const REMOVED = { max: 20, seconds: 300 };
 
@@ -135,12 +135,12 @@ export class Scanner {
 		const nextBeat = clock() + HEARTBEAT.period;
 		const fitsFrame = this.last.cost <= this.frameSeconds;
 		if (fitsFrame && this.pause(TIME_SHARE.tails) <= 0) this.begin();
-		// Finish the running scan in this frame. One long frame is better than a log that lacks the last 3 s.
+		// Finish the running scan in this frame. Otherwise this log write would lack the changes of the last 3 s.
 		this.advance(math.huge);
 		const { cost } = this.last;
 		if (cost <= this.frameSeconds) return;
-		// A scan that needs several frames must start before the next heartbeat, or the log would be written without
-		// it.
+		// Scanning takes several frames, so start the next scan early enough to finish before the next heartbeat, which
+		// writes the log.
 		const frames = math.min(this.sessions.size(), (2 * cost) / this.frameSeconds);
 		taskLibrary.delay(math.max(0, nextBeat - clock() - cost - frames * FRAME_SECONDS - MARGIN_SECONDS), () => {
 			if (this.pause(TIME_SHARE.tails) <= 0) this.run();
@@ -243,7 +243,8 @@ export const scannerOf = perPlatform((platform) => {
 	const scanner = new Scanner(platform);
 	useScanner(platform, scanner);
 	collectsOf(platform).connect((hasOthers) => {
-		// Scan at once if a driver's profile has changed, since that may be the other half of a transfer.
+		// If a `DataDriver`'s profile has changed, scan regardless of the CPU budget. That change may be one half of a
+		// transfer with a drop-in profile, and both halves must be logged together.
 		if (hasOthers) scanner.runNow();
 		scanner.onCollect();
 	});

@@ -22,14 +22,14 @@ export interface ServiceSignal<T extends Array<unknown>> extends ProfileSignal<T
 }
 
 /**
- * A connection. The type also includes a signal, because `@rbxts/profileservice` declares it so and its games must
- * compile.
+ * A signal's connection. `@rbxts/profileservice` declares it as a signal, so the type includes both, and games that
+ * were written for that package still compile.
  */
 export type ServiceConnection = RBXScriptConnection & RBXScriptSignal;
 
 /**
- * The meta tags. The type also includes `MetaData`, because `@rbxts/profileservice` declares it so and its games must
- * compile.
+ * The saved meta tags. `@rbxts/profileservice` declares them as `MetaData`, so the type includes both, and games that
+ * were written for that package still compile.
  */
 export type LatestTags = Map<string, unknown> & ServiceMetaData;
 

@@ -37,8 +37,8 @@ const ESCROW_WARNING =
 const ESCROW_CURE = "Take Data over into that copy in the store's OnEscrow, or keep the field in Data alone";
 
 /**
- * Changes made this many seconds after `Save` are always included. It is the fastest read in Studio, after which
- * ProfileStore reads `Data`.
+ * A save includes the changes that the game makes up to this many seconds after `Save` or `EndSession`. ProfileStore
+ * reads `Data` only once the DataStore has read the record, which took at least this long in Studio.
  */
 const LATE_SECONDS = 0.075;
 /** A wait that is shorter than any frame. */
@@ -47,7 +47,7 @@ const POLL_SECONDS = 0.001;
  * Seconds that a save waits for `OnSave` listeners that yield. ProfileStore usually reads `Data` after about as long.
  */
 const LISTENER_SECONDS = 0.2;
-/** Seconds that a trade waits for those listeners, since it must not begin with half of their changes. */
+/** Seconds that a trade waits for `OnSave` listeners that yield, since it must not start from half of their changes. */
 const TRADE_LISTENER_SECONDS = 2;
 
 /** The game's profile object, as its session uses it. No method yields. */
@@ -57,7 +57,7 @@ export interface SessionHost extends Tables {
 	listens(when: "before" | "after"): boolean;
 	/** Restores the tables that `data` and `fields` returned earlier. */
 	assign(data: unknown, fields: Carried): void;
-	/** Returns true if a listener of `beforeSave` or `beforeLastSave` has yielded and not finished yet. */
+	/** Returns true if an `OnSave` or `OnLastSave` listener has yielded and not finished yet. */
 	isFilling(): boolean;
 	/** Returns true if the game may be waiting for the next autosave, for example to confirm a purchase. */
 	awaitsSave(): boolean;
@@ -67,7 +67,7 @@ export interface SessionHost extends Tables {
 	onEnded(lostTo?: Stored): void;
 	/** Updates the profile's fields from the record that a write has returned. */
 	refresh(stored: Stored, isLast: boolean): void;
-	/** Fires the after-save signal, skipping listeners that connected after the time `connectedBy`. */
+	/** Fires the after-save signals. `OnAfterSave` skips listeners that connected after the time `connectedBy`. */
 	afterSave(connectedBy?: number): void;
 }
 
@@ -82,11 +82,11 @@ export interface SessionContext {
 }
 
 /**
- * The phases of a drop-in session:
+ * The phases of a drop-in session between `active` and `closed`:
  *
- * - `dismissed`: it was ended inside a commit's function, which may still be rolled back.
- * - `parting`: the listeners of the last save are running.
- * - `ended`: the game sees it as ended, but the last scan is still to come.
+ * - `dismissed`: it was ended inside a commit's or escrow's function. Its signals wait until that has returned.
+ * - `parting`: `OnSave` and `OnLastSave` are firing for the last save. The game still sees it as active.
+ * - `ended`: the game sees it as ended, but the last scan of its tables is still to come.
  * - `releasing`: the core is releasing the lock.
  */
 type Phase = "active" | "dismissed" | "parting" | "ended" | "releasing" | "closed";
@@ -143,8 +143,8 @@ export class Session implements Scanned {
 			take: () => {
 				const askedBy = platform.clock() - LATE_SECONDS;
 				this.awaitScan();
-				// Skip this during a trade. The trade's write also counts as a save, but lacks changes that were
-				// scanned after it began.
+				// The write now includes the changes of all saves requested by `askedBy`, except during a trade. The
+				// trade's write also counts as a save, but lacks changes that were scanned after it began.
 				if (core.isOpen()) this.saves.cover(askedBy);
 			},
 		};
@@ -190,8 +190,9 @@ export class Session implements Scanned {
 	/** Call this when the record has a new message. Does not yield. */
 	public fetchMessages(): void {
 		const { name, constants } = this.context.library;
-		// ProfileService finds messages at its next autosave. With scans disabled, an extra save would store `Data` at
-		// a time that the game does not expect.
+		// A save fetches the message. ProfileService with `SCAN_BETWEEN_SAVES` at 0 waits for its next autosave
+		// instead, as the original does, since an extra save would store `Data` at a time that the game does not
+		// expect.
 		if (name === "ProfileStore" || constants.SCAN_BETWEEN_SAVES !== 0) this.save();
 	}
 
@@ -216,7 +217,9 @@ export class Session implements Scanned {
 		const { platform } = this.context.library;
 		const { clock, task: taskLibrary } = platform;
 		if (decidingOf(platform).now !== undefined) {
-			// Fire the end's listeners after the commit's function, so that a rollback does not undo their changes.
+			// The game is ending the session inside a commit's or escrow's function. Defer `OnLastSave` and
+			// `OnSessionEnd` until that has returned, or rolling the function back would also undo their listeners'
+			// changes to `Data`.
 			this.phase = "dismissed";
 			taskLibrary.defer(() => {
 				if (this.phase !== "dismissed") return;
@@ -227,8 +230,8 @@ export class Session implements Scanned {
 		}
 		// If the game ends the session itself, it may already have written its final fields to `Data`.
 		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), reason === "Manual");
-		// Scan now. Regular scans skip this profile while a listener yields, and could store the other half of a
-		// transfer without it.
+		// Take a snapshot now. Scans skip this profile while an `OnLastSave` listener yields, so they could otherwise
+		// log another profile's half of a transfer without this one's.
 		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
 			this.snapshots.take(this.host);
 		this.phase = "parting";
@@ -294,8 +297,8 @@ export class Session implements Scanned {
 		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;
 		if (this.isActive()) this.changes.scanned(snapshots.data);
-		// With an `OnSave` listener, this scan may also include the player's last actions, so a field found here is
-		// only suspected of being written late.
+		// Check for fields that the game writes only at the session's end. With an `OnSave` listener, this snapshot may
+		// also include the player's last actions, so its changes count as doubtful.
 		else if (this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
 	}
 
@@ -329,8 +332,8 @@ export class Session implements Scanned {
 		snapshots.take(host);
 		this.overwrites.note(author, before, snapshots.data);
 		if (host.listens("before")) {
-			// Fire `OnSave` again, since the trade may have changed what its listener copies. A listener that yields is
-			// too late.
+			// Fire `OnSave` again, since the trade may have changed state that a listener copies into `Data`. If a
+			// listener yields, its changes are not part of the trade.
 			this.save(true);
 			if (!host.isFilling()) snapshots.take(host);
 			this.checkOverwrites(snapshots.data);
@@ -339,8 +342,8 @@ export class Session implements Scanned {
 	}
 
 	/**
-	 * Watches for a change right after a trade that changed nothing. The game may use a state library that writes
-	 * `Data` later.
+	 * Warns if `Data` changes within `LATE_SECONDS` after a trade whose function changed nothing. The game may use a
+	 * state library that writes `Data` later, outside the trade.
 	 */
 	public expectNoChange(author: Author): void {
 		const { snapshots, host } = this;
@@ -351,7 +354,8 @@ export class Session implements Scanned {
 	}
 
 	/**
-	 * Records the game's tables, so that changes can be detected and rolled back. That includes assigning other tables.
+	 * Records the current state of the game's tables. `changed` returns the tables that have changed since, and
+	 * `restore` rolls them back. Both also cover assigning a new table to `Data` or another field of the profile.
 	 */
 	public checkpoint(): { readonly changed: () => ReadonlyArray<object>; readonly restore: () => void } {
 		const { host } = this;
@@ -359,7 +363,7 @@ export class Session implements Scanned {
 		const tables = new Checkpoint([{ data, fields }]);
 		const restoreWatch = this.overwrites.checkpoint();
 		return {
-			// Replacing `Data` or another field changes the profile itself.
+			// If the game has assigned a new `Data` or changed another field, report `host` as the changed table.
 			changed: () => (host.data() === data && sameData(host.fields(), fields) ? tables.changed() : [host]),
 			restore: () => {
 				tables.restore();
@@ -375,8 +379,8 @@ export class Session implements Scanned {
 	}
 
 	/**
-	 * Returns a current snapshot of `Data`. Call it right after a scan of all profiles, which may have skipped this
-	 * session.
+	 * Returns an up-to-date snapshot of `Data`. Call it right after a scan of all profiles: it reuses that scan's
+	 * snapshot, unless this session is scanned only for saves.
 	 */
 	public currentSnapshot(): object {
 		if (!this.isScannedAtSaves()) return this.snapshots.data;
@@ -445,7 +449,10 @@ export class Session implements Scanned {
 		);
 	}
 
-	/** Checks for overwrites now, so that only later changes are attributed to `writer`. */
+	/**
+	 * Call this before the game's `OnSave` listeners (`save`) or leave handlers (`end`) run. It checks the changes so
+	 * far, so that `Overwrites` attributes only later ones to those functions.
+	 */
 	private expectWriter(writer: "save" | "end"): void {
 		if (!this.overwrites.isWatching()) return;
 		this.checkOverwrites(this.snapshots.peek(this.host));
@@ -453,7 +460,8 @@ export class Session implements Scanned {
 	}
 
 	private checkOverwrites(snapshot: object): void {
-		// Wait for a yielding listener to finish, except in the last save, which does not wait for it either.
+		// Skip the check while a listener has yielded, since its changes are incomplete. The last save does not wait
+		// for the listener to finish, so an ended session is checked anyway.
 		if (!this.host.isFilling() || !this.isActive()) this.overwrites.check(snapshot);
 	}
 
@@ -481,7 +489,8 @@ export class Session implements Scanned {
 		this.awaitListeners(LISTENER_SECONDS);
 		const pass = this.scanner.nextPass();
 		this.savePass = pass;
-		// Hurry the last scan, since games clear the tables of a player who has left.
+		// If the session has ended, scan without the usual pause, since games clear the tables of a player who has
+		// left.
 		if (!this.isActive()) this.scanner.hurry();
 		// Wait until the end of the frame, so that all saves in this frame share one scan.
 		taskLibrary.defer(coroutine.running());
@@ -502,8 +511,8 @@ export class Session implements Scanned {
 	}
 
 	/**
-	 * Returns true if the save included the game's tables. Otherwise reports a failed save, as the original library
-	 * would.
+	 * Returns true if the most recent save stored the game's tables. Otherwise it fires `OnError` and returns false, as
+	 * the original library would for a failed save.
 	 */
 	private isStored(): boolean {
 		const isDropped = this.core.hasDropped();
@@ -522,8 +531,8 @@ export class Session implements Scanned {
 		this.timer = undefined;
 		if (share === undefined) return;
 		const dueAt = platform.clock() + share * constants.AUTO_SAVE_PERIOD;
-		// ProfileService's receipt code waits for an autosave, so check at its original pace even if the period is
-		// longer.
+		// ProfileService games confirm a purchase only after an autosave. So check every 15 s whether the game is
+		// waiting for one, even if `AUTO_SAVE_PERIOD` is longer.
 		const step = name === "ProfileService" ? TIMES.ProfileService.saveSeconds / 2 : math.huge;
 		const poll = (): void => {
 			const left = dueAt - platform.clock();

@@ -26,9 +26,9 @@ export class Snapshots {
 	private readonly mirror: Mirror;
 	private isTooLarge = false;
 	private isPeeking = false;
-	/** True if the core session lacks the last snapshot, or the requests have changed since. */
+	/** True if the last staged snapshot was discarded, or the open escrow requests have changed since it was taken. */
 	private isOutdated = false;
-	/** Whether the tables were unstorable at the final save's scan. Set by {@link seal}. */
+	/** The result of {@link isRefused} when {@link seal} was called. Undefined before that. */
 	private wasRefused?: boolean;
 
 	public constructor(
@@ -67,8 +67,8 @@ export class Snapshots {
 	/** Stages a snapshot, if the tables have changed and can be stored. */
 	public take(tables: Tables): void {
 		const data = this.mirror.scan(tables.data());
-		// If `Data` cannot be stored, do not store processed messages or purchase tags either, or their effect would be
-		// lost.
+		// If `Data` cannot be stored, do not stage the other fields either. Otherwise a message or purchase would be
+		// saved as processed without its effect on `Data`.
 		if (this.mirror.isStale || this.isTornDown(data)) return;
 		const changed = changedFields(tables.fields(), this.fields, this.platform, this.report);
 		if (data === this.data && changed === undefined && !this.isOutdated) return;
@@ -82,7 +82,9 @@ export class Snapshots {
 		if (this.isTooLarge) this.report("Data", TOO_LARGE, "skipped");
 	}
 
-	/** Call this after the scan for the last save. Later scans then ignore a game that clears its tables. */
+	/**
+	 * Call this after the scan for the last save. Later scans are then ignored if the game has cleared part of `Data`.
+	 */
 	public seal(): void {
 		this.wasRefused = this.isRefused();
 	}
@@ -128,8 +130,8 @@ export class Snapshots {
 	}
 
 	/**
-	 * Returns true if a top-level field was emptied after the session ended. Games clear `Data` on leave, and the final
-	 * scan can run later than ProfileStore's.
+	 * Returns true if a top-level field of `Data` was removed or emptied after {@link seal}. Games clear `Data` when a
+	 * player leaves, and Baton's last scan can run later than ProfileStore would have read it.
 	 */
 	private isTornDown(data: object): boolean {
 		if (this.wasRefused === undefined || data === this.data) return false;

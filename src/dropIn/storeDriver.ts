@@ -11,7 +11,8 @@ import { Watches } from "./watches";
 /** Seconds that one load by the core waits for a lock. */
 export const LOCK_WAIT_SECONDS = 120;
 /**
- * The core's periodic save is due this many seconds after the drop-in's autosave, so it runs only if that is missing.
+ * The core's own periodic save is due this many seconds later than the drop-in's autosave, so that it runs only if that
+ * autosave has not happened.
  */
 const SAVE_SLACK_SECONDS = 5;
 

@@ -75,7 +75,8 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 	) {
 		super(context, key, stored, session);
 		this.messages = updatesOf(stored.record)[1];
-		// A view's data already includes the messages that a crashed holder processed, so do not offer them again.
+		// A profile read without a lock includes the holder's logged changes. Do not offer the messages again that the
+		// holder has processed, since `Data` already has their effect.
 		this.processed = [...(stored.carried?.Cleared ?? [])];
 		this.profile = new Profile(this, store, stored);
 	}

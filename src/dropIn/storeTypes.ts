@@ -47,12 +47,12 @@ export interface StoreProfile<T extends object, Metadata = object> {
 	readonly UserIds: Array<number>;
 	readonly KeyInfo: DataStoreKeyInfo;
 	/**
-	 * Fires before each save. While it has a listener, changes between saves are not logged, unless
-	 * `ON_SAVE_BEFORE_SCAN` is 1.
+	 * Fires before each save. While it has a listener, a crash loses the changes since the last save, unless the
+	 * constant `ON_SAVE_BEFORE_SCAN` is 1.
 	 */
 	readonly OnSave: ProfileSignal<[]>;
 	readonly OnLastSave: ProfileSignal<[reason: LastSaveReason]>;
-	/** Fires when the session ends. Later changes are not saved. Baton does not kick the player. */
+	/** Fires when the session ends. Later changes may not be saved. Baton does not kick the player. */
 	readonly OnSessionEnd: ProfileSignal<[]>;
 	readonly OnAfterSave: ProfileSignal<[lastSavedData: T]>;
 	readonly ProfileStore: StoreOfProfiles<T, Metadata>;

@@ -57,7 +57,8 @@ class Trade implements TableChange {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		if (!hosts.every(({ session }) => session!.joinTrade())) return this.stop("busy");
-		// Scan all profiles first, so that earlier transfers are stored whole and before this trade.
+		// Scan all profiles first, so that both halves of any earlier transfer between players are stored together, and
+		// before this trade.
 		scannerOf(platform).runNow();
 		if (!hosts.every((host) => host.isActive())) return this.stop("ended");
 		const losses = this.losses();
@@ -92,7 +93,8 @@ class Trade implements TableChange {
 				2,
 			);
 		}
-		// An item that was moved to an unstorable place would end up in neither record.
+		// Reject the trade if it added an unstorable value. An item that it moved there would be saved in neither
+		// record.
 		if (this.losses() > losses) return this.stop("unstorable");
 		const refused = extras.collect();
 		if (refused !== undefined) return this.stop(problems.get(refused)!);

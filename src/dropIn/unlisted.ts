@@ -30,8 +30,8 @@ function addTables(found: Set<object>, value: unknown): Set<object> {
 }
 
 /**
- * Returns true if all `changed` tables of an ended session are also part of an open session, which will store the
- * changes.
+ * Returns true if each `changed` table of an ended session is also part of the `Data` of an `open` session. The change
+ * is then saved with that session, so the commit need not be rejected.
  */
 function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): boolean {
 	const inUse = addTables(
@@ -42,8 +42,9 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): 
 }
 
 /**
- * Call this before a commit's function runs, and call the returned function afterwards. That finds the drop-in profiles
- * that the function has changed without listing them, and adds them to the commit. Does not yield.
+ * Finds the drop-in profiles that a commit's function changes although the game did not pass them to the commit
+ * (`listed`), and adds them to it through `extras`. Call this before the function runs, and call the returned function
+ * afterwards. Does not yield.
  */
 export function watchUnlisted(
 	platform: Platform,

@@ -65,7 +65,8 @@ export class Versions<P> {
 				{ store: this.driver.id.name, key: this.key },
 			);
 		this.state = isOk && this.pages?.IsFinished === false ? "idle" : "finished";
-		// Wake other callers later in the frame, so that the caller that loaded the page gets its first version.
+		// Wake the other callers of `NextAsync` later in the frame, so that the one that loaded this page gets its
+		// first entry.
 		platform.task.defer(() => this.changes.tell());
 	}
 }

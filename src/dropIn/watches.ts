@@ -21,8 +21,8 @@ export interface Watch {
 export class Watches {
 	public readonly byKey = new Map<string, Watch>();
 	/**
-	 * The templates of failed loads, by key. Such a load still creates the record when it releases its lock, so that a
-	 * delayed attempt to lock finds the record and cancels.
+	 * The templates of failed loads that are still releasing their lock, by key. If the key has no record, that release
+	 * creates one from the template, so that the load's delayed write finds its token released and takes no lock.
 	 */
 	public readonly abandoned = new Map<string, object>();
 
@@ -45,7 +45,7 @@ export class Watches {
 		const { library, store } = this;
 		const watch = this.byKey.get(key);
 		if (watch !== undefined) watch.answeredAt = library.platform.clock();
-		// A cancelled update also returns the current record, which may be the result of its own earlier attempt.
+		// If the update wrote nothing, use the record that it found, which an earlier try may have written.
 		const { value, info } = written ?? found;
 		if (recordOf(value).Data !== undefined) this.abandoned.delete(key);
 		if (watch !== undefined && (info?.UpdatedTime ?? -1) >= (watch.stored?.info.UpdatedTime ?? 0)) {

@@ -9,15 +9,15 @@ import { isShared } from "../sharing/translate";
 import { PROOF } from "../util/timing";
 
 /**
- * Decides how a drop-in load waits for a lock. It follows ProfileStore's rules: the newest load wins, and a player
- * waits no longer than with ProfileStore. If heartbeats cannot show whether the holder is alive, as between Studio and
- * live servers, the load takes the lock after ProfileStore's timeout.
+ * Decides how a load by the ProfileStore or ProfileService drop-in waits for a lock. It follows ProfileStore's rules:
+ * the newest load wins, and a player waits no longer than with ProfileStore. If heartbeats cannot show whether the
+ * holder is alive, as between Studio and live servers, the load takes the lock after ProfileStore's timeout.
  *
  * Invariant: a lock is never taken while its holder's heartbeat was seen within the last `PROOF.whole` seconds.
  */
 export class DropInWait implements LockWaiter {
 	public readonly order: ForeignWait;
-	/** The time, on the platform's clock, after which this load takes even a recently written lock. */
+	/** When ProfileStore's timeout for taking a lock ends, counted from this load's start on the platform's clock. */
 	private readonly overdueAt: number;
 	/** The lock that this load is waiting for, and the time at which it first saw that lock. */
 	private met?: { readonly token: string; readonly at: number };
@@ -45,12 +45,13 @@ export class DropInWait implements LockWaiter {
 
 	public watchDeadline({ Token }: StoredLock): number | "skip" {
 		const { store, times } = this.foreign;
-		// The last round of heartbeat reads must finish before the lock is overdue.
+		// Stop waiting for the holder's heartbeat early enough that the last reads of it finish before `overdueAt`.
 		const deadline = this.overdueAt - PROOF.verdict;
 		if (this.met?.token !== Token) return deadline;
 		const silentIn = this.aliveAt + PROOF.whole - store.platform.clock();
 		const overdueIn = math.max(silentIn, this.order.secondsLeft(times.stealSeconds, this.met.at));
-		// Otherwise an expired lock would keep the player out for longer than a recent one.
+		// Skip that wait if the timeout lets this load take the lock sooner. Otherwise an expired lock would keep the
+		// player out for longer than one that has not expired.
 		return overdueIn < PROOF.verdict ? "skip" : deadline;
 	}
 
@@ -76,20 +77,23 @@ export class DropInWait implements LockWaiter {
 			}
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
-				// The holder is alive and keeps its lock, but it has not reacted to our messages. Write the request
-				// into the record, which is the only place where older releases check for it.
+				// The holder is running, so its lock is not taken, but it has not reacted to the release requests.
+				// Repeat the request by ProfileStore's protocol, through the record, since older releases of Baton look
+				// for it only there.
 				order.ask(record!, at, () => {});
 				return 0;
 			}
 		}
-		// Require a full period without heartbeats, so that one failed read cannot cost a live server its lock.
+		// Require `PROOF.whole` seconds without a heartbeat, so that one failed read cannot cost a live server its
+		// lock.
 		const isSilent = now - this.aliveAt >= PROOF.whole;
 		return order.ask(record!, at, () => (this.overdue = isSilent ? this.readEvidence(lock) : undefined));
 	}
 
 	/**
-	 * Reads the holder's logs without closing them, because the holder may be alive and still need them for its other
-	 * players. Yields.
+	 * Returns the evidence that lets the next try take `lock`, including the holder's write-ahead log. It does not
+	 * close that log to further writes, because the holder may be alive and still need it for its other players.
+	 * Yields.
 	 */
 	private readEvidence(lock: StoredLock): Evidence | undefined {
 		const { JobId, Presence } = lock;
@@ -99,7 +103,8 @@ export class DropInWait implements LockWaiter {
 		this.silence = lives.watchOf(JobId).watchSilence();
 		const { holds } = this.silence;
 		const found = peers.read(JobId);
-		// Without MemoryStore, the spill is the only copy of the tail (rule T5.7).
+		// Take no lock while the holder's spill log in the DataStore is unreadable. Without MemoryStore, that log has
+		// the only copy of the player's unsaved changes (rule T5.7).
 		if (!found.success) return undefined;
 		const { entry, spill } = found.value;
 		const gap = found.value.gap ?? (entry === undefined ? "its entry in MemoryStore cannot be read" : undefined);

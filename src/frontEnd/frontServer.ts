@@ -5,14 +5,14 @@ import { perPlatform } from "../util/perPlatform";
 import { Signal } from "../util/signal";
 
 /**
- * Fires before each generation of the log, so that the drop-in can scan the game's tables and include their changes.
- * `hasOthers` is true if the generation already has new changes of a driver's profiles.
+ * Fires just before the write-ahead log collects the profiles' changes, so that the drop-in can scan the game's tables
+ * in time. `hasOthers` is true if a `DataDriver`'s profile also has changes that are not logged yet.
  */
 export const collectsOf = perPlatform((platform) => new Signal<[hasOthers: boolean]>(platform.task));
 
 /**
- * Registers the scanner that commits and messages call first, so that they start from the game's latest data. Does not
- * yield.
+ * Registers the drop-in's scanner with the core. Commits and messages run it first, so that they come after all changes
+ * that the game has made in place to drop-in profiles. Does not yield.
  */
 export function useScanner(platform: Platform, scanner: ChangeScanner): void {
 	backlogOf(platform).scanner = scanner;

@@ -21,7 +21,7 @@ export class FrontSession {
 	private staged?: object;
 
 	public constructor(
-		/** The underlying session. The drop-in uses it only to join escrows. */
+		/** The core's session. Escrows use it to match a loaded session to its drop-in profile. */
 		public readonly session: Session<object>,
 		private readonly gate: DataGate<object>,
 	) {
@@ -46,7 +46,10 @@ export class FrontSession {
 		return this.gate.validate(this.session.key, data, before).success;
 	}
 
-	/** Keeps a snapshot for the next {@link commit}. Returns false if it is too large together with its attachments. */
+	/**
+	 * Keeps a snapshot for the next {@link commit}. Returns false if it is too large together with the fields in
+	 * `attached`, such as user ids and open escrow requests.
+	 */
 	public stage(data: object, attached: Attachments): boolean {
 		const { key, live } = this.session;
 		const validated = this.gate.validate(key, data, live.latest, attached);
@@ -68,9 +71,8 @@ export class FrontSession {
 	}
 
 	/**
-	 * Returns true while new snapshots of the game's tables are still saved. That ends with the release's final
-	 * snapshot, or when a trade fails: its function has changed the tables in place, so they hold an outcome that was
-	 * never stored.
+	 * Returns true if a new snapshot of the game's tables would be saved. That ends after the release's last scan, or
+	 * when a trade cannot finish, since the tables then hold a result that the records may not have.
 	 */
 	public takesChanges(): boolean {
 		const { session } = this;
@@ -99,8 +101,8 @@ export class FrontSession {
 	public save(late?: LateChanges): void {
 		const { session } = this;
 		const { writes } = session;
-		// Wait for the write in flight and then write again, because its response may lack a message that was just
-		// sent.
+		// Wait for the write in flight and then write again. That write may have read the record before the latest
+		// message arrived, so its response would not deliver the message.
 		if (writes.queue.isWorking()) writes.awaitQuiet("patient");
 		if (!session.profile.active) return;
 		if (late !== undefined) writes.finalScan.plan(late);
@@ -109,7 +111,7 @@ export class FrontSession {
 		writes.saveUntilStored("patient");
 	}
 
-	/** If the session is waiting to retry a failed save, retries within 0.5 s and scans for changes first. */
+	/** If a failed save is waiting for its retry, retries within 0.5 s. The retry checks `late` for newer changes. */
 	public retrySoon(late: LateChanges): void {
 		const { queue, finalScan } = this.session.writes;
 		if (queue.retryIn(RETRY_SECONDS) && !finalScan.isPending()) finalScan.plan(late);

@@ -73,7 +73,10 @@ export const MAX_DATA_BYTES = VALUE_BYTES - 1024;
 /** Limits the pause between retries to ProfileStore's 20 s, so that a purchase is granted as soon after an outage. */
 const RETRY: Retry = { ...DEFAULT_RETRY, backgroundSeconds: 20 };
 
-/** Raises the record's fence for escrow requests, because an overwrite may restore or remove open requests. */
+/**
+ * Applies `withRequestFence` if the record has Baton's `Meta`. An overwrite may restore or remove open escrow requests,
+ * and releases before 0.3.0 must reject the record exactly while it has some.
+ */
 function fenced(record: RawRecord): RawRecord {
 	return record.Meta !== undefined ? withRequestFence(record as SharedRecord) : record;
 }
@@ -92,7 +95,7 @@ export class FrontStore {
 	public readonly times: SharingTimes;
 	/** Fires when the record of an open session has new `GlobalUpdates`. */
 	public readonly onNudge: Subscribable<[key: string]>;
-	/** The store's internals. The drop-in uses them only for escrows and for messages sent by trades. */
+	/** The store's internals. The drop-in uses them only for escrows, metrics and messages sent by trades. */
 	public readonly parts: DriverParts<object>;
 	private readonly sharing: SharingLink<object>;
 
@@ -114,8 +117,8 @@ export class FrontStore {
 			studio: "live",
 			handoff: !isLocal,
 			lockWaitSeconds: options.lockWaitSeconds,
-			// Studio has no write-ahead log, so every extra autosave could store one half of a transfer without the
-			// other.
+			// In effect, turn off the core's own autosave in Studio. There is no write-ahead log there, so each extra
+			// save could store one profile's half of a transfer without the other's.
 			autosaveSeconds: platform.isStudio ? DAY_SECONDS : undefined,
 		});
 		// All play tests use the same JobId, so a lock left by pressing Stop does not block the next test.
@@ -273,8 +276,8 @@ export class FrontStore {
 	}
 
 	/**
-	 * Like {@link rewrite}, for a commit that writes to another player's key. Fails as throttled if the request would
-	 * use up the read quota that the key's owner needs.
+	 * Like {@link rewrite}, for a commit that stores a message in another player's record. Fails as throttled if the
+	 * request would use the part of the key's read quota that is reserved for that player's commits.
 	 */
 	public rewriteAsStep(
 		key: string,

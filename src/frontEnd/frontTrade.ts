@@ -13,11 +13,14 @@ import { FrontSession } from "./frontSession";
 
 /** The drop-in's side of a trade that changes the game's own tables. None of the functions may yield. */
 export interface TableChange {
-	/** Runs the game's function and stages each participant's new data. Returns false if nothing changed. May throw. */
+	/**
+	 * Runs the game's function and stages each participant's new data. Returns false, with the tables restored, if the
+	 * trade is cancelled or rejected. May throw.
+	 */
 	readonly run: (extras: Extras) => boolean;
 	/** Returns the messages that the game's function has sent. */
 	readonly takePosts: () => ReadonlyArray<Post>;
-	/** Restores the tables. Called before any other game code has run. */
+	/** Restores the tables if the trade is rejected after `run`. No other game code has run in between. */
 	readonly undo: () => void;
 }
 
@@ -29,9 +32,9 @@ export type FrontOutcome =
 	{ readonly kind: "committed" | "stopped" } | { readonly kind: "unfinished"; readonly cause: BatonError };
 
 /**
- * Stores a change to several sessions in one transaction. The game keeps using its tables while the commit runs, so the
- * commit is treated as having later edits from the start: it has no time limit and is never undone. Yields. Rethrows
- * what `change.run` throws.
+ * Stores a change to several sessions in one transaction. The game keeps changing its tables while the commit runs, and
+ * those changes may depend on the trade. So once it has begun, the commit has no time limit and is never undone.
+ * Yields. Rethrows what `change.run` throws.
  *
  * Errors, after which nothing has changed: `busy`, `inbox_full`, `invalid_data`, or the error of a closed session.
  */

@@ -27,10 +27,7 @@ export interface LoadProblem {
 
 /** A driver's rules for turning stored values into records. */
 export interface RecordRules extends LegacyRules {
-	/**
-	 * The data for a new record. Undefined if this caller does not know the defaults, so that a game server must create
-	 * it.
-	 */
+	/** The data for a new record. Undefined if the caller, such as the admin CLI, does not know the game's defaults. */
 	readonly defaults: unknown;
 	/** Names of this server's migrations, in order. */
 	readonly migrations: ReadonlyArray<string>;
@@ -48,11 +45,13 @@ export interface ReadTrade {
 }
 
 /**
- * The caller's input to {@link admissionOf}. It is fixed before the request, so every run of the transform decides
- * alike.
+ * What the caller of {@link admissionOf} knows besides the stored value. It is fixed before the request, so that every
+ * run of the transform uses the same facts.
  */
 export interface Knowledge {
-	/** Identifies the caller, its clock and its evidence. Readers omit it, since locks do not block them. */
+	/**
+	 * The calling server, and what it knows about the lock's holder. Readers omit it, since locks do not block them.
+	 */
 	readonly claim?: Claim;
 	/** The known outcomes of transactions, for resolving a prepared change (`Pending`) in the record. */
 	readonly decided?: ReadonlyArray<Decided>;
@@ -80,7 +79,7 @@ export interface Knowledge {
 	readonly anyFormat?: boolean;
 }
 
-/** A lock that was taken from its holder, and why it could be. */
+/** A lock that a write takes from its holder. `verdict` says why that is allowed (see {@link Ownership}). */
 export interface TakenLock {
 	readonly lock: StoredLock;
 	readonly verdict: "orphan" | "stale" | "stopped" | "givenUp";
@@ -102,11 +101,11 @@ export interface Admitted {
 	readonly record: StoredRecord;
 	/** What the key held: this record, nothing, or a value that was imported. */
 	readonly from: "record" | "nothing" | "other";
-	/** True if a transaction was resolved in `record`, and that change is not stored yet. */
+	/** True if a transaction's `Pending` was applied or dropped in `record`, so that it differs from the stored one. */
 	readonly isSettled: boolean;
-	/** The other server's lock that will be taken when `record` is written. */
+	/** The lock that writing `record` takes from its holder, if any. */
 	readonly took?: TakenLock;
-	/** The other library's session whose expired lock the imported value had. */
+	/** If the imported value still had an expired lock of the old library: the holder of that lock. */
 	readonly tookLegacy?: string;
 }
 
@@ -135,9 +134,9 @@ export type Obstacle = { readonly record?: StoredRecord } & (
 	 * The record has a transaction's prepared change (`Pending`), and this server does not know whether it committed.
 	 */
 	| { readonly keep: "pending"; readonly pending: StoredPending; readonly updatedTime?: number }
-	/** It points to a trade that must be finished first. `pointer` is the stored value, and may be malformed. */
+	/** The record takes part in an unfinished trade. `pointer` is its `PendingTransaction`, which may be malformed. */
 	| { readonly keep: "pointer"; readonly pointer: unknown }
-	/** Its migrations differ from this server's. `orphan` is set if it also has an orphaned lock of this server. */
+	/** Its migrations differ from this server's. `orphan` is a lock that a failed load on this server left in it. */
 	| {
 			readonly keep: "outdated" | "mismatch";
 			readonly stored: ReadonlyArray<string>;
@@ -147,15 +146,15 @@ export type Obstacle = { readonly record?: StoredRecord } & (
 );
 
 /**
- * The result of {@link admissionOf}. `mine`: the caller already holds the lock. `released`: its token was already
- * released.
+ * The result of {@link admissionOf}. `mine`: the caller already holds the lock. `released`: a lock with the caller's
+ * token was already released, so the token must not lock the record again.
  */
 export type Admission =
 	Admitted | Obstacle | { readonly keep: "mine"; readonly record: StoredRecord } | { readonly keep: "released" };
 
 /**
- * Builds a record for a key that holds nothing, or a value from another library. `why` says why that value is not a
- * record.
+ * Builds a new record for an empty key, or by importing another library's `value`. `why` is the reason why `value` is
+ * not a Baton record, or undefined for an empty key.
  */
 function made(
 	value: unknown,
@@ -226,8 +225,9 @@ export function refusalOf(
 }
 
 /**
- * Applies the holder's logged changes (its tail) to a record whose lock is being taken. They are dropped if the record
- * would load only without them, because the player must be able to join and they were never reported as saved. Pure.
+ * Applies the holder's changes from the write-ahead log (`tail`) to a record whose lock is being taken. They are
+ * dropped if they would keep the record from loading, because the player must be able to join and they were never
+ * reported as saved. Pure.
  */
 export function withTaken(
 	record: StoredRecord,
@@ -251,8 +251,8 @@ export function withTaken(
 }
 
 /**
- * Removes the record's reference to a trade that has been resolved or abandoned. Returns undefined if it refers to
- * another trade.
+ * Removes `Meta.PendingTransaction` if it refers to the trade in `trade` or `abandons`, and applies the result in
+ * `trade`. Returns undefined if it refers to another trade, or is malformed.
  */
 function withoutPointer(record: StoredRecord, { trade, abandons }: Knowledge): StoredRecord | undefined {
 	const pointer = record.Meta.PendingTransaction as unknown;
@@ -318,8 +318,8 @@ export function admissionOf(
 }
 
 /**
- * Adds the fields that keep servers with the old library from using the record, if the import format has any. `keeps`
- * are fields to preserve from the old value. Pure.
+ * Adds the fields that keep servers with the old library from using the record, if the import format has any, and sets
+ * `Meta.ImportsMissing` if it imports from another store. `keeps` are fields to preserve from the old value. Pure.
  */
 export function keepingOut(
 	record: StoredRecord,
@@ -342,7 +342,7 @@ export interface AcquireRequest extends Knowledge, RecordRules {
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** The lock's `Presence` flag. Undefined if this server sends no heartbeats. */
+	/** The value for `Lock.Presence`: whether this server's heartbeats succeed. Undefined if it sends none. */
 	readonly presence?: boolean;
 }
 

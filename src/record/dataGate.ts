@@ -47,20 +47,23 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly migrateImports?: boolean | string;
 	readonly shareWith?: string;
 	readonly migrateShared?: boolean | string;
-	/** True for a drop-in, which has no migrations. */
+	/** True for the ProfileStore and ProfileService drop-ins, which cannot run migrations. */
 	readonly hasForeignApi?: boolean;
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
 }
 
-/** Data up to this size needs no exact measurement, since even two copies fit into a record, as commits require. */
+/**
+ * Data up to this size needs no exact measurement. It fits into a record twice, as a transaction requires, which stores
+ * `Data` and `Pending.Data` together.
+ */
 const ROUGH_BYTES = (VALUE_BYTES - 2 * ENVELOPE_BYTES) / 2;
 
 /** Data that has been migrated and validated. */
 export interface GatedData<T extends object> {
 	readonly data: DeepReadonly<T>;
-	/** The data as the record holds it, without new defaults. Undefined if that is in an older format, or invalid. */
+	/** `data` before defaults were added, as the record has it. Undefined if it had to be migrated or repaired. */
 	readonly stored?: object;
 }
 
@@ -140,10 +143,10 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Validates and deep-freezes `data`, which was derived from the payload `before`, and returns its payload. Tables
-	 * shared with `before` are skipped. It keeps the attachments of `before` unless `attached` is given, and copies
-	 * buffers, since the game can still write to its own. Warnings name the game's function `by`, or else the calling
-	 * line. Errors: `invalid_data`. Does not yield.
+	 * Validates and deep-freezes the game's `data`, and returns it as a payload. `before` is the payload that it was
+	 * derived from: tables shared with that are skipped, and its extra fields are kept unless `attached` replaces them.
+	 * Buffers are copied, since the game can still write to its own. Warnings name the game's function `by`, or else
+	 * the calling line. Errors: `invalid_data`. Does not yield.
 	 */
 	public validate(
 		key: string,
@@ -162,8 +165,8 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Deep-freezes the current state of a draft, for `profile.data`. It skips `check`, since the draft is not final.
-	 * `before` is the data that the draft was copied from. Errors: `invalid_data`. Does not yield.
+	 * Returns the frozen data that `profile.data` shows while an edit is running. It skips `check`, since the edit's
+	 * draft is not final. `before` is the data from before the edit. Errors: `invalid_data`. Does not yield.
 	 */
 	public preview(key: string, data: object, before: object): Result<object> {
 		const validated = this.validator.validate(data, "data", before);
@@ -172,8 +175,8 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Adds to one number field without revalidating the rest, for `increment`. Returns undefined if the driver has a
-	 * `check` or stores extra fields, which need the full path. Does not yield.
+	 * Adds `amount` to one number field without revalidating the rest, for `increment`. Returns undefined if the caller
+	 * must use {@link validate} instead, as with a `check`, a codec or open escrow requests. Does not yield.
 	 */
 	public withSum(payload: DeepReadonly<T>, field: string, amount: number): DeepReadonly<T> | undefined {
 		const { codec, check } = this.options;
@@ -182,8 +185,8 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Validates and deep-freezes `data`. `like` is similar data that speeds this up. It is never returned, since it may
-	 * be unvalidated.
+	 * Validates and deep-freezes `data`. `like` is similar data, which only speeds up the validation. The result is
+	 * never `like` itself, which may not have been validated.
 	 */
 	private letIn(key: string, data: unknown, like: unknown): Result<DeepReadonly<T>> {
 		const reason = this.problemWith(data, "data", like);
@@ -339,8 +342,8 @@ export class DataGate<T extends object> {
 		const copy = writableCopy(found);
 		if (found !== Data && this.options.codec !== undefined) this.validator.allowGaps(copy);
 		const { migrations, migrateShared = true } = this.options;
-		// A record from the old library runs the migrations that `migrateShared` selects. It lists none until the
-		// migrated data is saved.
+		// A record that ProfileStore or ProfileService created lists no migrations until Baton saves its migrated data.
+		// Run only those that the option `migrateShared` selects.
 		const isOld =
 			(Meta as { readonly KeepsOut?: string }).KeepsOut === SHARED && ownMigrations(Meta.Migrations).isEmpty();
 		return isOld
@@ -356,8 +359,8 @@ export class DataGate<T extends object> {
 	}
 
 	/**
-	 * Runs the migrations selected by `migrateImports` on imported data. `fresh` completes a new user's data. Throws if
-	 * one fails.
+	 * Runs the migrations selected by `migrateImports` on imported data, and throws if one fails. `fresh` is set if the
+	 * user has never played. It is the data for a new record, and supplies the missing fields.
 	 */
 	private upgraded(data: defined, fresh: object | undefined): defined {
 		const { migrateImports } = this.options;

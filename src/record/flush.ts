@@ -8,7 +8,7 @@ import { StoredLock, StoredRecord } from "./types";
 
 /** One queued update of a lockless profile. */
 export interface NumberedUpdate {
-	/** The number of the first flush that included it. Updates that were first sent together have the same number. */
+	/** The `stamp` of the first flush that included this update. Updates first sent together have the same number. */
 	readonly number: number;
 	/** Returns the validated and frozen data after this update, or an error. Pure. */
 	readonly apply: (data: unknown) => Result<unknown>;
@@ -16,11 +16,11 @@ export interface NumberedUpdate {
 
 /** The input of {@link flush}. */
 export interface FlushRequest extends Knowledge, RecordRules {
-	/** Identifies the flushing server. `token` is that of the transaction lock to take, or empty if there is none. */
+	/** Identifies this server. `token` is the token for the lock that `lock` requests, or empty without `lock`. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
 	readonly time: number;
-	/** The id of this lockless writer. Each opening of a lockless profile gets a new one. */
+	/** The key of this profile's entry in `Meta.Flushed`. Each opening of a lockless profile gets a new one. */
 	readonly writer: string;
 	/**
 	 * This attempt's sequence number, higher than any that this writer has used, so that the record can skip updates
@@ -34,8 +34,8 @@ export interface FlushRequest extends Knowledge, RecordRules {
 	/** If set, the write also takes a transaction lock. `expires` overrides its lifetime, in seconds. */
 	readonly lock?: { readonly expires?: number };
 	/**
-	 * If true, removes this writer's sequence number from the record. All its writes must be acknowledged, and it must
-	 * send no more.
+	 * If true, removes `writer` from `Meta.Flushed`, because the profile is closing. All its flushes must be
+	 * acknowledged, and it must send no more.
 	 */
 	readonly closes?: boolean;
 }
@@ -61,13 +61,13 @@ export interface Flushed {
 /** The result of {@link flush} if it writes nothing. `record` is the stored record, if there is one. */
 export type NotFlushed = { readonly write?: undefined; readonly record?: StoredRecord } & (
 	| Exclude<Admission, Admitted | { readonly keep: "mine" }>
-	/** There is nothing to apply, clear or lock. */
+	/** The flush would change nothing: no new updates or messages, and no lock or `Pending` to add or remove. */
 	| { readonly keep: "clean"; readonly data: unknown }
 	/** An earlier attempt of this flush was already stored, so the caller holds the transaction lock. */
 	| { readonly keep: "mine"; readonly data: unknown }
 	/**
-	 * This writer is new to the record, but its numbers are so low that they could be a removed writer's. Nothing was
-	 * applied, so renumber the updates above `floor`.
+	 * `writer` is not in `Meta.Flushed`, and its first update's number is not above `Meta.FlushFloor` (`floor`), so it
+	 * could be a late flush of a removed writer. Nothing was applied. Renumber the updates above `floor`.
 	 */
 	| { readonly keep: "renumber"; readonly floor: number }
 	/** The stored data is invalid. */
@@ -97,11 +97,12 @@ function lockFor({ claim, time, lock }: FlushRequest, turn: number): StoredLock 
 }
 
 /**
- * Applies a lockless profile's queued updates, resolves decided transactions, removes a stopped session's lock, and
- * optionally takes a transaction lock. It is one write, so a transaction has read exactly the data that it locked.
+ * Applies a lockless profile's queued updates, applies or drops the `Pending` of a decided transaction, and removes a
+ * lock that may be taken over. It can also lock the key for a transaction. That is the same write, so the transaction
+ * reads exactly the data that it has locked.
  *
  * Safe to repeat or apply late: it never writes over a valid lock or an undecided commit, and it skips updates at or
- * below the writer's stored number (rule 6.6). A transaction lock that arrives late is unused, and expires.
+ * below the writer's number in `Meta.Flushed` (rule 6.6). A transaction lock that arrives late is unused, and expires.
  */
 export function flush(value: unknown, updatedTime: number | undefined, request: FlushRequest): FlushDecision {
 	const admission = admissionOf(value, updatedTime, request, request);

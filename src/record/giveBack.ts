@@ -4,16 +4,16 @@ import { StoredRecord } from "./types";
 
 /** The input of {@link giveBack}. */
 export interface GiveBackRequest {
-	/** The token of the acquisition to undo. */
+	/** The lock token of the failed load. */
 	readonly token: string;
 	/**
-	 * Set if it is unknown whether the lock was taken. If no record exists, an already released one is created with
-	 * these rules, so that a delayed attempt to lock it writes nothing.
+	 * Set if it is unknown whether the load's write was applied. If no record exists, one is created with these rules
+	 * and with `token` as its `ReleasedToken`, so that the load's write changes nothing if it arrives later.
 	 */
 	readonly fresh?: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">;
 }
 
-/** The result of {@link giveBack}. If it has no `write`, the record does not have the lock. */
+/** The result of {@link giveBack}. `cleared` is true if the write removes a lock, and does not only store the token. */
 export type GiveBackDecision =
 	| { readonly write: StoredRecord; readonly cleared: boolean }
 	| { readonly write?: undefined; readonly keep: "done" | "notThere" };
@@ -63,8 +63,8 @@ export function giveBack(value: unknown, { token, fresh }: GiveBackRequest): Giv
 }
 
 /**
- * Removes a lock that server `jobId` left behind after a failed load, and changes nothing else. Unlike
- * {@link giveBack}, it writes nothing if that lock is not there.
+ * Releases the lock with `token`, which server `jobId` left behind after a failed load. Unlike {@link giveBack}, it
+ * writes nothing if that lock is not there.
  *
  * Safe to repeat or apply late: no session has this token.
  */

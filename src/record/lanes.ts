@@ -1,12 +1,15 @@
 import { FLUSH } from "../util/timing";
 import { StoredMeta } from "./types";
 
-/** The fields of `Meta` that store which updates of each server a lockless record has applied. */
+/**
+ * The fields of `Meta` that record which updates a lockless record has applied. `Flushed` has the number of the last
+ * applied flush of each *writer*, which is one opening of the lockless profile on one server.
+ */
 export type Lanes = Pick<StoredMeta, "Flushed" | "FlushFloor">;
 
 /**
- * Which of a server's queued updates the record lacks: those numbered higher than `above`. If that cannot be told, they
- * must be renumbered above `floor`.
+ * Which of a writer's queued updates the record lacks: those numbered higher than `above`. If the record cannot tell,
+ * the writer must renumber them above `floor`.
  */
 export type LaneStanding = { readonly above: number } | { readonly floor: number };
 
@@ -34,8 +37,9 @@ export interface LaneChange {
 }
 
 /**
- * Returns `Flushed` and `FlushFloor` after a write. It removes other writers that have been idle for a day, and raises
- * the floor to the highest removed number, so that their late flushes are not applied. Pure.
+ * Returns `Flushed` and `FlushFloor` after a flush. It removes `writer` if that `closes`, and other writers that have
+ * been idle for a day. `FlushFloor` rises to the highest removed number, so that their late flushes are not applied.
+ * Pure.
  *
  * A writer's number gives its age, since it is the store's time in milliseconds when the flush was sent.
  */

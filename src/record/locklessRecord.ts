@@ -76,7 +76,8 @@ export function writeAloneLockless(
 }
 
 /**
- * Releases the lock of an unchanged participant, which confirms that the transaction held it until now.
+ * Releases the lock of a key that the transaction has read but not changed. Success proves that the transaction held
+ * the lock until now, so the data that it read is still current.
  *
  * Safe to repeat or apply late: it needs the lock that it releases, and a second run finds it in `ReleasedToken`.
  */

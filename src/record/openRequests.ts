@@ -8,7 +8,7 @@ import { StoredRecord } from "./types";
 export interface StoredRequest {
 	/** The name of its escrow or stock. */
 	readonly Name: string;
-	/** The shared key that decides the request. For a stock, this is the stock's name. */
+	/** The key of the lockless record that grants or denies the request. For a stock, this is the stock's name. */
 	readonly Key: string;
 	readonly Order: defined;
 	/** Only for a stock: its `shards` and `count` on the server that took the payment. */
@@ -53,8 +53,8 @@ export function requestsIn(stored: unknown): OpenRequests | undefined {
 }
 
 /**
- * Adds open requests to the game's data. Returns the same table if there are none and no field could be mistaken for
- * them. Pure.
+ * Returns the game's data with the open requests in its `CKEscrow` field. Returns `data` itself if there are none,
+ * unless the game has its own `CKEscrow` field that could be mistaken for Baton's. Pure.
  */
 export function withRequests(data: object, requests: OpenRequests | undefined): object {
 	const Open = requests !== undefined && next(requests)[0] !== undefined ? requests : undefined;
@@ -88,8 +88,8 @@ export function migrationsFor(data: unknown, names: ReadonlyArray<string>): Read
 }
 
 /**
- * Updates the migration names of a record and of its prepared data, so that releases without escrows reject it while a
- * request is open. Pure.
+ * Applies {@link migrationsFor} to the record and to its `Pending`, so that releases before 0.3.0 reject the record
+ * while it has an open escrow request. Pure.
  */
 export function withRequestFence<R extends StoredRecord>(record: R): R {
 	const { Data, Meta, Pending } = record;

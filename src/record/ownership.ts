@@ -2,8 +2,8 @@ import { FENCED_SEQ } from "./shape";
 import { StoredLock } from "./types";
 
 /**
- * Identifies a lock that may be taken, because its server has stopped or has logged its release. For a stopped server,
- * every field must still match the stored lock.
+ * Identifies a lock that may be taken before it expires. Without `isGivenUp` or `isOverdue`, the reason is that its
+ * server has stopped, and the other fields must still match the stored lock.
  */
 export interface StoppedProof {
 	readonly jobId: string;
@@ -12,13 +12,13 @@ export interface StoppedProof {
 	readonly seq: number;
 	readonly time: number;
 	/**
-	 * True if the holder has released the lock in its log instead of crashing. The lock's `seq` and `time` then need
-	 * not match.
+	 * True if the holder's write-ahead log says that it has released the lock, although the record still has it. `seq`
+	 * and `time` then need not match.
 	 */
 	readonly isGivenUp?: boolean;
 	/**
-	 * True if a drop-in's request for the lock has timed out and heartbeats are unreadable. `seq` and `time` may then
-	 * differ.
+	 * True if the holder has ignored a drop-in's load for ProfileStore's timeout, and no heartbeat shows that it is
+	 * running (rule S27). `seq` and `time` then need not match.
 	 */
 	readonly isOverdue?: boolean;
 }
@@ -59,11 +59,11 @@ export interface Claim {
 	readonly anyLock?: boolean;
 	/** If true, the holder's heartbeat must be checked before an expired lock is taken. */
 	readonly asksPresence?: boolean;
-	/** The token of a lock whose holder was just checked, and has no heartbeat or an unreadable one. */
+	/** The token of a lock whose holder was just checked and has no readable heartbeat. It may be taken if expired. */
 	readonly silentToken?: string;
 	/**
-	 * Identifies a lock whose holder has provably stopped or released it. A crash counts only if the lock says that its
-	 * holder sends heartbeats.
+	 * Identifies a lock that may be taken before it expires. A proof that its holder has stopped counts only if the
+	 * lock's `Presence` is true.
 	 */
 	readonly stoppedProof?: StoppedProof;
 	/**
@@ -72,8 +72,8 @@ export interface Claim {
 	 */
 	readonly holds?: () => boolean;
 	/**
-	 * The `Turn` of a transaction lock that this server has watched for its whole lifetime, and so may take. Its token
-	 * would not identify it, because a delayed write can take the lock again with the same token.
+	 * The `Turn` of a transaction lock that this server has seen in the record for the lock's whole lifetime, so that
+	 * it has expired. Its token would not identify it, because a delayed write can lock again with the same token.
 	 */
 	readonly expiredTxTurn?: number;
 	/** The lifetime in seconds of a transaction lock that has no `Expires`. */
@@ -85,12 +85,12 @@ export interface Claim {
  *
  * - `free`: there is no lock.
  * - `mine`: the lock has the caller's token.
- * - `orphan`: the lock names this server but belongs to no session here, because an acquire was applied late.
+ * - `orphan`: the lock names this server but belongs to no session here, such as one left by a failed load.
  * - `held`: the lock may not be taken. `needsStoreTime` means its age is unknown, and `needsPresence` that it has
  *   expired but its holder's heartbeat must be checked.
- * - `stale`: the lock has expired, or is overdue by ProfileStore's rules.
+ * - `stale`: the lock has expired, or its holder has ignored a drop-in's load for ProfileStore's timeout.
  * - `stopped`: its holder has provably stopped.
- * - `givenUp`: its holder has logged its release.
+ * - `givenUp`: its holder has released it in the write-ahead log, but not in the record.
  */
 export type Ownership =
 	| { readonly verdict: "free" }
@@ -162,7 +162,8 @@ export function ownershipOf(lock: StoredLock | undefined, updatedTime: number | 
 	const proved = provedBy(stoppedProof, lock);
 	if (proved !== undefined) return { verdict: proved, lock };
 	const age = ageOf(lock, updatedTime, claim);
-	// Without the store's time, no lock expires. Two servers' wall clocks may differ, so they are never compared.
+	// The store has a clock, but its time is not known yet. Do not fall back on wall clocks, which may differ between
+	// servers.
 	if (age === undefined) return { verdict: "held", lock, needsStoreTime: true };
 	if (age <= staleAfter(lock, claim)) return { verdict: "held", lock };
 	// A running holder keeps even an expired lock, since it may only be unable to save. So check its heartbeat first

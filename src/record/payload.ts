@@ -5,7 +5,10 @@ import { OpenRequests } from "./openRequests";
 // log and commits treat a payload as opaque. A codec builds it, and removes the attachments before the game sees the
 // data.
 
-/** A session's changes to the ProfileStore fields outside `Data`. Applying them is idempotent. */
+/**
+ * A session's changes to the fields that a ProfileStore or ProfileService record has outside `Data`. They are saved and
+ * logged together with the data. Applying them is idempotent.
+ */
 export interface Carried {
 	readonly UserIds?: ReadonlyArray<number>;
 	readonly RobloxMetaData?: object;
@@ -28,8 +31,8 @@ export interface Attachments {
 }
 
 /**
- * The stored form of array data that has extra fields. An array cannot have a named field, so the extra field contains
- * the array instead.
+ * The payload for data that is an array. An array cannot have a named field, so `CKCarried.List` contains the array
+ * instead.
  */
 interface Wrapped {
 	readonly CKCarried?: Carried & { readonly List?: object };
@@ -100,7 +103,7 @@ function detach(payload: object): Unpacked {
 	return { data: data ?? payload, attached: attached as Attachments };
 }
 
-/** The codec for drop-ins, whose scans have already escaped NaN, infinity and array gaps. */
+/** The codec for the drop-ins. It escapes no values, since their snapshots already encode NaN, infinity and gaps. */
 export const FIELD_CODEC: Codec = { pack: attach, unpack: detach };
 
 /** The codec for a driver with `shareWith`. It also escapes NaN, infinity and array gaps. */
@@ -134,8 +137,8 @@ export function carriedIn(payload: object): Carried | undefined {
 }
 
 /**
- * Returns the game's array from a {@link Wrapped} value. The wrapper is never stored, because older releases would
- * misread it. Pure.
+ * Returns the game's array if `payload` is {@link Wrapped}, and undefined otherwise. Only the array is stored, because
+ * older releases would misread the wrapper. Pure.
  */
 export function listIn(payload: object): object | undefined {
 	const { CKCarried } = payload as Wrapped;

@@ -6,8 +6,8 @@ const NONE: Attachments = table.freeze({});
 
 interface Parts extends Unpacked {
 	/**
-	 * The game's data with its open escrow requests, before encoding. Omitted if that is the map's key itself, which
-	 * would never be collected.
+	 * The game's data with its open escrow requests, before the codec packs it. Omitted if that is the payload itself,
+	 * since an entry of `parts` that refers to its own weak key is never garbage-collected.
 	 */
 	readonly stored?: object;
 }
@@ -20,8 +20,8 @@ interface Parts extends Unpacked {
  */
 export class Payloads {
 	/**
-	 * The decoded parts of each payload. It is `true` if the payload is just the game's data, since a value that refers
-	 * to its weak key is never collected.
+	 * The decoded parts of each payload. An entry is `true` if the payload is just the game's data, since an entry that
+	 * refers to its own weak key is never garbage-collected.
 	 */
 	private readonly parts = new WeakMap<object, Parts | true>();
 	/** False until `parts` has an entry. Most drivers never have one, and can skip the lookup. */
@@ -51,8 +51,8 @@ export class Payloads {
 	}
 
 	/**
-	 * Converts a loaded record's `Data` to the form that a session keeps, dropping extra fields that belonged to the
-	 * previous session.
+	 * Returns the payload for a loaded record's `Data`. It keeps the open escrow requests, but drops `CKCarried`, which
+	 * belongs to the previous session.
 	 */
 	public open(found: unknown): unknown {
 		const { codec } = this;

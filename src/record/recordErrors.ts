@@ -25,7 +25,7 @@ export function lockedElsewhere(store: string, key: string, lock: StoredLock): B
 	return new BatonError("profile_locked", message, { store, key, holder: holderOf(lock) });
 }
 
-/** Returns the error for a load that gives way to a newer load on another server. */
+/** Returns the error for a load that gives up because server `jobId` has since begun to load the same key. */
 export function superseded(store: string, key: string, jobId: string): BatonError {
 	return untouched("profile_locked", store, key, `is wanted by a newer load, on server ${jobId}`);
 }
@@ -85,8 +85,8 @@ export function foreignFormat(
 }
 
 /**
- * Returns the error for a record whose logged changes this version of the game rejects. They are dropped after
- * `seconds`.
+ * Returns the error for a load that finds changes in a stopped server's write-ahead log which this version of the game
+ * rejects. After `seconds`, a load drops them and succeeds.
  */
 export function refusedTail(store: string, key: string, reason: string, seconds: number): BatonError {
 	const what =

@@ -7,16 +7,16 @@ import { countsFor, StoredTail, withTail } from "./tail";
 import { StoredPointer, StoredRecord } from "./types";
 import { isPointerTo } from "./write";
 
-/** The outcome of a trade for one record. */
+/** The outcome of a trade for one of its two records. */
 export interface EndedTrade {
 	readonly pointer: StoredPointer;
-	/** The record's journal entry, if the trade is committed and not yet applied to it. */
+	/** The record's result from the trade's journal, if the trade committed and the record does not have it yet. */
 	readonly entry?: { readonly Data: unknown; readonly Seen?: ReadonlyArray<string> };
 }
 
 /**
- * What crash recovery has learned about the interrupted commit, whose prepared state may still be in a participant's
- * record.
+ * What recovery has learned about the commit that the crash interrupted. A participant's record may still have its
+ * `Pending`, which `decided` resolves, or a pointer to its journal, which `trade` resolves.
  */
 export interface OldCommit {
 	readonly decided?: ReadonlyArray<Decided>;
@@ -28,32 +28,34 @@ export interface OldCommit {
 export interface RedoRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 	readonly id: string;
 	readonly jobId: string;
-	/** The participant's entry in the crashed server's log, including the changes to redo. */
+	/** The participant's entry in the crashed server's write-ahead log. Its field `N` has the data to store. */
 	readonly tail: StoredTail;
 	readonly claim: Claim;
-	/** True if the holder has provably stopped. Otherwise it is only silent, and its locks must have expired. */
+	/** True if the holder has provably stopped. Otherwise its lock is touched only if it has expired. */
 	readonly isStopped: boolean;
 }
 
 export type RedoDecision =
 	| { readonly write: StoredRecord }
 	/**
-	 * `never`: the logged changes can never be applied. `held`: the lock cannot be taken yet. `lapsed`: the holder may
-	 * be alive.
+	 * `prepared`: an earlier try was stored. `never`: the logged changes can never be applied. `held`: the lock cannot
+	 * be taken yet. `lapsed`: the holder may be running after all.
 	 */
 	| { readonly write?: undefined; readonly keep: "prepared" | "never" | "held" | "lapsed"; readonly isFinal?: true }
 	/** This server's `check` or migrations reject the result. Another version of the game may accept it. */
 	| { readonly write?: undefined; readonly keep: "refused"; readonly reason: string }
-	/** The interrupted commit's outcome must be decided before its participants' edits can be redone. */
+	/** The record still has the interrupted transaction's `Pending`. Decide its outcome, and retry with `decided`. */
 	| { readonly write?: undefined; readonly keep: "pending"; readonly id: string }
 	| { readonly write?: undefined; readonly keep: "pointer"; readonly pointer: unknown };
 
 const NEVER: RedoDecision = { keep: "never", isFinal: true };
 
 /**
- * Phase one of replaying a crashed server's late commit on one record. It applies the player's logged changes as a load
- * would, and adds their latest data as `Pending`. The lock stays, so that other servers can find the same log, but
- * `FENCED_SEQ` blocks its holder's writes.
+ * Phase one of a replay, for one record. A *replay* is the transaction that stores the latest logged data (`tail.N`) of
+ * all players whose commit was still running when their server crashed.
+ *
+ * It applies the player's other logged changes as a load would, and adds the latest data as `Pending`. The lock stays,
+ * so that other servers can find the same log, but `FENCED_SEQ` blocks its holder's writes.
  *
  * Safe to repeat or apply late: it needs the holder's lock with a sequence number in the logged range, and `Pending`
  * counts only if the replay's commit marker, which is never removed, says so (rule E19).
@@ -76,13 +78,13 @@ export function prepareRedo(value: unknown, heldTime: number | undefined, reques
 	if (pointer !== undefined && (trade === undefined || !isPointerTo(pointer, trade.pointer)))
 		return request.isJournalGone === true ? NEVER : { keep: "pointer", pointer };
 	const [newest, redone] = [withTail(record, Lock, tail), withTail(record, Lock, redoPart)];
-	// The patches no longer fit if somebody has edited the record under the lock.
+	// Give up if a logged patch could not be applied, which means that `Data` was edited from outside while locked.
 	if (redone === record || (newest === record && countsFor(tail, Lock))) return NEVER;
 	const before = pointer !== undefined ? afterTrade(newest, trade!) : newest;
 	const reason = refusalOf(record, before, problemOf) ?? refusalOf(record, redone, problemOf);
 	if (reason !== undefined) return { keep: "refused", reason };
 	const parts = packPending({ migrations: redone.Meta.Migrations, names: redoPart.Ids ?? [] });
-	// Set a long `Expires`. Otherwise a lockless fetch would abort this replay if it took more than a minute.
+	// Set a long `Expires`. By default, a lockless reader aborts a `Pending` that is still undecided after a minute.
 	const prepared = { Id: id, Data: redone.Data, JobId: jobId, Expires: TAILS.refused, ...parts };
 	return { write: { ...before, Pending: prepared, Lock: { ...Lock, Seq: FENCED_SEQ } } };
 }

@@ -145,8 +145,8 @@ function pendingProblem(pending: unknown): string | undefined {
 let cached: { readonly value: unknown; readonly shape: Shape } | undefined;
 
 /**
- * Classifies a stored value as nothing, a Baton record or something else. It does not inspect the game's data. Callers
- * never guess at an unknown value, and leave it unchanged. Does not yield.
+ * Classifies a stored value as nothing, a Baton record or something else. It does not inspect the game's data. Does not
+ * yield.
  */
 export function shapeOf(value: unknown): Shape {
 	if (value === undefined) return { kind: "nothing" };
@@ -185,8 +185,8 @@ export interface Decided {
 }
 
 /**
- * Applies or drops the record's prepared data (`Pending`) if `decided` has that transaction's outcome. Committed data
- * brings its own migration names. Pure.
+ * Applies or drops the record's prepared data (`Pending`) if `decided` has that transaction's outcome. A commit also
+ * replaces `Meta.Migrations` with those of `Pending`, and adds its ids to `Meta.TransactionIds`. Pure.
  */
 export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decided> = []): StoredRecord {
 	const { Pending } = record;
@@ -201,11 +201,11 @@ export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decid
 }
 
 /**
- * Wraps a pure decision function as a backend transform that reports the whole decision. It keeps the key's metadata,
- * and its user ids unless `userIds` is given. Does not yield.
+ * Turns the pure function `decide` into a backend transform, which stores the decision's `write` and reports the whole
+ * decision. It keeps the key's metadata, and its user ids unless `userIds` is given. Does not yield.
  *
- * Every write of a record passes through here. It checks invariants, counts the write against the key's quota with
- * `bytesOf`, and preserves `heldTime`: the holder's last write, from which a lock's age is measured.
+ * It also checks the record's invariants, and updates `Meta.Written` and `Meta.Traffic`, the latter with the size from
+ * `bytesOf`. `heldTime` is the time of the holder's last write, from which a lock's age is measured.
  */
 export function asTransform<D extends { readonly write?: StoredRecord; readonly isFinal?: boolean }>(
 	decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D,

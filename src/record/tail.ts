@@ -24,21 +24,27 @@ export type PlayedWeek = readonly [week: number, finals?: ReadonlyArray<FinalSco
 /** A *tail*: one profile's unsaved changes, as stored in the write-ahead log. Field names must not change. */
 export interface StoredTail {
 	/**
-	 * The locks under which these changes apply: the session's own, and its previous lock while it is resuming after a
-	 * failed release.
+	 * The locks under which these changes apply. It is normally only the session's current lock. A session that resumes
+	 * under a new token after a failed release also lists its previous one, which the record may still have.
 	 */
 	readonly L: ReadonlyArray<TailRange>;
-	/** The patch from any data that the record may hold to the current data. Omitted if the record is up to date. */
+	/**
+	 * The patch to the current data. It fits every version that the record may hold under the locks in `L`. Omitted if
+	 * the record is up to date.
+	 */
 	readonly P?: Patch;
-	/** The session's changes to ProfileStore's other fields, if the data is an array and so cannot contain them. */
+	/**
+	 * The session's changes to fields such as `UserIds`. Set only for array data, since `P` cannot include them then.
+	 */
 	readonly C?: Carried;
 	/** The migration names of the patched data. Set if the record may have different ones. */
 	readonly M?: ReadonlyArray<string>;
 	/** The ids of messages that the patched data includes, and that may still be in the record's inbox. */
 	readonly I?: ReadonlyArray<string>;
 	/**
-	 * Marks a logged release: other servers may take the locks in `L`, even if their holder is running. That session
-	 * has ended permanently, so a late or old copy of this flag is harmless.
+	 * True if the session has released its lock in the log, because the record could not be written in time. Other
+	 * servers may then take the locks in `L`, even if their holder is running. The session has ended permanently, so a
+	 * late or old copy of this flag is harmless.
 	 */
 	readonly R?: true;
 	/**
@@ -47,15 +53,15 @@ export interface StoredTail {
 	 */
 	readonly W?: PlayedWeek;
 	/**
-	 * The profile's latest data during a late commit, which recovery applies together with that of the other
-	 * participants. Releases before 0.4.0 ignore it.
+	 * The profile's part of a redo record: its latest data while its trade or transaction has been running for over
+	 * 5 s. Releases before 0.4.0 ignore it.
 	 */
 	readonly N?: StoredRedoPart;
 }
 
 /**
- * A logged patch to the latest data of one participant in a late commit. Recovery applies it only together with all the
- * other participants' patches.
+ * A logged patch to the latest data of one participant in an unfinished commit, including the commit's outcome and
+ * later edits. Recovery applies it only together with the patches of all other participants.
  */
 export interface StoredRedoPart extends Pick<StoredTail, "L" | "P" | "C" | "M"> {
 	/** The number of participants whose patches must be applied together. */
@@ -111,7 +117,7 @@ export function withTail(record: StoredRecord, lock: StoredLock, tail: StoredTai
 	const { P, C, M = record.Meta.Migrations, I = [] } = tail;
 	// The patch can fail if the data was edited from outside while locked. The player must still be able to load.
 	const [isOk, data] = pcall(() => {
-		// Patch the bare array, even if a commit stored it wrapped together with Baton's extra fields.
+		// `Data` is wrapped in `CKCarried` if it is an array that came from `Pending`. The patch is for the bare array.
 		const list = typeIs(record.Data, "table") ? listIn(record.Data) : undefined;
 		const newest = P !== undefined ? patched(list ?? (record.Data as defined), P) : record.Data;
 		return C !== undefined ? withCarried(newest as object, C) : newest;

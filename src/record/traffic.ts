@@ -2,29 +2,32 @@ import { WRITE_BYTES } from "../backend/throughput";
 import { WINDOW_SECONDS } from "../util/timing";
 import { StoredRecord, StoredTraffic } from "./types";
 
-// A large record counts its own writes, so that every server knows how much of the key's quota is left for a commit.
+// Roblox limits the bytes written to one key per minute. A large record lists its recent writes in `Meta.Traffic`, so
+// that every server knows how much of that quota is left for a commit.
 
 /** Writes up to this size are not counted, since one server cannot exhaust a key's quota with them. */
 export const COUNTED_BYTES = 8192;
 /** Writes are summed in slots of this many seconds, which keeps the list short. */
 const SLOT_SECONDS = 5;
-/** Escrows and flushes use freed quota only after this many seconds, so that a waiting transaction gets it first. */
+/** Escrows and flushes wait this many extra seconds for quota, so that a waiting transaction gets it first. */
 const LEAD_SECONDS = 2;
 
 /** How many copies of a record must fit into its key's remaining write quota, by operation. */
 export const COPIES = {
-	/** For a commit of one write: that write, plus a save that may be running. */
+	/** For a commit that takes a single write: that write, plus a save that may be running. */
 	alone: 2,
 	/**
-	 * For a two-phase commit: a running save, a prepare that holds the data twice, and a write that adds a rejected
-	 * message to that.
+	 * For a two-phase commit: a save that may be running (1), the prepare with both `Data` and `Pending` (2), and
+	 * another such write if the record must keep a message that its recipient has rejected (2).
 	 */
 	commit: 5,
-	/** For a commit on a lockless key, which needs no save, because taking its lock has already flushed it. */
+	/**
+	 * For a commit on a lockless key: like `commit` without the save, since the write that locks the key also saves.
+	 */
 	lockless: 4,
 	/**
-	 * What a message must leave free. It exceeds `commit`, because the lock's holder learns of the message's write only
-	 * with its own next one.
+	 * The copies that sending a message must leave free in the recipient's quota. It exceeds `commit`, because the
+	 * server that holds the record learns of the message's write only when it writes the record itself.
 	 */
 	spare: 7,
 };
@@ -75,8 +78,8 @@ export function withTraffic(
 }
 
 /**
- * Returns the quota to reserve for `copies` writes of `bytes`: at most half the quota, unless the commit itself needs
- * more. Pure.
+ * Returns the bytes of quota to reserve for `copies` writes of `bytes` each. It is capped at half the quota, but always
+ * covers the commit's own write: one copy for `COPIES.alone`, and otherwise two. Pure.
  */
 export function roomFor(copies: number, bytes: number): number {
 	return math.max(math.min(copies * bytes, WRITE_BYTES / 2), (copies > COPIES.alone ? 2 : 1) * bytes);
@@ -121,7 +124,8 @@ export function secondsUntilSpare({ Meta }: StoredRecord, now: number): number {
 
 /** Returns the seconds until a flush may replace `before` with `written` without using the quota for commits. Pure. */
 export function secondsUntilFlush(written: StoredRecord, before: StoredRecord | undefined, now: number): number {
-	// Right after a transaction, a flush goes first. Otherwise a stream of transactions would starve it.
+	// Do not wait if the last write released a transaction's lock. Otherwise back-to-back transactions could use all
+	// the quota, and the flush would never run.
 	if (before?.Meta.ReleasedToken !== undefined) return 0;
 	const bytes = written.Meta.Traffic?.Bytes ?? 0;
 	const canCommit = bytes + roomFor(COPIES.lockless, bytes) <= WRITE_BYTES;
@@ -129,8 +133,8 @@ export function secondsUntilFlush(written: StoredRecord, before: StoredRecord | 
 }
 
 /**
- * Returns the seconds until the record may be written. If it is in use, quota for `copies` more writes must remain.
- * Pure.
+ * Returns the seconds until the key's quota has room for writing this record. If the record has a lock or `Pending`,
+ * room for `copies` more copies must remain afterwards. Pure.
  */
 export function secondsUntilWritable({ Lock, Pending, Meta }: StoredRecord, now: number, copies: number): number {
 	if (Meta.Traffic === undefined) return 0;

@@ -20,7 +20,10 @@ export function withAllIds(
 	return added.reduce((all, id) => withId(all, id), ids ?? []);
 }
 
-/** Returns true if so many ids were added since `before` that a newer one may already have been dropped. Pure. */
+/**
+ * Returns true if an id that was added after the record had the ids `before` may already have been dropped from
+ * `Meta.TransactionIds`. A missing id then does not prove that its write was never applied. Pure.
+ */
 export function mayHaveDropped(record: StoredRecord, before: ReadonlyArray<string>): boolean {
 	const isFull = (record.Meta.TransactionIds?.size() ?? 0) >= KEPT_IDS;
 	return isFull && (before.isEmpty() || !hasId(record, before[before.size() - 1]));

@@ -31,8 +31,8 @@ export interface StoredLock {
 	/** True while the holder's heartbeats succeed. A missing heartbeat then proves that it has stopped. */
 	readonly Presence?: boolean;
 	/**
-	 * True if this lock represents a ProfileStore or ProfileService session, which only that library's rules can end.
-	 * Never stored.
+	 * True if this lock stands for the session of a server that runs the original ProfileStore or ProfileService. Only
+	 * that library's rules can end it. It is derived from `MetaData.ActiveSession`, and never stored.
 	 */
 	readonly Foreign?: boolean;
 	readonly Tx?: boolean;
@@ -65,13 +65,13 @@ export interface StoredMeta {
 	/** The ids of the newest 200 committed trades, transactions and purchases, so that none is applied twice. */
 	readonly TransactionIds?: ReadonlyArray<string>;
 	/**
-	 * The token of a trade that recovery has already finished, so that a delayed write cannot add this record to it
-	 * (rule 5.3).
+	 * The token of a trade that recovery has finished before its pointer reached this record. If that write arrives
+	 * late it is rejected, since it would point to a deleted journal (rule 5.3).
 	 */
 	readonly RefusedTransaction?: string;
 	/** The token of the last released lock, until another lock is taken or the data changes. */
 	readonly ReleasedToken?: string;
-	/** The number of the last applied flush of each lockless writer. */
+	/** For a lockless record: the number of the last applied flush of each writer (see `lanes.ts`). */
 	readonly Flushed?: Readonly<Record<string, number>>;
 	readonly FlushFloor?: number;
 	/** Only in large records: the recent writes that count against the key's quota. */
@@ -84,7 +84,10 @@ export interface StoredMeta {
 	readonly MessageIds?: ReadonlyArray<string>;
 	/** The name of the library whose fields the record also has, so that its servers do not overwrite the record. */
 	readonly KeepsOut?: string;
-	/** True if the game imports missing users from another store. An erasure must then block that import too. */
+	/**
+	 * True if the game imports users without a record from another store. Erasing this user must then also block that
+	 * import, or the old data would come back.
+	 */
 	readonly ImportsMissing?: boolean;
 	/** The ids of the most recent restores, newest first. */
 	readonly RestoreIds?: ReadonlyArray<string>;
@@ -115,11 +118,14 @@ export interface StoredEscrow {
 	/** Grows by one with every write of an escrow. */
 	readonly Seq: number;
 	/**
-	 * Requests made at or before this time are no longer decided by this key, because their answers may have been
-	 * archived.
+	 * This key no longer decides requests made at or before this time, because their entries may have been moved from
+	 * `Answers` to the archive (rule X11).
 	 */
 	readonly Floor: number;
-	/** When the last write turn that a server has reserved on this key ends. Servers take turns to avoid conflicts. */
+	/**
+	 * The end of the last reserved time slot on this key. Each escrow write reserves one for its server, so that
+	 * servers space their writes instead of conflicting.
+	 */
 	readonly Next?: number;
 	/** When a server last began to archive old answers. */
 	readonly Swept?: number;
@@ -128,8 +134,8 @@ export interface StoredEscrow {
 }
 
 /**
- * When the lock's holder last wrote the record, saved when another server writes it. Valid only while the lock has this
- * turn and sequence number.
+ * When the lock's holder last wrote the record. It is stored when another server writes the record, which changes the
+ * key's `UpdatedTime`. Valid only while the lock still has this `Turn` and `Seq`.
  */
 export interface StoredHolderWrite {
 	readonly Turn: number;

@@ -20,11 +20,11 @@ export type Refusal =
 	| "mine"
 	/** The record has another undecided trade or transaction. */
 	| "unresolved"
-	/** Recovery has already finished this trade without this record, and has blocked it from joining. */
+	/** Recovery has already finished this trade, and has blocked its prepare with `Meta.RefusedTransaction`. */
 	| "refused"
 	/** A trade with this id was already committed on the record. */
 	| "duplicate"
-	/** The game has changed a drop-in profile's tables since the data was scanned. */
+	/** The game has changed a drop-in profile's `Data` or other fields since this write's snapshot was taken. */
 	| "behind";
 
 /** The change that a write makes to the record, once its lock has been checked. Must be pure. */
@@ -48,8 +48,8 @@ export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write
  * The transform for every write under a session lock. It checks the lock, applies `body`, and then either raises the
  * lock's sequence number or releases the lock.
  *
- * Safe to repeat or apply late: it needs its own token and turn with a lower sequence number, or the lock that it
- * adopts and replaces. So it is applied once, never over a later write, and never in another session.
+ * Safe to repeat or apply late: the stored lock must have this write's `Token` and `Turn` and a lower `Seq`, or be one
+ * of the earlier locks in `adopts`. So it is applied once, never over a later write, and never in another session.
  */
 export function writeUnderLock(value: unknown, request: WriteRequest, body: Body): WriteDecision {
 	const { token, turn, seq, time, presence, releases, adopts } = request;
@@ -62,7 +62,8 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 		case "superseded":
 			return { keep: "superseded" };
 		case "mine":
-			// A stored release would have removed the lock, so the write with this sequence number was a different one.
+			// The lock has this write's `Seq`. A stored release would have removed the lock, so if this write is a
+			// release, that `Seq` came from a different write.
 			return releases === true ? { keep: "superseded" } : { keep: "mine", seq };
 		case "accept":
 		case "adopt": {
@@ -75,8 +76,8 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Body
 				write: {
 					...changed,
 					Lock: releases === true ? undefined : { ...held, Seq: seq, Time: time, Presence: presence },
-					// Resuming a session under a new token raises the turn, so that no earlier write can be applied
-					// after this one.
+					// `turn` is higher than the stored `Turn` if the session resumes under a new token. Storing it
+					// keeps delayed writes under the old lock from being applied.
 					Meta: stamped(changed.Meta, turn, releases === true ? token : undefined),
 				},
 			};
@@ -163,8 +164,8 @@ export function holderOf(lock: StoredLock): LockHolder {
  */
 function isPutBack({ Lock, Meta }: StoredRecord, id: WriteId): boolean {
 	const earlier = id.adopts?.from;
-	// Compare with the turn of the last confirmed lock, because a write that resumed the session may not have been
-	// applied.
+	// If the session is resuming, compare with the `turn` of its last confirmed lock. The write that stores the new,
+	// higher `turn` may not have been applied yet.
 	if (Meta.Turn < (earlier?.[0] ?? id).turn) return true;
 	if (Lock === undefined) return false;
 	return isOlder(Lock, id) || earlier?.some((known) => isOlder(Lock, known)) === true;
@@ -204,8 +205,8 @@ export function standingOf(value: unknown, id: WriteId): Standing {
 			? { kind: "adopt", record }
 			: { kind: "lost", why: "unlocked", record };
 	}
-	// Crash recovery has fenced this lock without changing its JobId, so it is unknown which server will hold the
-	// record.
+	// Crash recovery has blocked this session's writes with `FENCED_SEQ`. The lock still has the old `JobId`, so there
+	// is no new `holder` to report.
 	if (lock.Seq === FENCED_SEQ) return { kind: "lost", why: "taken", record };
 	if (isAdopted(id, lock.Token, lock.Turn)) return { kind: "adopt", record };
 	if (lock.Token !== id.token || lock.Turn !== id.turn)
@@ -273,8 +274,8 @@ export function isPointerTo(stored: StoredPointer | undefined, pointer: StoredPo
 }
 
 /**
- * Returns the body for step 2 of a trade. It stores the participant's current data and a pointer to the journal, which
- * every later load checks first. It is rejected if recovery has blocked this trade, even after the journal is gone.
+ * Returns the record change that prepares a trade's participant (step 2). It stores the current data and a pointer to
+ * the journal, which every later load checks first. It is rejected if `Meta.RefusedTransaction` names this trade.
  */
 export function preparingTrade(id: string, pointer: StoredPointer, part: DataPart): Body {
 	return (record) => {
@@ -291,9 +292,11 @@ export function preparingTrade(id: string, pointer: StoredPointer, part: DataPar
 export type TradeOutcome = { readonly data: unknown; readonly ids: ReadonlyArray<string> } | undefined;
 
 /**
- * Returns the record change for step 4 of a trade, which applies the outcome and removes the reference to the journal.
- * A record whose prepare never arrived is written too, because the higher sequence number blocks that prepare. This
- * also invalidates its logged changes, so the write then stores the `prepared` data (rule T2.2).
+ * Returns the record change that ends a trade for one participant (step 4): it applies the outcome and removes the
+ * pointer to the journal.
+ *
+ * After an abort, a record without the pointer is written too, so that the higher `Seq` blocks a delayed prepare. That
+ * `Seq` also invalidates the session's logged changes, so the write saves the `prepared` data (rule T2.2).
  */
 export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): Body {
 	return (record) => {

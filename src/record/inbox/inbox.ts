@@ -7,14 +7,14 @@ const MAX_MESSAGES = 50;
 const MAX_BYTES = 16_384;
 
 /**
- * The name of a rejected message that is stored in its sender's inbox. Earlier releases do not know it, and leave it
- * there.
+ * The `Name` under which a sender's inbox keeps a transaction's message that the recipient's record has rejected, for
+ * example because its inbox was full (rule E11). Earlier releases have no handler for it, and leave it in the inbox.
  */
 export const KEPT = "CKKept";
 
 /**
- * Returns true for a rejected message that waits in its sender's inbox. The name alone is not enough, since a game may
- * use it. Pure.
+ * Returns true for an outgoing message that waits in its sender's inbox (see {@link KEPT}). It checks `Value` too,
+ * since a game may use the same name. Pure.
  */
 export function isKept({ Name, Value }: StoredMessage): boolean {
 	return Name === KEPT && typeIs(Value, "table") && "Place" in Value && "Key" in Value;
@@ -67,7 +67,7 @@ export function withOne(
 	return fits ? withInbox(record, [...Inbox, message]) : undefined;
 }
 
-/** Returns the record with the delivered data, and without the messages that were applied. Pure. */
+/** Returns the record with `data`, and with the `taken` messages moved from its inbox to the applied ids. Pure. */
 export function withDelivered(record: StoredRecord, { data, taken }: Delivered): StoredRecord {
 	return {
 		...withoutMessages(

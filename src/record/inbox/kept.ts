@@ -3,8 +3,8 @@ import { StoredMessage, StoredRecord } from "../types";
 import { isKept, withInbox } from "./inbox";
 
 /**
- * A message that its recipient's record rejected, stored with its sender for later delivery. Field names must not
- * change.
+ * A transaction's message that the recipient's record has rejected, for example because its inbox was full. It waits in
+ * the sender's inbox until another transaction forwards it (rule E11). Field names must not change.
  */
 export interface KeptValue {
 	/** The recipient's store with its scope, and the recipient's key. */
@@ -29,8 +29,8 @@ export function countKept(inbox: ReadonlyArray<StoredMessage> | undefined): numb
 }
 
 /**
- * Adds rejected messages to their sender's inbox, ignoring its limits. Idempotent. `isLost` means the sender has no
- * record. Pure.
+ * Adds messages that their recipients have rejected to the inbox of the sender's record (`value`), ignoring its limits.
+ * Idempotent. `isLost` means the sender has no record. Pure.
  */
 export function keep(
 	value: unknown,
@@ -43,8 +43,8 @@ export function keep(
 }
 
 /**
- * Gives transaction `via` the sole right to deliver a message that its sender is holding, provided that the `aborted`
- * transaction still has that right. Pure.
+ * Makes transaction `via` the only one that may forward message `id` from the sender's record, by storing it in `Via`.
+ * Writes nothing unless `Via` is still `aborted`: the previous attempt's transaction, or undefined at first. Pure.
  */
 export function claimKept(value: unknown, id: string, aborted: string | undefined, via: string): KeptDecision {
 	const record = recordIn(value);

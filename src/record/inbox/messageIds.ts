@@ -8,8 +8,8 @@ const GIVEN = "=";
 const MADE = "~";
 
 /**
- * Returns a message's stored id: the second in which it was sent, on the store's clock, followed by `id`. A record
- * remembers the game's ids for long, and generated ones (`isMade`) only for minutes. Pure.
+ * Returns a message's stored id: the second in which it was sent, on the store's clock, followed by `id`. `isMade`
+ * means that Baton generated `id`. {@link withIds} drops such ids sooner than those that the game chose. Pure.
  */
 export function messageId(sentAt: number, id: string, isMade: boolean): string {
 	return string.format("%d%s%s", sentAt, isMade ? MADE : GIVEN, id);
@@ -32,15 +32,18 @@ export function isAmong(id: string, ids: ReadonlyArray<string>): boolean {
 }
 
 /**
- * Returns true if the record can remember `id` without dropping an id that a sender may still retry. `ids` are all the
- * ids that it knows. Pure.
+ * Returns true if a record can remember `id` without dropping an id that a sender may still retry. `ids` are those of
+ * the record's applied and waiting messages. Pure.
  */
 export function hasRoomFor(id: string, ids: ReadonlyArray<string>): boolean {
 	const since = sentAt(id) - MESSAGES.keptId;
 	return ids.filter((other) => sentAt(other) > since).size() < KEPT_IDS;
 }
 
-/** Adds `more` to the remembered ids, and drops those that no sender can retry any more. Pure. */
+/**
+ * Adds `more` to the remembered ids. Ids older than `MESSAGES.keptId` can no longer be retried, and are dropped:
+ * generated ones at once, and the game's only if the list exceeds {@link KEPT_IDS}. Pure.
+ */
 export function withIds(ids: ReadonlyArray<string>, more: ReadonlyArray<string>): ReadonlyArray<string> {
 	const all = [...ids, ...more.filter((id) => !ids.includes(id))];
 	// The newest message's time is a lower bound for the current time, so no clock is needed.

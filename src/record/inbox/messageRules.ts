@@ -41,10 +41,11 @@ export type Opened<T extends object> = GatedData<T> & Pick<Delivered, "taken">;
  */
 export class MessageRules<T extends object> {
 	/**
-	 * Called for an inbox message that still waits for its transaction, whose sender may have crashed. Must not yield.
+	 * Called for an inbox message whose transaction (`Tx`) is not known to have committed. The sender may have crashed,
+	 * so the callee must look up the outcome. Must not yield.
 	 */
 	public onBound: (key: string, message: StoredMessage) => void = () => {};
-	/** Called for a rejected message that the record holds for another recipient. Must not yield. */
+	/** Called for an outgoing message that waits in this inbox because its recipient rejected it. Must not yield. */
 	public onKept: (key: string, message: StoredMessage) => void = () => {};
 	private readonly kinds = new Map<string, Apply>();
 	private readonly validator: Validator;

@@ -14,8 +14,8 @@ import { MESSAGES } from "../../util/timing";
 /** A message that is being sent. */
 export interface SentMessage extends StoredMessage {
 	/**
-	 * True if the message is already in the inbox and its transaction has committed, so it only has to be made
-	 * deliverable. If it is no longer there, another server has already done that.
+	 * True if the message's transaction has committed. The message is then not added: the copy that waits in the inbox
+	 * only loses its `Tx`, so that it can be applied. If there is no such copy, nothing changes.
 	 */
 	readonly isCommitted?: boolean;
 }
@@ -53,8 +53,8 @@ export type SendDecision =
 	| ({ readonly write?: undefined } & Obstacle);
 
 /**
- * Returns true if a sender may change the record's data: it has no lock or commit, and no session can still reacquire
- * it.
+ * Returns true if a sender may apply messages to the record's data: it has no lock or unfinished commit, and was not
+ * released in the last `MESSAGES.afterRelease` seconds, in which its server may resume the session.
  */
 function isFree(record: StoredRecord, updatedTime: number | undefined, request: SendRequest): boolean {
 	const { Data, Lock, Pending, Meta } = record;
@@ -67,7 +67,7 @@ function isFree(record: StoredRecord, updatedTime: number | undefined, request: 
 	return (storeNow ?? wallNow) - updatedTime > MESSAGES.afterRelease;
 }
 
-/** Applies all inbox messages to the record, if it is free. */
+/** Applies the inbox messages to the record's data, if {@link isFree} allows it. */
 function applied(record: StoredRecord, updatedTime: number | undefined, request: SendRequest): StoredRecord {
 	if (record.Meta.Inbox === undefined || !isFree(record, updatedTime, request)) return record;
 	const delivered = request.deliver(record);
@@ -116,8 +116,8 @@ export function sendTo(value: unknown, updatedTime: number | undefined, request:
 		if (full.has(message)) return "full";
 		return isAmong(message.Id, waiting) ? "queued" : "applied";
 	});
-	// Write nothing if nothing has changed. That also avoids recreating an erased user's record for a committed
-	// message.
+	// Write nothing if nothing has changed. Otherwise an `isCommitted` message would recreate the record of a user who
+	// was erased in the meantime.
 	if (record === admission.record) return { record, outcomes };
 	return { write: record.Data === undefined ? placeholderOf(record) : record, record, outcomes };
 }
@@ -144,7 +144,7 @@ export function withdraw(value: unknown, { Id, Tx }: StoredMessage): WithdrawDec
  * the game's defaults, so the first load creates the real record and takes over these messages.
  *
  * The CLI also cannot know whether the game is migrating from another library, whose servers would overwrite the
- * messages. So the value locks both ProfileStore and Lapis out. Pure.
+ * messages. So the value has the fields that keep ProfileStore and Lapis from loading it. Pure.
  */
 export function placeholderOf({ Meta }: StoredRecord): StoredRecord {
 	return { ...KEEPS_OUT_PROFILE_STORE, ...KEEPS_OUT_LAPIS, Data: {}, Meta: { ...Meta, IsNew: true } };
