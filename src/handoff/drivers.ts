@@ -8,7 +8,7 @@ export interface HandoffDriver {
 	readonly unscopedName?: string;
 	/**
 	 * Called when server `requester` asks for the lock of `key`. `token` identifies the lock that it saw. `isForNobody`
-	 * is true if no player has joined there. May yield.
+	 * is true if it loads the key without a joining player, as a support tool does. May yield.
 	 */
 	readonly onRequest: (key: string, requester: string, token: string | undefined, isForNobody: boolean) => void;
 	/** Called when another server reports that it has released `key`. */
@@ -23,7 +23,9 @@ export interface HandoffDriver {
 	 * that other servers do not mistake the silence for a crash.
 	 */
 	readonly onSilent: () => void;
-	/** Called when heartbeats work again, so that locks may set `Presence`. */
+	/**
+	 * Called when heartbeats begin to work, or work again, so that the driver's locks may set their `Presence` flag.
+	 */
 	readonly onBack?: () => void;
 	/** Called right before the unsaved changes of all profiles are collected for the log. Must not yield. */
 	readonly onCollect?: () => void;

@@ -4,15 +4,18 @@ import { FoundTails } from "../tails/generation";
 /** The reason why this server may take another server's session lock. `recovery/takeover` acts on it. */
 export interface Evidence {
 	/**
-	 * - `released`: the holder has logged the release of the lock (rule T4a.4).
-	 * - `stopped`: the holder has provably stopped (rule T4.1).
-	 * - `silent`: the holder has no heartbeat, so the lock may be taken if it has expired (rule 2.3).
-	 * - `overdue`: the holder ignored a request for longer than ProfileStore would wait. Only drop-ins use this.
+	 * Why the lock may be taken:
+	 *
+	 * - `released`: the holder has released the lock in its write-ahead log, though not yet in the record (rule T4a.4).
+	 * - `stopped`: the holder's missing heartbeats prove that it has stopped (rule T4.1).
+	 * - `silent`: no heartbeat of the holder was found, so the lock may be taken if it has expired (rule 2.3).
+	 * - `overdue`: the holder ignored a release request for longer than ProfileStore would wait. Only drop-ins use
+	 *   this.
 	 */
 	readonly kind: "released" | "stopped" | "silent" | "overdue";
 	/**
-	 * With `stopped`: true if the lock may also be taken because it has expired, which matters if it was rewritten
-	 * after the proof.
+	 * With `stopped`: true if the evidence also counts as `silent`. A proof covers only one exact version of the lock,
+	 * so this still allows taking an expired lock whose other fields differ from `lock`, if its token is the same.
 	 */
 	readonly isSilentToo?: boolean;
 	/** The version of the lock that the evidence is about. */

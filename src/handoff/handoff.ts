@@ -147,23 +147,26 @@ export class Handoff {
 		this.parts.requests.request(driverName, key, holder, token, isForNobody);
 	}
 
-	/** @deprecated Use {@link request}. Sends the request without the store's scope, as servers of 0.1 expect. Yields. */
+	/**
+	 * @deprecated Use {@link request}. Sends the request without the store's scope, as servers of 0.1 expect. Yields.
+	 */
 	public requestUnscoped(driverName: string, key: string, holder: string, token: string, isForNobody = false): void {
 		this.parts.requests.requestUnscoped(driverName, key, holder, token, isForNobody);
 	}
 
 	/**
-	 * Tells server `holder` that the inbox of `key` has new messages. `token` identifies the lock that was seen. With
-	 * `isAwaited`, the holder saves at once and replies. Otherwise the hint is repeated until it is acknowledged.
-	 * Yields until it is sent or has failed.
+	 * Tells server `holder` that the inbox of `key` has new messages. `token` identifies the lock that this server saw.
+	 * With `isAwaited`, the holder saves at once and replies. Otherwise this notice is repeated in the background until
+	 * the holder acknowledges it. Yields until it is first sent or has failed.
 	 */
 	public hint(driverName: string, key: string, holder: string, token: string, isAwaited: boolean): void {
 		this.parts.requests.hint(driverName, key, holder, token, isAwaited);
 	}
 
 	/**
-	 * Tells server `requester` that `key` is released. Set `isMarked` if the release is only in this server's log.
-	 * Yields until the message is sent or has failed. If it is lost, the requester finds out with its next try.
+	 * Tells server `requester` that `key` is released. Set `isMarked` if the release is only in this server's
+	 * write-ahead log and the record is still locked, so that the requester reads that log. Yields until the message is
+	 * sent or has failed. If it is lost, the requester finds out with its next try.
 	 */
 	public reply(driverName: string, key: string, requester: string, isMarked = false): void {
 		this.parts.requests.reply(driverName, key, requester, isMarked);
@@ -178,8 +181,8 @@ export class Handoff {
 	}
 
 	/**
-	 * Stops the heartbeat as the last step of a shutdown. Set `nothingCanLand` if no write can still be applied, which
-	 * also removes the heartbeat and the log. Otherwise they stay, as after a crash. Yields.
+	 * Stops the heartbeat as the last step of a shutdown. Set `nothingCanLand` if no write to a record is running or
+	 * unacknowledged, which also removes the heartbeat and the log. Otherwise they stay, as after a crash. Yields.
 	 */
 	public close(nothingCanLand: boolean): void {
 		this.parts.close(nothingCanLand);

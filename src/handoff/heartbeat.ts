@@ -43,7 +43,7 @@ export class Heartbeat {
 		this.first.resolve(true);
 		if (this.presence.isFailing) this.tails.skip();
 		if (answer === undefined || this.isStopped) return;
-		// If the previous heartbeat was missing, MemoryStore may have lost the primary log too.
+		// The heartbeat's key was missing, or may have been, so MemoryStore may have lost this server's log too.
 		if (answer !== "replaced") this.tails.forget();
 		// Write the log in its own thread, so that a slow response cannot delay the next heartbeat.
 		this.platform.task.spawn(() => {
@@ -61,7 +61,8 @@ export class Heartbeat {
 	}
 
 	/**
-	 * After {@link stop}, waits for the last heartbeat. If `nothingCanLand`, removes the heartbeat and the log. Yields.
+	 * Call this after {@link stop}. Waits for a heartbeat in flight. Then removes the heartbeat and the log if
+	 * `nothingCanLand`, which means that no write to a record can still be applied. Yields.
 	 */
 	public withdraw(nothingCanLand: boolean): void {
 		// Wait first, since a heartbeat in flight could recreate the key.

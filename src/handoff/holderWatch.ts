@@ -12,15 +12,15 @@ import { HANDOFF, PROOF } from "../util/timing";
 import { reserveHttpPoll } from "./httpPolls";
 
 /**
- * A holder usually releases `from` to `to` seconds after the request, and its reply takes longer than a try. So during
- * that time the load polls every `period` seconds.
+ * A holder usually releases its lock `from` to `to` seconds after it is asked, and its reply can arrive later than a
+ * retry would notice the release. So during that time, the load retries every `period` seconds.
  */
 const BRISK = { from: 1.5, to: 4, period: 0.5 };
 
 /** Identifies the load that a {@link HolderWatch} serves. */
 export interface WatchRequest {
 	readonly key: string;
-	/** True if no player has joined for the load, as with a support tool. */
+	/** True if the key is loaded without a joining player, for example by a support tool. */
 	readonly isForNobody?: boolean;
 	readonly operation: Operation;
 }
@@ -100,14 +100,15 @@ export class HolderWatch {
 		if (lock === undefined) return undefined;
 		const profile = { driver: this.store.place, key: this.request.key };
 		const { entry } = internalsOf(this.handoff).lives.watchOf(lock.JobId);
-		// The holder has released the lock in its log. It cannot take that back, so this evidence never expires (rule
-		// T4a.3).
+		// Check if the holder has released the lock in its write-ahead log. Such a release is final, so this evidence
+		// never expires (rule T4a.3).
 		if (isLoggedReleaseOf(tailIn(entry, profile), lock.Token))
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
-		// If the holder has no log in MemoryStore, count only silence since this version of the lock was first seen,
-		// because its write showed that the holder was alive.
+		// If the holder has no log in MemoryStore, its heartbeat must have been missing for long enough after this
+		// version of the lock was first seen. The holder was alive when it wrote that version, so earlier polls do not
+		// count.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
 		return evidenceOf(life, death, lock);
 	}
@@ -117,11 +118,12 @@ export class HolderWatch {
 	 */
 	public pauseSeconds(usual: number): number {
 		const { platform, since } = this;
-		// Limit polls over HTTP. The holder's reply or a proof of its stop ends the pause anyway.
+		// Over HTTP, wait for a share of the server's request limit. A long pause costs little, since the holder's
+		// reply or a proof that it has stopped ends it early.
 		if (this.store.traits.usesHttp)
 			return math.max(usual, this.evidence() === undefined ? reserveHttpPoll(platform) : 0);
-		// A holder whose lock lacks the `Presence` flag either receives no requests or is failing, so fast polling
-		// would be wasted.
+		// Retry faster only if the holder is likely to release soon. One whose lock lacks the `Presence` flag has
+		// handoff off or is failing, and one without a heartbeat has probably stopped.
 		const mayAnswer = this.lock?.Presence === true && !this.isSilent();
 		const now = platform.clock();
 		if (!mayAnswer || now > since + BRISK.to || !requestBudgetOf(platform).hasPlenty()) return usual;
@@ -157,9 +159,11 @@ export class HolderWatch {
 		this.repeat = taskLibrary.delay(HANDOFF.request, () => this.ask(lock, true));
 		const [driverName, { key, isForNobody }] = [this.store.place, request];
 		taskLibrary.spawn(() => this.handoff.request(driverName, key, lock.JobId, lock.Token, isForNobody));
-		// Use MemoryStore only for a repeated request, so that a normal handoff costs no MemoryStore write.
+		// MessagingService may be down without reporting an error, so repeated requests also go through MemoryStore.
+		// The first one does not, so that a normal handoff costs no MemoryStore write.
 		if (!isRepeat) return;
-		// MessagingService may be down, and a lost message causes no error.
+		// If the lock has no `Presence` field, its holder has handoff off and never looks in MemoryStore. Otherwise
+		// renew the stored request well before it expires.
 		if (lock.Presence === undefined || clock() - this.boxedAt < HANDOFF.box / 3) return;
 		this.boxedAt = clock();
 		internalsOf(this.handoff).requests.box.leave(lock.JobId, {

@@ -28,7 +28,10 @@ export interface Death extends Omit<FoundTails, "entry"> {
 	 * MemoryStore may have lost data (rule T4.6).
 	 */
 	readonly tails?: Generation;
-	/** When the silence was first seen, and when it was last confirmed, on the platform's clock. */
+	/**
+	 * When the heartbeat was first found missing. `at` is the latest poll that confirmed this. Both use the platform's
+	 * clock.
+	 */
 	readonly since: number;
 	readonly at: number;
 	/** How many seconds late MemoryStore was responding when the proof was last confirmed. */
@@ -36,8 +39,8 @@ export interface Death extends Omit<FoundTails, "entry"> {
 }
 
 /**
- * Returns true if a proof is recent enough to use (rule 3.3). The limit grows by two slow polls while MemoryStore lags.
- * Pure.
+ * Returns true if the proof that a server has stopped was confirmed in the last 3 s, and so may still be used
+ * (rule 3.3). While MemoryStore is slow, that limit grows by the extra time that two polls take. Pure.
  */
 export function isFresh(death: Death | undefined, now: number): death is Death {
 	return death !== undefined && now - death.at <= PROOF.fresh + 2 * POLL_CALLS * (death.lag ?? 0);
@@ -59,8 +62,8 @@ export function evidenceOf(watch: LifeWatch, death: Death, lock: StoredLock): Ev
 /** What the polls so far have found. */
 interface Findings {
 	/**
-	 * The last heartbeat's number, and when it was first and last read. `isNew` means an earlier number was read before
-	 * it.
+	 * The number in the last heartbeat that was read, and when that number was first and last read. `isNew` is true if
+	 * this watch read a different number before, so that the heartbeat was written since the previous poll.
 	 */
 	readonly beat?: { readonly number: number; readonly first: number; readonly last: number; readonly isNew: boolean };
 	/** When the heartbeat was first found missing, and the primary log at that time. */
@@ -84,8 +87,8 @@ export interface Silence {
 export class LifeWatch {
 	public death?: Death;
 	/**
-	 * The other server's primary log as last read. Even an old copy shows which locks it has released there, because
-	 * that is final.
+	 * The other server's MemoryStore log as last read. Loads look in it for locks that the server has released there.
+	 * An old copy is safe for that, because such a release is final.
 	 */
 	public entry?: Generation;
 	/** The error from closing the other server's spill log. Its locks cannot be taken until that succeeds. */
@@ -98,8 +101,8 @@ export class LifeWatch {
 	/** True if the last poll was ignored, because MemoryStore returned a slightly outdated copy. */
 	private isSkipped = false;
 	/**
-	 * True if this server has no heartbeat of its own to test reads against, and so confirms each empty read with a
-	 * write (rule T4.7).
+	 * True while a full MemoryStore rejects this server's own heartbeat. It then cannot detect an outdated read by
+	 * reading that heartbeat, and confirms each missing heartbeat with `Presence.probe` instead (rule T4.7).
 	 */
 	private isProbing = false;
 	private waiting: ReadonlyArray<() => void> = [];
@@ -152,8 +155,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns the seconds by which a load may exceed its deadline to finish proving a crash. It allows for one restart
-	 * if reads must be confirmed by writes. Does not yield.
+	 * Returns the seconds by which a load may exceed its deadline to finish proving a crash. While `isProbing`, this
+	 * includes time to start the proof over once. Does not yield.
 	 */
 	public graceSeconds(): number {
 		return this.stretch(PROOF.whole + (this.isProbing ? PROOF.untold : 0));
@@ -166,15 +169,16 @@ export class LifeWatch {
 
 	/**
 	 * Checks the holder of an expired lock. Returns `alive` if it has a heartbeat, and otherwise closes and returns its
-	 * write-ahead log. While MemoryStore fails, it retries until `deadline` and then uses only the spill log. Yields.
-	 * Errors: `roblox` if that fails too.
+	 * write-ahead log. While MemoryStore fails, it retries until `deadline`, and then closes only the log in the
+	 * DataStore. Yields. Errors: `roblox` if that fails too.
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const life = this.verdict(seconds, operation);
 			if (life !== undefined) return ok(life === "alive" || this.isBack(life.at) ? "alive" : tailsOf(life));
-			// A cancelled watch has not seen enough silence to close the log.
+			// A cancel cuts the wait above short, so the heartbeat has not been missing for long enough to close the
+			// log.
 			if (operation?.isCancelled() === true) return ok("cancelled");
 			const entry = this.readEntry();
 			const beat = presence.numberOf(jobId);
@@ -200,8 +204,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns a function that tells whether this proof of a crash is still valid. It expires once no load is waiting
-	 * and polling stops. Does not yield.
+	 * Returns a function that tells whether this proof of a crash is still valid. The proof becomes invalid if a
+	 * heartbeat appears, a poll fails, or polling stops because no load is waiting. Does not yield.
 	 */
 	public confirms({ since }: Death): () => boolean {
 		return () => isFresh(this.death, this.platform.clock()) && this.death.since === since;
@@ -213,10 +217,11 @@ export class LifeWatch {
 	 */
 	public watchSilence(): Silence {
 		const { task: tasks } = this.platform;
-		// Count only later heartbeats, since other loads may have been using this watch already.
+		// Only heartbeats from now on count. `beatsSeen` may include earlier ones, since other loads share this watch.
 		const { beatsSeen } = this;
 		let isOver = this.isBeating();
-		// Delay the polling, since the write that takes the lock has usually finished by then.
+		// Start polling only after 1 s. The write that takes the lock has usually finished by then, which saves the
+		// reads.
 		const timer = tasks.delay(PROOF.withdrawn, () => (stopPolls = this.wait(() => {})));
 		let stopPolls = (): void => tasks.cancel(timer);
 		return {
@@ -240,8 +245,8 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Returns true if the server appears to have stopped: the last poll found no heartbeat, or found that it had missed
-	 * one. Does not yield.
+	 * Returns true if the server appears to have stopped, because its heartbeat is missing. While MemoryStore is slow
+	 * or full, an unconfirmed read or a heartbeat that has stopped changing counts too. Does not yield.
 	 */
 	public isSilent(): boolean {
 		if (this.findings.gone !== undefined) return true;
@@ -254,7 +259,10 @@ export class LifeWatch {
 		return beat !== undefined && beat.last - beat.first >= this.missedSeconds();
 	}
 
-	/** Returns the silence that counts as a missed heartbeat. The other server's calls may be as slow as this one's. */
+	/**
+	 * Returns the seconds without a new heartbeat after which the server has missed one. This includes MemoryStore's
+	 * current lag, since that server's calls may be as slow as this one's.
+	 */
 	private missedSeconds(): number {
 		return PROOF.missed + this.presence.pace.lag();
 	}
@@ -285,8 +293,8 @@ export class LifeWatch {
 			return false;
 		}
 		this.poll();
-		// The proof may have expired while the spill log was being closed. Notify the waiting loads when a later poll
-		// confirms it.
+		// Notify the waiting loads whenever the proof becomes usable. That may be a poll later than the proof itself,
+		// which can expire while `proved` waits for the DataStore.
 		const isNow = isFresh(this.death, this.platform.clock());
 		if (isNow && !this.wasFresh) for (const tell of this.waiting) tell();
 		this.wasFresh = isNow;
@@ -297,10 +305,11 @@ export class LifeWatch {
 	/** Returns the seconds until the next poll. */
 	private pauseSeconds(): number {
 		const { beat, gone } = this.findings;
-		// A new heartbeat lasts 10 s, so the next poll only has to find out whether the server has missed one.
+		// After a heartbeat that was just written, skip the polls until the next one is overdue. The key lasts 10 s, so
+		// it cannot expire before then.
 		if (gone === undefined) return beat?.isNew === true && beat.first === beat.last ? PROOF.missed : PROOF.poll;
-		// A proof needs a second empty read. While MemoryStore is slow, a poll that comes too early would delay the one
-		// that completes it.
+		// A proof needs a second read without a heartbeat, `span` seconds after the first. Wait until then, since an
+		// earlier poll that is slow would delay that read.
 		const needsSilence = this.death === undefined && this.presence.pace.lag() > 0 && !this.hasStalled();
 		const span = needsSilence ? this.missedSeconds() + PROOF.jitter : PROOF.withdrawn;
 		const left = gone.at + span - this.platform.clock();
@@ -328,8 +337,8 @@ export class LifeWatch {
 			return;
 		}
 		const own = beat === "failed" ? "doubtful" : this.checkRead();
-		// Reads can lag slightly behind this server's own heartbeat. Ignore one such poll instead of restarting the
-		// proof.
+		// `behind` means that MemoryStore returned an earlier heartbeat of this server, so its reads lag slightly.
+		// Ignore one such poll in a row instead of restarting the proof.
 		this.isSkipped = own === "behind" && !this.isSkipped;
 		if (this.isSkipped) return;
 		// A failed read or an outdated copy of the map proves nothing, so start over.
@@ -351,16 +360,16 @@ export class LifeWatch {
 	private checkRead(): "current" | "behind" | "doubtful" {
 		const { presence, isProbing: wasProbing } = this;
 		this.isProbing = presence.isShutOut();
-		// Confirming reads by writes needs a longer silence than checking our own heartbeat, so restart the proof when
-		// the method changes.
+		// Restart the proof if `isProbing` has changed since the heartbeat went missing, because the two ways to check
+		// a read need the heartbeat to be missing for different times.
 		if (this.isProbing !== wasProbing && this.findings.gone !== undefined) return "doubtful";
 		if (!this.isProbing) return presence.readItself();
 		return presence.probe(this.jobId) && presence.isShutOut() ? "current" : "doubtful";
 	}
 
 	/**
-	 * Handles the first poll without a heartbeat. If the primary log still exists, the heartbeat expired and was not
-	 * lost.
+	 * Handles the first poll that finds no heartbeat, and reads the server's MemoryStore log. If that still exists,
+	 * MemoryStore has not lost its data, so the heartbeat has really expired.
 	 */
 	private begin(at: number): void {
 		const { epoch } = this.presence;
@@ -375,19 +384,20 @@ export class LifeWatch {
 		const { presence, peers } = this;
 		const { beat } = this.findings;
 		const silent = at - since;
-		// Without its own heartbeat, this server cannot tell if MemoryStore lost its data. So wait until a live holder
-		// would have cleared its locks' `Presence` flags.
+		// Without its own heartbeat, this server cannot tell if MemoryStore has lost its data. So wait until a running
+		// holder would have sent a new heartbeat or cleared its locks' `Presence` flags.
 		if (this.isProbing && silent < presence.silenceSeconds()) return undefined;
 		if (entry === "none") {
-			// With no primary log, MemoryStore may have lost its data. Accept the silence only if this server would
-			// have noticed that.
+			// The log is missing too, so MemoryStore may have lost both keys. Unless the longer wait above applied,
+			// require that this server's own heartbeat has stayed intact, since such a loss would have removed it.
 			const canJudge = this.isProbing || (presence.canJudge() && presence.epoch === epoch);
 			return canJudge && silent >= presence.silenceSeconds() ? this.proved(entry, since, at) : undefined;
 		}
 		const hasMissed = silent >= this.missedSeconds() || this.hasStalled();
 		if (silent < PROOF.withdrawn || !hasMissed) return undefined;
 		const closed = peers.closeEntry(this.jobId, entry);
-		// If closing failed, the server's last write may have just arrived. Poll for one more second.
+		// Closing fails if the call fails, or if the log was written again since it was read. Forget the missing
+		// heartbeat, so that the next poll rereads the log and waits again.
 		if (closed === undefined) this.findings = { beat };
 		return closed !== undefined ? this.proved(closed, since, at) : undefined;
 	}

@@ -156,8 +156,8 @@ export class MemoryDriver<T extends defined> {
 
 	private call<R>(body: (map: HashMap) => R): Attempted<R> {
 		const { platform, retry, patience } = this;
-		// Baton's own calls are not retried if MemoryStore is full, since a later timeout would hide that error. A
-		// game's calls are.
+		// Only Baton's heartbeat and log maps have `patience`. Their calls are not retried if MemoryStore is full,
+		// since a retry that timed out would hide that error from the caller.
 		const hooks: CallHooks = { isRetryable: isRetryableMemoryError, isRefusal: patience && isMemoryFull, patience };
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
 		// Only calls on the heartbeat and log maps count for `health()`. Polls of other maps still succeed while

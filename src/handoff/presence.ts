@@ -34,10 +34,11 @@ export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove">
 export type PresenceReading = "alive" | "stopped" | "untrusted" | "unknown";
 
 /**
- * Whether this server's locks may set `Presence`:
+ * Whether this server's locks may set the `Presence` flag, which tells other servers that a missing heartbeat means a
+ * crash:
  *
- * - `untold`: yes, while heartbeats succeed, but the drivers have not been notified yet.
- * - `told`: yes, and the drivers have been notified.
+ * - `untold`: yes, while heartbeats succeed, but `onBack` has not told the drivers yet.
+ * - `told`: yes, and `onBack` has been called.
  * - `withdrawn`: no, until heartbeats have succeeded for 13 s again.
  * - `stopped`: no, permanently.
  */
@@ -59,7 +60,8 @@ export class Presence {
 	private badAt: number;
 	private lostUntil = -math.huge;
 	/**
-	 * True once `SetAsync` has reported a new key. Only then can its results reveal that MemoryStore has lost its data.
+	 * True once `SetAsync` has reported that the heartbeat's key was new. Until then, this server cannot rely on that
+	 * result to notice that MemoryStore has lost the key, so proving another server's crash takes longer.
 	 */
 	private tellsCreation = false;
 	/** Resolves when the heartbeat in flight has succeeded or failed. */
@@ -128,8 +130,8 @@ export class Presence {
 	}
 
 	/**
-	 * A slow heartbeat can make the scheduler skip the next one. Send an extra one, before the gap forces a rewrite of
-	 * every lock.
+	 * Sends the next heartbeat if the scheduler has not done so on time, as happens after a slow one. After 6 s without
+	 * a heartbeat, every lock would have to be rewritten to clear its `Presence` flag.
 	 */
 	private followUp(sent: number, number: number): void {
 		const { task: taskLibrary, clock } = this.platform;
@@ -149,8 +151,8 @@ export class Presence {
 				logWarning(this.platform, "heartbeat_failing", signed(`${what}: ${answer.error.message}`));
 			}
 			this.isFailing = true;
-			// Retry early. The next regular heartbeat would come just after the 6 s limit, and every lock would have to
-			// be rewritten.
+			// Retry after 1 s. The next regular heartbeat would come just over 6 s after the last successful one, and
+			// by then every lock would have to be rewritten to clear its `Presence` flag.
 			if (this.isBeating()) this.platform.task.delay(HEARTBEAT.retry, () => this.beat());
 			return;
 		}
@@ -162,7 +164,8 @@ export class Presence {
 			if (this.beatAt !== undefined && sent - this.beatAt < HEARTBEAT.lifetime) this.markLost();
 			else this.markBad();
 		} else if (answer.value === "unsure") {
-			// An earlier try may have recreated a lost key, so distrust empty reads for a while.
+			// An earlier try of this heartbeat may have recreated a key that MemoryStore had lost. Other servers'
+			// heartbeats would be lost too, so for a while their absence is not trusted.
 			this.markBad();
 		}
 		this.beatAt = sent;
@@ -173,8 +176,9 @@ export class Presence {
 	}
 
 	/**
-	 * Keeps locks from claiming a heartbeat again for a while. Call this if the server's log could not be reopened
-	 * after a silence, because other servers read a closed log as a crash (rule T4.5). Does not yield.
+	 * If locks have cleared their `Presence` flag, restarts the 13 s before they may set it again. Call this when a
+	 * write of the MemoryStore log has failed: another server may have closed that log meanwhile, and a closed log
+	 * counts as proof of a crash (rule T4.5). Does not yield.
 	 */
 	public stayWithdrawn(): void {
 		if (this.claim === "withdrawn") this.badAt = this.platform.clock();
@@ -191,8 +195,8 @@ export class Presence {
 	}
 
 	/**
-	 * Returns true if heartbeats have just begun to fail, so that locks may still need rewriting to stop claiming a
-	 * heartbeat. Does not yield.
+	 * Returns true if the last heartbeat failed, and one succeeded in the last 13 s. Locks may then still have to be
+	 * rewritten to clear their `Presence` flag. Does not yield.
 	 */
 	public isWithdrawing(): boolean {
 		return this.isFailing && this.platform.clock() - (this.beatAt ?? -math.huge) < HEARTBEAT.trust;
@@ -234,9 +238,9 @@ export class Presence {
 	}
 
 	/**
-	 * Confirms that a server has no heartbeat, with a write that cannot see an outdated copy (rule T4.7). It tries to
-	 * create the key with a lifetime of 0 s. A full MemoryStore rejects only growth, so that error confirms the key's
-	 * absence too. Yields.
+	 * Returns true if server `jobId` has no heartbeat. It checks with an update, which unlike a read cannot see an
+	 * outdated copy (rule T4.7). If the key is absent, the update creates it with a lifetime of 0 s. A full MemoryStore
+	 * rejects only writes that add data, so that error confirms the absence too. Yields.
 	 */
 	public probe(jobId: string): boolean {
 		const { store } = this;
@@ -251,7 +255,8 @@ export class Presence {
 	}
 
 	/**
-	 * Returns true if a copy of Baton 0.2.0 or earlier sends heartbeats under the same JobId. It can miss one. Yields.
+	 * Returns true if a second copy of Baton on this server, of version 0.2.0 or earlier, writes the same heartbeat
+	 * key. False is not certain, since both copies overwrite the key and it is read only twice. Yields.
 	 */
 	public findsRival(): boolean {
 		const isFromOlderCopy = (): boolean => {

@@ -5,7 +5,10 @@ import { WINDOW_SECONDS } from "../util/timing";
 /** `PublishAsync` calls a server may make in a minute: 600, and 240 for each of its players (MessagingService docs). */
 const BASE_PER_MINUTE = 600;
 const PLAYER_PER_MINUTE = 240;
-/** The share of that limit that Baton uses. The game's own messages and the start of Roblox's minute are unknown. */
+/**
+ * The share of MessagingService's limit that Baton uses. It leaves a margin, because Baton cannot count the game's own
+ * messages and does not know when Roblox's minute starts.
+ */
 const SHARE = 0.8;
 
 /**

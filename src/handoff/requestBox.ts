@@ -5,7 +5,7 @@ import { isRequest, RequestMessage } from "./wire";
 
 /** The name of the MemoryStore map for release requests. Its keys are the JobIds of the holders. */
 export const REQUESTS_MAP = "CKRequests";
-/** A box keeps this many of the newest requests, about 10 KB. */
+/** The most release requests that one holder's key keeps, about 10 KB. The oldest are dropped first. */
 const MAX_REQUESTS = 50;
 
 const idOf = ({ R, L }: RequestMessage): string => `${R} ${L}`;

@@ -28,7 +28,10 @@ import { RequestBox } from "./requestBox";
 export class Requests {
 	public readonly box: RequestBox;
 	private readonly hints: HintSender;
-	/** The open requests that named a store without its scope, as `<requester> <key>`. Their reply must do the same. */
+	/**
+	 * The unanswered release requests that named a store without its scope, as servers of 0.1 do. Each is stored as
+	 * `<requester> <key>`, and gets a second reply that also omits the scope.
+	 */
 	private readonly unscopedRequests = new Set<string>();
 	private subscription?: Subscription;
 	private isSubscribing = false;

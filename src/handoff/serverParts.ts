@@ -119,7 +119,7 @@ export class ServerParts {
 		this.drivers.all = [];
 	}
 
-	/** Stops the heartbeat at shutdown. If `nothingCanLand`, also removes the heartbeat and the log. */
+	/** Stops all parts at shutdown. `Handoff.close` documents `nothingCanLand`. */
 	public close(nothingCanLand: boolean): void {
 		if (this.stop()) this.heartbeat.withdraw(nothingCanLand);
 	}

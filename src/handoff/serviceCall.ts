@@ -33,8 +33,8 @@ export interface CallHooks {
 	/** Returns true if a retry can fix this error. By default, every error is retried. */
 	readonly isRetryable?: (reason: string) => boolean;
 	/**
-	 * Returns true if the error comes from a working service, such as a full one. It is not retried, and counts as a
-	 * latency sample.
+	 * Returns true if the service itself rejected the call, as a full MemoryStore does. Such a call is not retried, and
+	 * its duration counts towards the latency that `patience` tracks.
 	 */
 	readonly isRefusal?: (reason: string) => boolean;
 	readonly patience?: Patience;

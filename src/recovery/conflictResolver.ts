@@ -27,15 +27,16 @@ import { LockTakeover } from "./takeover";
 import { reportLegacyLock } from "./takeoverReport";
 import { txTokens } from "./txLock";
 
-/** Ends a request whose caller never gives up. Two minutes of tries with the usual pauses stay below this. */
+/** The most attempts for one request, in case its `pause` never gives up. Two minutes of usual pauses take fewer. */
 const MAX_TRIES = 300;
 
 /**
- * Retries one request for a record, and between attempts resolves what blocked it: an unfinished trade or transaction,
- * a lock left by a failed load, or a missing import. {@link LockTakeover} handles other servers' session locks.
+ * Retries one read or write of a record, and between attempts resolves what blocked it: an unfinished trade or
+ * transaction, a lock left by a failed load, or an old library's data that must be looked up first.
+ * {@link LockTakeover} handles other servers' session locks.
  *
- * Invariant: what it learns applies to one exact lock, trade or transaction. The next attempt uses it only if the
- * record still has that one, so an outdated result never changes a record (rule 6.4).
+ * Invariant: each result, such as a transaction's outcome, applies to one exact lock, trade or transaction. The next
+ * attempt uses it only if the record still has that one, so an outdated result never changes a record (rule 6.4).
  */
 export class ConflictResolver<T extends object> {
 	public readonly takeover: LockTakeover<T>;
@@ -44,12 +45,15 @@ export class ConflictResolver<T extends object> {
 	/** The result of searching the old library's store for data to import. */
 	public elsewhere?: FoundElsewhere;
 	/**
-	 * Identifies a transaction's lock that this server has watched for its whole lifetime, so that the next attempt may
-	 * take it.
+	 * The `Turn` of a transaction lock that has stayed on the record for its whole lifetime, as timed by this server.
+	 * The next attempt may take that lock.
 	 */
 	private expiredTxTurn?: number;
 	private isTimeAsked = false;
-	/** The token of the trade that is being abandoned, once its recovery has failed. */
+	/**
+	 * The token of a trade that could not be recovered, and that the load option `abandonTransaction` names. The next
+	 * attempt removes the record's pointer to that trade's journal, and keeps the record's data.
+	 */
 	private abandons?: string;
 	/** The trade whose outcome was read from its journal, for the next attempt to apply. */
 	private trade?: ReadTrade;
@@ -70,7 +74,10 @@ export class ConflictResolver<T extends object> {
 		return result;
 	}
 
-	/** Call this after a successful write, to report a lock that it has taken. Does not yield. */
+	/**
+	 * Call this after a successful write. If it took another session's lock, emits the metrics and warnings for that.
+	 * Does not yield.
+	 */
 	public reportAdmitted({ took, tookLegacy }: Admitted): void {
 		if (took !== undefined) this.takeover.onTaken(took);
 		if (tookLegacy !== undefined) reportLegacyLock(this.context, this.request.key, tookLegacy);
@@ -99,7 +106,10 @@ export class ConflictResolver<T extends object> {
 		}
 	}
 
-	/** Collects what has been learned so far, as the input for an attempt that starts now. Does not yield. */
+	/**
+	 * Builds the input for the next attempt: this server's identity and clocks, which lock it may take, the holder's
+	 * logged changes, and the trade and transaction outcomes that earlier attempts looked up. Does not yield.
+	 */
 	private knowledge(): Known {
 		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere, takeover } = this;
 		const { silentToken, proof, tail, holds } = takeover.beginTry() ?? {};
@@ -187,7 +197,11 @@ export class ConflictResolver<T extends object> {
 		return step;
 	}
 
-	/** Requests the store's time, once for each request. Returns true if the next try will know it. */
+	/**
+	 * Asks the store for its current time, without which a lock's age is unknown. Does nothing once this request has
+	 * the time or is asking for it. Returns true if the time has just arrived, so that a retry needs no pause. Yields
+	 * unless `asksHolder` is set.
+	 */
 	private learnsTime(): boolean {
 		if (this.isTimeAsked) return false;
 		const { store } = this.context;
@@ -195,8 +209,8 @@ export class ConflictResolver<T extends object> {
 			this.isTimeAsked = store.learnTime();
 			return this.isTimeAsked;
 		}
-		// Do not wait for the time. Most locks have not expired, and their holders should get the release request at
-		// once.
+		// Ask in the background. Most locks have not expired, and waiting for the time would delay the caller's request
+		// to the holder to release the lock.
 		this.isTimeAsked = true;
 		store.platform.task.spawn(() => {
 			this.isTimeAsked = store.learnTime();
@@ -240,8 +254,8 @@ export class ConflictResolver<T extends object> {
 		const ttl = math.min(pending.Expires ?? COMMIT.coordinator, context.isClosing ? COMMIT.closing : math.huge);
 		const now = store.now();
 		const isOld = now !== undefined && updatedTime !== undefined && now - updatedTime > ttl;
-		// Abort only after the timeout. An abort is atomic, but it loses the edits that players made after the
-		// transaction started.
+		// Abort only after the timeout. The transaction's server may still be retrying, and an abort discards the edits
+		// that its players have made since the transaction began.
 		if (request.memory.pendings.secondsOf(pending.Id) >= ttl || isOld) {
 			return markers.decide(pending.Id, "aborted", retry);
 		}
@@ -249,7 +263,9 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/**
-	 * Handles a record that points to a trade's journal. The journal decides the outcome before anyone sees the data.
+	 * Handles a record with an unfinished trade, whose outcome is in the journal that `pointer` names. A `fetch` or
+	 * `peek` only reads that journal. Other callers abort the trade if it is undecided, and write its outcome to the
+	 * record.
 	 */
 	private traded(pointer: unknown, { claim, tail }: Known): Step {
 		const { context, request } = this;
@@ -278,7 +294,8 @@ export class ConflictResolver<T extends object> {
 		const journal = found.value?.value;
 		const { key } = this.request;
 		const entry = isJournal(journal, pointer.Token) ? entryOf(journal, key) : undefined;
-		// The trade may have finished since the record was read. Fail only if the same pointer is found a second time.
+		// Another server may have finished the trade and removed its journal since the record was read. So read the
+		// record again, and fail only if it still points to this journal.
 		if (!isJournal(journal, pointer.Token) || entry === undefined) {
 			const isSame = this.missing === pointer.Token;
 			this.missing = pointer.Token;

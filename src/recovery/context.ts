@@ -27,7 +27,9 @@ export interface RecordContext<T extends object> {
 	readonly saved: (key: string, data: object, userIds?: ReadonlyArray<number>) => void;
 }
 
-/** What is needed in addition to access a record whose lock this server does not hold. */
+/**
+ * Extends {@link RecordContext} with what is needed to load, read or write a record that this server has not locked.
+ */
 export interface ResolverContext<T extends object> extends RecordContext<T> {
 	/** The age in seconds at which a lock without a heartbeat expires, and the margin for differing clocks. */
 	readonly ttlSeconds: number;
@@ -40,8 +42,9 @@ export interface ResolverContext<T extends object> extends RecordContext<T> {
 	/** Returns the id of the user who owns `key`. `userIds` are the record's tags, if known. Does not yield. */
 	readonly userOf: (key: string, userIds?: ReadonlyArray<number>) => number | undefined;
 	/**
-	 * Called with the recovered record after a crash, if its logged changes belong to a week of a weekly leaderboard.
-	 * Does not yield.
+	 * Lets weekly leaderboards recover a player's scores after a crash. Called with the record once the crashed
+	 * server's logged changes are applied, if the log also had the player's week and final scores (`played`). Does not
+	 * yield.
 	 */
 	readonly recovered?: (
 		key: string,
@@ -49,9 +52,9 @@ export interface ResolverContext<T extends object> extends RecordContext<T> {
 		played: PlayedWeek,
 		userIds?: ReadonlyArray<number>,
 	) => void;
-	/** This server's `Handoff`. Undefined while handoff is off. */
+	/** The `Handoff` through which this driver asks other servers to release locks. Undefined while handoff is off. */
 	readonly handoff?: Handoff;
-	/** Reads other servers' heartbeats and logs, even while handoff is off. Undefined outside Roblox. */
+	/** Reads other servers' heartbeats and logs, even while handoff is off. Undefined in the admin CLI. */
 	readonly observer?: Handoff;
 	/** True while the driver is closing, which shortens waits for other servers. */
 	readonly isClosing: boolean;

@@ -1,7 +1,8 @@
 import { Decided, Outcome } from "../record/shape";
 
 /**
- * A decided transaction, with callbacks that tell its coordinator when this record no longer needs the stored outcome.
+ * A transaction's outcome, with callbacks that tell its coordinator when this record no longer needs the marker, the
+ * key in which that outcome is stored.
  */
 interface Noted extends Decided {
 	/** Called when an acknowledged write has applied or dropped the transaction's prepared data. */
@@ -18,7 +19,7 @@ function nobody(): void {}
  * Invariant: every write of the profile applies these decisions, until one that did so is acknowledged (rule 6.3).
  */
 export class Decisions {
-	/** The decisions for a write that begins now. The array is replaced, never changed in place. */
+	/** The outcomes that the profile's next write must apply. The array is replaced, never changed in place. */
 	public noted: ReadonlyArray<Noted> = [];
 
 	/** Adds a decision. Exactly one of the callbacks is called, once. Does not yield. */
@@ -41,8 +42,8 @@ export class Decisions {
 	}
 
 	/**
-	 * Calls every `onGivenUp`, because the profile has closed. The decisions stay, in case it is reacquired. Does not
-	 * yield.
+	 * Calls every `onGivenUp`, because the profile has closed. The outcomes are kept without their callbacks, in case
+	 * this server resumes the session and writes the record again. Does not yield.
 	 */
 	public giveUp(): void {
 		const left = this.noted;

@@ -9,8 +9,8 @@ import { changeJournal } from "./journalStore";
 import { Recovery } from "./recovery";
 
 /**
- * Removes one participant's data, trade ids and user id from a journal, and marks it as settled. The other participant
- * can still finish the trade.
+ * Erases the player with record `key` from a trade's journal: removes their data, trade ids and user id, and notes that
+ * their record no longer needs the journal. The other player's record can still get the trade's outcome.
  *
  * Safe to repeat or apply late: the record that needed this data is gone.
  */

@@ -18,9 +18,11 @@ type Decision =
 	| { readonly write?: undefined; readonly obstacle?: Obstacle };
 
 /**
- * Unlocks a record of the stopped server `jobId` during background cleanup. Like a load, it applies the logged changes
- * and finishes any commit. With `isWanted`, a player is waiting, so the lock need not have expired. Yields. Returns
- * true if that server's lock is gone.
+ * Removes the lock of stopped server `jobId` from a record, for a sweep. Like a load, it stores that server's logged
+ * changes and finishes any trade or transaction. Yields. Returns true if that server's lock is gone.
+ *
+ * The lock must have expired, unless `isWanted` is set because some server needs the record and could not apply
+ * those changes. A new proof that `jobId` has stopped is then enough.
  */
 export function finishRecord<T extends object>(
 	context: ResolverContext<T>,
@@ -42,8 +44,8 @@ export function finishRecord<T extends object>(
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
 		const admission = admissionOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
 		invariant(admission.keep !== "mine" && admission.keep !== "released", "a sweep has no lock");
-		// Leave the lock if this server's `check` rejects the logged changes. No player is waiting, and another version
-		// of the game may accept them.
+		// Leave the lock if this server's `check` rejects the logged changes, since taking it would discard them. A
+		// server with another version of the game may accept them.
 		const refusal = admission.keep === undefined ? admission.took?.refusedTail : undefined;
 		if (refusal !== undefined) return { obstacle: { keep: "invalid", reason: refusal } };
 		return admission.keep !== undefined
@@ -52,13 +54,13 @@ export function finishRecord<T extends object>(
 	};
 	const profile: TailKey = { driver: store.place, key };
 	const tail = tailFor(tails, profile, lock.Token);
-	// If the holder has come back, it has renewed the lock, so the logged changes no longer match the lock's sequence
-	// number.
+	// Check that the lock still has a sequence number for which the changes were logged, or the one that a replay sets.
+	// Any other number means that the holder may be running again and has renewed the lock.
 	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
 	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
 	const life = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
 	const stopWatching = life?.wait(() => {});
-	// Confirm again that the server has stopped, because the cleanup's own proof is several seconds old.
+	// Prove again that the holder has stopped. The sweep's proof is several seconds old, and a proof expires after 3 s.
 	const death = life?.verdict();
 	const proved = typeIs(death, "table") ? { ...evidenceOf(life!, death, lock), isSilentToo: true } : undefined;
 	const resolver = new ConflictResolver(context, {

@@ -18,8 +18,8 @@ export interface JournalEntry {
 export interface Journal {
 	readonly Kind: typeof JOURNAL_KIND;
 	/**
-	 * A GUID that both players' records store with the journal's key, so that an old reference never matches another
-	 * trade's journal.
+	 * A GUID that each player's record stores next to the journal's key. A record's pointer counts only if its token
+	 * matches, so an old pointer never matches another trade's journal.
 	 */
 	readonly Token: string;
 	/** The trade's id. */
@@ -40,7 +40,7 @@ export interface Journal {
 /** The result of a transform of a journal. */
 export type JournalDecision =
 	| { readonly write: Journal }
-	/** No write was needed, or the trade was already decided. `journal` is the stored value. */
+	/** Nothing was written, because the journal already has the change or another decision. `journal` is its value. */
 	| { readonly write?: undefined; readonly keep: "as it is"; readonly journal: Journal }
 	/** The key holds no journal with this token. */
 	| { readonly write?: undefined; readonly keep: "missing" };
@@ -71,12 +71,15 @@ export function entryOf(journal: Journal, key: string): JournalEntry | undefined
 	return typeIs(entry.Seen, "table") ? entry : undefined;
 }
 
-/** Returns true if a participant is settled. A backend may have dropped an empty `Settled` table. Pure. */
+/**
+ * Returns true if the journal notes that the record `key` no longer needs it. `Settled` may be missing, since a backend
+ * may drop an empty table. Pure.
+ */
 export function isSettled(journal: Journal, key: string): boolean {
 	return (journal.Settled as Journal["Settled"] | undefined)?.[key] === true;
 }
 
-/** Whether every participant is settled. Pure. */
+/** Returns true if no participant's record needs the journal any more, so that it can be removed. Pure. */
 export function isAllSettled(journal: Journal): boolean {
 	for (const [key] of pairs(journal.Entries)) {
 		if (!isSettled(journal, key)) return false;
@@ -98,8 +101,9 @@ export function createJournal(value: unknown, journal: Journal): JournalDecision
 }
 
 /**
- * Step 3 of a trade: commits the journal. It must be the one that the acknowledged attempt `made`, and not one
- * recreated by a delayed attempt (rule 5.5). Pure.
+ * Step 3 of a trade: changes the journal to `Committed`, unless it is already decided. `made` is the journal whose
+ * creation was acknowledged. One with another `Try` counts as missing, since a delayed write may have recreated it
+ * after recovery finished the trade (rule 5.5). Pure.
  */
 export function commitJournal(value: unknown, made: Journal): JournalDecision {
 	const isAnew = isJournal(value, made.Token) && value.Try !== made.Try;

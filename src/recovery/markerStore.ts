@@ -19,8 +19,8 @@ export function isOutcome(value: unknown): value is Outcome {
 }
 
 /**
- * Decides a transaction by compare-and-set. The coordinator passes the result of phase one, and any other server
- * `aborted`.
+ * Decides a transaction by compare-and-set: stores `outcome` only if its marker key is still empty. The server that
+ * runs the transaction passes `committed` once all records are prepared, and races with others that pass `aborted`.
  *
  * Safe to repeat or apply late: an existing decision always stays.
  */

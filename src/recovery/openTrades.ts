@@ -2,10 +2,10 @@ import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 
 /**
- * Counts a driver's running commits, so that a shutdown can wait for them.
+ * Counts a driver's sessions that are in a trade, transaction or purchase, so that a shutdown can wait for them.
  *
- * Invariant (rule 3.4): the server removes its heartbeat only if no commit is running and no write of one may still be
- * applied.
+ * Invariant (rule 3.4): a closing server removes its heartbeat only if none of these commits is running, and none has
+ * an unacknowledged write that may still be applied.
  */
 export class OpenTrades {
 	private running = 0;

@@ -28,10 +28,10 @@ export type RecoverDecision =
 	| { readonly write?: undefined; readonly keep: "owned"; readonly lock: StoredLock };
 
 /**
- * Applies a trade's outcome to one record. The same write applies the holder's logged changes and removes its lock, so
- * that no delayed write of that session can follow.
+ * Applies a trade's outcome to one record. The same write applies the lock holder's logged changes and removes the
+ * lock, so that no delayed write of the holder's session can follow.
  *
- * Safe to repeat or apply late: it needs the record's reference to this trade, and removes it.
+ * Safe to repeat or apply late: it writes only if the record points to this trade's journal, and removes that pointer.
  */
 export function recoverParticipant(
 	value: unknown,
@@ -45,7 +45,7 @@ export function recoverParticipant(
 	const owner = ownershipOf(record.Lock, updatedTime, request.claim);
 	if (owner.verdict === "held") return { keep: "owned", lock: owner.lock };
 	const { entry, tail, problemOf } = request;
-	// A committed trade replaces the logged data, so that data need not be validated.
+	// Validate the holder's logged changes only if they are kept. With `entry`, the trade's result replaces them.
 	const { record: newest, took } = withTaken(record, owner, tail, entry === undefined ? problemOf : undefined);
 	const meta: StoredMeta = {
 		...newest.Meta,
@@ -58,18 +58,21 @@ export function recoverParticipant(
 }
 
 /**
- * The result of {@link fencePeer}. `fenced`: the record can no longer be prepared. `points`: it points to the journal,
- * or may. `moved`: it has changed since it was read, so read it again.
+ * The result of {@link fencePeer}. If it writes nothing, `keep` says why:
+ *
+ * - `fenced`: no delayed write can point the record to the journal any more.
+ * - `points`: the record points to the journal, or may, so the journal must stay.
+ * - `moved`: the record has changed since it was read, so read it again.
  */
 export type FenceDecision =
 	{ readonly write: StoredRecord } | { readonly write?: undefined; readonly keep: "fenced" | "points" | "moved" };
 
 /**
- * Blocks a trade partner's record from joining this trade, so that a delayed prepare writes nothing. `seen` is the
- * partner's record as read before this update.
+ * Stores the trade's token in the other player's `Meta.RefusedTransaction`, so that a delayed prepare cannot point that
+ * record to the journal after its removal. `seen` is that record as read before this update.
  *
- * Safe to repeat or apply late: the trade is already decided, and comparing with `seen` keeps this from unblocking a
- * later trade (rule 5.3).
+ * Safe to repeat or apply late: the trade is already decided, and nothing is written if the record has changed since
+ * `seen`, so a late run cannot overwrite the token of a later trade (rule 5.3).
  */
 export function fencePeer(value: unknown, pointer: StoredPointer, seen: unknown): FenceDecision {
 	const shape = shapeOf(value);

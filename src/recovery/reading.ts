@@ -58,7 +58,7 @@ export function readThrough<T extends object>(
 ): Result<Found<T>> {
 	const { store, gate } = context;
 	const { purpose, memory, retry, pause, withTail = purpose === "peek" } = options;
-	// A peek has no retries, so it gets the longest timeout.
+	// A peek does not retry a failed read, so it uses `nobody`, the kind of request with the longest timeout.
 	const waiting = purpose === "peek" ? "nobody" : "caller";
 	const resolver = new ConflictResolver(context, {
 		key,
@@ -82,15 +82,15 @@ export function readThrough<T extends object>(
 				elsewhere,
 				keyInfo: read.value?.info,
 			});
-			// Reads ignore locks, so the record cannot be reported as already locked or released by this caller.
+			// These two results compare the lock with the caller's token, and a read passes none.
 			invariant(admission.keep !== "mine" && admission.keep !== "released", "a reader has no lock");
 			return ok(admission.keep === undefined ? { through: admission } : { obstacle: admission });
 		});
 	const admitted = withTail ? withHolderTail(context, key, admit) : admit();
 	if (!admitted.success) return admitted;
 	const { record, from } = admitted.value;
-	// Only `peek` includes messages of committed transactions. A fetch must match what the next flush will see, and a
-	// flush does not check those.
+	// An inbox message from `ctx.send` may still wait for a transaction that has committed. Only `peek` looks that up
+	// and applies the message. A flush does not, and a fetch must return what the next flush will see.
 	const settled = purpose === "peek" ? withCommittedMessages(context.markers, record) : record;
 	const delivered = context.messages.dataOf(key, settled);
 	if (!delivered.success) return delivered;

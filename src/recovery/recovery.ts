@@ -26,7 +26,7 @@ import {
 import { changeJournal, readRecord, removeJournal } from "./journalStore";
 import { fencePeer, recoverParticipant } from "./participant";
 
-/** The most attempts to block a trade partner's record from a finished trade while its holder keeps writing it. */
+/** How often `isDone` reads the other player's record, if that keeps changing before `fencePeer` can write it. */
 const MAX_READS = 5;
 
 /** The reasons why recovery cannot finish a trade. */
@@ -68,8 +68,8 @@ export class Recovery {
 	}
 
 	/**
-	 * Returns an identity that may take only expired locks, for callers that pass none. Yields if it has to request the
-	 * store's time.
+	 * Returns the default `claim` for {@link resolve}, which may take a lock only if it has expired. Yields if it has
+	 * to request the store's time.
 	 */
 	private byAge(): Claim {
 		const { store, ttlSeconds } = this;
@@ -93,13 +93,14 @@ export class Recovery {
 	}
 
 	/**
-	 * Finishes the trade that `pending` points to, for the record `key`. Returns the lock that it took, if any. Yields.
-	 * Errors: `recovery_failed` with a {@link RecoveryReason} in its message, `roblox`.
+	 * Finishes a trade for the record `key`: aborts it if it is undecided, and writes its outcome to the record.
+	 * `pending` is the record's pointer to the trade's journal. Returns the lock that it took, if any. Yields. Errors:
+	 * `recovery_failed` with a {@link RecoveryReason} in its message, `roblox`.
 	 *
-	 * @param claim Decides which locks may be taken.
+	 * @param claim Decides which locks may be taken. By default, only expired ones.
 	 * @param tail The unsaved changes of the lock's holder.
-	 * @param problemOf Checks that the record would load with that tail.
-	 * @param isProved Replaces `claim.holds`.
+	 * @param problemOf Returns why the record would not load with those changes, in which case they are dropped.
+	 * @param isProved Returns false once the lock's holder may be running again. Replaces `claim.holds`.
 	 */
 	public resolve(
 		key: string,
@@ -133,8 +134,8 @@ export class Recovery {
 	}
 
 	/**
-	 * Marks the record `participant` as settled in the journal, and removes the journal once all records are. If this
-	 * fails, the journal stays behind, which is harmless. Yields.
+	 * Notes in the journal that the record `participant` has the trade's outcome, and removes the journal once no
+	 * record needs it. If this fails, the journal stays behind, which is harmless. Yields.
 	 */
 	public acknowledge(journalKey: string, token: string, participant: string): void {
 		this.acknowledgeAll(journalKey, token, [participant]);

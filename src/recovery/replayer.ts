@@ -17,18 +17,18 @@ import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
 import { ReplayResult, Hindrance, Takeover } from "./takeoverPlan";
 
-/** A crashed server's logged data for a late commit, with the evidence that the server has stopped. */
+/** The input of a replay: the redo record from a crashed server's log, and the permission to take its locks. */
 type Case = Takeover & { readonly redo: RedoRecord };
 
-/** The retry policy for each step. It lasts longer than one request's timeout, so that a slow request is retried. */
+/** The retry policy for each read or write of a replay. It outlasts one request's timeout, so a slow one is retried. */
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Applies *redo records*: the latest data of a late commit's players, which a crashed server left in its log. Each is
- * stored in one transaction.
+ * Stores *redo records*. If a trade, transaction or purchase takes over 5 s, its server logs the participants' latest
+ * data as a redo record. After a crash, a *replay* writes that data to all their records in one new transaction.
  *
- * Invariants: any number of servers may replay the same one at once, and it commits only after every participant is
- * prepared. A replay never aborts it. Only a load that gives up on it does (rule E18).
+ * Invariants: any number of servers may replay the same redo record at once, and the transaction commits only after
+ * every record is prepared. A replay never aborts it. Only a server that gives up on it to take a lock does (rule E18).
  */
 export class Replayer {
 	/** This server's drivers, by their store's name and scope. */
@@ -39,8 +39,8 @@ export class Replayer {
 	public constructor(private readonly platform: Platform) {}
 
 	/**
-	 * Stores the data that a crashed server logged for a late commit. Yields until that has committed or aborted, or
-	 * this server cannot finish it now. A failing step is retried for 15 s.
+	 * Writes the data of `found.redo` to all its participants' records, in one transaction. Yields until that has
+	 * committed or aborted, or this server cannot finish it now. A failing request is retried for 15 s.
 	 */
 	public replay(found: Case, markers: MarkerStore): ReplayResult {
 		const { id } = found.redo;
@@ -60,8 +60,8 @@ export class Replayer {
 
 	private decide(found: Case, markers: MarkerStore): ReplayResult {
 		const { id, participants } = found.redo;
-		// Read the replay's outcome first. If the store of outcomes is down, preparing the records would block them
-		// until it recovers.
+		// Another server may have finished this replay, so read its marker first. This also tests the marker store: if
+		// that is down, prepared records would stay blocked until it recovers.
 		const known = this.tried(() => markers.read(id));
 		if (!known.success) return "failing";
 		if (known.value !== undefined) return known.value;
@@ -84,7 +84,11 @@ export class Replayer {
 		return decided.success ? decided.value : "failing";
 	}
 
-	/** Prepares one participant's record, after resolving the old commit that it may still carry. Yields. */
+	/**
+	 * Writes one participant's data from the redo record to its record, as `Pending`. If the record still has the
+	 * crashed server's unfinished trade or transaction, this decides that first, and calls itself with the outcome in
+	 * `old`. Yields.
+	 */
 	private prepare(
 		found: Case,
 		driver: string,
@@ -95,8 +99,8 @@ export class Replayer {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
 		const { redo, proof, holds } = found;
-		// A lock that was taken after an ignored request does not prove a crash, so the holder's other locks must have
-		// expired.
+		// A proof with `isOverdue` shows only that the holder ignored a drop-in's release request. Without proof of a
+		// crash, this participant's lock may be taken only if it has expired.
 		const isStopped = proof !== undefined && proof.isOverdue !== true;
 		if (!isStopped && store.backend.hasStoreTime) store.learnTime();
 		const claim = { ...claimOf(context, ""), asksPresence: true, holds };
@@ -127,8 +131,8 @@ export class Replayer {
 			if (!outcome.success) return "failing";
 			return this.prepare(found, driver, key, tail, { decided: [{ id: report.id, outcome: outcome.value }] });
 		}
-		// The record points to a trade's journal. Abort that if it is undecided, and apply its outcome in the prepare
-		// (rule E22).
+		// The record points to the journal of an unfinished trade. Abort the trade if it is undecided, and prepare
+		// again, so that the same write applies its outcome (rule E22).
 		const { pointer } = report;
 		if (!isPointer(pointer)) return "never";
 		const recovery = new Recovery(store);

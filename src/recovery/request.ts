@@ -40,7 +40,7 @@ export class KeyMemory {
 export interface NextTry {
 	/** What blocked the last try. Undefined if its request failed. */
 	readonly obstacle: Obstacle | undefined;
-	/** True if the resolver has learned or removed something, so the next try needs no delay. */
+	/** True if the next try needs no delay, for example because the blocking transaction's outcome is now known. */
 	readonly atOnce: boolean;
 }
 
@@ -58,8 +58,8 @@ export interface ResolveRequest {
 	/** The calling operation. Its deadline limits how long to wait for the log of a server whose lock has expired. */
 	readonly operation?: Operation;
 	/**
-	 * Returns an earlier deadline for checking whether `lock`'s holder is alive, on the platform's clock, or `skip` if
-	 * there is no time. Does not yield.
+	 * Limits how long to check the heartbeat of an expired `lock`'s holder. Returns a deadline on the platform's clock,
+	 * `skip` to omit the check, or undefined to use the operation's deadline. Does not yield.
 	 */
 	readonly watchDeadline?: (lock: StoredLock) => number | "skip" | undefined;
 	/** True if the caller itself asks the holder of a session lock to release it. */
@@ -70,7 +70,10 @@ export interface ResolveRequest {
 	readonly pause: (why: BatonError, next: NextTry) => BatonError | undefined;
 }
 
-/** What to do after a blocked attempt: fail, or try `again`. The error is returned if the caller then gives up. */
+/**
+ * What to do after a blocked attempt: return the error `failed`, or retry, with no delay if `atOnce`. `again` is the
+ * error to return if there is no further attempt.
+ */
 export type Step = { readonly failed: BatonError } | { readonly again: BatonError; readonly atOnce: boolean };
 
 /** What one attempt knows about the record's lock and unfinished commits. Pass it to `admissionOf`. */

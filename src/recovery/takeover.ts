@@ -18,27 +18,27 @@ import { reportTakenLock } from "./takeoverReport";
 
 /**
  * Takes another server's session lock for one request. Loads, lockless writes, sweeps and drop-ins all use it, through
- * their `ConflictResolver`. It does the I/O for the decisions of `nextStep`.
+ * their `ConflictResolver`. `nextStep` chooses each step, and this class performs it.
  *
- * Invariants: a lock is taken only while the `Evidence` that allows it is valid (rules 2.3 and 3.3), in the same write
- * that applies the holder's logged changes (rule T4.3), and after any redo record in that log has been replayed or
- * abandoned (rule E18).
+ * Invariants: a lock is taken only while the `Evidence` that allows it is valid (rules 2.3 and 3.3), and in the same
+ * write that applies the holder's logged changes (rule T4.3). If the log has a redo record, the data of a slow commit's
+ * players, that is first stored by `Replayer` or abandoned (rule E18).
  */
 export class LockTakeover<T extends object> {
 	/**
-	 * True while logged changes that this server's `check` rejects are still left for another version of the game to
-	 * apply (rule T4.4).
+	 * While true, the lock is not taken if this server's `check` rejects the holder's logged changes, since another
+	 * version of the game may accept them. Turns false ten minutes after the first rejection (rule T4.4).
 	 */
 	public sparesTail = true;
 	/**
 	 * For an expired lock: the evidence that its holder has no heartbeat, and the function that stops polling for one.
 	 */
 	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
-	/** The last redo record that was replayed or abandoned, so that later attempts skip it. */
+	/** The redo record that `prepare` last stored or gave up on, and the result, so that later attempts skip it. */
 	private replayed?: { readonly id: string; readonly result: ReplayResult };
 	/**
-	 * The takeover that the last attempt sent. If that attempt took the lock but its response was lost, the next one
-	 * still has to report what was recovered.
+	 * The last result of `beginTry` that allowed taking a lock. It is kept for `onTaken`, because an attempt may take
+	 * the lock and lose its response, so that only a later attempt reports the recovered changes.
 	 */
 	private lastUsed?: Takeover;
 	private readonly profile: TailKey;
@@ -54,8 +54,8 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * If the holder logged a late commit, yields to replay it. Returns how to proceed if the lock must not be taken
-	 * yet.
+	 * Call this before each attempt. If the holder's log has a redo record for this profile, yields to store it.
+	 * Returns undefined if the attempt may go ahead, or else whether to retry or fail.
 	 */
 	public prepare(): Step | undefined {
 		const { store, markers } = this.context;
@@ -96,8 +96,8 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * Call this when an attempt's request has failed. The whole store may be down, and a failed replay must then not be
-	 * treated as final.
+	 * Call this when an attempt's request has failed. If the replay of a redo record had failed too, the next attempt
+	 * repeats it instead of abandoning that data, since both failures may come from one outage.
 	 */
 	public onStoreFailed(): void {
 		if (this.replayed?.result === "failing") this.replayed = undefined;
@@ -123,8 +123,8 @@ export class LockTakeover<T extends object> {
 				if (nextStep({ taker: this.taker, redo, canProve: lock.Presence }) === "prove") this.prove(lock, watch);
 				return { again, atOnce: true };
 			}
-			// The lock may have been left by a running server's failed load. A hint makes that server clear it, and
-			// kicks no player.
+			// The holder is running, so a failed load there may have left this lock behind. An inbox hint makes the
+			// holder remove such a lock, and unlike a release request it kicks no player.
 			if (asksHolder !== true)
 				store.platform.task.spawn(() => observer.hint(store.place, key, lock.JobId, lock.Token, false));
 		}
@@ -148,7 +148,7 @@ export class LockTakeover<T extends object> {
 		const why = refusedTail(this.context.store.name, this.request.key, reason, left.value);
 		this.sparesTail = left.value > 0;
 		if (!this.sparesTail) return { again: why, atOnce: true };
-		// A lockless write keeps its edits and tries again later.
+		// Only a load fails. A lockless write retries, so that its edits are not lost.
 		return this.taker === "load" ? { failed: why } : { again: why, atOnce: false };
 	}
 
@@ -177,7 +177,7 @@ export class LockTakeover<T extends object> {
 	private prove(lock: StoredLock, watch: LifeWatch): void {
 		const { operation } = this.request;
 		const stop = watch.wait(() => {});
-		// Limit the wait for proof of a crash to 15 s after the load's deadline (rule T4.6).
+		// Wait up to 15 s, less the time by which the operation is already past its deadline (rule T4.6).
 		const death = watch.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
 		if (death === "alive") this.stop();
 		if (death === "alive" || !isFresh(death, this.context.store.platform.clock())) return stop();
@@ -186,19 +186,20 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * Returns the seconds until a redo record that this server cannot replay may be abandoned, out of `seconds` in
-	 * total. Yields. Errors: `roblox`.
+	 * Gives other servers `seconds` to store a redo record that this server could not. Returns the seconds that are
+	 * left, after which its data may be abandoned. Yields. Errors: `roblox`.
 	 */
 	private graceOf({ proof, silentToken }: Takeover, { jobId }: RedoRecord, seconds: number): Result<number> {
 		const left = this.leaveToOthers(jobId, proof?.token ?? silentToken!, seconds);
-		// The timer is stored in a DataStore. If that is down, do not lock out players whose records are on another
-		// backend.
+		// The start of this wait is stored in a DataStore. If that fails and the records are on another backend, skip
+		// the wait, so that a DataStore outage does not lock those players out.
 		return left.success || this.context.store.traits.isDataStore ? left : ok(0);
 	}
 
 	/**
-	 * Gives other servers `seconds` to recover logged changes that this one cannot, counted from the first call on any
-	 * server, and asks them to try. Yields. Returns the seconds that are left. Errors: `roblox`.
+	 * Gives other servers `seconds` to recover the changes that server `jobId` logged under lock `token`, and makes
+	 * their sweeps try. The time counts from the first such call on any server, which is noted in the spill log of
+	 * `jobId`. Yields. Returns the seconds that are left. Errors: `roblox`.
 	 */
 	private leaveToOthers(jobId: string, token: string, seconds: number): Result<number> {
 		const { peers, sweep } = this.server();

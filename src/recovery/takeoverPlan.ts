@@ -28,45 +28,51 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
 }
 
 /**
- * The reason why a replay did not decide a redo record:
+ * The reason why a crashed server's redo record, the logged data of a slow commit's players, could not be stored:
  *
- * - `never`: no server can apply it any more, for example because one of its locks was taken.
+ * - `never`: no server can store it any more, for example because a participant's lock was taken.
  * - `notHere`: this server lacks the driver of a participant.
  * - `failing`: a request keeps failing, or a participant's lock cannot be taken yet.
- * - `lapsed`: the server that wrote it may be back.
+ * - `lapsed`: the server that logged it may be running again.
  * - `refusal`: this version of the game rejects a participant's data, for the given reason.
  */
 export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
-/** The result of replaying a crashed server's late commit: its outcome, or why it has none yet. */
+/** The result of `Replayer.replay`: the outcome of the transaction that stores a redo record, or why it has none. */
 export type ReplayResult = Outcome | Hindrance;
 
 /** What is known about one attempt to take a lock. */
 export interface TakeoverProgress {
 	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
 	readonly taker: "load" | "write" | "sweep";
-	/** Whether the holder's log has a late commit to replay for this profile, and how the last replay ended. */
+	/**
+	 * `absent` if the holder's log has no redo record for this profile, `untried` if this server has not tried to store
+	 * it yet, and otherwise the result of the last try.
+	 */
 	readonly redo: "absent" | "untried" | ReplayResult;
-	/** True if the holder is only known to be silent, and its heartbeats could prove that it has stopped. */
+	/** True if the lock has only expired, but has the `Presence` flag, so that missing heartbeats can prove a crash. */
 	readonly canProve?: boolean;
 	/**
-	 * Seconds until a commit that this server cannot replay may be abandoned. `unknown` if that timer could not be
-	 * read.
+	 * After this server has failed to store the redo record: the seconds that other servers still have to store it,
+	 * before its data may be abandoned. `unknown` if that time could not be read, and undefined until it is requested.
 	 */
 	readonly grace?: number | "unknown";
-	/** True if `redo` is the result of the final replay, made after the time for other servers to try has run out. */
+	/**
+	 * True if this server has tried once more to store the redo record after `grace` reached 0. `redo` is the result.
+	 */
 	readonly isLastTry?: boolean;
 	/** True if the caller's deadline has passed. */
 	readonly isOutOfTime?: boolean;
 }
 
 /**
- * The next step of a takeover. A *redo record* in the holder's log has the data of a commit that it could not finish.
+ * The next step in taking a lock. The holder's log may have a *redo record*: the latest data of the players in a commit
+ * that it could not finish. That data should be stored for all of them before one of their locks is taken.
  *
- * - `prove`: wait for proof that the holder has stopped, since the other participants' locks may not have expired.
+ * - `prove`: wait for proof that the holder has stopped, since the other players' locks may not have expired.
  * - `replay`: store the redo record.
- * - `readGrace`: start or read the timer that gives other servers time to replay it.
- * - `take`: take the lock, which abandons a redo record that is still undecided.
+ * - `readGrace`: start or read the timer that gives other servers time to store it, after this one has failed.
+ * - `take`: take the lock. A redo record that is not stored by then is abandoned.
  * - `retry` and `fail`: leave the lock alone, and try again after a pause or return an error.
  */
 export type TakeoverStep = "prove" | "replay" | "readGrace" | "take" | "retry" | "fail";
@@ -78,16 +84,18 @@ export function nextStep({ taker, redo, canProve, grace, isLastTry, isOutOfTime 
 	invariant(isLastTry !== true || grace === 0, "the last replay follows the grace period (rule E18)");
 	if (redo === "untried") return canProve === true ? "prove" : "replay";
 	if (redo === "absent" || redo === "committed" || redo === "aborted" || redo === "never") return "take";
-	// No player is waiting for background cleanup, so it never abandons a commit that another server or a later attempt
-	// could store.
+	// Keep the redo record if its server may be running again. A sweep keeps it too: no player waits for a sweep, and
+	// another server or a later attempt may still store it.
 	if (redo === "lapsed" || taker === "sweep") return "retry";
-	// A place that lacks a driver may be the game's only entrance, so its players cannot wait for another place.
+	// This server lacks a participant's driver. A load gives up the redo record at once, because this place may be the
+	// game's only entrance, so that the player could never reach a server that has the driver.
 	if (redo === "notHere" && taker === "load") return "take";
 	if (grace === undefined) return "readGrace";
-	// Replay once more before giving up. The earlier failure may have been an outage, and reading the timer shows that
-	// the store works again.
+	// The time for other servers is up. If requests had been failing, try the redo record once more before abandoning
+	// it: that may have been an outage, and reading `grace` has just shown that the store works.
 	if (grace === 0) return redo === "failing" && isLastTry !== true ? "replay" : "take";
-	// This server would reject the data on every try, so a load fails at once. A write keeps its edits and comes back.
+	// If this version of the game rejects the data (`refusal`), retrying cannot help, so a load fails at once. A
+	// lockless write retries, to keep its edits. In all other cases, retry until the caller's deadline.
 	const givesUp = grace !== "unknown" && typeIs(redo, "table") ? taker === "load" : isOutOfTime === true;
 	return givesUp ? "fail" : "retry";
 }

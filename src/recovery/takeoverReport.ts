@@ -11,7 +11,10 @@ import { ResolverContext } from "./context";
 import { ResolveRequest } from "./request";
 import { Takeover } from "./takeoverPlan";
 
-/** Emits the metrics and warnings for a lock that a write has taken, and schedules the cleanup of its log. Does not yield. */
+/**
+ * Emits the metrics and warnings for a lock that a write has taken, and schedules the cleanup of its holder's log. Does
+ * not yield.
+ */
 export function reportTakenLock<T extends object>(
 	context: ResolverContext<T>,
 	{ key, userIds, memory }: ResolveRequest,
@@ -34,14 +37,16 @@ export function reportTakenLock<T extends object>(
 			subject,
 		);
 	}
-	// Also check the record's own prepared data, which shows an abandoned replay even if the log is gone.
+	// Warn if the holder had logged a redo record for this profile and it was not stored. Even if the log is gone, an
+	// unfinished replay shows in the transaction outcomes that this request has looked up.
 	const decided = memory.decisions.noted.filter(({ id }) => isRedoOf(id, lock.JobId));
 	const hadRedo = (redo !== undefined || !decided.isEmpty()) && (lock.Seq === FENCED_SEQ || countsFor(tail?.N, lock));
 	if (hadRedo && decided.every(({ outcome }) => outcome !== "committed")) {
 		metric("edits.dropped", 1);
 		logWarning(store.platform, "edits_dropped", droppedRedo(store.name, key, lock.JobId), subject);
 	}
-	// No progress is at stake with this server's own lock, a released lock or a transaction's lock.
+	// The remaining warning is about a lost session. It does not apply to a lock left by this server's failed load, a
+	// lock that its holder released in its log, or a transaction's lock.
 	if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
 	const staleBy =
 		proof?.isOverdue === true

@@ -5,14 +5,14 @@ import { TailSlot } from "./slots";
 // them.
 
 /**
- * The size limits of the log in MemoryStore. A value there holds 32 KB, and each player adds 1.2 KB to the game's
- * quota.
+ * The size limits of the primary log, in total and for each player. A MemoryStore value holds 32 KB, and each player
+ * adds 1.2 KB to the game's MemoryStore quota.
  */
 const PRIMARY_BYTES = 30000;
 const PLAYER_BYTES = 1000;
 /**
- * While the spill log works, larger servers keep their primary log within these lower limits. That leaves half of the
- * MemoryStore quota to the game.
+ * A lower size limit for the primary log, as a base plus an amount for each player. It applies while a larger log can
+ * go to the DataStore instead, and leaves about half of a large server's MemoryStore quota to the game.
  */
 const THRIFTY_SERVER_BYTES = 2000;
 const THRIFTY_PLAYER_BYTES = 600;
@@ -20,8 +20,8 @@ const THRIFTY_PLAYER_BYTES = 600;
 const FULL_SHARE = 0.8;
 
 /**
- * The rate and burst size, in bytes, for writing the log to its DataStore key. A key accepts 4 MB a minute, and enough
- * must remain for another server to close that log.
+ * The rate and burst size, in bytes, for writing the log to its DataStore key. A key accepts 4 MB of writes a minute.
+ * After a crash, another server must rewrite the key to close the log, so some of that quota stays unused.
  */
 const SPILL_BYTES_A_SECOND = 50 * 1024;
 export const MAX_SPILL_BYTES = 500000;
@@ -33,14 +33,14 @@ export const STEADY_SPILL_BYTES = 150 * 1024;
 const TARGET_SPILL_BYTES = 120 * 1024;
 
 /**
- * The DataStore writes a minute that it costs to log there with every heartbeat. Up to `AVOIDING_WRITES` saves a minute
- * are made to avoid that.
+ * Writing the log to the DataStore with every heartbeat costs `SPILL_WRITES` requests a minute. Up to `AVOIDING_WRITES`
+ * a minute are spent on saving profiles early instead, if that makes the log fit into MemoryStore.
  */
 const SPILL_WRITES = 20;
 const AVOIDING_WRITES = 24;
 /**
- * Saves per player and minute that may be spent on shrinking the log. `CATCH_UP_WRITES` applies while the log cannot
- * keep up. Each player adds 20 to the write quota.
+ * The early saves per player and minute that may be made to shrink a log that does not fit into MemoryStore.
+ * `CATCH_UP_WRITES` applies above `BEHIND_BYTES`. Each player adds 20 writes a minute to the DataStore quota.
  */
 const STEADY_WRITES = 2.2;
 const CATCH_UP_WRITES = 8;
@@ -49,13 +49,14 @@ const CATCH_UP_WRITES = 8;
  * server's 500 web requests.
  */
 const HTTP_WRITES = 120;
-/** The spill log counts as falling behind above this size, since the key's quota then allows a write only every 4 s. */
+/** A log above this size can be written to the DataStore at most every 4 s, so more early saves are allowed. */
 const BEHIND_BYTES = 4 * SPILL_BYTES_A_SECOND;
 /** The most bytes a minute that the saves which shrink the log may write to one record. */
 const RECORD_BYTES = 1024 * 1024;
 
 /**
- * Returns the most bytes that a server's primary log may use. It may use more while the spill log is unavailable. Pure.
+ * Returns the most bytes that a server's log may use in MemoryStore. The limit can be higher with `isSpillDown`, since
+ * a larger log then cannot go to the DataStore instead. Pure.
  */
 export function roomFor(players: number, isSpillDown: boolean): number {
 	const max = math.min(PRIMARY_BYTES, players * PLAYER_BYTES);
@@ -66,7 +67,7 @@ export function roomFor(players: number, isSpillDown: boolean): number {
  * Limits the DataStore writes that the write-ahead log causes: writes of the log itself, and early saves that shrink
  * it. No method yields.
  *
- * Invariant: it only delays log generations and starts saves, so a wrong decision costs quota or time but no data.
+ * Invariant: it only delays log writes and starts saves, so a wrong decision costs quota or time but no data.
  */
 export class WriteBudget {
 	/** True if a driver saves over HTTP, which has a lower request limit. */
@@ -85,8 +86,8 @@ export class WriteBudget {
 	}
 
 	/**
-	 * Returns the seconds until a server with one player may write its spill log or save early again. Zero or less
-	 * means now.
+	 * For a server with one player: returns the seconds until it may write the log to the DataStore or save early
+	 * again. The two share one rate limit. Zero or less means now.
 	 */
 	public loneDelay(): number {
 		const { writes } = this;
@@ -113,8 +114,8 @@ export class WriteBudget {
 	}
 
 	/**
-	 * Restores enough budget for two spill log writes of `bytes`. Call this when the writes that used it up have
-	 * failed.
+	 * Lets the spill log be written twice with `bytes` each, without waiting for its rate limit. Call this after an
+	 * outage, in which failed writes have used up that limit.
 	 */
 	public refund(bytes: number): void {
 		this.emptyAt = math.min(this.emptyAt, this.clock() - 2 * (bytes / SPILL_BYTES_A_SECOND));
@@ -155,8 +156,8 @@ export class WriteBudget {
 		};
 		const avoiding = pick(fitting, AVOIDING_WRITES - used);
 		const steady = players * STEADY_WRITES;
-		// Spread the saves over the heartbeats of a minute. Otherwise all profiles' unsaved changes would grow large
-		// again at the same time.
+		// Unless the log is above `BEHIND_BYTES`, allow only one heartbeat's share of the minute's saves. Profiles that
+		// are saved at the same time would all have large unsaved changes again at the same time.
 		const allowed = isBehind
 			? SPILL_WRITES + players * CATCH_UP_WRITES - used
 			: math.min(steady - used, math.ceil(steady / SPILL_WRITES));

@@ -9,7 +9,7 @@ export type LogStore = "primary" | "spill";
 
 /** The input of {@link chooseStore}. */
 export interface StoreFacts {
-	/** The size of the log generation in bytes. `room` is the most that MemoryStore may take. */
+	/** The size of the log to be written. `room` is its size limit in MemoryStore. Both are in bytes. */
 	readonly bytes: number;
 	readonly room: number;
 	/** True if MemoryStore has failed recently, and the log may be written to the DataStore instead (rule T5.8). */
@@ -34,29 +34,30 @@ export function chooseStore({ bytes, room, isFailingOver, isSpillDown, isBeating
 export interface SpillFacts {
 	readonly bytes: number;
 	/**
-	 * How many of the log's bytes belong to migrated profiles, and will be gone once their running first save succeeds.
+	 * How many of `bytes` hold the data of profiles that were just migrated and are being saved. Those bytes leave the
+	 * log once the saves succeed.
 	 */
 	readonly migratingBytes: number;
 	readonly players: number;
 	/**
-	 * False if heartbeats fail and this server may not use the spill log without first saying so in MemoryStore (rule
-	 * T5.4).
+	 * False if heartbeats are failing, and this server must note in MemoryStore that it has a spill log before it may
+	 * write one. That applies to servers with a backend other than DataStores (rule T5.4).
 	 */
 	readonly isAllowed: boolean;
 	readonly isFailingOver: boolean;
-	/** True if a save waits for this log generation, or if the save that was meant to replace it is overdue. */
+	/** True if a save waits for this log write, or if a save that was started in place of it is taking too long. */
 	readonly isUrgent: boolean;
-	/** The number of failed log generations in a row. */
+	/** The number of log writes that have failed in a row. */
 	readonly failures: number;
-	/** False once the log has been behind for 10 s. */
+	/** False once the log has lacked recent changes for 10 s. */
 	readonly isCovered: boolean;
-	/** True if only one profile has changed, so that saving it could replace this log generation. */
+	/** True if only one profile has changed, and it may be saved to its record instead of writing the log. */
 	readonly canSaveDirectly: boolean;
 	/** Seconds until each of the limits of `WriteBudget` allows the write. */
 	readonly delays: { readonly failover: number; readonly lone: number; readonly spill: number };
 }
 
-/** What to do with a log generation that is meant for the spill log. */
+/** Whether to write the log to the DataStore now, save the only changed profile instead, wait, or give up. */
 export type SpillPlan =
 	| { readonly kind: "write" }
 	| { readonly kind: "saveDirectly" }
@@ -64,8 +65,8 @@ export type SpillPlan =
 			readonly kind: "postponed";
 			readonly seconds: number;
 			/**
-			 * If true, waiting saves do not schedule an earlier log write, since the budget would not allow that one
-			 * either.
+			 * If true, a save that waits for the log does not schedule a write before `seconds` have passed, since that
+			 * write would be postponed too.
 			 */
 			readonly isAwaited?: boolean;
 			/** True if the players' unsaved changes are too large for the spill log to be written every 3 s. */
@@ -81,8 +82,8 @@ export function planSpill(facts: SpillFacts): SpillPlan {
 	const { bytes, delays, isUrgent } = facts;
 	if (!facts.isAllowed) return { kind: "failed", cause: "heartbeat" };
 	if (!isUrgent && facts.isFailingOver) {
-		// Only the first retry of a failed log write skips the rate limit, since the failures may come from the write
-		// quota itself.
+		// While MemoryStore fails, small servers write the spill log less often. The first retry after a failed write
+		// is exempt. Later ones are not, since the failures may come from the DataStore's write quota.
 		if (facts.failures !== 1 && delays.failover > MOMENT_SECONDS)
 			return { kind: "postponed", seconds: delays.failover };
 	} else if (!isUrgent && facts.players === 1) {

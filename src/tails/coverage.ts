@@ -37,7 +37,10 @@ const WARNINGS = {
 	slow: ["log_slow", "a save went ahead of the other players' changes, so a crash just now could have torn a gift"],
 } as const;
 
-/** The reason why recent changes are missing from the log. `Presence` has its own warning for `heartbeat`. */
+/**
+ * The reason why recent changes are missing from the log. `heartbeat` has no warning here, because the class `Presence`
+ * already warns about failed heartbeats.
+ */
 export type GapCause = keyof typeof WARNINGS | "heartbeat";
 
 /** Why a write of the log failed or was skipped. */
@@ -46,28 +49,28 @@ export interface Failure {
 	readonly detail?: string;
 }
 
-/** The state of the log at one moment, as far as it decides about warnings. */
+/** The current state of the log, which {@link Coverage} reads to decide whether to warn. */
 export interface LogStatus {
 	/** False while no driver uses the log. */
 	readonly isEnabled: boolean;
 	readonly isStopped: boolean;
 	/** True while a write to either of the log's stores is in flight. */
 	readonly isWriting: boolean;
-	/** The store to which a log generation was sent and not acknowledged, if there is one. */
+	/** The store to which the log was sent, if that write has not been acknowledged. */
 	readonly inDoubt?: LogStore;
 }
 
 /**
  * Tracks whether the write-ahead log keeps up with the players' changes, and decides when to warn. No method yields.
  *
- * Invariant: while log generations fail or hang, a warning comes with the second failure in a row, or once the last
+ * Invariant: while log writes fail or hang, a warning comes with the second failure in a row, or once the last
  * successful write is 9.5 s old. Each cause warns at most once in `TAILS.warning` seconds, but always counts in the
- * metric (rule T5.8).
+ * metric `tails.uncovered` (rule T5.8).
  */
 export class Coverage {
 	/** The number of failed log generations since the last successful one. */
 	public failures = 0;
-	/** When the last log write that protected all changes began, and the last failure since then. */
+	/** The start time that was last passed to `onCovered`, and the latest failure of a log write since then. */
 	private covered: { readonly at: number; failure?: Failure };
 	private behindSince?: number;
 	private readonly warnedAt = new Map<GapCause, number>();
@@ -86,7 +89,8 @@ export class Coverage {
 	}
 
 	/**
-	 * Call this when the log write that began at `roundAt` has stored all changes, or was replaced by a save of them.
+	 * Call this when the log write that began at `roundAt` has left the log with all changes (`isStored`), or has
+	 * started a save of the only changed profile instead.
 	 */
 	public onCovered(roundAt: number, isStored: boolean): void {
 		if (isStored) this.failures = 0;
@@ -102,8 +106,8 @@ export class Coverage {
 	/** Warns if the log write that began at `roundAt` hangs. Its failure would otherwise be reported too late. */
 	public watchRound(roundAt: number): void {
 		const { platform, covered } = this;
-		// After a server freeze or a failed heartbeat the log is already old, so give this write one heartbeat period
-		// before warning.
+		// Warn once the last successful write is 9.5 s old. After a server freeze or a failed heartbeat it may be that
+		// old already, so give this write at least one heartbeat period.
 		const at = math.max(covered.at + TAILS.lasting, roundAt + HEARTBEAT.period);
 		platform.task.delay(at - platform.clock(), () => {
 			const { isStopped, isWriting, inDoubt } = this.status();
@@ -118,22 +122,23 @@ export class Coverage {
 	}
 
 	/**
-	 * Warns if the follow-up write to the log's other store hangs. Nothing else would notice, since the next log write
-	 * waits for it.
+	 * Call this before the extra MemoryStore write that can follow a write of the spill log. Warns if it hangs, since
+	 * the next log write waits for it and so would never report a failure of its own.
 	 */
 	public watchRefresh(roundAt: number): void {
 		if (this.covered.at === roundAt) this.watchRound(roundAt);
 	}
 
 	/**
-	 * Warns that a save has stopped waiting for the log in `store` after `seconds`, and is sent before the log has its
-	 * data.
+	 * Warns that a save has waited `seconds` for the log write to `store`, and is now sent before the log has its data.
 	 */
 	public reportSaveAhead(store: LogStore, seconds: number): void {
 		this.report("slow", `the ${CAUSES[store]} did not take them within ${math.round(seconds * 10) / 10} s`);
 	}
 
-	/** Returns false once the log has been behind for 10 s. Profiles are then saved every minute (rule T3.4). */
+	/**
+	 * Returns false once the log has lacked recent changes for 10 s. Profiles are then saved every minute (rule T3.4).
+	 */
 	public isCovered(): boolean {
 		return this.behindSince === undefined || this.platform.clock() - this.behindSince < TAILS.grace;
 	}
@@ -142,7 +147,10 @@ export class Coverage {
 		return this.behindSince !== undefined;
 	}
 
-	/** Call this when a log generation was due but has not been stored. */
+	/**
+	 * Call this when a log write has failed or was put off. Starts the 10 s of {@link isCovered}, unless they are
+	 * running.
+	 */
 	public fallBehind(): void {
 		this.behindSince ??= this.platform.clock();
 	}

@@ -34,7 +34,7 @@ export class HandoffTails extends Tails {
 		return owner instanceof TailSlot && this.isCurrent(owner);
 	}
 
-	/** @deprecated Generations that do not fit MemoryStore go to the spill. */
+	/** @deprecated No check is needed: a log that is too large for MemoryStore is written to a DataStore. */
 	public hasRoomFor(bytes: number): boolean {
 		return bytes <= roomFor(math.max(1, this.players.GetPlayers().size()), false);
 	}

@@ -4,8 +4,8 @@ import { Coverage } from "./coverage";
 import { TailSlot } from "./slots";
 
 /**
- * Watches a *direct save*: on a server with one player, a save can replace a write of the spill log, which uses fewer
- * writes. No method yields.
+ * Watches a *direct save*. If a server with one player would have to write its log to the DataStore, it saves the
+ * changed profile instead, which takes fewer requests in total. No method yields.
  *
  * Invariant: the changes count as unprotected until that save succeeds. If it takes over 0.75 s, the log is written
  * after all, and direct saves pause for 30 s.
@@ -24,7 +24,9 @@ export class DirectSave {
 		return this.platform.clock() >= this.distrustedUntil;
 	}
 
-	/** Starts watching the save that has just begun for `slot`. */
+	/**
+	 * Call this when the direct save of `slot` has begun. Starts a log write if the save is still running after 0.75 s.
+	 */
 	public watch(slot: TailSlot): void {
 		const watched: DirectSave["watched"] = { slot, answered: answeredOf(slot), wasLate: this.coverage.isBehind() };
 		this.watched = watched;
@@ -62,7 +64,8 @@ export class DirectSave {
 		}
 		this.watched = undefined;
 		this.distrustedUntil = this.platform.clock() + TAILS.avoid;
-		// Warn only if the save itself began late. Otherwise the log generation that replaces it still comes in time.
+		// Warn only if the log already lacked changes when the save began. Otherwise the log write that follows now
+		// still protects them in time.
 		if (wasLate) this.coverage.report("save", `"${slot.key}" in store "${slot.driver}"`);
 		return true;
 	}

@@ -26,25 +26,29 @@ export interface Generation {
 	/** The number of this write, from 1. A server's primary log and spill log share one sequence. */
 	readonly G: number;
 	/**
-	 * Set only by a write that repeats earlier changes instead of logging new ones: the number of the write that `T`
-	 * comes from, or 0 for none.
+	 * Set only if this write logs no new changes, but for example renews the key. It is the `G` of the earlier write
+	 * whose changes `T` repeats, or 0 for none. Readers use it in place of `G` to find the store with the newer
+	 * changes.
 	 */
 	readonly A?: number;
-	/** Only in a spill log: how often its server has opened it. Writes that name another number are rejected. */
+	/**
+	 * Only in a spill log: a counter that its server raises whenever it creates or reopens the key. A write that was
+	 * sent under another value is rejected.
+	 */
 	readonly O?: number;
 	/**
-	 * Only in spill logs since 0.3.0: the lock tokens of erased profiles, each with `G` at the time of the erasure.
-	 * Writes that were already in flight drop those profiles, so that erased data does not come back.
+	 * Only in spill logs since 0.3.0: the shortened lock tokens of players whose data was erased, each with the log's
+	 * `G` at that time. Writes that were already in flight omit those profiles, so that erased data does not come back.
 	 */
 	readonly E?: ReadonlyArray<readonly [token: string, G: number]>;
 	/**
-	 * Only in a spill log: the locks whose logged changes a load could not apply, each with the Unix time of the first
-	 * try.
+	 * Only in a spill log: the locks whose logged changes a recovering server could not apply, each with the Unix time
+	 * of the first failure. Other servers get a limited time from then on to apply them.
 	 */
 	readonly W?: ReadonlyArray<readonly [driver: string, key: string, token: string, since: number]>;
 	/**
-	 * Only in an open primary log: the name of the copy of Baton that wrote it, plus padding. The padding reserves room
-	 * for fields that later writes add, since a full MemoryStore rejects a value that grows.
+	 * Only in a primary log that is not closed: a random name for the copy of Baton that wrote it, plus padding. Later
+	 * writes replace these bytes with `A` or `X`, since a full MemoryStore rejects a value that grows.
 	 */
 	readonly Z?: string;
 	/**
@@ -54,8 +58,8 @@ export interface Generation {
 	/** Only in a spill log that was written again after it was closed: the Unix time of the closing. */
 	readonly C?: number;
 	/**
-	 * Only in a closed primary log: the lock tokens whose changes were already recovered. This avoids rewriting the
-	 * spill log for each.
+	 * Only in a closed primary log: the shortened tokens of the locks whose changes are already recovered. Readers skip
+	 * those changes, so the spill log need not be rewritten to remove them.
 	 */
 	readonly U?: ReadonlyArray<string>;
 	/** Only from large servers of older releases: the number of keys over which the primary log is split. */
@@ -67,7 +71,7 @@ export interface Generation {
 export interface FoundTails {
 	readonly entry?: Generation;
 	readonly spill?: Generation;
-	/** Set if the server's newest log generation may be missing from this result. It says why. */
+	/** Set if the server may have logged newer changes than these, for example because a read failed. It says why. */
 	readonly gap?: string;
 }
 
@@ -83,11 +87,11 @@ export interface LockedKey extends TailKey {
 }
 
 /**
- * The latest data of all sessions that were in late commits when a server wrote its log. A recovering server stores it
- * in one transaction (rule E15).
+ * The latest data of all sessions whose trade, transaction or purchase had been running for over 5 s when their server
+ * wrote its log. After a crash, another server stores it for all of them in one transaction (rule E15).
  */
 export interface RedoRecord {
-	/** The id of that transaction, which is the key of the marker that holds its outcome. */
+	/** The id of the transaction that stores this data: `<jobId>.<number of the log write>`. */
 	readonly id: string;
 	readonly jobId: string;
 	readonly participants: ReadonlyArray<TailKey & { readonly tail: StoredTail }>;
@@ -98,7 +102,7 @@ export interface Leftovers {
 	readonly tail?: StoredTail;
 	/** Set if newer changes may be missing from the log. It says why. */
 	readonly gap?: string;
-	/** The redo record that this profile's logged changes belong to, if any. */
+	/** Set if this profile was in a slow commit: the latest data of all players in such commits, to store together. */
 	readonly redo?: RedoRecord;
 }
 
@@ -115,8 +119,9 @@ export function tailIn(place: Generation | undefined, { driver, key }: TailKey):
 }
 
 /**
- * Returns the logged changes for the lock with `token`. Of the two stores, only the one with the newer write is used,
- * since mixing both would mix two moments. A release that is logged in MemoryStore takes precedence. Pure.
+ * Returns a profile's logged changes from whichever of MemoryStore and the DataStore has the newer log, so that all
+ * profiles recover to one moment. A MemoryStore entry that releases the lock `token` is used even if it is older.
+ * Returns undefined if the changes for `token` are already recovered. Pure.
  */
 export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: string): StoredTail | undefined {
 	if (entry?.U?.includes(shortToken(token)) === true) return undefined;
@@ -124,7 +129,10 @@ export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: s
 	return isLoggedReleaseOf(inPrimary, token) || rankOf(entry) >= rankOf(spill) ? inPrimary : tailIn(spill, profile);
 }
 
-/** Returns the logged changes and the redo record that server `jobId` has left for its lock with `token`. Pure. */
+/**
+ * Returns the changes that server `jobId` has logged for a profile under the lock `token`, and the {@link RedoRecord}
+ * if the profile is part of one. Pure.
+ */
 export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, token: string): Leftovers {
 	const { entry, spill, gap } = tails;
 	const tail = tailFor(tails, profile, token);
@@ -137,7 +145,7 @@ export function leftFor(jobId: string, tails: FoundTails, profile: TailKey, toke
 	return { tail, gap, redo: { id: `${jobId}.${rankOf(place)}`, jobId, participants } };
 }
 
-/** Returns true if a transaction id belongs to a redo record of server `jobId`. Pure. */
+/** Returns true if `id` has the form of a {@link RedoRecord}'s transaction id from the log of server `jobId`. Pure. */
 export function isRedoOf(id: string, jobId: string): boolean {
 	return id.sub(1, jobId.size() + 1) === `${jobId}.`;
 }

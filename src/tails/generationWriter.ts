@@ -45,23 +45,23 @@ export interface WriterContext extends PrimaryContext {
 }
 
 /**
- * Writes a server's write-ahead log to the store that `chooseStore` picks, and keeps the other store up to date.
- * `Tails` makes one call at a time.
+ * Writes a server's write-ahead log to MemoryStore (the primary log) or a DataStore (the spill log), as `chooseStore`
+ * decides, and keeps the other store up to date. `Tails` makes one call at a time.
  *
  * Invariants: one write holds all sessions' changes and goes to one store, and every write to either store has a higher
- * number than the last. Before the spill log is used, the primary log says so, unless MemoryStore fails (rule T5.1,
- * rule T5.4).
+ * number than the last (rule T5.1). Before the spill log is used, the primary log *announces* it by switching to
+ * `SPILL_FORM`, so that readers check both. That is skipped only while MemoryStore fails (rule T5.4).
  */
 export class GenerationWriter {
 	public readonly primary: PrimaryLog;
 	public readonly spill: OwnSpill;
 	public readonly budget: WriteBudget;
 	/**
-	 * False while no driver uses the log. An empty primary log is still written then, since other servers need it to
-	 * prove that this one has stopped.
+	 * False while no driver uses the log. An empty primary log is still written then: it shows other servers that
+	 * MemoryStore has not lost its data, so that a missing heartbeat means a crash.
 	 */
 	public isEnabled = false;
-	/** The store and write number of the last acknowledged log generation. */
+	/** The store and number of the last acknowledged write of the sessions' changes. */
 	public confirmed: { readonly store: LogStore; readonly G: number } = { store: "primary", G: 0 };
 	/** True if a log generation was sent after the last acknowledged one, and may have been stored. */
 	public isInDoubt = false;
@@ -83,7 +83,10 @@ export class GenerationWriter {
 		private readonly slots: TailSlots,
 		private readonly coverage: Coverage,
 		private readonly directSave: DirectSave,
-		/** Called when the primary log has been rewritten with the sessions' logged releases. */
+		/**
+		 * Called after `refreshPrimary` has succeeded, to wake sessions that wait for their release to be in
+		 * MemoryStore.
+		 */
 		private readonly onRefreshed: () => void,
 	) {
 		this.budget = new WriteBudget(platform.clock);
@@ -92,14 +95,17 @@ export class GenerationWriter {
 			beat: context.beat,
 			onClosed: () => {
 				this.spill.invalidate();
-				// Another server's sweep may have removed the last log generation, so write all changes again.
+				// The server that closed this log may also have removed changes from it, so write all of them again.
 				slots.isChanged = true;
 				context.onClosed();
 			},
 		});
 	}
 
-	/** Returns true if this server may use the spill log while MemoryStore cannot be written (rule T5.4). */
+	/**
+	 * Returns true if the log may go to the DataStore while MemoryStore fails. A server with a backend other than
+	 * DataStores may do that only if its primary log already tells readers to look there (rule T5.4).
+	 */
 	public canFailOver(): boolean {
 		return this.isEnabled && (this.primary.announcesSpill || !this.context.hasOtherBackend());
 	}
@@ -109,12 +115,15 @@ export class GenerationWriter {
 		return this.canFailOver() && round.at < this.avoidedUntil.primary;
 	}
 
-	/** Makes the log generations of the next 30 s prefer the other store, because `store` has failed. */
+	/** Call this when a write to `store` has failed. For the next 30 s, log writes prefer the other store. */
 	public avoid(store: LogStore): void {
 		this.avoidedUntil[store] = this.platform.clock() + TAILS.avoid;
 	}
 
-	/** Returns true if a crash now is known to leave exactly the last acknowledged log generation. */
+	/**
+	 * Returns true if the stored log is known to be the last acknowledged one: no later write is unacknowledged, and
+	 * there is no sign that MemoryStore has lost it.
+	 */
 	public isSettled(): boolean {
 		return !this.isInDoubt && (this.confirmed.store === "spill" || this.primary.exists);
 	}
@@ -137,8 +146,8 @@ export class GenerationWriter {
 			const outcome = this.writePrimary(batch, round);
 			if (outcome.kind !== "failed" || primary.hasOlderCopy) return outcome;
 			this.avoid("primary");
-			// Fall back to the spill log. Even a full MemoryStore accepts the write that announces it, since that value
-			// does not grow.
+			// Fall back to the spill log. If the primary log must announce that first, even a full MemoryStore accepts
+			// the write, since the value does not grow.
 			if (isSpillDown || !(this.canFailOver() || primary.isFull())) return outcome;
 		}
 		this.built = { store: "spill", bytes, players };
@@ -146,8 +155,9 @@ export class GenerationWriter {
 	}
 
 	/**
-	 * Updates the store that did not get this log generation, so that it does not keep outdated changes or lack a
-	 * logged release (rule T5.5). Yields.
+	 * Call this after {@link write}, to update the store that it did not use (rule T5.5). After a DataStore write, this
+	 * rewrites the MemoryStore key if that is due or lacks a session's release. After a MemoryStore write, it empties a
+	 * spill log that has been unused for a minute. Yields.
 	 */
 	public refresh(round: Round, outcome: RoundOutcome): void {
 		const { platform, slots, built, primary } = this;
@@ -229,16 +239,16 @@ export class GenerationWriter {
 
 	private writeSpill({ T, bytes }: Batch, round: Round): RoundOutcome {
 		const { primary, spill } = this;
-		// A release is normally logged in MemoryStore after the spill log write. If that store is failing, log it
-		// first, so that a player who changes servers need not wait.
+		// A session's logged release normally reaches MemoryStore after the DataStore write below. If log writes are
+		// failing, write it first, so that a player who changes servers does not wait for another failure.
 		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptReleases();
-		// The primary log must announce the spill log first, except in a failover. There a hanging MemoryStore must not
-		// delay the write.
+		// The primary log must tell readers to check the spill log before that is written. Skip this if MemoryStore has
+		// just failed, since a hanging call there would delay the DataStore write.
 		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
 		if (!primary.announcesSpill && !this.canFailOver())
 			return { kind: "failed", cause: "entry", detail: primary.problem };
-		// From now on the primary log must outlive the spill log, and only `SPILL_FORM` gets that lifetime (see
-		// `lifeOf`).
+		// Recovery now needs the primary log even if it is empty. In `SPILL_FORM` it expires after 7 days instead of 2
+		// hours (see `lifeOf`).
 		primary.useSpillForm();
 		const G = this.nextNumber();
 		this.budget.spill(bytes);
@@ -246,18 +256,19 @@ export class GenerationWriter {
 		this.isInDoubt = true;
 		const put = spill.put({ G, T });
 		if (put === "stored") return { kind: "stored", store: "spill", G };
-		// The server that closed the spill log may also have closed or emptied the primary log, so rewrite that too.
+		// The server that closed the spill log may also have closed or emptied the primary log. Clearing
+		// `announcesSpill` makes this server rewrite it.
 		if (put === "closed") primary.announcesSpill = false;
 		else this.avoid("spill");
-		// While MemoryStore fails, a closed spill log is the only sign that other servers consider this one crashed
-		// (rule T4.5).
+		// Another server considers this one crashed, so all locks must be renewed (rule T4.5). A write of the primary
+		// log normally detects that, but those writes are failing.
 		if (put === "closed" && this.isFailingOver(round)) this.context.onClosed();
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 
 	/**
-	 * Rewrites the primary log with the sessions' logged releases. If it holds the last acknowledged changes, it keeps
-	 * them.
+	 * Rewrites the MemoryStore key without logging new changes. The value tells readers to check the spill log, and has
+	 * the sessions' logged releases. It repeats the last acknowledged changes if those went to MemoryStore. Yields.
 	 */
 	private refreshPrimary(): void {
 		if (!this.context.isBeating()) return;

@@ -25,13 +25,14 @@ const TRIES = 3;
  */
 export class PeerTails {
 	/**
-	 * This server's stores that keep their records outside DataStores. Such a game must work during a DataStore outage,
-	 * so it reads or writes a spill log only if the primary log announces one (rule T5.4).
+	 * The stores of this server's drivers that keep their records outside DataStores. Those must work during a
+	 * DataStore outage, so if there are any, this server can do without a spill log that the primary log does not
+	 * announce (rule T5.4).
 	 */
 	public readonly otherBackends = new Set<string>();
 	/**
-	 * True if a driver of this server uses DataStores. The game's servers may then write a spill log that their primary
-	 * log does not announce, so readers must check for one.
+	 * True if a driver of this server uses DataStores. Other servers of the game may then have written a spill log
+	 * while MemoryStore was failing, without noting that in their primary log, so readers must check for one.
 	 */
 	public hasDataStoreBackend = false;
 	/**
@@ -51,8 +52,9 @@ export class PeerTails {
 	}
 
 	/**
-	 * Reads a server's log without closing it. Set `isBeating` if its lock says that it writes heartbeats: the spill
-	 * log is then read only if the primary log announces it. Errors: `roblox` if the spill log cannot be read.
+	 * Reads a server's log without closing it. Set `isBeating` if its lock has the `Presence` flag: the DataStore is
+	 * then read only if the MemoryStore key is missing, unreadable or says that there is a spill log. Errors: `roblox`
+	 * if the spill log cannot be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);
@@ -76,8 +78,8 @@ export class PeerTails {
 	}
 
 	/**
-	 * Closes a server's spill log, which may be newer than its primary log. Errors: `roblox`, and then none of its
-	 * locks may be taken.
+	 * Closes a server's spill log to further writes, and returns it together with `entry`, its primary log. Errors:
+	 * `roblox`. None of that server's locks may be taken then, since the spill log may have newer changes.
 	 */
 	public closeSpill(jobId: string, entry: PrimaryRead): Result<FoundTails> {
 		return this.withSpill(entry, () => {
@@ -110,8 +112,8 @@ export class PeerTails {
 	}
 
 	/**
-	 * Replaces a closed primary log with an empty value. Returns false if it has changed since `seen`, or the call
-	 * failed.
+	 * Empties a crashed server's primary log once its changes are recovered or given up. Returns false if it has
+	 * changed since `seen`, or the call failed.
 	 */
 	public retire(jobId: string, seen: Generation): boolean {
 		return this.change(jobId, seen, (entry) => stubOf(entry, this.ownJobId)) !== undefined;
@@ -120,8 +122,8 @@ export class PeerTails {
 	private withSpill(entry: PrimaryRead, getSpill: () => Result<Generation | undefined>): Result<FoundTails> {
 		const others = [...this.otherBackends];
 		const fallback = others.isEmpty() ? undefined : inForm1(entry);
-		// A server with a driver outside DataStores always announces its spill log in MemoryStore. So if there is no
-		// announcement, the DataStore need not be read.
+		// A server with a driver outside DataStores writes a spill log only after switching its primary log to
+		// `SPILL_FORM`. So if the log is from such a server and still in `PLAIN_FORM`, the DataStore need not be read.
 		if (fallback !== undefined && (!this.hasDataStoreBackend || others.some((driver) => fallback.T.has(driver))))
 			return ok({ entry: fallback });
 		const spill = getSpill();

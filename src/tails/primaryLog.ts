@@ -6,15 +6,15 @@ import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
 /**
- * MemoryStore lifetimes in seconds. A log that has changes, or that points to a spill log, must last until another
- * server recovers it. An empty one only serves to prove that its server has stopped.
+ * The expiry times of a primary log, in seconds. One that has changes, or that points to a spill log, must last until
+ * another server recovers it. An empty one, and the stub that is left after recovery, only help to prove a crash.
  */
 const TAILS_LIFE = 7 * 24 * 3600;
 const EMPTY_LIFE = 2 * 3600;
 const STUB_LIFE = 15 * 60;
 
 /**
- * Padding in each log generation, so that a later write that adds the field `A` is no larger. A full MemoryStore
+ * Padding for the field `Z`. A later write that adds the field `A` omits it, and so is no larger. A full MemoryStore
  * rejects a value that grows.
  */
 const REFRESH_ROOM = string.rep(" ", 14);
@@ -48,8 +48,8 @@ export interface PrimaryContext {
 /**
  * Writes this server's *primary log*: one MemoryStore key with the unsaved changes of all its profiles.
  *
- * Invariants: a write replaces only one with a lower number. The key is created only right after a heartbeat, since a
- * log without a heartbeat proves that its server has stopped (rule T1.2, rule T4.1).
+ * Invariants: a write replaces the stored value only if that has a lower `G`. The key is created only right after a
+ * heartbeat, since other servers treat a log without a heartbeat as proof of a crash (rules T1.2 and T4.1).
  */
 export class PrimaryLog {
 	/** True if the key existed at the last successful write. */
@@ -71,8 +71,8 @@ export class PrimaryLog {
 	public hasOlderCopy = false;
 	private throttledUntil = -math.huge;
 	/**
-	 * A random name that each write stores. Together with the last acknowledged write number, it tells this copy of
-	 * Baton's writes from those of another copy on the same server.
+	 * A random name that each write stores in `Z`. An open log with another name, whose `G` is not `answeredG`, was
+	 * written by a second copy of Baton on this server.
 	 */
 	private readonly name: string;
 	private answeredG = 0;
@@ -87,8 +87,9 @@ export class PrimaryLog {
 	}
 
 	/**
-	 * Returns true if the key needs a write although no profile has changed: it may be lost, or is larger than `room`
-	 * bytes.
+	 * Returns true if the key needs a write although no profile has changed: its last write failed, it is larger than
+	 * `room` bytes, or MemoryStore may have lost it. In case of an unnoticed loss, it is due every 30 s, or hourly
+	 * while empty.
 	 */
 	public isDue(room: number): boolean {
 		const { written } = this;
@@ -128,7 +129,8 @@ export class PrimaryLog {
 		if (!this.exists) return "lost";
 		this.announcesSpill = this.form === SPILL_FORM;
 		this.written = { bytes, refreshAt: now + (value.T.isEmpty() ? TAILS.emptyRefresh : TAILS.refresh) };
-		// MemoryStore may have lost the heartbeat just before the key was created, so send another.
+		// If MemoryStore lost its data just before the key was created, the log now exists without a heartbeat, which
+		// looks like a crash. So send another heartbeat.
 		if (creates) context.beat();
 		return "stored";
 	}
@@ -147,8 +149,8 @@ export class PrimaryLog {
 	}
 
 	/**
-	 * Makes the update, and returns its error if it fails. A log that another server has closed is replaced only if its
-	 * write number is `reopens`.
+	 * Stores `value` in MemoryStore, and returns the error message if that fails. Yields. If another server has closed
+	 * the log, this calls itself with that log's `G` as `reopens` to overwrite it, and then calls `onClosed`.
 	 */
 	private send(value: Generation, creates: boolean, reopens?: number): string | undefined {
 		let found: Generation | undefined;

@@ -14,8 +14,9 @@ const FIRST_SECONDS = 2;
 const PAGE_SIZE = 100;
 
 /**
- * Lists all servers by the time at which they are overdue. A running server keeps moving its time ahead, so one sorted
- * read finds the crashed ones in a game of any size. Methods yield unless they say otherwise.
+ * Lists all servers in an OrderedDataStore, each with the time after which it is *overdue* and may have crashed. A
+ * running server keeps moving its time ahead, so one sorted read finds the crashed ones in a game of any size. Methods
+ * yield unless they say otherwise.
  *
  * Invariant: the roster only suggests which servers to check for a crash, so a wrong or late write costs time but no
  * data.
@@ -24,7 +25,7 @@ export class Roster {
 	private state: "new" | "running" | "stopped" = "new";
 	private mayBeListed = false;
 
-	/** @param spills Supplies the clock and the timeouts for the roster's calls. */
+	/** @param spills The store of the spill logs. Only its platform, clock and timeouts are used. */
 	public constructor(
 		private readonly spills: Store,
 		private readonly jobId: string,
@@ -57,8 +58,8 @@ export class Roster {
 	}
 
 	/**
-	 * Returns the JobIds that have been overdue longest, or none if the call fails. `isLarge` means the list filled a
-	 * page.
+	 * Returns the JobIds of the servers that have been overdue longest, or none if the call fails. `isLarge` is true if
+	 * the roster lists at least `PAGE_SIZE` servers, overdue or not.
 	 */
 	public readOverdue(): { readonly overdue: Array<string>; readonly isLarge: boolean } {
 		const latest = this.timeIn(-SWEEP.spread * this.spills.platform.random());
@@ -99,8 +100,8 @@ export class Roster {
 	}
 
 	/**
-	 * Like {@link setDue}, but subtracts the random margin that readers add, so that every server sees `jobId` as
-	 * overdue after `seconds`.
+	 * Makes every sweep see server `jobId` as overdue after `seconds`. Unlike {@link setDue}, it allows for
+	 * {@link readOverdue} skipping servers that are overdue by less than a random time of up to `SWEEP.spread`.
 	 */
 	public show(jobId: string, seconds = 0): void {
 		this.setDue(jobId, seconds - SWEEP.spread);

@@ -5,19 +5,16 @@ import { ServerTails, TailKey } from "./generation";
 /** The JSON bytes of an empty log. `DRIVER_BYTES` is the punctuation around each store's name. */
 const ENVELOPE_BYTES = 40;
 const DRIVER_BYTES = 6;
-/** With this many players the primary log has its largest size limit, so counting stops there. */
+/** The log's size limit in MemoryStore grows with the number of players, but no further than at this many. */
 const CROWD = 50;
 
 /** The interface through which the write-ahead log reads one session's unsaved changes. No function yields. */
 export interface TailSource {
-	/** Computes the patch ahead of `collect`, so that `collect` is quick. Has no effect on what is stored. */
+	/** Computes the patch of unsaved changes in advance, so that `collect` is quick. Does not affect what is stored. */
 	readonly prepare: () => void;
-	/**
-	 * Returns the session's unsaved changes for the next log generation, or undefined if the stored record is up to
-	 * date.
-	 */
+	/** Returns the session's unsaved changes for the next log write, or undefined if its record is up to date. */
 	readonly collect: () => StoredTail | undefined;
-	/** Called when a log generation with the last collected changes has been acknowledged. */
+	/** Called once the log is known to hold what `collect` last returned. */
 	readonly confirm: () => void;
 	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
@@ -44,8 +41,8 @@ export class TailSlot implements TailKey {
 	/** True if the session's unsaved changes may differ from those that were last collected. */
 	public isStale = false;
 	/**
-	 * Counts the changes to the session's data. `collectedVersion` is that count at the last collection, and
-	 * `confirmedVersion` at the last acknowledged log generation.
+	 * Counts the changes to the session's data. `collectedVersion` is that count when the changes were last collected
+	 * for the log, and `confirmedVersion` is the count that the log is known to hold.
 	 */
 	public version = 0;
 	public collectedVersion = 0;
@@ -55,7 +52,10 @@ export class TailSlot implements TailKey {
 	 */
 	public collected?: SizedTail;
 	public confirmed?: SizedTail;
-	/** The session's release, if it went to the log. Every later MemoryStore write must repeat it. */
+	/**
+	 * The session's last changes with the flag `R`, which lets other servers take its lock although the record is not
+	 * released yet. Every later MemoryStore write must repeat them.
+	 */
 	public loggedRelease?: SizedTail;
 	/** True if MemoryStore is known to hold the latest version of `loggedRelease`. */
 	public isReleaseStored = false;
@@ -111,8 +111,8 @@ export class TailSlots {
 	}
 
 	/**
-	 * Makes the next log write collect a session's changes again. `hasNewData` is false if only its sequence numbers or
-	 * flags have changed.
+	 * Makes the next log write collect a session's changes again. `hasNewData` is false if its data is the same, and
+	 * only other fields of its log entry have changed, such as the lock's sequence numbers.
 	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		if (hasNewData) {
@@ -136,14 +136,14 @@ export class TailSlots {
 		this.released.delete(slot);
 	}
 
-	/** Returns true if no other profile has changed since the last acknowledged log generation. */
+	/** Returns true if the log is known to hold the current data of every session other than `slot`. */
 	public isAlone(slot: TailSlot): boolean {
 		return this.ahead === (slot.isAhead() ? 1 : 0);
 	}
 
 	/**
-	 * Computes the patches of all changed sessions, so that {@link collect} only has to add later changes. Calls
-	 * `pause` after each session, which may yield, and stops if it returns false.
+	 * Computes the patches of unsaved changes for all changed sessions, so that {@link collect} only has to add later
+	 * edits. After each session it calls `pause`, which may yield, and stops if that returns false.
 	 */
 	public prepare(pause: () => boolean): void {
 		for (const slot of table.clone(this.stale)) {
@@ -204,21 +204,22 @@ export class TailSlots {
 		if (isShorter) this.listed = this.listed.filter(({ isListed }) => isListed);
 	}
 
-	/** Returns the collected changes of all sessions as one log generation. */
+	/** Returns the content for the next log write: the last collected changes of all sessions. */
 	public generation(): Batch {
 		return this.batchOf(({ collected }) => collected);
 	}
 
 	/**
-	 * Returns the content for a MemoryStore write that logs no new changes: the logged releases and, with `repeats`,
-	 * the last acknowledged changes.
+	 * Returns the content for a MemoryStore write that logs no new changes: each session's `loggedRelease` and, with
+	 * `repeats`, the last acknowledged changes of the other sessions.
 	 */
 	public refresh(repeats: boolean): Batch {
 		return this.batchOf(({ loggedRelease, confirmed }) => loggedRelease ?? (repeats ? confirmed : undefined));
 	}
 
 	/**
-	 * Returns the size that {@link refresh} would have if the given sessions had logged releases of the given sizes.
+	 * Returns the bytes that the result of {@link refresh} would have if the sessions in `loggedReleases` each logged a
+	 * release. The map's values are the sizes of those releases, in bytes.
 	 */
 	public refreshBytes(repeats: boolean, loggedReleases: ReadonlyMap<TailSlot, number>): number {
 		let bytes = 2 * ENVELOPE_BYTES;
@@ -228,15 +229,15 @@ export class TailSlots {
 	}
 
 	/**
-	 * Makes later MemoryStore writes include the releases that were just collected. Returns true if MemoryStore lacks
-	 * one of them.
+	 * Sets `loggedRelease` for each session whose collected changes also release its lock, so that later MemoryStore
+	 * writes include them. Returns true if MemoryStore does not have one of these releases yet.
 	 */
 	public adoptReleases(): boolean {
 		let isMissing = false;
 		for (const slot of this.released) {
 			if (slot.collected !== slot.loggedRelease) slot.isReleaseStored = false;
-			// If a session was resumed after its release was logged, keep that release until a newer log generation is
-			// acknowledged. It may be the only copy of the changes (rule T4a.3).
+			// If a session was resumed after its release was logged, leave its `loggedRelease` until `confirm` clears
+			// it. Until a newer log write is acknowledged, it may be the only stored copy of the changes (rule T4a.3).
 			if (slot.collected?.tail.R !== true) continue;
 			slot.loggedRelease = slot.collected;
 			isMissing ||= !slot.isReleaseStored;
@@ -266,8 +267,8 @@ export class TailSlots {
 	}
 
 	/**
-	 * Returns the bytes of the log that hold whole migrated profiles, which will be gone once their running first saves
-	 * succeed.
+	 * Returns the bytes of the log that belong to profiles which were just migrated and are being saved. Those bytes
+	 * leave the log once the saves succeed.
 	 */
 	public migratingBytes(): number {
 		let bytes = 0;

@@ -22,11 +22,11 @@ export interface ClosedSpill {
 }
 
 /**
- * Writes this server's *spill*: the DataStore key that holds the write-ahead log when MemoryStore cannot.
+ * Writes this server's *spill log*: the DataStore key that holds the write-ahead log when MemoryStore cannot.
  *
- * Invariants: only opening the spill creates its key. Every other write needs the current opening number, an open spill
- * and a higher write number than the stored one, so a late write never replaces a newer one or revives a removed key
- * (rules T5.2 and T5.3).
+ * Invariants: only `open` creates the key, and each time it stores a higher counter in `O`. Any other write is applied
+ * only if `O` is unchanged, no other server has closed the log, and the stored `G` is lower. So a late write never
+ * replaces a newer one or recreates a removed key (rules T5.2 and T5.3).
  */
 export class OwnSpill {
 	/** The error of the last failed call. */
@@ -82,8 +82,8 @@ export class OwnSpill {
 		const isOpen = this.update("tails", (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
 			if (stored.G >= value.G) return { report: true };
-			// Drop old entries from the list of erased profiles: if an erasure failed, that player's new changes must
-			// be logged again.
+			// `E` keeps erased players' changes out of the log. Drop an entry once a later write has been acknowledged:
+			// if the erasure then failed, that player's new changes must be logged again.
 			const E = stored.E?.filter(([, G]) => G >= answeredG);
 			return writing(withoutErased({ ...value, V: SPILL_FORM, O, E, W: stored.W }), true);
 		});
@@ -112,7 +112,7 @@ export class OwnSpill {
 		platform.task.spawn(() => {
 			// Use the long `caller` timeout. This is often the server's first call, so the store's latency is unknown.
 			const isOpen = this.update("caller", (stored) => {
-				// When reopening, keep the stored changes, since they may be the last acknowledged log generation.
+				// When reopening, keep the stored changes, since they may be the newest that this server has logged.
 				const kept: Generation = isGeneration(stored) ? stored : emptySpill();
 				if ((kept.O ?? 0) < O) return writing({ ...kept, O, E: [], X: undefined, C: undefined }, true);
 				return { report: kept.O === O && kept.X === undefined };
@@ -124,7 +124,10 @@ export class OwnSpill {
 		return opened;
 	}
 
-	/** Updates the spill log and returns the report of `transform`, or undefined if the call failed or timed out. */
+	/**
+	 * Runs `transform` on the spill log's key. Returns its `report`, or undefined if the call failed or timed out, or
+	 * if too many earlier calls still hang. Yields.
+	 */
 	private update(waiting: Waiting, transform: (stored: unknown) => Change<boolean>): boolean | undefined {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
@@ -166,9 +169,9 @@ export function isSpilling(store: Store, jobId: string): boolean {
 }
 
 /**
- * Closes the spill log of server `jobId`, and stores `closer` as the server that did so. Returns undefined if there is
- * none. With `makes`, creates an empty closed one instead, whose age tells later sweeps how long they have waited.
- * Yields. Errors: `roblox`.
+ * Closes the spill log of server `jobId` to its owner's writes, and stores `closer` as the server that did so. Returns
+ * undefined if there is no such log, unless `makes` is set. That creates an empty closed one, whose age tells later
+ * sweeps how long ago the crash was found. Yields. Errors: `roblox`.
  */
 export function closeSpill(
 	store: Store,
@@ -216,8 +219,9 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
 }
 
 /**
- * Removes an erased profile's changes from a server's spill log, and lists its lock in `E` so that no late write
- * restores them. A log from before 0.3.0 has no `E` and is closed instead. Yields. Errors: `roblox`.
+ * Removes an erased player's changes from a server's spill log, and lists their lock token in the field `E`, so that no
+ * write in flight restores them. A log from before 0.3.0 has no `E`, and is closed to its owner's writes instead.
+ * Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {
 	const answer = store.update(jobId, "caller", (value): Change<undefined> => {

@@ -11,14 +11,14 @@ import { closeSpill, isSpilling } from "./spill";
 const MAX_SERVERS = 20;
 const PAGE_SIZE = 100;
 /**
- * Sweeps list spill logs by a random key prefix. This is its minimum length in a large game, so that sweeps pick
- * different servers.
+ * A sweep lists only the spill logs whose JobIds begin with a random hexadecimal prefix. This is the prefix's minimum
+ * length once the roster fills a page, so that different servers' sweeps find different logs.
  */
 const LARGE_DIGITS = 2;
 const MAX_DIGITS = 6;
 /**
- * If a crashed server's changes could not be recovered, it is checked again after this share of the time since its log
- * was first due for deletion, and at most `max` seconds.
+ * The delay before a crashed server is checked again, if some of its changes could not be recovered: `share` of the
+ * time since its records were first due to be unlocked, and at most `max` seconds.
  */
 const REVISIT = { share: 0.05, max: 3600 };
 /**
@@ -28,16 +28,16 @@ const REVISIT = { share: 0.05, max: 3600 };
 const REST_FACTOR = 5;
 
 /**
- * Releases a key from the lock of stopped server `jobId`, and stores the changes that it had logged. Yields. Returns
- * true on success.
+ * Removes the lock of stopped server `jobId` from the record `key`, and stores the changes that it had logged. With
+ * `isWanted`, the lock need not have expired. Yields. Returns true if the lock is gone.
  */
 export type Finisher = (key: string, jobId: string, tails: FoundTails, isWanted?: boolean) => boolean;
 
 interface Visit {
 	readonly jobId: string;
 	/**
-	 * True if the server was found on the shared roster. Other sweeps may have found it too, so it must be claimed
-	 * first.
+	 * True if the server was found on the roster, which all sweeps read. `Roster.claim` must then succeed before the
+	 * check, so that only one server makes it.
 	 */
 	readonly needsClaim: boolean;
 }
@@ -58,18 +58,18 @@ export interface SweepContext {
 
 /**
  * Finds crashed servers, stores their logged changes and deletes their logs, even if none of their players returns. It
- * finds them on the roster of servers, and by listing the keys of spill logs.
+ * finds them on the {@link Roster}, and by listing the keys of the DataStore that holds servers' spill logs.
  *
- * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The spill log goes last, so a
- * sweep can stop at any step and another can resume (rule T5.10).
+ * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The DataStore key is deleted
+ * after the MemoryStore key is emptied, so a sweep can stop at any step and another can resume (rule T5.10).
  */
 export class Sweep {
 	/** The {@link Finisher} of each driver on this server, by its store's name and scope. */
 	public readonly finishers = new Map<string, Finisher>();
 	private state: "new" | "running" | "stopped" = "new";
 	/**
-	 * The length of the random prefix for listing spill logs, chosen so that its keys fit one page. Removed keys also
-	 * take up pages, for 30 days.
+	 * The length of the random key prefix that `list` uses. It adapts so that the matching keys fit one page. A removed
+	 * key still takes up room in the pages for 30 days.
 	 */
 	private digits = 0;
 	/** The JobIds of the servers whose check is scheduled or running. */
@@ -77,8 +77,8 @@ export class Sweep {
 	/** The checks of servers that are due, in order. The first one is running. */
 	private readonly due = new Array<Visit>();
 	/**
-	 * The JobIds of crashed servers that used drivers which this server lacks. Claiming them would hide them from
-	 * servers that can recover them.
+	 * The JobIds of crashed servers whose logged changes all belong to drivers that this server lacks. They are skipped
+	 * for an hour, since claiming them on the roster would hide them from servers that can recover them.
 	 */
 	private readonly foreign = new Set<string>();
 	private proofSeconds = 0;
@@ -139,8 +139,8 @@ export class Sweep {
 					"background_error",
 					`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`,
 				);
-			// The log cannot be deleted yet, so check this server again later. The random delay keeps several servers
-			// from doing the work at once.
+			// The crashed server's records may be unlocked only in `again` seconds, so check it again then. The random
+			// delay keeps several servers from doing that at the same time.
 			else if (again !== undefined) this.plan(jobId, again + 1 + SWEEP.first * platform.random());
 			platform.task.wait(1 + this.proofSeconds * REST_FACTOR);
 			due.shift();
@@ -197,8 +197,8 @@ export class Sweep {
 	private visit(jobId: string): number | undefined {
 		const { context, peers, roster } = this;
 		const isSilent = (): boolean => this.state === "running" && context.isSilent(jobId);
-		// A server that has only lost MemoryStore still writes its spill log. Leave it alone, since closing that log
-		// would make one of its writes fail.
+		// A running server that cannot reach MemoryStore has no heartbeat, but still writes its log to the DataStore.
+		// Leave it alone, since closing that log would make one of its writes fail.
 		if (!isSilent() || isSpilling(peers.spills, jobId)) return undefined;
 		const began = this.platform.clock();
 		const proved = context.prove(jobId);
@@ -211,12 +211,12 @@ export class Sweep {
 			return undefined;
 		}
 		const { age, value: spill } = closed.value;
-		// Use the spill log that was just closed. With a backend outside DataStores, the proof skips an unannounced
-		// one, whose changes would then be deleted without being recovered.
+		// Use the spill log that was just closed, since `proved` may lack it: a server with a backend other than
+		// DataStores may skip that read. Its changes would then be deleted below without being recovered.
 		const tails: FoundTails = { ...proved, spill };
 		/**
-		 * Releases these profiles. Returns descriptions of those that failed, or undefined if the server is running
-		 * again.
+		 * Unlocks these profiles' records and stores their logged changes. Returns the names of those that failed, for
+		 * a warning, or undefined if server `jobId` may be running again.
 		 */
 		const finishAll = (profiles: ReadonlyArray<TailKey>, isWanted: boolean): Array<string> | undefined => {
 			const left = new Array<string>();

@@ -21,8 +21,8 @@ import { TailSlot, TailSlots } from "./slots";
 import { DirectSave } from "./directSave";
 
 /**
- * The pause between the log writes that saves request, in seconds for each player, up to `MAX_PAUSE_SECONDS`. A write
- * costs more CPU on a larger server.
+ * The minimum interval before a log write that a save requests, in seconds for each player on the server, up to
+ * `MAX_PAUSE_SECONDS`. It grows because a log write costs more CPU on a larger server.
  */
 const PAUSE_A_PLAYER = 0.001;
 const MAX_PAUSE_SECONDS = 0.5;
@@ -36,8 +36,8 @@ export interface TailsContext extends WriterContext {
 	/** Returns the seconds by which recent MemoryStore calls were slower than usual. */
 	readonly lag: () => number;
 	/**
-	 * Returns true while heartbeats are failing, and the locks' `Presence` flags must be cleared before the last
-	 * heartbeat expires.
+	 * Returns true if heartbeats have just begun to fail. Saves are then urgent: they must clear the locks' `Presence`
+	 * flags before the last heartbeat expires, or other servers would assume a crash.
 	 */
 	readonly isWithdrawing: () => boolean;
 	/** Called right before the sessions' changes are collected for a log write. Must not yield. */
@@ -46,12 +46,12 @@ export interface TailsContext extends WriterContext {
 }
 
 /**
- * Orders a server's log generations and saves. It makes one log generation at a time through {@link GenerationWriter},
- * and makes each save wait for the log generation that has its data.
+ * Schedules a server's log writes, one at a time through {@link GenerationWriter}, and makes each save wait until the
+ * log has its data.
  *
- * Invariants: a record gets only data that an acknowledged log generation has, and no save starts while a log
- * generation is in flight. So all players of a crashed server are recovered as of one moment. Both are suspended while
- * the log is down or too slow (rules T3.1 to T3.3).
+ * Invariants: a record gets only data from an acknowledged log write, and no save starts while the log is being
+ * written. So all players of a crashed server are recovered as of one moment. Both rules are suspended while the log is
+ * down or too slow (rules T3.1 to T3.3).
  */
 export class Tails {
 	/**
@@ -59,21 +59,26 @@ export class Tails {
 	 * changes to it.
 	 */
 	public readonly onCollect: Signal<[]>;
-	/** The stores of drop-ins, whose changes are known only after a scan. */
+	/**
+	 * The stores that use the ProfileStore or ProfileService drop-in. The game changes their `profile.Data` in place,
+	 * so Baton knows of a change only after it has scanned those tables.
+	 */
 	public readonly scanned: Set<string> = new Set();
 	private readonly slots: TailSlots;
 	private readonly writer: GenerationWriter;
 	private readonly coverage: Coverage;
 	private readonly directSave: DirectSave;
 	private readonly changes: Changes;
-	/** What the log is doing. No save may start during `generation`, when a write with new changes is in flight. */
+	/**
+	 * The current step of {@link write}. No save may start during `generation`, while new changes are being written.
+	 */
 	private phase: "idle" | "preparing" | "generation" | "refresh" = "idle";
 	private round: Round = { number: 0, at: -math.huge, hasBeaten: false, isAwaited: false };
 	/** The next log write, if one is scheduled before the next heartbeat. */
 	private next = { at: math.huge, isAwaited: false };
-	/** The number of the last collection of changes that the log is known to hold. */
+	/** The `number` of the last round after which the log was known to hold all collected changes. */
 	private confirmedRound = 0;
-	/** The bytes of the primary log that are reserved for each session's logged release. */
+	/** The bytes that {@link reserveMark} has reserved in the MemoryStore key, for each session. */
 	private readonly releaseBytes = new Map<TailSlot, number>();
 	/** The number of drivers that are closing. While there are any, saves wait less long for a slow log. */
 	private hurried = 0;
@@ -105,8 +110,8 @@ export class Tails {
 	}
 
 	/**
-	 * Makes the next log write collect a session's changes again. `hasNewData` is false if only its sequence numbers or
-	 * flags have changed. Does not yield.
+	 * Makes the next log write collect a session's changes again. `hasNewData` is false if its data is the same, and
+	 * only other fields of its log entry have changed, such as the lock's sequence numbers. Does not yield.
 	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		this.slots.touch(slot, hasNewData);
@@ -156,14 +161,14 @@ export class Tails {
 	}
 
 	/**
-	 * Call this before writing data to a record. Yields while a log generation is in flight or unacknowledged. With
-	 * `needsNew`, also yields until the log has the current data of `slot`, or of all profiles if there is no slot.
-	 * Returns false if it gave up because the log is down or too slow (rule T3.3).
+	 * Call this before writing data to a record. Yields while a log write is in flight or unacknowledged. With
+	 * `needsNew`, also yields for a new log write, unless {@link isCurrent} is true for `slot`. Returns false if it
+	 * gave up because the log is down or too slow (rule T3.3).
 	 */
 	public writeAhead(needsNew: boolean, slot?: TailSlot): boolean {
 		const { writer, coverage, context } = this;
-		// Do not wait while the log is down. If it is down because it is too large, the save must store current data,
-		// or it would not shrink the log.
+		// Do not wait while the log is down. Returning false also makes the caller save its current data instead of the
+		// last logged data, which is what shrinks a log that is down because it is too large.
 		if (coverage.isDown()) return false;
 		const { clock } = this.platform;
 		const began = clock();
@@ -175,8 +180,8 @@ export class Tails {
 			(this.confirmedRound < wanted && !this.isCurrent(slot))
 		) {
 			if (this.isStopped || coverage.isDown()) return false;
-			// Heartbeats are failing, and this save must clear the lock's `Presence` flag before the last one expires.
-			// So it cannot wait long for the spill log.
+			// Use the shortest wait if heartbeats have just begun to fail. This save must clear the lock's `Presence`
+			// flag before the last heartbeat expires, or other servers would assume a crash.
 			if (context.isWithdrawing()) hold = TAILS.hold.primary;
 			// Allow time for two writes of the spill log: the one in flight, and the next.
 			else if (writer.built.store === "spill")
@@ -193,26 +198,28 @@ export class Tails {
 		return true;
 	}
 
-	/** Yields like {@link writeAhead}, until an acknowledged log generation has the storable data of all profiles. */
+	/**
+	 * Yields until the log has the changes of all profiles, except those that wait for a commit. Gives up like
+	 * {@link writeAhead}.
+	 */
 	public writeAllAhead(): void {
 		if (this.slots.listed.some((slot) => slot.isAhead())) this.writeAhead(true);
 	}
 
 	/**
-	 * Returns true if a profile's current data is consistent with the other profiles in the last log generation: either
-	 * it has not changed since, or no other profile has. Does not yield.
+	 * Returns true if a profile's current data may be saved without a new log write, because it has not changed since
+	 * the last acknowledged one, or no other profile has. Its changes then cannot be half of a transfer. Does not
+	 * yield.
 	 */
 	public isCurrent(slot: TailSlot | undefined): boolean {
 		if (slot === undefined) return false;
-		// A drop-in saves right after a scan. When another driver saves, drop-in profiles may have changes that are not scanned.
+		// Changes to drop-in profiles are found only by a scan. A drop-in saves right after one, but when another
+		// driver saves, a drop-in profile may have changed unnoticed.
 		const knowsAll = this.scanned.isEmpty() || this.scanned.has(slot.driver);
 		return !slot.isAhead() || (knowsAll && this.slots.isAlone(slot));
 	}
 
-	/**
-	 * Returns true if a profile outside the drop-ins has changed since the last acknowledged log generation. Does not
-	 * yield.
-	 */
+	/** Returns true if the log lacks changes of a profile whose store is not in {@link scanned}. Does not yield. */
 	public hasUnscannedAhead(): boolean {
 		return this.slots.listed.some((slot) => slot.isAhead() && !this.scanned.has(slot.driver));
 	}
@@ -220,20 +227,23 @@ export class Tails {
 	/** Returns true if a crash would cost this profile only seconds of progress. Does not yield. */
 	public covers(slot: TailSlot): boolean {
 		const { confirmed, primary } = this.writer;
-		// Servers of 0.4.0 and earlier read the spill log only if the primary log announces it, so an unannounced one
-		// does not count as protection.
+		// Servers of 0.4.0 and earlier read the DataStore only if the primary log tells them to. Without that, changes
+		// in the spill log do not count as protected.
 		const isReadable = confirmed.store === "primary" || primary.announcesSpill;
 		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
 
-	/** Requests a log write now, for changes that have already waited for a commit. Does not yield. */
+	/**
+	 * Requests a log write without waiting for the next heartbeat. Does nothing if MemoryStore is failing and the log
+	 * may not go to the DataStore instead. Does not yield.
+	 */
 	public catchUp(): void {
 		if (this.context.isBeating() || this.writer.canFailOver()) this.request();
 	}
 
 	/**
-	 * Retries a failing log at once. Call this when a record accepts writes again after an outage, since that record may now
-	 * be ahead of the others. Does not yield.
+	 * Retries a failing log at once. Call this when a save succeeds after an outage: that record may now be newer than
+	 * the other players' logged changes, so a crash could keep half of a transfer. Does not yield.
 	 */
 	public retryAfterOutage(): void {
 		if (!this.coverage.isDown()) return;
@@ -243,7 +253,8 @@ export class Tails {
 	}
 
 	/**
-	 * Warns that the log lacks the changes that wait for a late commit. `detail` names a participant. Does not yield.
+	 * Warns that a commit has taken over 5 s, and that its participants' changes since then cannot be logged. `detail`
+	 * names a participant. Does not yield.
 	 */
 	public reportSlowCommit(detail: string): void {
 		this.coverage.report("trade", detail);
@@ -255,7 +266,10 @@ export class Tails {
 		return primary.problem !== undefined && !primary.hasOlderCopy;
 	}
 
-	/** Reserves room in the primary log for a session's release. Returns false if it does not fit. Does not yield. */
+	/**
+	 * Reserves `bytes` in the MemoryStore key for a logged release: an entry with the session's last changes that lets
+	 * other servers take its lock. Returns false if it does not fit. Does not yield.
+	 */
 	public reserveMark(slot: TailSlot, bytes: number): boolean {
 		const { slots, releaseBytes, writer } = this;
 		if (writer.primary.hasOlderCopy) return false;
@@ -266,7 +280,10 @@ export class Tails {
 		return false;
 	}
 
-	/** Yields until the primary log has the session's release, for up to 5 s. Returns whether it has. */
+	/**
+	 * Requests a log write, and yields until MemoryStore has the session's logged release, for up to 5 s. Returns
+	 * whether it has.
+	 */
 	public writeMark(slot: TailSlot): boolean {
 		const deadline = this.platform.clock() + TAILS.hold.spill;
 		const wanted = this.round.number + 1;
@@ -327,7 +344,10 @@ export class Tails {
 		if (primary.isOwn()) primary.remove();
 	}
 
-	/** Computes patches over several frames, so that collecting them is quick. Yields. Returns false after {@link stop}. */
+	/**
+	 * Computes the sessions' patches over several frames, so that collecting them is quick. Yields. Returns false after
+	 * {@link stop}.
+	 */
 	private prepare(): boolean {
 		const { clock } = this.platform;
 		const [pause, deadline] = [frameShare(this.platform), clock() + PREPARE_SECONDS];
@@ -361,7 +381,8 @@ export class Tails {
 		const run = (): void => {
 			if (this.next === planned) this.write(false);
 		};
-		// Never start the next log generation in this thread: the saves that waited for the last one must start first.
+		// Even with no delay, defer the log write. Saves that waited for the previous one must start first, or they
+		// would have to wait again.
 		if (seconds > 0) taskLibrary.delay(seconds, run);
 		else taskLibrary.defer(run);
 	}

@@ -13,11 +13,11 @@ import { StagedSend } from "./context";
 import { Participant } from "./participant";
 import { firstProblem, TwoPhaseParticipant } from "./twoPhase";
 
-/** The record in which a message may have been stored. */
+/** A message of `ctx.send`, and the key of the record in which it may have been stored. */
 interface Stored {
 	readonly key: string;
 	readonly message: StoredMessage;
-	/** Set if that is the sender's record, because the recipient's rejected the message. */
+	/** Set if the recipient's record rejected the message, so that `key` is the sender's record. */
 	readonly keeper?: Keeper;
 }
 
@@ -33,11 +33,11 @@ interface Sending {
 }
 
 /**
- * The messages of `ctx.send`, as a participant in the two-phase commit. Phase one puts each into its recipient's inbox,
- * where it waits for the outcome. That takes no lock, so the recipient is never blocked.
+ * Runs the two phases of a commit for the messages of `ctx.send`. Phase one puts each message into its recipient's
+ * inbox, where it has no effect until the transaction commits. That takes no lock, so the recipient is never blocked.
  *
- * Invariant (rule E11): if the recipient's record rejects a message while edits depend on the commit, it is stored with
- * the sender instead, and never in both records.
+ * Invariant (rule E11): if the recipient's record rejects a message and an abort would lose later edits, the message is
+ * stored in the sender's record for later delivery. It is never stored in both.
  */
 export class BoundMessages implements TwoPhaseParticipant {
 	private readonly stored = new Map<StagedSend, Stored>();
@@ -73,8 +73,8 @@ export class BoundMessages implements TwoPhaseParticipant {
 	};
 
 	/**
-	 * Stops tracking the messages of an undecided transaction. The server that finds them in an inbox then reads the
-	 * outcome from the marker. Does not yield.
+	 * Call this if the transaction's outcome is unknown. Stops tracking its messages, so that whichever server finds
+	 * one in an inbox looks up the outcome itself. Does not yield.
 	 */
 	public leave(): void {
 		for (const send of this.sends) {
@@ -87,7 +87,8 @@ export class BoundMessages implements TwoPhaseParticipant {
 		const { id, commit, failures } = this.tx;
 		const { messenger, envelope } = send;
 		let binding: Binding = {};
-		// A message that may have been stored must not be kept by the sender too, so retry until the store responds.
+		// While an abort would lose later edits, retry a write that may have been applied. The sender may keep the
+		// message only once it is known not to be in the recipient's inbox, or it could be delivered twice.
 		commit.insist(() => {
 			binding = messenger.bind(envelope, id, binding.message, () => commit.mustCommit());
 			return binding.problem !== undefined && binding.message !== undefined ? err(binding.problem) : ok(true);

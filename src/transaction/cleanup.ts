@@ -3,8 +3,8 @@ import { MarkerStore } from "../recovery/markerStore";
 /**
  * Removes a transaction's marker, the key that holds its outcome, once no record needs it.
  *
- * Invariant: the marker is removed only after the decision is acknowledged and every participant was seen without its
- * `Pending`. If that cannot be confirmed, the marker's few bytes stay forever (rule 6.2).
+ * Invariant: the marker is removed only after its write is acknowledged, and every participant's record is known to
+ * have applied or dropped its prepared data (`Pending`). Otherwise the marker's few bytes stay forever (rule 6.2).
  */
 export class Cleanup {
 	private isDecided = false;

@@ -37,8 +37,9 @@ export interface TransactionContext {
 	set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void;
 	/**
 	 * Sends a message to a player who may be offline or on another server. It is delivered only if the transaction
-	 * commits. `to` is a user id or a key. If that player's inbox is full, the transaction is aborted, unless the game
-	 * has already edited its outcome. The message is then stored with the sender and delivered later.
+	 * commits. `to` is a user id or a key. If that player's inbox is full, the transaction is aborted. But if the game
+	 * has edited one of its profiles since the function returned, it commits, and the sender's record keeps the message
+	 * for later delivery.
 	 */
 	send<M>(message: Message<M>, to: number | string | UserLike, value: M): void;
 }
@@ -71,8 +72,8 @@ export class Staging implements TransactionContext {
 	private readonly staged = new Map<object, object>();
 	private isOver = false;
 	/**
-	 * True if a `ctx.edit` function returned a value that shows it ran to its end, as `(data) => (data.level = 5)`
-	 * does. That suppresses the warning about early returns.
+	 * True if a `ctx.edit` function returned true or a number, as `(data) => (data.level = 5)` does. It then ran to its
+	 * end, so `finish` does not warn about a transaction that returns nothing and changes nothing.
 	 */
 	private hasWholeEdit = false;
 
@@ -144,8 +145,8 @@ export class Staging implements TransactionContext {
 	}
 
 	/**
-	 * Call this when the function has ended, with its result or false if it threw. Warns if it seems to have returned
-	 * early.
+	 * Call this when the transaction's function has ended, with its return value or false if it threw. Warns if it
+	 * seems to have returned early without returning false, which commits instead of cancelling.
 	 */
 	public finish(returned: unknown, hasChangedOthers: boolean): void {
 		this.isOver = true;

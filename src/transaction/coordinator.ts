@@ -19,8 +19,8 @@ import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "
 import { aborted, undecided, unlessReplayable } from "./txErrors";
 
 /**
- * How many copies of the new data must fit a key's write quota: for a commit in a single write, for a two-phase commit,
- * and for one whose sender may also have to keep a message.
+ * How many copies of a record's new data must fit its key's write quota. `alone` is for a commit in a single write,
+ * `prepared` for a two-phase commit, and `kept` for one with `ctx.send`, where a rejected message adds a write.
  */
 const OUTCOME_COPIES = { alone: 1, prepared: 2, kept: 3 };
 
@@ -51,8 +51,8 @@ export class Coordinator {
 	private readonly cleanup: Cleanup;
 	private readonly commit: Commit;
 	/**
-	 * Resolves once all of the server's earlier changes may be stored, and are logged if the commit needs that, so that
-	 * this commit may write its sessions.
+	 * Resolves when this commit may write its session-locked profiles: once the changes that were made before it no
+	 * longer wait for other commits and, for a two-phase commit, are in the write-ahead log.
 	 */
 	private readonly turn: Waiter<true>;
 	/** Set if the store has permanently rejected the write of the transaction's outcome. */
@@ -91,15 +91,15 @@ export class Coordinator {
 		return sizeProblem(this.changed, !this.isAlone());
 	}
 
-	/** Returns an error if a key's write quota has no room for its outcome. Does not yield. */
+	/** Returns `busy` if a changed record's key lacks the write quota for its new data. Does not yield. */
 	public roomProblem(): BatonError | undefined {
 		const { alone, prepared, kept } = OUTCOME_COPIES;
 		return outcomeProblem(this.changed, this.isAlone() ? alone : this.sends.isEmpty() ? prepared : kept);
 	}
 
 	/**
-	 * Shows the outcome to the game at once, calls `onShown`, and yields until the outcome is stored. Errors: `aborted`,
-	 * `undecided`.
+	 * Shows the new data to the game at once, calls `onShown`, and yields until the transaction is stored. Errors:
+	 * `aborted`, `undecided`.
 	 */
 	public run(onShown?: () => void): Result<"committed"> {
 		const tooLarge = this.sizeProblem() ?? this.roomProblem();
@@ -110,8 +110,8 @@ export class Coordinator {
 		this.extras.hand();
 		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
 		onShown?.();
-		// The game keeps changing a drop-in profile's tables in place, so assume that it has edited the outcome already
-		// (rule E12).
+		// The game changes a drop-in profile's tables in place, so later edits cannot be ruled out. Record an empty
+		// edit, which makes the commit keep retrying instead of giving up and losing them (rule E12).
 		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
 		return unlessReplayable(this.commit, this.participants, this.store());
 	}
@@ -149,8 +149,8 @@ export class Coordinator {
 	}
 
 	/**
-	 * Runs a prepare step once the server's earlier commits allow it. A lockless key does not wait for them, since its
-	 * lock would expire. Yields.
+	 * Runs one participant's first phase once {@link turn} has resolved, and records its error in `failures`. A
+	 * lockless profile does not wait, since its transaction lock would expire. Yields.
 	 */
 	private inTurn(participant: Participant, step: () => BatonError | undefined): BatonError | undefined {
 		if (!participant.isLockless) this.turn.wait();
@@ -162,8 +162,8 @@ export class Coordinator {
 	}
 
 	/**
-	 * Returns true if messages or waiting lockless updates also depend on the outcome, so that it must be stored in a
-	 * marker.
+	 * Returns true if messages of `ctx.send`, or the function's updates of unlisted lockless profiles, wait for the
+	 * outcome. It must then be stored under its own key, the marker, even if only one record changes.
 	 */
 	private hasDependents(): boolean {
 		return !this.sends.isEmpty() || this.holdsUpdates;
@@ -275,8 +275,8 @@ export class Coordinator {
 	}
 
 	/**
-	 * Calls `ask` in the background until it succeeds, or until all profiles are closed and nothing else needs the
-	 * outcome.
+	 * Repeats `ask`, the write that decides the transaction, in the background until it returns no error. Stops early
+	 * once all changed profiles are closed, unless messages or lockless updates still wait for the outcome.
 	 */
 	private retry(cause: BatonError, ask: () => BatonError | undefined): void {
 		const backOff = new BackOff({ ...this.tx.retry, backgroundSeconds: COMMIT.undecided });

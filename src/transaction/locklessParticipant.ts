@@ -96,7 +96,7 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	public finish(): void {
-		// A lockless profile needs no action here, since later updates just wait for its next flush.
+		// A lockless profile holds back no edits for the commit: later updates just wait for its next flush.
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {
@@ -125,8 +125,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 			this.profile.rebase(outcome as DeepReadonly<T>);
 			return { kind: "committed" };
 		}
-		// A record remembers only its latest transaction ids. On a busy key, an earlier try may have been applied and
-		// its id already dropped. The result is then unknown, not `aborted`.
+		// A record remembers only its latest transaction ids. On a busy key, an earlier try of this write may have been
+		// applied and its id already dropped. A lost lock then means an unknown result, not `aborted`.
 		const isUntraceable = seen.isIdDropped && !this.isUnanswered;
 		return this.notWritten(problem, problem.type === "tx_lock_lost" && !isUntraceable);
 	}
@@ -166,8 +166,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 
 	/** Removes the transaction's lock and aborted `Pending` from the record. Returns true if that succeeded. Yields. */
 	private end(tx: Tx): boolean {
-		// Tell the write to drop this transaction's `Pending` only if a prepare was sent. A lock release from before
-		// the prepare could arrive late, and would then drop a valid `Pending`.
+		// Tell the write to drop this transaction's `Pending` only if a prepare was sent. This also runs while the
+		// locks are still being taken, and such a write could arrive after a later prepare and drop its `Pending`.
 		const aborted = this.isPrepared ? { id: tx.id, outcome: "aborted" as const } : undefined;
 		const request = { token: this.token, aborted };
 		const ended = this.profile.step(tx.retry, (value) => endLockless(value, request));

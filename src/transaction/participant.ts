@@ -13,8 +13,8 @@ export interface Tx {
 	readonly id: string;
 	readonly retry: Retry;
 	/**
-	 * The values of the `id` option that the current record must remember. Only a lockless record that several
-	 * transactions commit together gets more than one.
+	 * The values of the `id` option to store in the record that is being written, so that a repeated call is
+	 * recognized. Only a lockless record that several transactions commit together gets more than one.
 	 */
 	readonly names?: ReadonlyArray<string>;
 	/**
@@ -48,7 +48,8 @@ export interface Participant extends Reservable {
 	/** Returns the ids of the commits that the record remembers. Valid once all locks are taken. */
 	ids(): ReadonlyArray<string>;
 	/**
-	 * Returns the number of rejected messages that the record holds for other players. Valid once all locks are taken.
+	 * Returns the number of messages that this record's player has sent, and that wait here because the recipients'
+	 * records rejected them. Valid once all locks are taken.
 	 */
 	keptCount(): number;
 	/** Validates and freezes data that the transaction's function has set. Errors: `invalid_data`. */
@@ -59,7 +60,7 @@ export interface Participant extends Reservable {
 	secondsUntilRoom(copies: number, data?: object): number;
 	/** Yields until no write of the profile is in flight. */
 	awaitWrites(): void;
-	/** Yields until the commit may write this profile. */
+	/** Yields until the changes that were made before this commit no longer wait for other commits. */
 	awaitTurn(): void;
 	/** Phase one: stores `outcome` as the record's `Pending`. */
 	prepare(tx: Tx, outcome: object): BatonError | undefined;
@@ -72,8 +73,8 @@ export interface Participant extends Reservable {
 	/** Applies the stored decision to the profile in memory. Its next write resolves the record's `Pending`. */
 	settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void;
 	/**
-	 * Allows the edits made since `commit` began to be saved for this participant, even while others are still
-	 * settling.
+	 * Lets the profile save the edits made since `commit` began. Call this once the profile has the outcome, without
+	 * waiting for the other participants.
 	 */
 	finish(commit: Commit): void;
 	/** Stops saving the profile's data while the outcome is unknown. */

@@ -14,8 +14,9 @@ import { firstClosed } from "./whileReserved";
 const ROOM_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
 
 /**
- * Returns an error if a changed participant is too large for the transaction. A record that `prepares` holds both the
- * old and the new data, and locking a lockless key has already written the old data once more. Does not yield.
+ * Returns an error if a changed participant's data is too large for the transaction. With `prepares` (a two-phase
+ * commit), the record holds both the old and the new data. On a lockless DataStore key the old data counts once more,
+ * since taking the lock has written it in the same minute of the key's quota. Does not yield.
  */
 export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): BatonError | undefined {
 	for (const { participant, data } of changed) {
@@ -39,8 +40,9 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
 }
 
 /**
- * Yields until the reserved sessions' keys have write quota for `copies` writes, and the server has enough requests. In
- * an `onChanged` handler, it first lets the editing thread continue. Edits and saves continue meanwhile.
+ * Yields until each session's key has the write quota for `copies` copies of its record, and the server has request
+ * budget to spare. Edits and saves continue meanwhile. In an `onChanged` handler, it first yields to the editing
+ * thread, which may be halfway through a transfer.
  *
  * Returns an error if a session closes, or `busy` if a key's quota stays full for over a minute.
  */
@@ -75,8 +77,8 @@ export function roomProblem<T extends object>(profiles: ReadonlyArray<CommitSide
 }
 
 /**
- * Returns `busy` if a key lacks the write quota for `copies` writes of its outcome. {@link awaitRoom} knew only the old
- * data, which may be much smaller. Does not yield.
+ * Returns `busy` if a key lacks the write quota for `copies` copies of its new data. {@link awaitRoom} ran before the
+ * game's function and measured the old data, which may be much smaller. Does not yield.
  */
 export function outcomeProblem(changed: ReadonlyArray<Staged>, copies: number): BatonError | undefined {
 	const full = changed.find(({ participant, data }) => participant.secondsUntilRoom(copies, data) > 0);

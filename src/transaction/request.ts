@@ -83,7 +83,8 @@ export class TxRequest {
 	public closedError(): BatonError | undefined {
 		for (const participant of this.participants) {
 			const closed = participant.reserveError();
-			// `undecided` refers to an earlier transaction. This one has written nothing, so report `busy` instead.
+			// `undecided` here means that an earlier transaction on the profile has no known outcome. This one has
+			// written nothing, so its caller gets `busy` instead.
 			if (closed !== undefined) return closed.type === "undecided" ? busy(participant) : closed;
 		}
 	}

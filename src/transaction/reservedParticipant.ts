@@ -92,8 +92,9 @@ export abstract class ReservedParticipant<P extends TransactionSide> {
 	}
 
 	/**
-	 * Reads the record to check whether another server has resolved the transaction, after the profile closed before
-	 * doing that itself. `token` is that of a lock that may remain, under which a late prepare could arrive. Yields.
+	 * Call this if the profile closed before a write removed the transaction's `Pending` from its record. Reads the
+	 * record, and tells `cleanup` if `Pending` is gone. The lock `token`, if given, must be gone too, since a delayed
+	 * prepare could still be applied under it. Yields.
 	 */
 	protected checkClean(tx: Tx, cleanup: Cleanup, token?: string): void {
 		// Use the longest timeout, since nobody waits for this read and it may sit in Roblox's queue.

@@ -82,13 +82,13 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		profile.noteDecided(
 			{ id: tx.id, outcome: result },
 			() => taskLibrary.spawn(() => cleanup.seenClean()),
-			// Check the record without a lock token: a session ends only once its lock is gone, so no late prepare can
-			// arrive.
+			// Pass no lock token to `checkClean`: a session ends only once its lock is gone, so no delayed prepare can
+			// be applied.
 			() => taskLibrary.spawn(() => this.checkClean(tx, cleanup)),
 		);
 		if (result === "committed") {
 			profile.ids = withAllIds(profile.ids, tx.names ?? []);
-			// An ended session keeps showing the data that it had. Only the next load reads the record again.
+			// Do not change a session that has ended. Its player gets the committed data with the next load.
 			if (!profile.hasEnded()) profile.take(outcome as DeepReadonly<T>, profile.ids);
 		}
 		profile.resume(true);

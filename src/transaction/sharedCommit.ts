@@ -44,7 +44,9 @@ export class SharedCommit {
 	private readonly shares = new Array<Share>();
 	private readonly writers = new Array<Writer>();
 	private readonly replies = new Map<TxRequest, Reply | "solo">();
-	/** Replies that are valid only if the commit succeeds, since their functions have seen its data. */
+	/**
+	 * The replies of requests that changed data, or ran after one that did. They are sent only if the commit succeeds.
+	 */
 	private readonly provisional = new Map<TxRequest, Reply>();
 
 	/** @param keys The lockless participants, which must already be locked. */
@@ -59,8 +61,8 @@ export class SharedCommit {
 	public run(members: ReadonlyArray<TxRequest>): Replies {
 		for (const member of members) {
 			this.addMember(member);
-			// Once a request's outcome is staged, make its profiles reject edits from the functions of later requests
-			// in this commit.
+			// If this request has added changes, keep its sessions in the phase `deciding`, in which edits throw. The
+			// function of a later request could otherwise make an edit that the commit overwrites.
 			setPhase(member, this.writers.some(({ request }) => request === member) ? "deciding" : "shared");
 		}
 		for (const { request } of this.writers) setPhase(request, "frozen");
@@ -77,8 +79,8 @@ export class SharedCommit {
 		} else if (once !== undefined && member.participants.some((each) => each.ids().includes(once))) {
 			this.replies.set(member, COMMITTED);
 		} else if (this.keys.isEmpty() && backlogOf(this.platform).isStuck()) {
-			// Fail because an earlier commit is stuck. A request with a lockless key is exempt, since taking its lock
-			// has just shown that the store works.
+			// An earlier commit is still retrying past its time limit, so this one would probably hang too. A request
+			// with a lockless key is exempt, since taking its lock has just shown that the store works.
 			this.replies.set(member, failWith(behindStuck(member.participants[0])));
 		} else {
 			const reply = this.stage(member);
@@ -107,8 +109,8 @@ export class SharedCommit {
 		staging.finish(isOk && decided, this.extras.hasChangedOthers);
 		if (!isOk) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
-		// Check the write quota again. The request has waited for only one write's worth, and saves may have used some
-		// while the locks were taken.
+		// Check the sessions' write quota again. `TxQueue.add` may have waited only for a single write, but a message
+		// needs a two-phase commit. Saves may also have used quota while the lockless keys were being locked.
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();
 		if (needsRoom) staging.refused ??= roomProblem(member.sessions.map(({ profile }) => profile));
 		staging.refused ??= this.extras.collect();
@@ -167,8 +169,8 @@ export class SharedCommit {
 		const causeOf = ({ request, sends }: Writer): BatonError | undefined =>
 			[...request.sessions, ...sends].mapFiltered((part) => failures.get(part))[0];
 		const hasCulprit = this.writers.some((writer) => causeOf(writer) !== undefined);
-		// A request's own write also gives up when a shared lockless key fails. In that case the key is the cause of
-		// the abort, not that request.
+		// `cause` is the commit's first error. If that came from a shared lockless key, the requests' own writes may
+		// have given up only because of it, so report `cause` instead of their errors.
 		const isOwnFirst = this.writers.some((writer) => causeOf(writer) === cause);
 		for (const writer of this.writers) {
 			const { request } = writer;

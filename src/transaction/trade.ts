@@ -135,8 +135,8 @@ function tradeReserved<T extends object>(
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
 	const byMarker = coordinatorOf(trading, guid, extras);
-	// If other commits are already waiting, store the trade like a transaction instead of through a journal. That
-	// delays the server's other changes for two rounds of writes instead of four.
+	// If earlier commits are still waiting, store the trade like a transaction instead of through a journal. Other
+	// changes on the server wait for the trade, and this takes two rounds of writes instead of four.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
@@ -199,8 +199,8 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 		commit.undo();
 		return err(off(profiles, closed));
 	}
-	// Both players' data must be in the log before their records are prepared. Start that log generation now, so that
-	// it overlaps with creating the journal.
+	// Both players' data from before the trade must be in the write-ahead log before their records are prepared. Start
+	// that log write now, so that it overlaps with creating the journal.
 	for (const profile of profiles) profile.startWritingAhead();
 	const ending = runTwoPhase(
 		context.store.platform,
@@ -211,8 +211,8 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
-	// If the game has edited the outcome, retry the writes that failed to apply it. One may have given up before the
-	// first edit arrived, while the other was still trying.
+	// If the game has edited either profile since the trade began, retry the writes that failed to store its outcome,
+	// or those edits would be lost. A write retries by itself only if such edits existed when it failed.
 	if (commit.hasEditsOnTop()) {
 		runAll(
 			context.store.platform,
@@ -253,9 +253,9 @@ function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<Trade
 }
 
 /**
- * Removes the journal after the write that applies the outcome to a record has failed. That write may still be applied,
- * and then no load would ever find the journal. So this waits until those sessions have ended, and checks their records
- * itself. Does not yield.
+ * Removes the journal in the background, after the outcome could not be written to the records in `open`. A load would
+ * normally do that, but if the failed write is applied late, no record points to the journal any more. So this waits
+ * until those sessions have ended, and checks their records itself. Does not yield.
  */
 function clearUpLater<T extends object>(
 	{ context, pointer, participants }: Trading<T>,

@@ -116,7 +116,10 @@ function journalOf<T extends object>({ id, pointer, participants }: Trading<T>):
 	};
 }
 
-/** Checks the outcome after recovery has removed the journal. A committed trade has left its id in the records. */
+/**
+ * Returns true if a participant's record has the trade's id, which only a committed trade stores. This shows the
+ * outcome after another server has finished the trade and removed its journal. Yields.
+ */
 function hasCommitted<T extends object>({ context, id, participants }: Trading<T>): boolean {
 	return participants.some(({ profile }) => {
 		const found = readRecord(context.store, profile.key);

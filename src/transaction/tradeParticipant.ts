@@ -16,8 +16,8 @@ export type ParticipantAnswer = { readonly kind: "written" } | { readonly kind: 
 /**
  * One player's part in a trade that uses a journal.
  *
- * Invariant (rule 5.4): every prepare that was sent is followed by a settle, even after an abort, so that a late
- * prepare cannot be applied.
+ * Invariant (rule 5.4): once {@link prepare} was sent, {@link settle} follows even after an abort. Its higher sequence
+ * number keeps a delayed prepare from being applied.
  */
 export class TradeParticipant<T extends object> {
 	/** True once the write that points this player's record to the journal was sent. */
@@ -25,8 +25,8 @@ export class TradeParticipant<T extends object> {
 	/** True once the trade's outcome has been applied to this player's record. */
 	public settled = false;
 	/**
-	 * True if this player's session lock was lost. The new holder has resolved the trade first, and no write of this
-	 * session can be applied.
+	 * True if this player's session lock was lost. A server takes a lock only after finishing the record's trade, so
+	 * the record needs no further write from this session, and would accept none.
 	 */
 	public lost = false;
 	/** True if a trade with the same id was already committed on this player's record. */

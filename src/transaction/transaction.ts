@@ -50,7 +50,8 @@ export function transaction(
 	const { platform } = participants[0].context.store;
 	// Copy the array, since the game may reuse it while this call waits.
 	const given = [...profiles];
-	// A profile that a running function is changing gets a more specific error below.
+	// `followOutside` throws if this is called inside the function of an edit or commit. Skip it if that function is
+	// changing one of these profiles, since the checks below then give a more specific error.
 	const isTaken = given.some((each) =>
 		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
 	);

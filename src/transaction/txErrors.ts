@@ -27,8 +27,8 @@ export function undecided(
 }
 
 /**
- * Turns `aborted` into `undecided` if the outcome was logged in a redo record, since another server may still store it
- * from there (rule E20).
+ * Turns `aborted` into `undecided` if the commit was slow enough that its new data went into the write-ahead log, as a
+ * redo record. Another server may still store that data from there (rule E20).
  */
 export function unlessReplayable<R>(
 	commit: { mayBeReplayed(): boolean },
@@ -67,7 +67,10 @@ export function behindStuck({ key, context }: Named): BatonError {
  */
 const MAX_KEPT = 3;
 
-/** Returns an error if the sender's record could not keep another message, should the recipient's inbox reject it. */
+/**
+ * Returns `inbox_full` if the sender's record already holds `MAX_KEPT` undelivered messages. It could not keep another
+ * one if the recipient's inbox rejected it.
+ */
 export function keptProblem(sender: Named & { keptCount(): number }): BatonError | undefined {
 	if (sender.keptCount() < MAX_KEPT) return undefined;
 	const { key, context } = sender;

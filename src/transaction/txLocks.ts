@@ -5,7 +5,7 @@ import { LocklessParticipant, WaitBound } from "./locklessParticipant";
 import { Participant, Tx } from "./participant";
 import { COMMIT } from "../util/timing";
 
-/** The most attempts to take all locks so quickly that the first is not about to expire. */
+/** The most attempts to take all locks. An attempt fails if any lock is half expired by the time all are held. */
 const LOCK_ROUNDS = 5;
 
 /** How long a transaction waits for its lockless keys, in seconds. Pure. */
@@ -46,7 +46,7 @@ export function takeLocks(
 	return new BatonError("busy", message, { store, key, retryable: true });
 }
 
-/** Makes one attempt to take all locks. Returns undefined if all are held, and otherwise the error. */
+/** Makes one attempt to take all locks, waiting for held ones in order. Returns the error, if any. Yields. */
 function takeInOrder(
 	platform: Platform,
 	tx: Tx,

@@ -103,7 +103,8 @@ class TxQueue {
 		extras.end(false);
 		const members = this.groupOf(leader).filter((each) => each.isRunning || (!isOk && each === leader));
 		for (const key of keys) key.unreserve();
-		// Release all sessions before any reply, since a resumed caller may use another request's profile.
+		// End all reservations before any reply. A caller that resumes may at once use another request's profile, and
+		// would find it busy.
 		for (const member of members) member.unreserve();
 		for (const member of members) {
 			const reply = isOk ? replies.get(member) : (): never => error(replies, 0);
@@ -129,8 +130,8 @@ class TxQueue {
 			if (!keys.isEmpty()) platform.task.wait();
 			return this.refuse([leader], closed);
 		}
-		// Waiting for the locks can take a minute, so the sessions are edited and saved normally meanwhile. Stop if no
-		// request needs the locks any more.
+		// Waiting for the locks can take a minute, during which the requests' session-locked profiles are edited and
+		// saved normally. Stop waiting once every request has left the queue or has a closed profile.
 		const isWanted = (): boolean => this.groupOf(leader).some((each) => each.closedError() === undefined);
 		const problem = takeLocks(platform, tx, keys, isWanted);
 		const members = this.groupOf(leader);

@@ -66,8 +66,8 @@ export function whileReserved<P extends Reservable, R>(
 }
 
 /**
- * Runs a commit, and then tells `extras` the result, so that changes to unlisted profiles are kept or undone with it.
- * Yields. Rethrows the errors of `body`.
+ * Runs the commit `body`. `extras` holds the changes that the game's function made to profiles that it did not list.
+ * They are kept if the commit is stored or may still be, and otherwise undone. Yields. Rethrows the errors of `body`.
  */
 export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
 	const [isOk, result] = pcall(body);
@@ -93,8 +93,8 @@ export function whileDeciding<R>(
 	decider: Decider,
 	decide: () => R,
 ): R {
-	// Scan the drop-ins' tables before the function reads any data, since a scan runs the game's listeners, which may
-	// change it.
+	// Look for changes in the drop-in profiles' tables before the function reads any data. Such a scan runs the game's
+	// listeners, which may edit the profiles that the function is about to read.
 	backlogOf(extras.platform).scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decider, decide);
