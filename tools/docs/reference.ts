@@ -14,7 +14,10 @@ A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\
 
 The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's API section documents every export.`;
 
-/** A declaration as `file#name`. The members of a class or interface are listed with `prefix` before their names. */
+/**
+ * A declaration as `file#name`, or one member as `file#name#member`. Members are listed with `prefix` before their
+ * names.
+ */
 type Source = readonly [declaration: string, prefix?: string];
 
 const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
@@ -42,6 +45,11 @@ const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 		["src/legacy/fromLapis#fromLapis"],
 		["src/legacy/fromDataStore2#fromDataStore2"],
 		["src/backend/http/http#httpBackend"],
+	],
+	Events: [["src/driver/monitoring#onWarning"], ["src/driver/monitoring#onMetric"]],
+	"Drop-in additions": [
+		["src/dropIn/storeTypes#StoreOfProfiles#TradeAsync", "store."],
+		["src/dropIn/storeTypes#StoreOfProfiles#OnEscrow", "store."],
 	],
 	"Other objects": [
 		["src/transaction/context#TransactionContext", "ctx."],
@@ -97,17 +105,22 @@ function signatureOf(node: ts.NamedDeclaration): string {
 }
 
 function entriesOf([declaration, prefix = ""]: Source): Array<string> {
-	const [path, name] = declaration.split("#");
+	const [path, name, member] = declaration.split("#");
 	const text = readFileSync(fromRoot(`${path!}.ts`), "utf8").replaceAll("\r\n", "\n");
 	const nodes = ts
 		.createSourceFile(path!, text, ts.ScriptTarget.ESNext, true)
-		.statements.map((statement) => statement as ts.DeclarationStatement)
-		.filter((statement) => statement.name?.text === name)
+		.statements.flatMap((statement): ReadonlyArray<ts.NamedDeclaration> =>
+			ts.isVariableStatement(statement)
+				? statement.declarationList.declarations
+				: [statement as ts.DeclarationStatement],
+		)
+		.filter((node) => node.name?.getText() === name)
 		.flatMap((node): ReadonlyArray<ts.NamedDeclaration> =>
 			ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [node],
 		)
 		// A constructor can declare properties as its parameters.
-		.flatMap((node) => (ts.isConstructorDeclaration(node) ? node.parameters : [node]));
+		.flatMap((node) => (ts.isConstructorDeclaration(node) ? node.parameters : [node]))
+		.filter((node) => member === undefined || node.name?.getText() === member);
 	// Of several overloads, the last documented one is the general case.
 	const entries = new Map<string, string>();
 	for (const node of nodes) {
