@@ -120,6 +120,9 @@ export default defineConfig({
 	markdown: { config: (markdown) => markdown.use(groupCode).use(labelTables) },
 	// A signpost for readers of the repository. The site forwards that address.
 	srcExclude: ["live-check.md"],
+	// GitHub would show front matter as a table, so the home page has none.
+	transformPageData: ({ relativePath }) =>
+		relativePath === "index.md" ? { frontmatter: { layout: "home", pageClass: "home" } } : undefined,
 	buildEnd: (site) => {
 		writeForwards(site.outDir);
 		writeLlmsText(site, MANUAL, url);
