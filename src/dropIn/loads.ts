@@ -28,8 +28,8 @@ const RELEASE_SECONDS = 5;
 /** Extra seconds after `START_SESSION_TIMEOUT` to wait for a lock, as long as the store responds. */
 const LOCK_SECONDS = 60;
 /**
- * Replaces `LOCK_SECONDS` for a large record. Its key may accept only one write a minute, and the holder's release and
- * this load each need one.
+ * The seconds that replace `LOCK_SECONDS` for a large record. Its key may accept only one write a minute, and the
+ * holder's release and this load each need one.
  */
 const QUOTA_SECONDS = 2 * WINDOW_SECONDS;
 

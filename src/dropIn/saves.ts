@@ -11,8 +11,8 @@ export interface Saver {
 	 */
 	readonly write: (heardAt: number | undefined) => boolean;
 	/**
-	 * Fires the after-save signals for one save. Listeners that connected after `connectedBy` are skipped, since they
-	 * may be waiting for a later save. Does not yield.
+	 * Fires the after-save signals for one save. Listeners of `OnAfterSave` that connected after `connectedBy` are
+	 * skipped, since they may be waiting for a later save. Does not yield.
 	 */
 	readonly tell: (connectedBy?: number) => void;
 	readonly isActive: () => boolean;

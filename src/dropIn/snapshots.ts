@@ -28,7 +28,10 @@ export class Snapshots {
 	private isPeeking = false;
 	/** True if the last staged snapshot was discarded, or the open escrow requests have changed since it was taken. */
 	private isOutdated = false;
-	/** The result of {@link isRefused} when {@link seal} was called. Undefined before that. */
+	/**
+	 * True if the game's tables could not be stored at the scan for the last save. Undefined until {@link seal} is
+	 * called after that scan.
+	 */
 	private wasRefused?: boolean;
 
 	public constructor(

@@ -156,8 +156,8 @@ export class Handoff {
 
 	/**
 	 * Tells server `holder` that the inbox of `key` has new messages. `token` identifies the lock that this server saw.
-	 * With `isAwaited`, the holder saves at once and replies. Otherwise this notice is repeated in the background until
-	 * the holder acknowledges it. Yields until it is first sent or has failed.
+	 * With `isAwaited`, the holder saves at once and replies. Otherwise the hint is repeated in the background until
+	 * the holder acknowledges it, at most four times. Yields until it is first sent or has failed.
 	 */
 	public hint(driverName: string, key: string, holder: string, token: string, isAwaited: boolean): void {
 		this.parts.requests.hint(driverName, key, holder, token, isAwaited);

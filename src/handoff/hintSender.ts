@@ -11,7 +11,7 @@ const PAUSES = [3, 7, 20, 60];
  * Invariant: only the newest hint for each lock is repeated.
  */
 export class HintSender {
-	/** The number of the newest unacknowledged hint, by lock token. */
+	/** For each lock token, the sequence number of its newest hint that the holder has not acknowledged. */
 	private readonly pending = new Map<string, number>();
 	private count = 0;
 

@@ -106,9 +106,8 @@ export class HolderWatch {
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
 		const death = life?.death;
 		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
-		// If the holder has no log in MemoryStore, its heartbeat must have been missing for long enough after this
-		// version of the lock was first seen. The holder was alive when it wrote that version, so earlier polls do not
-		// count.
+		// If the holder has no primary log, its heartbeat must have been missing for long enough after this version of
+		// the lock was first seen. The holder was alive when it wrote that version, so earlier polls do not count.
 		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
 		return evidenceOf(life, death, lock);
 	}

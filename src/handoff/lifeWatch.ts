@@ -24,8 +24,8 @@ const POLL_CALLS = 3;
 /** The proof that a server has stopped. */
 export interface Death extends Omit<FoundTails, "entry"> {
 	/**
-	 * The stopped server's log in MemoryStore, now closed to its writes. Undefined if it had none, in which case
-	 * MemoryStore may have lost data (rule T4.6).
+	 * The stopped server's primary log, now closed to its writes. Undefined if MemoryStore has none. MemoryStore may
+	 * then have lost both the log and the heartbeat of a running server, so a takeover needs more proof (rule T4.6).
 	 */
 	readonly tails?: Generation;
 	/**
@@ -87,8 +87,8 @@ export interface Silence {
 export class LifeWatch {
 	public death?: Death;
 	/**
-	 * The other server's MemoryStore log as last read. Loads look in it for locks that the server has released there.
-	 * An old copy is safe for that, because such a release is final.
+	 * The other server's primary log as last read. Loads look in it for locks that the server has released there. An
+	 * old copy is safe for that, because such a release is final.
 	 */
 	public entry?: Generation;
 	/** The error from closing the other server's spill log. Its locks cannot be taken until that succeeds. */
@@ -269,7 +269,7 @@ export class LifeWatch {
 
 	/**
 	 * Returns true if the heartbeat has been missing for long enough since `moment` to prove a crash, even though the
-	 * server has no log in MemoryStore. Does not yield.
+	 * server has no primary log. Does not yield.
 	 */
 	public isSilentSince(moment: number): boolean {
 		const first = this.emptyPolls.find((at) => at >= moment + this.presence.pace.lag());
@@ -368,7 +368,7 @@ export class LifeWatch {
 	}
 
 	/**
-	 * Handles the first poll that finds no heartbeat, and reads the server's MemoryStore log. If that still exists,
+	 * Handles the first poll that finds no heartbeat, and reads the server's primary log. If that still exists,
 	 * MemoryStore has not lost its data, so the heartbeat has really expired.
 	 */
 	private begin(at: number): void {

@@ -177,8 +177,8 @@ export class Presence {
 
 	/**
 	 * If locks have cleared their `Presence` flag, restarts the 13 s before they may set it again. Call this when a
-	 * write of the MemoryStore log has failed: another server may have closed that log meanwhile, and a closed log
-	 * counts as proof of a crash (rule T4.5). Does not yield.
+	 * write of the primary log has failed: another server may have closed that log meanwhile, and a closed log counts
+	 * as proof of a crash (rule T4.5). Does not yield.
 	 */
 	public stayWithdrawn(): void {
 		if (this.claim === "withdrawn") this.badAt = this.platform.clock();

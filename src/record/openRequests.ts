@@ -71,7 +71,7 @@ export function withoutRequests(stored: object): WithRequests {
 	return { data: envelope.List ?? { ...stored, CKEscrow: envelope.Own }, requests: envelope.Open };
 }
 
-/** Returns a stored `Data` value of any type without its open requests. Pure. */
+/** Returns a stored `Data` value of any type without the unfinished escrow requests that Baton keeps in it. Pure. */
 export function gameDataIn<V>(stored: V): V {
 	return hasEnvelope(stored) ? (withoutRequests(stored as object).data as V) : stored;
 }

@@ -28,7 +28,7 @@ export interface OldCommit {
 export interface RedoRequest extends OldCommit, Pick<RecordRules, "problemOf"> {
 	readonly id: string;
 	readonly jobId: string;
-	/** The participant's entry in the crashed server's write-ahead log. Its field `N` has the data to store. */
+	/** The participant's tail in the crashed server's write-ahead log. Its field `N` has the data to store. */
 	readonly tail: StoredTail;
 	readonly claim: Claim;
 	/** True if the holder has provably stopped. Otherwise its lock is touched only if it has expired. */

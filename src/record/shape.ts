@@ -145,8 +145,8 @@ function pendingProblem(pending: unknown): string | undefined {
 let cached: { readonly value: unknown; readonly shape: Shape } | undefined;
 
 /**
- * Classifies a stored value as nothing, a Baton record or something else. It does not inspect the game's data. Does not
- * yield.
+ * Classifies a stored value as nothing, a Baton record or something else. It does not inspect the game's data. Callers
+ * leave an unknown value unchanged, except that imports and drop-ins replace it. Does not yield.
  */
 export function shapeOf(value: unknown): Shape {
 	if (value === undefined) return { kind: "nothing" };
@@ -204,8 +204,9 @@ export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decid
  * Turns the pure function `decide` into a backend transform, which stores the decision's `write` and reports the whole
  * decision. It keeps the key's metadata, and its user ids unless `userIds` is given. Does not yield.
  *
- * It also checks the record's invariants, and updates `Meta.Written` and `Meta.Traffic`, the latter with the size from
- * `bytesOf`. `heldTime` is the time of the holder's last write, from which a lock's age is measured.
+ * It also checks the record's invariants, applies `withRequestFence`, and updates `Meta.Written` and `Meta.Traffic`,
+ * the latter with the size from `bytesOf`. `heldTime` is the time of the holder's last write, from which a lock's age
+ * is measured.
  */
 export function asTransform<D extends { readonly write?: StoredRecord; readonly isFinal?: boolean }>(
 	decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D,

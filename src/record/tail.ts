@@ -53,8 +53,8 @@ export interface StoredTail {
 	 */
 	readonly W?: PlayedWeek;
 	/**
-	 * The profile's part of a redo record: its latest data while its trade or transaction has been running for over
-	 * 5 s. Releases before 0.4.0 ignore it.
+	 * The profile's part of a redo record: its latest data during a late commit (rule E7). Releases before 0.4.0 ignore
+	 * it.
 	 */
 	readonly N?: StoredRedoPart;
 }

@@ -275,7 +275,8 @@ export function isPointerTo(stored: StoredPointer | undefined, pointer: StoredPo
 
 /**
  * Returns the record change that prepares a trade's participant (step 2). It stores the current data and a pointer to
- * the journal, which every later load checks first. It is rejected if `Meta.RefusedTransaction` names this trade.
+ * the journal, which every later load checks first. It is rejected if `Meta.RefusedTransaction` names this trade, even
+ * after the journal is gone.
  */
 export function preparingTrade(id: string, pointer: StoredPointer, part: DataPart): Body {
 	return (record) => {

@@ -20,7 +20,8 @@ export function isOutcome(value: unknown): value is Outcome {
 
 /**
  * Decides a transaction by compare-and-set: stores `outcome` only if its marker key is still empty. The server that
- * runs the transaction passes `committed` once all records are prepared, and races with others that pass `aborted`.
+ * runs the transaction passes the result of preparing its records, and a replay passes `committed`. They race with
+ * other servers, which pass `aborted`.
  *
  * Safe to repeat or apply late: an existing decision always stays.
  */

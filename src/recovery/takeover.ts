@@ -21,8 +21,8 @@ import { reportTakenLock } from "./takeoverReport";
  * their `ConflictResolver`. `nextStep` chooses each step, and this class performs it.
  *
  * Invariants: a lock is taken only while the `Evidence` that allows it is valid (rules 2.3 and 3.3), and in the same
- * write that applies the holder's logged changes (rule T4.3). If the log has a redo record, the data of a slow commit's
- * players, that is first stored by `Replayer` or abandoned (rule E18).
+ * write that applies the holder's logged changes (rule T4.3). If the log has a redo record, the data of a late commit's
+ * players, that is first replayed by `Replayer` or abandoned (rule E18).
  */
 export class LockTakeover<T extends object> {
 	/**
@@ -34,7 +34,7 @@ export class LockTakeover<T extends object> {
 	 * For an expired lock: the evidence that its holder has no heartbeat, and the function that stops polling for one.
 	 */
 	private expired?: { readonly evidence: Evidence; readonly stop: () => void };
-	/** The redo record that `prepare` last stored or gave up on, and the result, so that later attempts skip it. */
+	/** The redo record that `prepare` last replayed or gave up on, and the result, so that later attempts skip it. */
 	private replayed?: { readonly id: string; readonly result: ReplayResult };
 	/**
 	 * The last result of `beginTry` that allowed taking a lock. It is kept for `onTaken`, because an attempt may take
@@ -54,7 +54,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * Call this before each attempt. If the holder's log has a redo record for this profile, yields to store it.
+	 * Call this before each attempt. If the holder's log has a redo record for this profile, yields to replay it.
 	 * Returns undefined if the attempt may go ahead, or else whether to retry or fail.
 	 */
 	public prepare(): Step | undefined {
@@ -186,7 +186,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/**
-	 * Gives other servers `seconds` to store a redo record that this server could not. Returns the seconds that are
+	 * Gives other servers `seconds` to replay a redo record that this server could not. Returns the seconds that are
 	 * left, after which its data may be abandoned. Yields. Errors: `roblox`.
 	 */
 	private graceOf({ proof, silentToken }: Takeover, { jobId }: RedoRecord, seconds: number): Result<number> {

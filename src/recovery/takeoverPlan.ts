@@ -28,9 +28,9 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
 }
 
 /**
- * The reason why a crashed server's redo record, the logged data of a slow commit's players, could not be stored:
+ * The reason why a crashed server's redo record, the logged data of a late commit's players, could not be replayed:
  *
- * - `never`: no server can store it any more, for example because a participant's lock was taken.
+ * - `never`: no server can replay it any more, for example because a participant's lock was taken.
  * - `notHere`: this server lacks the driver of a participant.
  * - `failing`: a request keeps failing, or a participant's lock cannot be taken yet.
  * - `lapsed`: the server that logged it may be running again.
@@ -38,7 +38,7 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
  */
 export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
-/** The result of `Replayer.replay`: the outcome of the transaction that stores a redo record, or why it has none. */
+/** The result of `Replayer.replay`: the outcome of the transaction that replays a redo record, or why it has none. */
 export type ReplayResult = Outcome | Hindrance;
 
 /** What is known about one attempt to take a lock. */
@@ -46,19 +46,19 @@ export interface TakeoverProgress {
 	/** Who wants the record: a load, a write that takes no session lock, or a sweep. */
 	readonly taker: "load" | "write" | "sweep";
 	/**
-	 * `absent` if the holder's log has no redo record for this profile, `untried` if this server has not tried to store
-	 * it yet, and otherwise the result of the last try.
+	 * `absent` if the holder's log has no redo record for this profile, `untried` if this server has not tried to
+	 * replay it yet, and otherwise the result of the last try.
 	 */
 	readonly redo: "absent" | "untried" | ReplayResult;
 	/** True if the lock has only expired, but has the `Presence` flag, so that missing heartbeats can prove a crash. */
 	readonly canProve?: boolean;
 	/**
-	 * After this server has failed to store the redo record: the seconds that other servers still have to store it,
+	 * After this server has failed to replay the redo record: the seconds that other servers still have to replay it,
 	 * before its data may be abandoned. `unknown` if that time could not be read, and undefined until it is requested.
 	 */
 	readonly grace?: number | "unknown";
 	/**
-	 * True if this server has tried once more to store the redo record after `grace` reached 0. `redo` is the result.
+	 * True if this server has tried once more to replay the redo record after `grace` reached 0. `redo` is the result.
 	 */
 	readonly isLastTry?: boolean;
 	/** True if the caller's deadline has passed. */
@@ -70,9 +70,9 @@ export interface TakeoverProgress {
  * that it could not finish. That data should be stored for all of them before one of their locks is taken.
  *
  * - `prove`: wait for proof that the holder has stopped, since the other players' locks may not have expired.
- * - `replay`: store the redo record.
- * - `readGrace`: start or read the timer that gives other servers time to store it, after this one has failed.
- * - `take`: take the lock. A redo record that is not stored by then is abandoned.
+ * - `replay`: write the redo record's data to its participants' records.
+ * - `readGrace`: start or read the timer that gives other servers time to replay it, after this one has failed.
+ * - `take`: take the lock. A redo record that is not replayed by then is abandoned.
  * - `retry` and `fail`: leave the lock alone, and try again after a pause or return an error.
  */
 export type TakeoverStep = "prove" | "replay" | "readGrace" | "take" | "retry" | "fail";
@@ -85,7 +85,7 @@ export function nextStep({ taker, redo, canProve, grace, isLastTry, isOutOfTime 
 	if (redo === "untried") return canProve === true ? "prove" : "replay";
 	if (redo === "absent" || redo === "committed" || redo === "aborted" || redo === "never") return "take";
 	// Keep the redo record if its server may be running again. A sweep keeps it too: no player waits for a sweep, and
-	// another server or a later attempt may still store it.
+	// another server or a later attempt may still replay it.
 	if (redo === "lapsed" || taker === "sweep") return "retry";
 	// This server lacks a participant's driver. A load gives up the redo record at once, because this place may be the
 	// game's only entrance, so that the player could never reach a server that has the driver.

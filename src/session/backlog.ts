@@ -14,8 +14,9 @@ export interface Snapshot<D extends object = object> {
 /** A trade, transaction or purchase, as an item in the {@link Backlog} queue. */
 export interface QueuedCommit {
 	/**
-	 * `queued`: the commit waits for earlier changes to leave the queue. `writing`: it is being stored. `late`: it has
-	 * taken over 5 s, so it no longer delays the changes of profiles that are not part of it.
+	 * `queued`: the commit waits for earlier changes to leave the queue. `writing`: it is being stored. `late`: a
+	 * participant's later edit has waited 5 s for it, so it no longer delays the changes of profiles that are not part
+	 * of it.
 	 */
 	stage: "queued" | "writing" | "late";
 	isStuck(): boolean;
@@ -86,8 +87,8 @@ export class Backlog {
 	/** The commit that each participant is in. */
 	private readonly commits = new Map<Backlogged, QueuedCommit>();
 	/**
-	 * The latest change of each participant in a commit that has taken over 5 s. It waits here until that commit ends,
-	 * so that it does not block the queue.
+	 * The latest change of each participant in a `late` commit. It waits here until that commit ends, so that it does
+	 * not block the queue.
 	 */
 	private readonly parked = new Map<Backlogged, Snapshot>();
 	private readonly turns: Changes;
@@ -97,10 +98,7 @@ export class Backlog {
 	/** The number of edits whose `onChanged` handlers are running. */
 	private telling = 0;
 
-	/**
-	 * @param onParked Called when a participant of a commit that has taken over 5 s is edited again. Must not run game
-	 * code.
-	 */
+	/** @param onParked Called when a participant of a `late` commit is edited again. Must not run game code. */
 	public constructor(
 		private readonly platform: Pick<Platform, "task" | "clock">,
 		private readonly onParked: () => void,
@@ -122,8 +120,8 @@ export class Backlog {
 	}
 
 	/**
-	 * Returns the latest change that was set aside because the profile's commit has taken over 5 s, if any. It is from
-	 * the same moment as the data that other profiles may store.
+	 * Returns the latest change that was set aside because the profile's commit is `late`, if any. It is from the same
+	 * moment as the data that other profiles may store.
 	 */
 	public parkedOf(profile: Backlogged): Snapshot | undefined {
 		return this.parked.get(profile);

@@ -10,8 +10,8 @@ export class ChangeTimes {
 	public collected?: object;
 	public logged?: object;
 	/**
-	 * The session's latest data, if it has gone to the record or the log. The next change must then call
-	 * {@link record}. Otherwise false.
+	 * The session's latest data once it has been sent to the DataStore or the log, and false before that. The change
+	 * that replaces it is the first unsaved one, so it must call {@link record} to store its time.
 	 */
 	public watched: object | false;
 	private readonly replacedAt = new WeakMap<object, number>();

@@ -98,8 +98,8 @@ export class Commit implements QueuedCommit, RedoCommit {
 	}
 
 	public isRedoable(): boolean {
-		// The redo record that lets another server finish this commit can hold only the data of sessions that are still
-		// in it. An undone commit needs to log only the later edits, so that limit does not apply.
+		// A redo record cannot hold a lockless key, a message or a participant that has left the commit. An undone
+		// commit logs only the later edits, so those do not matter (rule E15).
 		return this.isUndone || (!this.reachesOut && this.showing().size() === this.views.size());
 	}
 

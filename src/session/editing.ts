@@ -33,7 +33,7 @@ export type Draft<T> = T extends string | number | boolean | undefined | buffer
  */
 export type EditPath = ReadonlyArray<string | number>;
 
-/** The game's edit function, and its path as Luau table keys. */
+/** The game's edit function, and the {@link EditPath} to the part of the data that it changes, as Luau table keys. */
 export interface Edit {
 	readonly change: (draft: object, second?: unknown) => unknown;
 	readonly keys?: ReadonlyArray<defined>;

@@ -40,9 +40,9 @@ const OFF: ScanState = { kind: "off" };
  * only then, so its games may change `Data` after calling `Save` or `EndSession`. Baton reads it before sending the
  * write, because the write-ahead log must get it first.
  *
- * Invariant: if the scan finds changes, another write follows. The outdated write is cancelled only if it is a save
- * faster than `SLOW_SECONDS`. After the player has left no write is cancelled, since other servers may read the record
- * from then on.
+ * Invariant: if the scan finds changes, another write follows. The outdated write is cancelled only if it is a save or
+ * lock renewal whose transform runs within `SLOW_SECONDS`. After the player has left no write is cancelled, since other
+ * servers may read the record from then on.
  */
 export class FinalScan {
 	private state: ScanState = OFF;

@@ -24,7 +24,9 @@ export interface LiveListener<D> {
 	readonly onCommitBegan: (commit: Commit) => void;
 	/** Called on one participant once its commit has delayed other profiles' changes for 5 s. */
 	readonly onCommitLate: () => void;
-	/** The session has left its commit. Must not run game code. */
+	/**
+	 * The session's part in its commit is over, whether the commit was stored or rolled back. Must not run game code.
+	 */
 	readonly onCommitEnded: () => void;
 	/** Returns true for a session of a drop-in, whose changes are found by scanning its tables. */
 	readonly isScanned?: () => boolean;
@@ -136,7 +138,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	}
 
 	/**
-	 * For a session whose commit has taken over 5 s, returns its data `before` that commit and the commit's `outcome`.
+	 * For a session whose commit is late (rule E7), returns its data `before` that commit and the commit's `outcome`.
 	 * `latest` is the outcome plus later edits, as of the same moment as the data that other sessions may store.
 	 */
 	public lateVersions(): { readonly before: object; readonly outcome: object; readonly latest: object } {

@@ -83,7 +83,7 @@ export interface Loaded<T extends object> extends GatedData<T> {
 
 /**
  * Returns true if lookups such as `driver.profileOf` should return the profile: it is active, or it still accepts edits
- * while its release waits for a commit.
+ * because the commit that delays its release has not shown an outcome yet.
  */
 export function isInUse<T extends object>(session: Session<T>): boolean {
 	return session.profile.active || session.editError() === undefined;

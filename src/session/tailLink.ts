@@ -14,7 +14,10 @@ export class TailLink {
 		private readonly source: TailSource,
 	) {}
 
-	/** Includes the session's unsaved changes in all later log generations. Does not yield. */
+	/**
+	 * Makes `tails`, this server's write-ahead log, include the session's unsaved changes from now on. `tails` is
+	 * undefined if the driver uses no log. Does not yield.
+	 */
 	public join(tails: Tails | undefined): void {
 		if (tails !== undefined) this.joined ??= { tails, slot: new TailSlot(this.driver, this.key, this.source) };
 		this.touch();
@@ -45,16 +48,16 @@ export class TailLink {
 
 	/**
 	 * Returns true if the last acknowledged write of the log has this session's `RedoPart`: the data from which another
-	 * server can finish a commit that has taken over 5 s, if this server crashes.
+	 * server can finish a late commit, if this server crashes.
 	 */
 	public hasLoggedRedoPart(): boolean {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
 	/**
-	 * Call this before a save, which must not store newer data than the log has. Yields while a write of the log is
-	 * unacknowledged. With `needsNew`, also waits until the session's changes are logged, unless no other profile has
-	 * changed. Returns which data the save may store: the `current` data, or the older data that the log has
+	 * Call this before a save, which must not store newer data than the log has. Yields while a generation of the log
+	 * is unacknowledged. With `needsNew`, also waits until the session's changes are logged, unless no other profile
+	 * has changed. Returns which data the save may store: the `current` data, or the older data that the log has
 	 * `confirmed`.
 	 */
 	public writeAhead(needsNew: boolean): "current" | "confirmed" {

@@ -63,9 +63,9 @@ export class Unsaved {
 	}
 
 	/**
-	 * Returns `tail` with a second patch, `N`, from which another server can finish a commit that has taken over 5 s.
-	 * That patch gives `part.data` whether the record holds the data from before the commit, its outcome, or
-	 * `part.data` already (rule E15).
+	 * Returns `tail` with a second patch, `N`, from which another server can finish a late commit. That patch gives
+	 * `part.data` whether the record holds the data from before the commit, its outcome, or `part.data` already (rule
+	 * E15).
 	 */
 	public withRedoPart(tail: StoredTail | undefined, part: RedoPart, migrations: ReadonlyArray<string>): StoredTail {
 		const { data, ranges: L, size: Of, ids: Ids } = part;
@@ -138,8 +138,8 @@ export class Unsaved {
 	}
 
 	/**
-	 * Returns the session's entry for the log, with the patch that turns any version the record may hold into `data`.
-	 * Returns undefined if there is nothing to log. With `isReleaseLogged`, there is always an entry, and it also
+	 * Returns the session's tail for the log, with the patch that turns any version the record may hold into `data`.
+	 * Returns undefined if there is nothing to log. With `isReleaseLogged`, there is always a tail, and it also
 	 * releases the lock.
 	 */
 	public tailOf({ data, migrations, messages }: DataPart, isReleaseLogged: boolean): StoredTail | undefined {

@@ -87,11 +87,11 @@ export interface LockedKey extends TailKey {
 }
 
 /**
- * The latest data of all sessions whose trade, transaction or purchase had been running for over 5 s when their server
- * wrote its log. After a crash, another server stores it for all of them in one transaction (rule E15).
+ * The latest data of all sessions that were in late commits (rule E7) when their server wrote its log. After a crash,
+ * another server stores it for all of them in one transaction (rule E15).
  */
 export interface RedoRecord {
-	/** The id of the transaction that stores this data: `<jobId>.<number of the log write>`. */
+	/** The id and marker key of the transaction that replays this data: `<jobId>.<generation number>`. */
 	readonly id: string;
 	readonly jobId: string;
 	readonly participants: ReadonlyArray<TailKey & { readonly tail: StoredTail }>;
@@ -102,7 +102,7 @@ export interface Leftovers {
 	readonly tail?: StoredTail;
 	/** Set if newer changes may be missing from the log. It says why. */
 	readonly gap?: string;
-	/** Set if this profile was in a slow commit: the latest data of all players in such commits, to store together. */
+	/** Set if this profile was in a late commit: the latest data of all players in such commits, to store together. */
 	readonly redo?: RedoRecord;
 }
 
@@ -120,7 +120,7 @@ export function tailIn(place: Generation | undefined, { driver, key }: TailKey):
 
 /**
  * Returns a profile's logged changes from whichever of MemoryStore and the DataStore has the newer log, so that all
- * profiles recover to one moment. A MemoryStore entry that releases the lock `token` is used even if it is older.
+ * profiles recover to one moment. A tail in the primary log that releases the lock `token` is used even if it is older.
  * Returns undefined if the changes for `token` are already recovered. Pure.
  */
 export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: string): StoredTail | undefined {

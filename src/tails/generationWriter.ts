@@ -50,7 +50,8 @@ export interface WriterContext extends PrimaryContext {
  *
  * Invariants: one write holds all sessions' changes and goes to one store, and every write to either store has a higher
  * number than the last (rule T5.1). Before the spill log is used, the primary log *announces* it by switching to
- * `SPILL_FORM`, so that readers check both. That is skipped only while MemoryStore fails (rule T5.4).
+ * `SPILL_FORM`, so that readers check both. That is skipped only while MemoryStore fails, and never by a server with a
+ * backend other than DataStores (rule T5.4).
  */
 export class GenerationWriter {
 	public readonly primary: PrimaryLog;
@@ -155,9 +156,9 @@ export class GenerationWriter {
 	}
 
 	/**
-	 * Call this after {@link write}, to update the store that it did not use (rule T5.5). After a DataStore write, this
-	 * rewrites the MemoryStore key if that is due or lacks a session's release. After a MemoryStore write, it empties a
-	 * spill log that has been unused for a minute. Yields.
+	 * Call this after {@link write}, to update the store that it did not use (rule T5.5). After a write to the spill
+	 * log, this rewrites the primary log if that is due or lacks a session's release. After a write to the primary log,
+	 * it empties a spill log that has been unused for a minute. Yields.
 	 */
 	public refresh(round: Round, outcome: RoundOutcome): void {
 		const { platform, slots, built, primary } = this;
@@ -267,8 +268,9 @@ export class GenerationWriter {
 	}
 
 	/**
-	 * Rewrites the MemoryStore key without logging new changes. The value tells readers to check the spill log, and has
-	 * the sessions' logged releases. It repeats the last acknowledged changes if those went to MemoryStore. Yields.
+	 * Rewrites the primary log in MemoryStore without logging new changes. The value tells readers to check the spill
+	 * log, and has the sessions' logged releases. It repeats the last acknowledged changes if those went to
+	 * MemoryStore. Yields.
 	 */
 	private refreshPrimary(): void {
 		if (!this.context.isBeating()) return;

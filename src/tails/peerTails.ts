@@ -52,9 +52,9 @@ export class PeerTails {
 	}
 
 	/**
-	 * Reads a server's log without closing it. Set `isBeating` if its lock has the `Presence` flag: the DataStore is
-	 * then read only if the MemoryStore key is missing, unreadable or says that there is a spill log. Errors: `roblox`
-	 * if the spill log cannot be read.
+	 * Reads a server's log without closing it. Set `isBeating` if its lock has the `Presence` flag: the spill log is
+	 * then read only if the primary log is missing, unreadable or announces it. Errors: `roblox` if the spill log
+	 * cannot be read.
 	 */
 	public read(jobId: string, isBeating = false): Result<FoundTails> {
 		const entry = this.readEntry(jobId);

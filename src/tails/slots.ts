@@ -112,7 +112,7 @@ export class TailSlots {
 
 	/**
 	 * Makes the next log write collect a session's changes again. `hasNewData` is false if its data is the same, and
-	 * only other fields of its log entry have changed, such as the lock's sequence numbers.
+	 * only other fields of its tail have changed, such as the lock's sequence numbers.
 	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		if (hasNewData) {

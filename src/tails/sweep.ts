@@ -60,8 +60,8 @@ export interface SweepContext {
  * Finds crashed servers, stores their logged changes and deletes their logs, even if none of their players returns. It
  * finds them on the {@link Roster}, and by listing the keys of the DataStore that holds servers' spill logs.
  *
- * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The DataStore key is deleted
- * after the MemoryStore key is emptied, so a sweep can stop at any step and another can resume (rule T5.10).
+ * Invariant: a log is deleted only after all its changes are stored, or after 30 days. The spill log is deleted after
+ * the primary log is emptied, so a sweep can stop at any step and another can resume (rule T5.10).
  */
 export class Sweep {
 	/** The {@link Finisher} of each driver on this server, by its store's name and scope. */

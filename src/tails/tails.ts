@@ -49,9 +49,9 @@ export interface TailsContext extends WriterContext {
  * Schedules a server's log writes, one at a time through {@link GenerationWriter}, and makes each save wait until the
  * log has its data.
  *
- * Invariants: a record gets only data from an acknowledged log write, and no save starts while the log is being
- * written. So all players of a crashed server are recovered as of one moment. Both rules are suspended while the log is
- * down or too slow (rules T3.1 to T3.3).
+ * Invariants: a record gets only data from an acknowledged generation (one write of all sessions' changes), and no save
+ * starts while a generation is in flight. So all players of a crashed server are recovered as of one moment. Both rules
+ * are suspended while the log is down or too slow (rules T3.1 to T3.3).
  */
 export class Tails {
 	/**
@@ -78,7 +78,7 @@ export class Tails {
 	private next = { at: math.huge, isAwaited: false };
 	/** The `number` of the last round after which the log was known to hold all collected changes. */
 	private confirmedRound = 0;
-	/** The bytes that {@link reserveMark} has reserved in the MemoryStore key, for each session. */
+	/** The bytes that {@link reserveMark} has reserved in the primary log, for each session. */
 	private readonly releaseBytes = new Map<TailSlot, number>();
 	/** The number of drivers that are closing. While there are any, saves wait less long for a slow log. */
 	private hurried = 0;
@@ -103,7 +103,10 @@ export class Tails {
 		);
 	}
 
-	/** Called for each driver that uses the log. Does not yield. */
+	/**
+	 * Turns the log on. Each driver that uses it calls this, with `usesHttp` if it saves over HTTP, whose request limit
+	 * is lower. Does not yield.
+	 */
 	public enable(usesHttp = false): void {
 		this.writer.budget.usesHttp ||= usesHttp;
 		this.writer.isEnabled = true;
@@ -111,7 +114,7 @@ export class Tails {
 
 	/**
 	 * Makes the next log write collect a session's changes again. `hasNewData` is false if its data is the same, and
-	 * only other fields of its log entry have changed, such as the lock's sequence numbers. Does not yield.
+	 * only other fields of its tail have changed, such as the lock's sequence numbers. Does not yield.
 	 */
 	public touch(slot: TailSlot, hasNewData: boolean): void {
 		this.slots.touch(slot, hasNewData);
@@ -161,9 +164,9 @@ export class Tails {
 	}
 
 	/**
-	 * Call this before writing data to a record. Yields while a log write is in flight or unacknowledged. With
-	 * `needsNew`, also yields for a new log write, unless {@link isCurrent} is true for `slot`. Returns false if it
-	 * gave up because the log is down or too slow (rule T3.3).
+	 * Call this before writing data to a record. Yields while a generation of the log is in flight or unacknowledged.
+	 * With `needsNew`, also yields for a new generation, unless {@link isCurrent} is true for `slot`. Returns false if
+	 * it gave up because the log is down or too slow (rule T3.3).
 	 */
 	public writeAhead(needsNew: boolean, slot?: TailSlot): boolean {
 		const { writer, coverage, context } = this;
@@ -253,8 +256,8 @@ export class Tails {
 	}
 
 	/**
-	 * Warns that a commit has taken over 5 s, and that its participants' changes since then cannot be logged. `detail`
-	 * names a participant. Does not yield.
+	 * Warns that a commit is late, and that its participants' changes since then cannot be logged. `detail` names a
+	 * participant. Does not yield.
 	 */
 	public reportSlowCommit(detail: string): void {
 		this.coverage.report("trade", detail);
@@ -267,8 +270,8 @@ export class Tails {
 	}
 
 	/**
-	 * Reserves `bytes` in the MemoryStore key for a logged release: an entry with the session's last changes that lets
-	 * other servers take its lock. Returns false if it does not fit. Does not yield.
+	 * Reserves `bytes` in the primary log for a logged release: a tail with the session's last changes that lets other
+	 * servers take its lock. Returns false if it does not fit. Does not yield.
 	 */
 	public reserveMark(slot: TailSlot, bytes: number): boolean {
 		const { slots, releaseBytes, writer } = this;

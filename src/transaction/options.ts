@@ -25,8 +25,8 @@ export interface TransactionOptions {
 	 */
 	readonly rerun?: boolean;
 	/**
-	 * Seconds that other servers wait for this transaction before they abort it to use one of its lockless profiles.
-	 * Default: 60.
+	 * Seconds that other servers wait for this transaction before they abort it to use one of its lockless profiles
+	 * (shared records that no server keeps locked). Default: 60.
 	 */
 	readonly ttlSeconds?: number;
 	/** Seconds after which the transaction's lock on a lockless profile expires. Default: 10. */

@@ -135,8 +135,8 @@ function tradeReserved<T extends object>(
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
 	const byMarker = coordinatorOf(trading, guid, extras);
-	// If earlier commits are still waiting, store the trade like a transaction instead of through a journal. Other
-	// changes on the server wait for the trade, and this takes two rounds of writes instead of four.
+	// A transaction marker decides a trade in two rounds of writes, and a journal in four. Other changes on the server
+	// wait for the trade, so use a marker if the backlog is already blocked by earlier commits.
 	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
@@ -211,8 +211,9 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
 	if (ending.kind === "unknown") return pending(trading, ending.cause);
 	const { outcome, problem } = ending;
-	// If the game has edited either profile since the trade began, retry the writes that failed to store its outcome,
-	// or those edits would be lost. A write retries by itself only if such edits existed when it failed.
+	// Edits made since the trade began can be saved only after its outcome is in the record. So if there are any, retry
+	// each write of the outcome that failed. Such a write retries by itself only if the edits were already there when
+	// it failed.
 	if (commit.hasEditsOnTop()) {
 		runAll(
 			context.store.platform,

@@ -25,8 +25,8 @@ export class TradeParticipant<T extends object> {
 	/** True once the trade's outcome has been applied to this player's record. */
 	public settled = false;
 	/**
-	 * True if this player's session lock was lost. A server takes a lock only after finishing the record's trade, so
-	 * the record needs no further write from this session, and would accept none.
+	 * True if this player's session lock was lost. A server takes a lock only after finishing or abandoning the
+	 * record's trade, so the record needs no further write from this session, and would accept none.
 	 */
 	public lost = false;
 	/** True if a trade with the same id was already committed on this player's record. */

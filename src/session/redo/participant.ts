@@ -13,8 +13,8 @@ import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
 const VALID_WRITES = 100;
 
 /**
- * One session's part of a redo record: the data that the write-ahead log keeps for a commit that has taken over 5 s, so
- * that another server can finish it after a crash. It is logged as a patch.
+ * One session's part of a redo record: the data that the write-ahead log keeps for a late commit (rule E7), so that
+ * another server can finish it after a crash. It is logged as a patch.
  */
 export interface RedoPart {
 	/** The data that another server stores when it replays the redo record. */
@@ -73,8 +73,8 @@ export class RedoParticipant {
 	}
 
 	/**
-	 * Called once the session's commit has taken over 5 s. Requests a log write with the participants' latest data (a
-	 * redo record), or warns if the log cannot protect that data.
+	 * Called once the session's commit is late. Requests a log write with the participants' latest data (a redo
+	 * record), or warns if the log cannot protect that data.
 	 */
 	public onCommitLate(): void {
 		const commit = this.member?.commit;
@@ -94,8 +94,8 @@ export class RedoParticipant {
 	}
 
 	/**
-	 * Returns the session's latest data for the redo record, or undefined unless its commit has taken over 5 s and a
-	 * redo record is possible. From then on, assume that another server may store that data.
+	 * Returns the session's latest data for the redo record, or undefined unless its commit is late and a redo record
+	 * is possible. From then on, assume that another server may store that data.
 	 */
 	public issue(): RedoPart | undefined {
 		const { tracker, sequence, host } = this;

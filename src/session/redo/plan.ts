@@ -1,4 +1,4 @@
-/** What {@link planRedo} needs to know about one session whose commit has taken over 5 s. */
+/** What {@link planRedo} needs to know about one session whose commit is late (rule E7). */
 export interface LateSession {
 	/**
 	 * The store that holds the outcomes of the session's transactions. Undefined if other servers cannot read the
@@ -22,8 +22,8 @@ export type RedoPlan =
 	| { readonly kind: "blocked"; readonly by: "unloggedSession" | "differentMarkers" | "commit" };
 
 /**
- * Plans one redo record for all sessions whose commits have taken over 5 s, or none at all. A record for only some of
- * them could store one half of a transfer between two sessions (rule E15). Pure.
+ * Plans one redo record for all sessions in late commits, or none at all. A record for only some of them could store
+ * one half of a transfer between two sessions (rule E15). Pure.
  */
 export function planRedo(sessions: ReadonlyArray<LateSession>): RedoPlan {
 	if (sessions.isEmpty()) return { kind: "none" };

@@ -13,7 +13,7 @@ interface Issued {
 
 /**
  * Whether a session's data is in the *redo record*: the part of the write-ahead log from which another server can
- * finish a commit that has taken over 5 s, if this server crashes.
+ * finish a late commit (rule E7), if this server crashes.
  */
 export type RedoState =
 	/** The session is in no commit, and no data that it logged for an earlier one can overwrite its next save. */
@@ -22,7 +22,10 @@ export type RedoState =
 	 * The session is in a commit that has not delayed other changes for 5 s, or for which no redo record is possible.
 	 */
 	| { readonly kind: "committing" }
-	/** The commit has taken over 5 s, so the next write of the log will collect the session's latest data. */
+	/**
+	 * The commit has delayed other changes for 5 s, so the next write of the log will collect the session's latest
+	 * data.
+	 */
 	| { readonly kind: "planned" }
 	/** The session's latest data was collected for the log, so another server may store it at any time. */
 	| ({ readonly kind: "issued" } & Issued)

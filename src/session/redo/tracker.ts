@@ -22,7 +22,7 @@ export interface RedoMember {
 	readonly markers: () => object | undefined;
 	/** Makes the next log write collect this session's changes again. Must not run game code. */
 	readonly touchTail: () => void;
-	/** Called when `commit` has taken over 5 s, and the log can hold its sessions' data as a redo record. */
+	/** Called when `commit` becomes late, and the log can hold its sessions' data as a redo record. */
 	readonly onPlanned: () => void;
 }
 
@@ -57,10 +57,7 @@ export class RedoTracker {
 		for (const { commit, touchTail } of this.members) if (commit.stage === "late") touchTail();
 	}
 
-	/**
-	 * Plans the redo record for all commits that have taken over 5 s. If one is possible, notifies the sessions of
-	 * `commit`.
-	 */
+	/** Plans the redo record for all late commits. If one is possible, notifies the sessions of `commit`. */
 	public planFor(commit: RedoCommit): RedoPlan {
 		const late = this.members.filter((member) => member.commit.stage === "late");
 		const plan = planRedo(
