@@ -14,6 +14,8 @@ interface Scene {
 	/** Another server, whose player has unsaved coins in the write-ahead log. */
 	readonly holder: Game;
 	readonly jobId: string;
+	/** The `Handoff` of `holder`. */
+	readonly remote: Handoff;
 	/** Records what a member returned. */
 	readonly see: (member: string, value: unknown) => void;
 }
@@ -35,6 +37,7 @@ function resultsOf(release: Release | undefined, program: (scene: Scene) => void
 				handoff: shared.shared(host.server.platform, host.server.jobId),
 				holder,
 				jobId: holder.server.jobId,
+				remote: shared.shared(holder.server.platform, holder.server.jobId),
 				see: (member, value) => results.push(`${member}: ${textOf(value)}`),
 			}),
 		);
@@ -42,7 +45,7 @@ function resultsOf(release: Release | undefined, program: (scene: Scene) => void
 	return results;
 }
 
-/** Checks that `program` gets the same results today as from the last release that exposed these members. */
+/** Runs `program` on today's build and on the last release that exposed these members, and compares what it records. */
 function agree(program: (scene: Scene) => void): void {
 	const [wanted, actual] = [resultsOf(LAST_EXPOSING, program), resultsOf(undefined, program)];
 	same(actual.size(), wanted.size(), "the number of results");
@@ -53,6 +56,10 @@ function logOf({ handoff, jobId }: Scene): Generation {
 	const log = handoff.peers.readEntry(jobId);
 	if (typeIs(log, "string")) error(`the holder's log reads as ${log}`);
 	return log;
+}
+
+function hasChanges(log: Generation): boolean {
+	return textOf(log.T).find("coins", 1, true)[0] !== undefined;
 }
 
 export = () => {
@@ -68,6 +75,7 @@ export = () => {
 				see("itself", [presence.findsItself(), presence.readItself(), presence.isShutOut(), presence.isLost()]);
 				see("others", [presence.probe(jobId), presence.findsRival(), presence.canJudge()]);
 				pace.note(2);
+				// `steadyLimit` depends on the latencies drawn so far, which differ between builds.
 				see("pace", [pace.steadyLimit() > 0, pace.lastLimit(), pace.safeLimit(), pace.lag()]);
 				see("silenceSeconds", presence.silenceSeconds());
 				see("settle", [presence.settle(), presence.flag()]);
@@ -80,33 +88,54 @@ export = () => {
 		});
 
 		// `touch`, `leave`, `covers`, `reserveMark` and `writeMark` need a `TailSlot`, which no release exported.
-		it("tails", () => {
-			agree(({ world, handoff, see }) => {
-				const { tails, peers } = handoff;
-				const own = () => peers.readEntry(handoff.jobId);
-				let collected = 0;
-				tails.onCollect.connect(() => (collected += 1));
-				tails.enable();
-				tails.hear({});
+		it("tails, on a server with unsaved changes", () => {
+			agree((scene) => {
+				const { holder, remote, see } = scene;
+				const { tails } = remote;
+				const { profile } = holder.ready[0];
+				const writes = [
+					() => tails.writeAhead(true),
+					() => tails.goAhead(true),
+					() => tails.write(true),
+					() => tails.catchUp(),
+				];
+				writes.forEach((write, index) => {
+					holder.set(profile, 900 + index);
+					const returned = holder.run(write);
+					scene.world.wait(0.3);
+					see(`write ${index}`, [returned, logOf(scene).T]);
+				});
 				see("state", [tails.scanned, tails.isFailing(), tails.hasUnscannedAhead()]);
-				see("current", [tails.isCurrent(undefined), tails.isNewest({})]);
 				see("hasRoomFor", [tails.hasRoomFor(100), tails.hasRoomFor(100_000)]);
-				see("ahead", [tails.writeAhead(true), tails.goAhead(true)]);
-				tails.writeAllAhead();
-				tails.forget();
-				tails.write(true);
-				see("after write", [own(), collected]);
-				tails.hurry()();
-				tails.catchUp();
-				tails.reportSlowCommit(KEY);
-				tails.skip();
-				world.wait(5);
-				tails.stepAside();
-				tails.stop();
-				tails.remove();
-				see("after remove", own());
 			});
 		});
+
+		it("tails: the members without a visible effect on an empty log can still be called", () => {
+			agree(({ handoff: { tails }, see }) => {
+				tails.onCollect.connect(() => {});
+				tails.enable();
+				tails.hear({});
+				tails.writeAllAhead();
+				tails.forget();
+				tails.hurry()();
+				tails.reportSlowCommit(KEY);
+				tails.skip();
+				see("current", [tails.isCurrent(undefined), tails.isNewest({})]);
+			});
+		});
+
+		for (const member of ["stepAside", "remove"] as const) {
+			it(`tails.${member} deletes the primary log`, () => {
+				agree(({ handoff, holder, remote, jobId }) => {
+					holder.run(() => {
+						remote.tails.stop();
+						if (member === "remove") remote.tails.remove();
+						else remote.tails.stepAside();
+					});
+					same(handoff.peers.readEntry(jobId), "none", "the primary log");
+				});
+			});
+		}
 
 		it("tails and peers, on the log of a crashed server", () => {
 			agree((scene) => {
@@ -116,14 +145,15 @@ export = () => {
 				sweep.stop();
 				holder.server.crash();
 				const log = logOf(scene);
-				must(textOf(log.T).find(KEY, 1, true)[0] !== undefined, "the log lacks the player's changes");
+				must(hasChanges(log), "the log lacks the player's changes");
 				see("read", [log, tails.read(jobId), peers.read(jobId).unwrap().entry]);
 				see("close", [tails.close(jobId, log.G + 1), tails.close(jobId, log.G)]);
 				see("closeEntry", peers.closeEntry(jobId, logOf(scene)));
 				see("closeSpill", peers.closeSpill(jobId, logOf(scene)).unwrap().entry);
 				peers.renew(jobId, logOf(scene));
 				peers.discard(jobId, profile);
-				see("discard", peers.readEntry(jobId));
+				scene.world.wait(3);
+				must(!hasChanges(logOf(scene)), "`discard` has left the player's changes in the log");
 				see("erase", peers.erase(jobId, profile).success);
 				see("retire", [peers.retire(jobId, log), peers.readEntry(jobId)]);
 				see("spills", peers.spills.name);
@@ -157,39 +187,47 @@ export = () => {
 		});
 
 		it("sweep and finishers", () => {
-			agree(({ world, handoff, holder, jobId, see }) => {
+			agree((scene) => {
+				const { world, handoff, holder, jobId, see } = scene;
 				const { sweep, finishers } = handoff;
 				see("finishers", [finishers === sweep.finishers, finishers.has(STORE)]);
-				holder.server.crash();
 				sweep.start();
-				sweep.plan(jobId, 12);
+				// The first periodic sweep is over by then, and the second comes after this spec.
+				world.wait(SWEEP.first);
+				holder.server.crash();
+				world.wait(30);
+				same(logOf(scene).X, undefined, "the closer of the log before `plan`");
+				sweep.plan(jobId, 1);
+				world.wait(30);
+				must(logOf(scene).X !== undefined, "`plan` has not closed the log");
+				const since = world.now();
 				sweep.call(jobId);
-				world.wait(SWEEP.grace + SWEEP.period);
-				same(holder.coins(), 25, "the recovered coins");
+				world.wait(5);
+				same(world.trace.durableWrites({ key: jobId, since }), 1, "the number of roster writes");
 			});
 		});
 
 		it("requestBox and requestUnscoped", () => {
-			agree(({ world, handoff, holder, jobId }) => {
-				const { requestBox } = handoff;
-				requestBox.listen(() => true);
-				requestBox.leave(jobId, { D: STORE, K: KEY, L: "another lock" });
-				same(world.trace.count({ store: "CKRequests", op: "UpdateAsync" }), 1, "the number of stored requests");
-				requestBox.stop();
-				const ignore = () => {};
+			agree(({ world, handoff, holder, remote, jobId }) => {
+				const requested = new Array<string>();
 				const driver = {
-					name: "Scoped/beta",
-					unscopedName: "Scoped",
-					onRequest: ignore,
-					onReply: ignore,
-					onSilent: ignore,
+					onRequest: (key: string) => requested.push(key),
+					onReply: () => {},
+					onSilent: () => {},
 				};
-				handoff.register(driver);
-				const since = world.now();
-				handoff.requestUnscoped(driver.name, KEY, jobId, "a lock");
-				world.wait(5);
-				const delivered = world.trace.count({ op: "Deliver", server: holder.server, outcome: "ok", since });
-				same(delivered, 1, "the number of delivered requests");
+				handoff.register({ ...driver, name: "Pets/beta", unscopedName: "Pets" });
+				holder.run(() => {
+					remote.register({ ...driver, name: "Pets" });
+					remote.requestBox.listen(() => true);
+				});
+				handoff.requestUnscoped("Pets/beta", "unscoped", jobId, "a lock");
+				world.wait(10);
+				handoff.requestBox.leave(jobId, { D: "Pets", K: "boxed", L: "a lock" });
+				world.wait(10);
+				remote.requestBox.stop();
+				handoff.requestBox.leave(jobId, { D: "Pets", K: "after stop", L: "a lock" });
+				world.wait(10);
+				same(requested.join(", "), "unscoped, boxed", "the requested keys");
 			});
 		});
 	});
