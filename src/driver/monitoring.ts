@@ -21,7 +21,11 @@ export interface Health {
 	readonly unprotectedSeconds: number;
 }
 
-/** Returns the state of this server's storage. Makes no request, and does not yield. `platform` is for tests. */
+/**
+ * Returns whether `dataStores`, `memoryStore` and `messaging` are `"ok"` or `"failing"` on this server, and in
+ * `unprotectedSeconds` how much progress a crash would lose now. Makes no request, and does not yield. `platform` is
+ * for tests.
+ */
 export function health(platform?: Platform): Health {
 	if (platform !== undefined && !(typeIs(platform, "table") && typeIs(platform.shared, "table")))
 		error("Baton: health needs no argument. In Luau, call it with a dot: Baton.health()", 2);
@@ -77,8 +81,8 @@ function checkHandler(handler: unknown): void {
 }
 
 /**
- * Fires for each warning of all drivers and drop-in stores, later in the same frame. Each handler runs in its own thread,
- * and may yield.
+ * Fires with `{ code, severity, message, store?, key? }` for each warning of all drivers and drop-in stores, later in
+ * the same frame. Each handler runs in its own thread, and may yield.
  */
 export const onWarning: Subscribable<[warning: BatonWarning]> = new ServerSignal(warningSignalOf);
 

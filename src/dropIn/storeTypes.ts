@@ -126,7 +126,8 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	 *
 	 * `change` must not yield. It may run a moment after the call, so it must check every condition itself. If it
 	 * throws or returns false, the tables are rolled back. Yields until the trade is stored, even through an outage.
-	 * Returns true on success, and otherwise false and the reason.
+	 * Rethrows an error of `change`. Returns true on success, and otherwise false and a {@link TradeProblem}. After
+	 * `"unfinished"` the tables stay changed, and the sessions have ended.
 	 */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,

@@ -29,7 +29,10 @@ export interface TransactionOptions {
 	 * (shared records that no server keeps locked). Default: 60.
 	 */
 	readonly ttlSeconds?: number;
-	/** Seconds after which the transaction's lock on a lockless profile expires. Default: 10. */
+	/**
+	 * Seconds after which the transaction's lock on a lockless profile expires. Once the transaction has written its
+	 * change to that record, `ttlSeconds` protects the change. Default: 10.
+	 */
 	readonly lockTtlSeconds?: number;
 	/** @deprecated Use `ttlSeconds`. */
 	readonly txTtl?: number;

@@ -12,7 +12,7 @@ These are the doc comments of the options and calls that games use. Your editor 
 
 A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 
-The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's API section documents every export.`;
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's API section documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
 
 /**
  * A declaration as `file#name`, or one member as `file#name#member`. Members are listed with `prefix` before their
