@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { Handoff } from "../../../src";
 import { Generation } from "../../../src/tails/generation";
 import { SWEEP } from "../../../src/util/timing";
-import { must, same, textOf } from "../assertions";
+import { holds, must, same, textOf } from "../assertions";
 import { Game, KEY, SETTLE_SECONDS, STORE } from "../game";
 import { Release, released } from "./builds";
 
@@ -30,14 +30,15 @@ function resultsOf(release: Release | undefined, program: (scene: Scene) => void
 		world.wait(SETTLE_SECONDS);
 		holder.set(holder.join().profile, 25);
 		world.wait(4);
-		const shared = release === undefined ? Handoff : released(release).Handoff;
+		const BuildHandoff = release === undefined ? Handoff : released(release).Handoff;
+		const handoffOf = ({ server }: Game) => BuildHandoff.shared(server.platform, server.jobId);
 		host.run(() =>
 			program({
 				world,
-				handoff: shared.shared(host.server.platform, host.server.jobId),
+				handoff: handoffOf(host),
 				holder,
 				jobId: holder.server.jobId,
-				remote: shared.shared(holder.server.platform, holder.server.jobId),
+				remote: handoffOf(holder),
 				see: (member, value) => results.push(`${member}: ${textOf(value)}`),
 			}),
 		);
@@ -59,7 +60,7 @@ function logOf({ handoff, jobId }: Scene): Generation {
 }
 
 function hasChanges(log: Generation): boolean {
-	return textOf(log.T).find("coins", 1, true)[0] !== undefined;
+	return holds(textOf(log.T), "coins");
 }
 
 export = () => {
