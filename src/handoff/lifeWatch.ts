@@ -169,8 +169,8 @@ export class LifeWatch {
 
 	/**
 	 * Checks the holder of an expired lock. Returns `alive` if it has a heartbeat, and otherwise closes and returns its
-	 * write-ahead log. While MemoryStore fails, it retries until `deadline`, and then closes only the log in the
-	 * DataStore. Yields. Errors: `roblox` if that fails too.
+	 * write-ahead log. While MemoryStore fails, it retries until `deadline`, and then closes only the spill log.
+	 * Yields. Errors: `roblox` if that fails too.
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;

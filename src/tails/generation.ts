@@ -88,7 +88,7 @@ export interface LockedKey extends TailKey {
 
 /**
  * The latest data of all sessions that were in late commits (rule E7) when their server wrote its log. After a crash,
- * another server stores it for all of them in one transaction (rule E15).
+ * another server replays it for all of them in one transaction (rule E15).
  */
 export interface RedoRecord {
 	/** The id and marker key of the transaction that replays this data: `<jobId>.<generation number>`. */
@@ -119,9 +119,9 @@ export function tailIn(place: Generation | undefined, { driver, key }: TailKey):
 }
 
 /**
- * Returns a profile's logged changes from whichever of MemoryStore and the DataStore has the newer log, so that all
- * profiles recover to one moment. A tail in the primary log that releases the lock `token` is used even if it is older.
- * Returns undefined if the changes for `token` are already recovered. Pure.
+ * Returns a profile's logged changes from the primary log or the spill log, whichever is newer, so that all profiles
+ * recover to one moment. A tail in the primary log that releases the lock `token` is used even if it is older. Returns
+ * undefined if the changes for `token` are already recovered. Pure.
  */
 export function tailFor({ entry, spill }: FoundTails, profile: TailKey, token: string): StoredTail | undefined {
 	if (entry?.U?.includes(shortToken(token)) === true) return undefined;

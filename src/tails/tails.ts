@@ -230,8 +230,8 @@ export class Tails {
 	/** Returns true if a crash would cost this profile only seconds of progress. Does not yield. */
 	public covers(slot: TailSlot): boolean {
 		const { confirmed, primary } = this.writer;
-		// Servers of 0.4.0 and earlier read the DataStore only if the primary log tells them to. Without that, changes
-		// in the spill log do not count as protected.
+		// Servers of 0.4.0 and earlier read the spill log only if the primary log announces it. Without that, its
+		// changes do not count as protected.
 		const isReadable = confirmed.store === "primary" || primary.announcesSpill;
 		return !slot.isListed || (isReadable && this.coverage.isCovered());
 	}
