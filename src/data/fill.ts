@@ -1,34 +1,44 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { beginRun, endRun, failRun } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
-import { noYield } from "../util/noYield";
+import { NotReturned, noYield, Returned } from "../util/noYield";
+import { resultOf } from "../util/promises";
 import { warnOnce } from "../util/warnings";
 import { draftOf, fold, Sources } from "./fold";
-import { changedPath, warnOfIgnoredData, warnOfSplitChange } from "./slips";
+import { changedPath, warnOfReturnedData } from "./slips";
 
 /** The option `fill`. */
 export type Fill = (draft: never) => unknown;
 
-function run(fill: Fill, data: object, platform: Platform): object {
+function edited(fill: Fill, data: object, platform: Platform): object {
 	const sources: Sources = new Map();
 	const draft = draftOf(data, sources);
-	const returned = fill(draft as never);
+	const returned = resultOf(fill, fill(draft as never), true);
 	const after = fold(draft, data, sources);
-	if (after === data) warnOfIgnoredData(platform, fill, returned, data);
-	else warnOfSplitChange(platform, fill, returned, draft, data);
+	warnOfReturnedData(platform, { by: fill, returned, before: data, after });
 	return after;
+}
+
+function runFill(fill: Fill, data: object, platform: Platform): Returned<object> | NotReturned {
+	const run = beginRun(platform, "lenient", fill);
+	const ran = noYield(() => edited(fill, data, platform), platform.task.cancel);
+	if (ran.ok) endRun(run);
+	else failRun(run);
+	return ran;
 }
 
 /** Studio tries whether `fill` leaves its own result alone. */
 function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
-	const again = noYield(() => changedPath(run(fill, once, platform), once), platform.task.cancel);
-	if (!again.ok || again.value === undefined) return;
+	const again = runFill(fill, once, platform);
+	const path = again.ok ? changedPath(again.value, once) : undefined;
+	if (path === undefined) return;
 	const place = gameLine(fill);
 	warnOnce(
 		platform,
 		"fill_not_idempotent",
-		`Baton: "fill" at ${place} changes data${again.value} each time it runs, so at every load. Let it write only what ` +
+		`Baton: "fill" at ${place} changes data${path} each time it runs, so at every load. Let it write only what ` +
 			`is missing or wrong`,
 		{},
 		`restless ${place}`,
@@ -37,7 +47,7 @@ function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 
 /** `data` after `fill`: the same table if that changes nothing. Errors: `migration_failed`. Does not yield. */
 export function filled(fill: Fill, data: object, platform: Platform): Result<object> {
-	const ran = noYield(() => run(fill, data, platform), platform.task.cancel);
+	const ran = runFill(fill, data, platform);
 	if (!ran.ok) {
 		const what = ran.yielded ? "yielded, but it must not yield" : `threw: ${ran.message}`;
 		return err(new BatonError("migration_failed", `Baton: the option "fill" ${what}\n${ran.traceback}`));

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { noYield } from "../util/noYield";
+import { settledValue } from "../util/promises";
 import { stepTo } from "./check/unstorable";
 
 /** A step that converts old data to a newer format. */
@@ -83,7 +84,7 @@ export function runMigrations(
 		const { name, migrate } = migrations[index];
 		const before = current;
 		const outline = outlineOf(before, defaults);
-		const ran = noYield(() => migrate(before), cancel);
+		const ran = noYield(() => settledValue(migrate(before)), cancel);
 		if (!ran.ok) {
 			const what = ran.yielded ? "yielded, but a migration must not yield" : `threw: ${ran.message}`;
 			return err(new BatonError("migration_failed", `Baton: the migration "${name}" ${what}\n${ran.traceback}`));

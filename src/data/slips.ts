@@ -1,5 +1,7 @@
 import { Platform } from "../platform/platform";
+import { FunctionRun, hasEditedOthers } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
+import { reportMistake } from "../util/mistakes";
 import { sameData } from "../util/sameData";
 import { warnOnce } from "../util/warnings";
 import { stepTo } from "./check/unstorable";
@@ -47,7 +49,8 @@ export function warnOfSplitChange(
 
 /** Whether a function that was given `data` seems to have returned their successor. */
 export function looksLikeNewData(returned: unknown, data: object): boolean {
-	return typeIs(returned, "table") && hasFieldsOf(returned, data) && !sameData(returned, data);
+	if (!typeIs(returned, "table") || getmetatable(returned) !== undefined) return false;
+	return hasFieldsOf(returned, data) && !sameData(returned, data);
 }
 
 /** An arrow function also returns tables by accident, as in `data.tags.add(tag)`. */
@@ -70,51 +73,56 @@ export function changedPath(after: unknown, before: unknown, except?: false, dep
 	return undefined;
 }
 
-/** Whether a function has returned what refuses a trade, or a receipt in Roblox's own callback. */
-export function isRefusal(returned: unknown): boolean {
-	return returned === false || (returned !== undefined && returned === Enum.ProductPurchaseDecision.NotProcessedYet);
+/** Returns true for `NotProcessedYet` of `ProductPurchaseDecision` or `ReceiptDecision`. */
+export function isNotProcessedYet(returned: unknown): boolean {
+	return typeIs(returned, "EnumItem") && returned.Name === "NotProcessedYet";
 }
 
-/** `change` has returned a refusal, which cancels nothing, and has made `after` of `before`. */
-export function warnOfKeptChange(
-	platform: Platform,
-	change: Callback,
-	returned: unknown,
-	after: object,
-	before: object,
+/** Whether a function has returned what refuses a trade, or a receipt in Roblox's own callback. */
+export function isRefusal(returned: unknown): boolean {
+	return returned === false || isNotProcessedYet(returned);
+}
+
+/** What the game's function `by` has done with a draft of `before`. */
+export interface DraftResult {
+	readonly by: Callback;
+	readonly returned: unknown;
+	readonly before: object;
+	readonly after: object;
+}
+
+/** Reports a function that tried to cancel after a change, although its return value is ignored. Throws if strict. */
+export function reportIgnoredCancel(
+	run: FunctionRun,
+	{ by, returned, before, after }: DraftResult,
+	hasChangedOthers = hasEditedOthers(run),
 ): void {
+	if (!isRefusal(returned)) return;
 	// `(data) => (data.music = false)` returns false by accident.
-	const path = changedPath(after, before, false);
-	if (path === undefined) return;
-	const place = gameLine(change);
-	warnOnce(
-		platform,
-		"cancel_ignored",
-		`Baton: the function at ${place} returned ${returned}, which cancels nothing here: its change of ` +
-			`data${tostring(path)} is kept. Check before you write, or throw`,
-		{},
-		`kept ${place}`,
+	const path = changedPath(after, before, returned === false ? false : undefined);
+	if (path === undefined && !hasChangedOthers) return;
+	reportMistake(
+		run,
+		{
+			code: "cancel_ignored",
+			problem: `the function at ${gameLine(by)} returned ${returned} after a change`,
+			effect: `That cancels nothing here: its change of ${path !== undefined ? `data${path}` : "another profile"} is kept`,
+			fix: "Check before you write, or throw",
+		},
+		run.role !== "product" || returned !== false,
 	);
+}
+
+/** Warns if a function returned new data instead of writing all of its changes to its draft. */
+export function warnOfReturnedData(platform: Platform, { by, returned, before, after }: DraftResult): void {
+	if (after === before) warnOfIgnoredData(platform, by, returned, before);
+	else warnOfSplitChange(platform, by, returned, after, before);
 }
 
 /** Whether a function that has changed nothing seems to have refused. One without parameters is empty on purpose. */
 export function seemsToRefuse(change: Callback, returned: unknown): boolean {
 	return (
 		isRefusal(returned) || typeIs(returned, "string") || (returned === undefined && debug.info(change, "a")[0] > 0)
-	);
-}
-
-/** The function of a product has changed nothing. */
-export function warnOfEmptyPurchase(platform: Platform, change: Callback, returned: unknown): void {
-	if (!seemsToRefuse(change, returned)) return;
-	warnOnce(
-		platform,
-		"empty_purchase",
-		`Baton: the product's function at ${gameLine(change)} changed nothing, but the purchase is granted, so the player ` +
-			`has paid for nothing. To refuse a purchase, throw. If this is meant, as for a donation, return true inside ` +
-			`editing: editing(() => true), or in Luau Baton.editing(function() return true end)`,
-		{},
-		`unpaid ${gameLine(change)}`,
 	);
 }
 
@@ -135,7 +143,7 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 /** The function of a message has changed the recipient's profile by a nested call. */
 export function warnOfMessageHelper(platform: Platform, change: Callback): void {
 	const text =
-		`Baton: the message's function at ${gameLine(change)} calls edit, increment or set on the recipient's profile. A player ` +
+		`Baton: the message's function at ${gameLine(change)} calls edit, update, increment or set on the recipient's profile. A player ` +
 		`who gets the message at a load has no profile yet, and would miss that change. Write to the draft instead`;
 	warnOnce(platform, "helper_in_message", text);
 }
@@ -143,27 +151,37 @@ export function warnOfMessageHelper(platform: Platform, change: Callback): void 
 /** What the function of a trade or transaction has done. */
 export interface Deed {
 	readonly returned: unknown;
-	/** How many profiles its call lists, and how many of those it has changed. */
-	readonly listed: number;
-	readonly changed: number;
+	/** The data of the profiles that its call lists. An unchanged profile has the same table in both. */
+	readonly before: ReadonlyArray<object>;
+	readonly after: ReadonlyArray<object>;
 	readonly hasChangedOthers: boolean;
 }
 
+function contains(data: unknown, text: string, seen = new Set<object>()): boolean {
+	if (!typeIs(data, "table") || seen.has(data)) return data === text;
+	seen.add(data);
+	for (const [key, child] of pairs(data)) if (key === text || contains(child, text, seen)) return true;
+	return false;
+}
+
 /**
- * Warns if the function of a trade or transaction has probably left early: it has returned nothing after changing fewer than
- * `fewest` profiles, or a text after changing one side at most.
+ * Reports that the function of a trade or transaction has probably left early: it has returned nothing after changing fewer
+ * than `fewest` profiles, or a text after changing one side at most. Only a text can throw in a strict run.
  */
-export function warnOfEarlyReturn(platform: Platform, change: Callback, deed: Deed, fewest: number): void {
-	const { returned, listed, changed, hasChangedOthers } = deed;
+export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): void {
+	const { returned, before, after, hasChangedOthers } = deed;
+	const changed = after.filter((data, index) => data !== before[index]).size();
 	const enough = returned === undefined ? fewest : typeIs(returned, "string") ? 2 : 0;
-	if (changed + (hasChangedOthers ? 1 : 0) >= math.min(enough, listed)) return;
-	const place = gameLine(change);
-	warnOnce(
-		platform,
-		"cancel_ignored",
-		`Baton: the function at ${place} returned ${returned === undefined ? "nothing" : "a text"} after changing ${changed} ` +
-			`of ${listed} profiles, and that commits its trade or transaction. Return false to cancel, or true if this is meant`,
-		{},
-		`bare ${place}`,
+	if (changed + (hasChangedOthers ? 1 : 0) >= math.min(enough, before.size())) return;
+	reportMistake(
+		run,
+		{
+			code: "cancel_ignored",
+			problem: `the function at ${gameLine(run.by)} returned ${returned === undefined ? "nothing" : "a text"}`,
+			effect: `That commits its trade or transaction, after changing ${changed} of ${before.size()} profiles`,
+			fix: "Return false to cancel, or true if this is meant",
+		},
+		// `(data) => (data.title = "King")` returns a text of the data by accident.
+		typeIs(returned, "string") && !contains([before, after], returned),
 	);
 }

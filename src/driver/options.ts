@@ -36,6 +36,11 @@ export interface DriverOptions<T extends object> {
 	 * because `defaults` would restore it at the next load. Imported players do not get it.
 	 */
 	readonly starter?: Starter<NoInfer<T>>;
+	/**
+	 * Whether a function that makes a provable mistake changes nothing, instead of causing a warning. An edit, trade or
+	 * transaction then throws, and a product is declined. Recommended for new games. Default: false.
+	 */
+	readonly strict?: boolean;
 	/** The scope of the DataStore, 1 to 50 bytes. Default: Roblox's `global`. */
 	readonly scope?: string;
 	/**
@@ -218,6 +223,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	scope: (value) => checkName("the scope", value),
 	defaults: isA("table"),
 	starter: isA("table"),
+	strict: isA("boolean"),
 	check: isA("function"),
 	migrations: migrationList,
 	fill: isA("function"),

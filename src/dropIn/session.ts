@@ -1,11 +1,16 @@
 import {
+	beginRun,
 	Carried,
 	Checkpoint,
-	decide,
-	decidingOf,
+	endRun,
+	failRun,
+	findRun,
 	FrontSession,
 	LateChanges,
+	noYield,
 	OpenRequests,
+	Role,
+	running,
 	sameData,
 	SignalConnection,
 	TIMES,
@@ -216,7 +221,7 @@ export class Session implements Scanned {
 		if (this.phase !== "active") return;
 		const { platform } = this.context.library;
 		const { clock, task: taskLibrary } = platform;
-		if (decidingOf(platform).now !== undefined) {
+		if (findRun(running.run, ({ coversDropIns }) => coversDropIns === true) !== undefined) {
 			// The game is ending the session inside a commit's or escrow's function. Defer `OnLastSave` and
 			// `OnSessionEnd` until that has returned, or rolling the function back would also undo their listeners'
 			// changes to `Data`.
@@ -415,7 +420,12 @@ export class Session implements Scanned {
 	 * undefined or throws, `Data` is rolled back. `by` is the game's function, for warnings. Does not yield. Rethrows
 	 * the errors of `change`.
 	 */
-	public changeWithRequests(what: string, change: (data: object) => OpenRequests | undefined, by: Callback): void {
+	public changeWithRequests(
+		what: string,
+		change: (data: object) => OpenRequests | undefined,
+		by: Callback,
+		role: Role,
+	): void {
 		const { host, snapshots } = this;
 		const { library, onEscrow } = this.context;
 		const { platform } = library;
@@ -426,15 +436,19 @@ export class Session implements Scanned {
 		const before = snapshots.peek(host);
 		this.checkOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
-		const decision = { isUndone: false };
-		const ran = decide(platform, decision, () => change(data));
+		const run = beginRun(platform, role, by);
+		run.coversDropIns = true;
+		const ran = noYield(() => change(data), platform.task.cancel, true);
 		if (ran.ok && ran.value !== undefined) {
+			endRun(run);
 			snapshots.setRequests(ran.value);
 			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host));
 			return onEscrow.fire(host.profile);
 		}
-		decision.isUndone = true;
 		checkpoint.restore();
+		failRun(run);
+		// A send or commit that the step has spawned must fail, even if its edits of other profiles are kept.
+		run.failure = "undone";
 		valueOf(ran, `the function given to ${what}`, 0);
 	}
 

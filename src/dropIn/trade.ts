@@ -3,12 +3,13 @@ import {
 	followOutside,
 	logWarning,
 	NESTED_CURE,
+	noteCallSite,
 	Post,
+	reportEarlyReturn,
 	signed,
 	TableChange,
 	tradeTables,
 	valueOf,
-	warnOfEarlyReturn,
 } from "../frontEnd";
 import { Library } from "./library";
 import { Mail } from "./mail";
@@ -83,15 +84,15 @@ class Trade implements TableChange {
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
 			return this.stop("too_large");
-		const changed = hosts.filter(({ session }, index) => session!.lastSnapshot() !== before[index]).size();
+		const after = hosts.map(({ session }) => session!.lastSnapshot());
 		if (ran.ok && mail.isEmpty()) {
-			const { hasChangedOthers } = extras;
-			warnOfEarlyReturn(
-				platform,
-				change,
-				{ returned: ran.value, listed: hosts.size(), changed, hasChangedOthers },
-				2,
-			);
+			const deed = { returned: ran.value, before, after, hasChangedOthers: extras.hasChangedOthers };
+			// This can throw if the function has edited a profile of a strict driver.
+			const [isOk, mistake] = pcall(reportEarlyReturn, extras.run, deed, 2);
+			if (!isOk) {
+				this.undo();
+				error(mistake, 0);
+			}
 		}
 		// Reject the trade if it added an unstorable value. An item that it moved there would be saved in neither
 		// record.
@@ -99,7 +100,7 @@ class Trade implements TableChange {
 		const refused = extras.collect();
 		if (refused !== undefined) return this.stop(problems.get(refused)!);
 		if (extras.join() !== undefined) return this.stop("busy");
-		if (changed === 0 && mail.isEmpty() && extras.guests.isEmpty())
+		if (after.every((data, index) => data === before[index]) && mail.isEmpty() && extras.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);
 		return true;
 	};
@@ -126,6 +127,7 @@ class Trade implements TableChange {
 /** Implements `TradeAsync` for both libraries. */
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
+	noteCallSite(change);
 	followOutside(library.platform, "TradeAsync", NESTED_CURE);
 	const began = library.platform.clock();
 	const problem = runTrade(library, hosts, change);

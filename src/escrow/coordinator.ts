@@ -98,6 +98,7 @@ export class EscrowCoordinator {
 		let taken: Result<Open | undefined> = ok(undefined);
 		const refused = payer.change(
 			`"take" of "${kind.name}"`,
+			"edit",
 			(data) => {
 				const order = validateValue(store.platform, at, [kind.name, "order"], kind.steps.take(data, input));
 				if (!order.success) taken = err(gate.refusals.report(order.error));
@@ -198,6 +199,7 @@ export class EscrowCoordinator {
 		const [isOk, problem] = pcall(() =>
 			payer.change(
 				`"${step}" of "${kind.name}"`,
+				"lenient",
 				(data) => {
 					if (verdict.kind === "granted")
 						give?.(data, writableCopy(request.Order), writableCopy(verdict.answer));

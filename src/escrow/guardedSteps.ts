@@ -2,6 +2,7 @@ import { looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slip
 import { Platform } from "../platform/platform";
 import { Checkpoint } from "../util/checkpoint";
 import { gameLine, standingFor } from "../util/gameLine";
+import { resultOf } from "../util/promises";
 import { warnOnce } from "../util/warnings";
 import { ignoredResult, missingRefund } from "./escrowErrors";
 import { Steps } from "./kind";
@@ -14,11 +15,13 @@ function settling<Args extends Array<unknown>>(
 ): (data: object, ...args: Args) => void {
 	return standingFor(step, (data: object, ...args: Args) => {
 		const before = new Checkpoint([data]);
-		const returned = step(data, ...args);
-		if (looksLikeNewData(returned, data) && before.isUnchanged()) error(ignoredResult(), 0);
+		const answer = step(data, ...args);
+		const isUnchanged = before.isUnchanged();
+		const returned = resultOf(step, answer, !isUnchanged);
+		if (looksLikeNewData(returned, data) && isUnchanged) error(ignoredResult(), 0);
 		// An empty refund keeps a fee.
 		const refuses = what === "give" ? seemsToRefuse(step, returned) : returned === false;
-		if (!refuses || !before.isUnchanged()) return;
+		if (!refuses || !isUnchanged) return;
 		const place = gameLine(step);
 		warnOnce(
 			platform,
@@ -49,7 +52,7 @@ export function guardedSteps(platform: Platform, name: string, { take, give, ref
 	return {
 		take: standingFor(take, (data: object, input: unknown) => {
 			const before = new Checkpoint([data]);
-			const order = take(data, input);
+			const order = resultOf(take, take(data, input));
 			if (order === undefined && !before.isUnchanged()) warnOfBareDecline(platform, name, "take", take);
 			if (order === undefined || order === false) return order;
 			// An order may have the fields of small data by chance, so that is no error.

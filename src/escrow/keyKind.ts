@@ -2,7 +2,10 @@ import { writableCopy } from "../data/copies";
 import { warnOfIgnoredData } from "../data/slips";
 import { err, ok, Result } from "../result";
 import { edited } from "../session/editing";
+import { beginRun, endRun, failRun } from "../util/functionRun";
+import { noteCallSite } from "../util/gameLine";
 import { noYield } from "../util/noYield";
+import { resultOf } from "../util/promises";
 import { failedDecide } from "./escrowErrors";
 import { warnOfBareDecline } from "./guardedSteps";
 import { validateValue, Kind, Steps } from "./kind";
@@ -18,23 +21,32 @@ export function keyKind(
 ): Kind {
 	const { gate, store } = keys.context;
 	const { platform } = store;
-	const grantOf = (key: string, before: object, order: defined): Result<Grant | undefined> => {
+	noteCallSite(decide);
+	const decideOn = (key: string, before: object, order: defined): Result<Grant | undefined> => {
 		const at = { store: store.name, key };
 		let returned: unknown;
-		const change = (draft: object): unknown => (returned = decide(draft, writableCopy(order)));
+		const change = (draft: object): void => {
+			returned = resultOf(decide, decide(draft, writableCopy(order)));
+		};
 		const shown = gate.forGame(before);
-		const ran = noYield(() => edited({ change }, shown, {}), platform.task.cancel, true);
-		if (!ran.ok) return err(failedDecide(at, name, ran.message));
-		if (ran.value === shown) warnOfIgnoredData(platform, decide, returned, shown);
+		const after = edited({ change }, shown, {});
+		if (after === shown) warnOfIgnoredData(platform, decide, returned, shown);
 		else if (returned === undefined) warnOfBareDecline(platform, name, "decide", decide);
 		const answer = validateValue(platform, at, [name, "answer"], returned);
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);
-		const filled = gate.filled(ran.value);
+		const filled = gate.filled(after);
 		const data = filled.success ? gate.validate(key, filled.value, before, undefined, decide) : filled;
 		return data.success
 			? ok({ data: data.value, answer: answer.value })
 			: err(failedDecide(at, name, data.error.message));
+	};
+	const grantOf = (key: string, before: object, order: defined): Result<Grant | undefined> => {
+		const run = beginRun(platform, "edit", decide, gate.isStrict);
+		const ran = noYield(() => decideOn(key, before, order), platform.task.cancel, true);
+		if (ran.ok && ran.value.success && ran.value.value !== undefined) endRun(run);
+		else failRun(run);
+		return ran.ok ? ran.value : err(failedDecide({ store: store.name, key }, name, ran.message));
 	};
 	return {
 		name,

@@ -7,6 +7,7 @@ import { edited } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { releasedProfile } from "../session/profileErrors";
 import { Session } from "../session/session";
+import { Role } from "../util/functionRun";
 
 /** Changes a player's data in place, and returns the open requests that go with them; undefined changes nothing. */
 export type PayerChange = (data: object) => OpenRequests | undefined;
@@ -22,7 +23,7 @@ export interface Payer {
 	 * One change of the data and the requests, unless it is closed. `by` is the game's function in it. Throws what `change`
 	 * throws. Returns why it failed.
 	 */
-	readonly change: (what: string, change: PayerChange, by?: Callback) => BatonError | undefined;
+	readonly change: (what: string, role: Role, change: PayerChange, by?: Callback) => BatonError | undefined;
 	readonly startSave: () => void;
 }
 
@@ -41,7 +42,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 		session,
 		requests: () => gate.attachedTo(session.live.latest).CKEscrow ?? {},
 		closedError: () => session.editError(),
-		change: (what, change, by = change) => {
+		change: (what, role, change, by = change) => {
 			let CKEscrow: OpenRequests | undefined;
 			const changed = OpenProfile.updateWith(
 				session.profile,
@@ -54,8 +55,8 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 					const filled = gate.filled(after);
 					return filled.success ? (filled.value as object) : error(filled.error.message, 0);
 				},
-				() => (CKEscrow !== undefined ? { CKEscrow } : undefined),
 				by,
+				{ role, attach: () => (CKEscrow !== undefined ? { CKEscrow } : undefined) },
 			);
 			return changed.success ? undefined : changed.error;
 		},
@@ -71,8 +72,8 @@ function dropInPayer({ id }: DropInDriver, own: DropInSession): Payer {
 		session,
 		requests: () => own.requests() ?? {},
 		closedError,
-		change: (what, change, by = change) => {
-			own.changeWithRequests(what, change, by);
+		change: (what, role, change, by = change) => {
+			own.changeWithRequests(what, change, by, role);
 			return undefined;
 		},
 		startSave: () => own.save(true),

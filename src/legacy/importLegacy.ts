@@ -1,5 +1,6 @@
 import { deepClone } from "../util/deepClone";
 import { noYield } from "../util/noYield";
+import { settledValue } from "../util/promises";
 
 /** A session lock that another library holds on a record. */
 export interface LegacyLock {
@@ -114,9 +115,12 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 	}
 	// The same tables go back to the store.
 	const info = deepClone({ userIds: key.userIds, metadata: key.metadata }) as LegacyKeyInfo;
-	const ran = noYield((): LegacyRecord<unknown> | undefined =>
-		typeIs(importLegacy, "function") ? { data: importLegacy(value, info) } : importLegacy.read(value, info),
-	);
+	const ran = noYield((): LegacyRecord<unknown> | undefined => {
+		const read = typeIs(importLegacy, "function")
+			? { data: importLegacy(value, info) }
+			: settledValue(importLegacy.read(value, info));
+		return typeIs(read, "table") ? { ...read, data: settledValue(read.data) } : read;
+	});
 	if (!ran.ok) return { reason: `importLegacy failed on it: ${ran.message}. Correct that function` };
 	const found = ran.value;
 	if (found?.data === undefined) {

@@ -1,6 +1,7 @@
 import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
 import { DataField } from "../session/dataField";
+import { EventQueue, OrderedSignal } from "../util/orderedSignal";
 import { Signal, SignalConnection } from "../util/signal";
 
 /** What a lockless profile keeps up to date in each caller's handle. */
@@ -8,17 +9,18 @@ export interface Handle<T extends object> {
 	active: boolean;
 	readonly shown: DataField<DeepReadonly<T> | undefined>;
 	userIds?: ReadonlyArray<number>;
-	readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
+	readonly onChanged: OrderedSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 	readonly onSaved: Signal<[]>;
 }
 
 /** A signal that reports each new handler. */
-export class PinningSignal<A extends Array<unknown>> extends Signal<A> {
+export class PinningSignal<A extends Array<unknown>> extends OrderedSignal<A> {
 	public constructor(
 		taskLibrary: TaskLibrary,
 		private readonly pin: () => void,
+		queue?: EventQueue<A>,
 	) {
-		super(taskLibrary);
+		super(taskLibrary, queue);
 	}
 
 	public override connect(callback: (...args: A) => void): SignalConnection {
@@ -35,6 +37,8 @@ export class PinningSignal<A extends Array<unknown>> extends Signal<A> {
 /** The handles of one lockless key. One that the game has dropped is collected, unless a handler is connected to it. */
 export class HandleSet<T extends object> {
 	public readonly all = new WeakSet<Handle<T>>();
+	/** The queue that the `onChanged` signals of all handles share. */
+	public readonly changes: EventQueue<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]> = [];
 	/** Counts collected handles too, so that what `close` does never depends on the garbage collector. */
 	public unclosed = 0;
 	private pinned: ReadonlyArray<Handle<T>> = [];

@@ -1,5 +1,5 @@
 import { DataField, dataFieldOf } from "../session/dataField";
-import { Draft, EditPath, readEdit, updateFor } from "../session/editing";
+import { checkEditResult, Draft, EditPath, readEdit, updateFor } from "../session/editing";
 import { FieldChange } from "../session/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
@@ -20,7 +20,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public readonly data?: DeepReadonly<T>;
 	public readonly shown: DataField<DeepReadonly<T> | undefined>;
 	public userIds?: ReadonlyArray<number>;
-	public readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
+	public readonly onChanged: PinningSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 	public readonly onSaved: Signal<[]>;
 
 	/** `userIds` go with every write from now on, whichever caller causes it. */
@@ -32,7 +32,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		this.key = shared.key;
 		this.shown = dataFieldOf(this, { store: name, key: shared.key }, shared.data, platform);
 		const pin = (): void => shared.handles.pin(this);
-		this.onChanged = new PinningSignal(platform.task, pin);
+		this.onChanged = new PinningSignal(platform.task, pin, shared.handles.changes);
 		this.onSaved = new PinningSignal(platform.task, pin);
 		this.userIds = userIds;
 		if (userIds !== shared.userIds) for (const handle of shared.handles.all) handle.userIds = userIds;
@@ -48,6 +48,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {
 		const update = updateFor(readEdit("profile.edit", change, path), {
 			platform: this.shared.context.store.platform,
+			onResult: checkEditResult,
 		});
 		const closed = this.closedError();
 		return closed !== undefined

@@ -13,6 +13,8 @@ import { PARTICIPANT_CURE } from "../session/openProfile";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { stayOutside } from "../util/deciding";
+import { noteCallSite } from "../util/gameLine";
+import { isUndoable } from "../util/noYield";
 import { Operation, retried } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
@@ -88,6 +90,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 3);
 		this.refuseWhileDeciding(what);
+		noteCallSite(change);
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.context.gate.refusals.report(closed))
@@ -96,7 +99,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public save(): Result<undefined> {
 		this.refuseWhileDeciding("profile.save");
-		if (this.isDirty() || !this.held.isEmpty())
+		if (this.isUpdating || this.isDirty() || !this.held.isEmpty())
 			stayOutside(this.context.store.platform, "profile.save", "Save afterwards");
 		this.awaitHeld();
 		const closed = this.closedError();
@@ -191,9 +194,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		this.queue.take(() => {});
 	}
 
-	/** Whether a running function decides about it, so that no transaction can have it. */
+	/** As `OpenProfile.isInFunction`. */
 	public isInFunction(): boolean {
-		return this.isUpdating || this.isDeciding();
+		return (this.isUpdating && isUndoable()) || this.isDeciding();
 	}
 
 	/** Whether the function of a transaction over it is running. */

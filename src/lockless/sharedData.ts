@@ -6,7 +6,9 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { noYield, valueOf } from "../util/noYield";
+import { afterRollback, asListeners, beginRun, endRun, failRun, onRollback, Role } from "../util/functionRun";
+import { NotReturned, noYield, Returned, valueOf } from "../util/noYield";
+import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
 import { WarningCode } from "../util/warningCodes";
@@ -74,7 +76,11 @@ export class SharedData<T extends object> implements CommitView {
 	public announce(): void {
 		const { data, told } = this;
 		this.told = data;
-		if (data !== told) for (const handle of this.handles.heard()) handle.onChanged.fire(data!, told);
+		if (data === told) return;
+		const heard = this.handles.heard();
+		for (const handle of heard) handle.onChanged.enqueue(data!, told);
+		// The handles share one queue, so this reaches the listeners of all.
+		asListeners(() => heard[0]?.onChanged.deliver());
 	}
 
 	public hasEditsOnTop(): boolean {
@@ -89,19 +95,13 @@ export class SharedData<T extends object> implements CommitView {
 			this.push(change);
 			return ok(undefined);
 		}
-		this.isUpdating = true;
-		const ran = noYield(
-			() => change(this.context.gate.forGame(before)),
-			this.context.store.platform.task.cancel,
-			true,
-		);
-		this.isUpdating = false;
-		const changed = valueOf(ran, `the function given to ${what}`, 5);
-		// What the function started may have closed it meanwhile.
-		const closed = closedError();
 		const { gate } = this.context;
-		if (closed !== undefined) return err(gate.refusals.report(closed));
-		const validated = gate.validate(this.key, changed, before, undefined, change);
+		const ran = this.runChange("edit", change, before, (changed) => {
+			// What the function started may have closed it meanwhile.
+			const closed = closedError();
+			return closed !== undefined ? err(closed) : gate.validate(this.key, changed, before, undefined, change);
+		});
+		const validated = valueOf(ran, `the function given to ${what}`, 5);
 		if (!validated.success) return err(gate.refusals.report(validated.error));
 		gate.noteUpdate(validated.value, before);
 		// Also where it changed nothing: on a newer base it may.
@@ -114,6 +114,7 @@ export class SharedData<T extends object> implements CommitView {
 
 	private push(change: Change<T>): void {
 		const extras = extrasOf(this.context.store.platform);
+		if (extras === undefined) onRollback(() => this.dropNewest());
 		if (extras === undefined && this.held.isEmpty()) {
 			this.updates.push(change, this.context.store.platform.clock());
 			return;
@@ -126,6 +127,15 @@ export class SharedData<T extends object> implements CommitView {
 		});
 	}
 
+	/** Undoes the last {@link push}. No flush has begun since then, because a function's run never yields. */
+	private dropNewest(): void {
+		const newest = this.held[this.held.size() - 1] as Held<T> | undefined;
+		if (newest !== undefined) return this.release((update) => update !== newest);
+		this.updates.pop();
+		this.replay();
+		afterRollback(() => this.announce());
+	}
+
 	/** Drops the held updates that do not stay, and queues those that wait for nothing. */
 	protected release(stays: (update: Held<T>) => boolean): void {
 		const left = this.held.filter(stays);
@@ -133,8 +143,10 @@ export class SharedData<T extends object> implements CommitView {
 		while (left[0]?.isDue === true) this.updates.push(left.shift()!.change, this.context.store.platform.clock());
 		this.held = left;
 		if (hasDropped) this.replay();
-		this.announce();
-		this.changes.tell();
+		afterRollback(() => {
+			this.announce();
+			this.changes.tell();
+		});
 	}
 
 	/** A flush was answered, and these data are stored. */
@@ -165,13 +177,34 @@ export class SharedData<T extends object> implements CommitView {
 	/** An update on some base, checked. */
 	protected run(change: Change<T>, data: DeepReadonly<T>): Result<DeepReadonly<T>> {
 		const { store, gate } = this.context;
-		const outer = this.isUpdating;
-		this.isUpdating = true;
-		const ran = noYield(() => change(gate.forGame(data)), store.platform.task.cancel, true);
-		this.isUpdating = outer;
-		if (ran.ok) return ran.value === data ? ok(data) : gate.validate(this.key, ran.value, data, undefined, change);
+		const ran = this.runChange("lenient", change, data, (changed) =>
+			changed === data ? ok(data) : gate.validate(this.key, changed, data, undefined, change),
+		);
+		if (ran.ok) return ran.value;
 		const what = ran.yielded ? "its function yielded, which it may not" : `its function threw: ${ran.message}`;
 		return err(new BatonError("invalid_data", what, { store: store.name, key: this.key }));
+	}
+
+	/** Runs an update's function on `data`, and passes its result to `validate`. */
+	private runChange(
+		role: Role,
+		change: Change<T>,
+		data: DeepReadonly<T>,
+		validate: (changed: unknown) => Result<DeepReadonly<T>>,
+	): Returned<Result<DeepReadonly<T>>> | NotReturned {
+		const { store, gate } = this.context;
+		const outer = this.isUpdating;
+		this.isUpdating = true;
+		const run = beginRun(store.platform, role, change, gate.isStrict);
+		const ran = noYield(
+			() => validate(resultOf(change, change(gate.forGame(data)))),
+			store.platform.task.cancel,
+			true,
+		);
+		this.isUpdating = outer;
+		if (ran.ok && ran.value.success) endRun(run);
+		else failRun(run);
+		return ran;
 	}
 
 	/** What a record holds of this writer was learned. */

@@ -60,6 +60,12 @@ export class UpdateQueue<T extends object> {
 		this.items = [...this.items, { change, at }];
 	}
 
+	/** Removes the newest update, which no write has carried yet. */
+	public pop(): void {
+		const last = this.items.size() - 1;
+		this.items = this.items.filter((_, index) => index < last);
+	}
+
 	/**
 	 * Begins a write of everything that is queued. `milliseconds` is the store's time, `now` the server's clock in
 	 * seconds. Pass it to {@link answered} once it is.

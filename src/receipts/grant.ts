@@ -8,6 +8,7 @@ import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
 import { whileDeciding, whileReserved, withExtras } from "../transaction/whileReserved";
+import { stayOutside } from "../util/deciding";
 import { gameLine } from "../util/gameLine";
 import { POLL_SECONDS } from "../util/timing";
 import { warnOnce } from "../util/warnings";
@@ -38,6 +39,7 @@ export function grant<T extends object>(
 ): Result<true> {
 	const { store, markers } = profile.context;
 	const { platform } = store;
+	stayOutside(platform, what);
 	for (;;) {
 		const extras = new Extras(platform, markers);
 		profile.awaitFree();
@@ -70,8 +72,11 @@ function grantReserved<T extends object>(
 	if (participant.ids().includes(id)) return ok("known");
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
-	const after = whileDeciding(extras, [participant], { what, by: change }, () =>
-		change(gate.forGame(profile.live.latest)),
+	const after = whileDeciding(
+		extras,
+		[participant],
+		{ what, by: change, isProduct: true, isStrict: gate.isStrict },
+		() => change(gate.forGame(profile.live.latest)),
 	);
 	const validated = participant.validate(after, change);
 	if (!validated.success) return validated;

@@ -1,23 +1,22 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
-import { forOne, isEditing } from "../session/editing";
-import { extrasOf } from "../session/extras";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError, signed } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
-import { isRefusal, warnOfEmptyPurchase } from "../data/slips";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
-import { standingFor } from "../util/gameLine";
+import { noteCallSite, standingFor } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { grant } from "./grant";
+import { runProduct } from "./product";
 
 /**
- * Grants a product: receives the buyer's data and returns the new data. Throw to decline the purchase. It may run again
- * for the same purchase, so it must not yield or have side effects, except for editing other profiles. For a product
- * that grants nothing, such as a donation, use `editing(() => true)`.
+ * Grants a product: receives the buyer's data and returns the new data. To decline the purchase, throw, or return
+ * `NotProcessedYet` inside `editing` before any change. It may run again for the same purchase, so it must not yield or
+ * have side effects, except for editing other profiles. For a product that grants nothing, such as a donation, use
+ * `editing(() => true)`.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
@@ -74,7 +73,8 @@ export function boundReceipts<T extends object>(
 	handlers: ReceiptHandlers<T> | ReceiptHandler<T>,
 	options: ReceiptOptions = {},
 ): (receipt: ReceiptInfo) => Enum.ReceiptDecision {
-	if (!typeIs(handlers, "function")) checkHandlers(handlers);
+	if (typeIs(handlers, "function")) noteCallSite(handlers);
+	else checkHandlers(handlers);
 	const onStored = announcer("boundReceipts", driver, options);
 	return (receipt) => {
 		const handler = typeIs(handlers, "function") ? handlers : handlers[receipt.ProductId];
@@ -139,6 +139,7 @@ function checkHandlers(handlers: unknown): void {
 			error(`Baton: receipts needs product ids as keys; "${tostring(product)}" is not a number`, 3);
 		}
 		if (!typeIs(handler, "function")) error(`Baton: receipts: product ${product} has no function`, 3);
+		noteCallSite(handler);
 	}
 }
 
@@ -161,21 +162,7 @@ function process<T extends object>(
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
 	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
-	const change = (data: DeepReadonly<T>): DeepReadonly<T> | T => {
-		// A product may be for another player alone.
-		const warnUnlessForOthers = (idle: Callback, returned: unknown): void =>
-			extrasOf(driver.platform)?.onReturn((isForOthers) => {
-				if (!isForOthers) warnOfEmptyPurchase(driver.platform, idle, returned);
-			});
-		const run = forOne(given, driver.platform, (platform, idle, returned) => {
-			if (isRefusal(returned)) warnOfEmptyPurchase(platform, idle, returned);
-			else warnUnlessForOthers(idle, returned);
-		});
-		const after = run(data, receipt, OpenProfile.ownerOf(loaded.value) || undefined) as T;
-		// That is how the function of `update` refuses.
-		if (!isEditing(given) && after === (data as object)) warnUnlessForOthers(given, false);
-		return after;
-	};
+	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;
 	return grant(profile, id, `the function of ${product}`, standingFor(given, change), () => onStored(buyer, receipt));
 }
 

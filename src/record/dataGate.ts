@@ -4,6 +4,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, ok, Result } from "../result";
 import { deepClone } from "../util/deepClone";
+import { noteCallSite } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
 import { DeepReadonly } from "../data/deepReadonly";
@@ -52,6 +53,7 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly check?: (value: unknown) => boolean;
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
+	readonly strict?: boolean;
 }
 
 /**
@@ -87,6 +89,8 @@ export class DataGate<T extends object> {
 	/** Warns the developer about likely mistakes in edits and options. */
 	public readonly hints: Hints;
 	public readonly refusals: Refusals;
+	/** The driver option `strict`. */
+	public readonly isStrict: boolean;
 	private readonly validator: Validator;
 	private readonly payloads: Payloads;
 	private readonly watch: MigrationWatch;
@@ -107,6 +111,8 @@ export class DataGate<T extends object> {
 			onErased: (migration, path) => this.hints.migrationErased(migration, path),
 		};
 		this.refusals = new Refusals(options.name, platform);
+		this.isStrict = options.strict === true;
+		if (options.fill !== undefined) noteCallSite(options.fill);
 		this.migrationNames = options.migrations.map((migration) => migration.name);
 		const problem = checkMigrationNames(this.migrationNames);
 		if (problem !== undefined) error(`Baton: DataDriver option "migrations": ${problem}`, 7);
@@ -168,7 +174,8 @@ export class DataGate<T extends object> {
 	 * Returns the frozen data that `profile.data` shows while an edit is running. It skips `check`, since the edit's
 	 * draft is not final. `before` is the data from before the edit. Errors: `invalid_data`. Does not yield.
 	 */
-	public preview(key: string, data: object, before: object): Result<object> {
+	public preview(key: string, data: unknown, before: object): Result<object> {
+		if (!typeIs(data, "table")) return this.refusal(key, this.problemWith(data, "data")!);
 		const validated = this.validator.validate(data, "data", before);
 		if (validated.ok) return ok(this.validator.copy(data));
 		return this.refusal(key, { text: `${validated.path} ${validated.reason}`, path: validated.path });

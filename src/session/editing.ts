@@ -2,19 +2,24 @@ import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources, tryFold } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
 import {
-	isRefusal,
-	warnOfEarlyReturn,
+	DraftResult,
+	reportEarlyReturn,
+	reportIgnoredCancel,
 	warnOfEmptyMessage,
 	warnOfIgnoredData,
-	warnOfKeptChange,
 	warnOfMessageHelper,
+	warnOfReturnedData,
 	warnOfSplitChange,
 } from "../data/slips";
 import { Platform } from "../platform/platform";
+import { Checkpoint } from "../util/checkpoint";
+import { FunctionRun, running } from "../util/functionRun";
 import { standingFor } from "../util/gameLine";
-import { closeOpened, opened } from "../util/noYield";
+import { Closable, closeOpened, opened, Savepoint } from "../util/noYield";
+import { resultOf } from "../util/promises";
 import { editTimeOf } from "./editTime";
 import { extrasOf } from "./extras";
+import { reportLostWrites } from "./lostWrites";
 
 /** A deeply writable version of `T`. The function of `edit` receives the data with this type. */
 export type Draft<T> = T extends string | number | boolean | undefined | buffer
@@ -46,16 +51,13 @@ export interface JoinedDraft {
 }
 
 /**
- * A profile that can redirect its `edit`, `increment` and `set` calls to a draft, while a function of the game is
+ * A profile that can redirect its edits to a draft, while a function of the game is
  * changing that draft.
  */
 export interface DraftOwner {
 	/** Redirects those calls to `draft`, a writable copy of `base`, until `closeOpened` closes it. Does not yield. */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
 }
-
-/** Called if the edit function `change` left its draft unchanged. `second` was its argument after the draft. */
-type OnIdle = (platform: Platform, change: Callback, returned: unknown, second: unknown) => void;
 
 /** Validates the arguments of the public function named `what`. Throws at that function's caller. */
 export function readEdit(what: string, change: unknown, path: EditPath | undefined): Edit {
@@ -82,55 +84,61 @@ function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 	return keys === undefined ? draftOf(data, sources) : draftAlong(data, keys, sources);
 }
 
-/** The context of an edit. Warnings go to `platform`, and `second` is passed to the edit's function after the draft. */
-interface EditCall {
-	readonly platform?: Platform;
+/** The context of an edit. */
+export interface EditCall {
 	readonly owner?: DraftOwner;
+	/** Passed to the edit's function after the draft. */
 	readonly second?: unknown;
-	readonly onIdle?: OnIdle;
+	/** Checks what the function has returned, unless that is nothing or a number. Does not yield. */
+	readonly onResult?: (run: FunctionRun, result: DraftResult) => void;
 }
 
 /**
- * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function. If nested
- * profile calls may join the draft, call this inside `noYield`.
+ * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function, and throws for
+ * its mistakes in a strict run. With an `owner`, call this inside a `FunctionRun` and `noYield`.
  */
-export function edited<D>(edit: Edit, data: D, { platform, owner, second, onIdle }: EditCall): D {
+export function edited<D>(edit: Edit, data: D, call: EditCall): D {
+	const before = data as object;
+	const by = edit.change;
 	const sources: Sources = new Map();
-	const draft = draftFor(edit, data as object, sources);
+	const draft = draftFor(edit, before, sources);
 	const openBefore = opened.size();
-	owner?.openDraft(draft, data as object, sources);
-	const returned = edit.change(draft, second);
+	call.owner?.openDraft(draft, before, sources);
+	let returned = by(draft, call.second);
 	closeOpened(openBefore);
-	const [changed] = tryFold(draft, data as object, sources);
-	if (platform === undefined || (returned === undefined && changed !== data)) return changed as D;
-	if (warnOfResult(platform, edit.change, returned, draft, data as object, changed))
-		onIdle?.(platform, edit.change, returned, second);
-	return changed as D;
+	const [after] = tryFold(draft, before, sources);
+	const { run } = running;
+	if (run === false) return after as D;
+	if (typeIs(returned, "table")) returned = resultOf(by, returned, after !== before);
+	if (run.hasNestedCalls || openBefore > 0) reportLostWrites(run, draft);
+	// An arrow function often returns a number, which never means anything.
+	if (returned !== undefined && !typeIs(returned, "number")) call.onResult?.(run, { by, returned, before, after });
+	return after as D;
 }
 
-/**
- * Warns if the edit function `change` returned new data or tried to cancel, since its return value is ignored. Returns
- * true if it changed nothing and got no warning.
- */
-export function warnOfResult(
-	platform: Platform,
-	change: Callback,
-	returned: unknown,
-	draft: object,
-	before: object,
-	after: object,
-): boolean {
-	if (after === before) return !warnOfIgnoredData(platform, change, returned, before);
-	if (isRefusal(returned)) warnOfKeptChange(platform, change, returned, after, before);
-	else if (typeIs(returned, "table")) warnOfSplitChange(platform, change, returned, draft, before);
-	return false;
+/** Reports an edit's function that returned new data or tried to cancel, since its return value is ignored. */
+export function checkEditResult(run: FunctionRun, result: DraftResult): void {
+	warnOfReturnedData(run.platform, result);
+	reportIgnoredCancel(run, result);
+}
+
+/** The draft of a lockless profile. It takes no nested calls, but a failed inner edit must restore it. */
+function locklessDraft(draft: object): Closable {
+	return {
+		tables: draft,
+		savepoint(): Savepoint {
+			const tables = new Checkpoint([draft], true);
+			return { tables, restore: () => tables.restore() };
+		},
+		close(): void {},
+	};
 }
 
 /**
  * Runs `call` on writable drafts of several profiles' data, and returns the new data of each. Returns false if `call`
- * returns false. Call this inside `noYield`.
+ * returns false. Call this inside a `FunctionRun` and `noYield`.
  *
- * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to warn if `call`
+ * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to report if `call`
  * returns after changing fewer profiles than that, which suggests a missing `return false`.
  */
 export function editedTogether(
@@ -144,16 +152,19 @@ export function editedTogether(
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
 	const openBefore = opened.size();
-	owners.forEach((owner, index) => owner && owner.openDraft(drafts[index], all[index], sources));
-	const returned = call(drafts);
+	owners.forEach((owner, index) =>
+		owner ? owner.openDraft(drafts[index], all[index], sources) : opened.push(locklessDraft(drafts[index])),
+	);
+	const returned = resultOf(edit.change, call(drafts));
 	closeOpened(openBefore);
 	if (returned === false) return false;
+	const run = running.run as FunctionRun;
+	reportLostWrites(run, drafts);
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
 	const count = changed.filter((data, index) => data !== all[index]).size();
 	if (fewest !== undefined) {
-		const deed = { returned, listed: all.size(), changed: count };
 		extrasOf(platform)?.onReturn((hasChangedOthers) =>
-			warnOfEarlyReturn(platform, edit.change, { ...deed, hasChangedOthers }, fewest),
+			reportEarlyReturn(run, { returned, before: all, after: changed, hasChangedOthers }, fewest),
 		);
 	}
 	if (!typeIs(returned, "table")) return changed;
@@ -186,25 +197,21 @@ export function editing<D, M = defined | void, R = D>(
 	// TypeScript infers the return type `R` from the call that receives this function. `R` includes false, which
 	// cancels, only for a trade or transaction.
 	const edit = readEdit("editing", change, path);
-	const update = (data: unknown, second: unknown): R => edited(edit, data, { second }) as R;
+	const update = (data: unknown, second: unknown): R =>
+		edited(edit, data, { second, onResult: checkEditResult }) as R;
 	wrapped.set(update, edit);
 	return standingFor(change, update);
 }
 
 /**
- * Wraps the function of a message or receipt, adding the recipient's open profile as the argument `owner`. If
- * {@link editing} created the function, it gets a draft, which the profile's own edit methods also change, and mistakes
- * such as returning new data cause a warning.
+ * Runs the function of a message or product, and returns the new data. If {@link editing} created the function, it gets a
+ * draft, as in {@link edited}.
  */
-export function forOne<D, M>(
-	change: (data: D, second: M) => object,
-	platform: Platform,
-	onIdle: OnIdle,
-): (data: D, second: M, owner?: DraftOwner) => object {
+export function changedBy(change: (data: never, second: never) => object, data: object, call: EditCall): object {
 	const edit = wrapped.get(change);
-	return standingFor(change, (data: D, second: M, owner?: DraftOwner) =>
-		edit === undefined ? change(data, second) : (edited(edit, data, { platform, owner, second, onIdle }) as object),
-	);
+	return edit !== undefined
+		? edited(edit, data, call)
+		: resultOf(change, change(data as never, call.second as never));
 }
 
 /** Wraps `owner` so that `onOpen` receives each draft that it opens. */
@@ -219,23 +226,24 @@ export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) =
 }
 
 /**
- * Adapts the function of a message like {@link forOne}, and warns if it calls methods of the profile. Such calls work
- * only while the recipient is online.
+ * Adapts the function of a message, adding the recipient's open profile as the argument `owner`. Warns if the function
+ * calls methods of that profile, since such calls work only while the recipient is online.
  */
-export function forMessage<D, M>(
-	change: (data: D, message: M) => object,
+export function forMessage(
+	change: (data: never, message: never) => object,
 	platform: Platform,
-): ReturnType<typeof forOne<D, M>> {
-	const run = forOne(change, platform, warnOfEmptyMessage);
+): (data: object, message: unknown, owner?: DraftOwner) => object {
 	const warnOfJoin = (draft: JoinedDraft): unknown => (draft.onJoin = () => warnOfMessageHelper(platform, change));
-	return standingFor(change, (data: D, message: M, owner?: DraftOwner) =>
-		run(data, message, owner && watchingDrafts(owner, warnOfJoin)),
+	return standingFor(change, (data: object, message: unknown, owner?: DraftOwner) =>
+		changedBy(change, data, {
+			owner: owner && watchingDrafts(owner, warnOfJoin),
+			second: message,
+			onResult: (run, result) => {
+				checkEditResult(run, result);
+				if (result.after === data) warnOfEmptyMessage(platform, change, result.returned, message);
+			},
+		}),
 	);
-}
-
-/** Returns true if {@link editing} created this function. */
-export function isEditing(change: Callback): boolean {
-	return wrapped.has(change);
 }
 
 /**

@@ -1,8 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { decide, decidingOf, Decision } from "../util/deciding";
-import { NotReturned, Returned } from "../util/noYield";
+import { beginRun, endRun, findRun, FunctionRun, onRollback, running } from "../util/functionRun";
+import { NotReturned, noYield, Returned } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
+import { resultOf } from "../util/promises";
 import { CommitSide } from "./commitSide";
 
 /**
@@ -21,11 +22,14 @@ export interface Guest {
 	readonly show?: (data: object) => void;
 }
 
-/** Identifies the game's function of a commit in warnings and errors. */
+/** Describes the game's function of a commit, for warnings and errors. */
 export interface Decider {
 	/** A description, such as `a trade's function`. */
 	readonly what: string;
 	readonly by: Callback;
+	readonly isProduct?: boolean;
+	/** True if the driver of a listed profile has the option `strict`. */
+	readonly isStrict?: boolean;
 }
 
 /**
@@ -49,6 +53,8 @@ export class Extras {
 	public blocker?: CommitSide<object>;
 	/** True if the function that {@link decide} last ran changed a profile that was not passed to its call. */
 	public hasChangedOthers = false;
+	/** The run of that function. */
+	public run!: FunctionRun;
 	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
 	private undos = new Array<() => void>();
@@ -75,26 +81,37 @@ export class Extras {
 	 * {@link undoLast}.
 	 */
 	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Returned<R> | NotReturned {
-		const run = new Run(this);
+		const { platform } = this;
 		this.steps = [];
 		this.checks = [];
-		this.onUndo(() => (run.isUndone = true));
-		const undosBefore = this.undos.size();
-		const afterWatch = tableWatchOf(this.platform).watch?.(this, listed, decider);
+		const afterWatch = tableWatchOf(platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
-		const ran = decide(this.platform, run, change);
+		const run: CommitRun = beginRun(
+			platform,
+			decider.isProduct ? "product" : "commit",
+			decider.by,
+			decider.isStrict,
+		);
+		run.extras = this;
+		run.coversDropIns = true;
+		this.run = run;
+		this.undos.push(() => (run.failure = "undone"));
+		const undosBefore = this.undos.size();
+		const ran = noYield(() => resultOf(decider.by, change()), platform.task.cancel, true);
+		endRun(run);
 		// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
 		// data again, since other code must not see those edits before it sees the commit's outcome.
 		for (const { show, side } of this.guests) show?.(side.live.latest);
 		afterWatch?.();
 		this.hasChangedOthers = this.undos.size() > undosBefore;
-		for (const check of this.checks) check(this.hasChangedOthers);
-		return ran;
+		if (!ran.ok) return ran;
+		const checked = noYield(() => this.checks.forEach((check) => check(this.hasChangedOthers)));
+		return checked.ok ? ran : checked;
 	}
 
 	/**
 	 * Calls `check` after the commit's function has returned, with whether it changed an unlisted profile. That is not
-	 * known earlier, since drop-in profiles are compared only then.
+	 * known earlier, since drop-in profiles are compared only then. If `check` throws, the function fails.
 	 */
 	public onReturn(check: (hasChangedOthers: boolean) => void): void {
 		this.checks.push(check);
@@ -134,15 +151,18 @@ export class Extras {
 		const base = this.guestOf(side)?.base ?? side.live.latest;
 		this.guests = [...guests.filter((guest) => guest.side !== side), { side, base, data, show }];
 		this.onUndo(() => (this.guests = guests));
+		this.run.hasStrictDriver ||= side.context.gate.isStrict;
 		show?.(data);
 	}
 
 	/**
 	 * Registers `undo`, which reverts one change of the commit's function. It runs if that function is rolled back
-	 * before the game sees the commit's outcome.
+	 * before the game sees the commit's outcome, or if the edit that made the change is.
 	 */
 	public onUndo(undo: () => void): void {
+		const count = this.undos.size();
 		this.undos.push(undo);
+		if (extrasOf(this.platform) === this) onRollback(() => this.undoTo(count));
 	}
 
 	/**
@@ -194,7 +214,11 @@ export class Extras {
 
 	/** Rolls back the last function, unless {@link join} has kept its changes. */
 	public undoLast(): void {
-		while (this.undos.size() > this.kept) this.undos.pop()!();
+		this.undoTo(this.kept);
+	}
+
+	private undoTo(count: number): void {
+		while (this.undos.size() > count) this.undos.pop()!();
 	}
 
 	public undoAll(): void {
@@ -236,14 +260,14 @@ export class Extras {
 	}
 }
 
-class Run implements Decision {
-	public isUndone = false;
-
-	public constructor(public readonly extras: Extras) {}
+interface CommitRun extends FunctionRun {
+	extras?: Extras;
 }
+
+const hasExtras = (run: CommitRun): boolean => run.extras !== undefined;
 
 /** Returns the `Extras` of the commit whose function is running, if any. */
 export function extrasOf(platform: Platform): Extras | undefined {
-	const { now } = decidingOf(platform);
-	return now instanceof Run ? now.extras : undefined;
+	const run: CommitRun | undefined = findRun(running.run, hasExtras);
+	return run?.platform === platform ? run.extras : undefined;
 }

@@ -2,6 +2,7 @@ import { stepTo, unstorable } from "../data/check/unstorable";
 import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
 import { Err, err } from "../result";
+import { noteStored } from "./lostWrites";
 
 // The methods of `Profile` that use these types infer the data type from `this`. Using the interface's own `T` would
 // make generic profiles incompatible with each other.
@@ -30,6 +31,7 @@ export class FieldChange {
 			error(`Baton: ${what} needs the name of a top-level field, not ${typeOf(field)}. For others, use edit`, 4);
 		if (what === "profile.increment" && !typeIs(value, "number"))
 			error(`Baton: ${what} needs a number to add to "${field}", not ${typeOf(value)}`, 4);
+		if (typeIs(value, "table") || typeIs(value, "buffer")) noteStored(value);
 		// Copy the value, since the caller may keep changing it.
 		if (typeIs(value, "table")) this.value = fold(value, undefined, new Map());
 		else if (typeIs(value, "buffer")) this.value = buffer.fromstring(buffer.tostring(value));

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { afterRollback } from "../util/functionRun";
 import { Waiter } from "../util/waiter";
 import { Backlog, Backlogged, backlogOf, Snapshot } from "./backlog";
 import { Commit, CommitView } from "./commit";
@@ -71,13 +72,19 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.backlog = backlogOf(platform);
 	}
 
-	/** Applies an edit or a message. Does not yield. */
-	public change(data: D): void {
+	/** Applies an edit or a message. With `isSilent`, the caller must fire the handlers. Does not yield. */
+	public change(data: D, isSilent?: boolean): void {
 		const change: Snapshot<D> = { data, version: this.version + 1 };
 		this.setLatest(change);
 		if (this.backlog.isIdle()) this.stabilize(change, false);
 		else this.backlog.add(this, change);
-		this.backlog.announce(this);
+		if (!isSilent) this.backlog.announce(this);
+	}
+
+	/** Undoes an edit by applying the data from `before` it as a new change. Does not yield. */
+	public revert(before: D): void {
+		this.change(before, true);
+		afterRollback(() => this.backlog.announce(this));
 	}
 
 	public isStable(): boolean {

@@ -1,29 +1,39 @@
+import { applyToDraft } from "../data/applyToDraft";
 import { writableCopy } from "../data/copies";
-import { draftOf, Sources, tryFold } from "../data/fold";
+import { fold, Sources, tryFold } from "../data/fold";
+import { copyInserted, thawAll, thawAlong } from "../data/thaw";
 import { Platform } from "../platform/platform";
 import { DataGate } from "../record/dataGate";
 import { err, ok, Result } from "../result";
 import { Checkpoint } from "../util/checkpoint";
+import { beginRun, endRun, failRun, findRun, FunctionRun, isStrict, running } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
-import { Closable, noYield, opened, valueOf } from "../util/noYield";
+import { Mistake, reportMistake } from "../util/mistakes";
+import { Closable, isUndoable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
+import { reportIfAsync, resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
-import { warnOnce } from "../util/warnings";
-import { Edit, warnOfResult } from "./editing";
+import { BlindUpdates, isBlind } from "./blindUpdates";
+import { DataField } from "./dataField";
+import { checkEditResult, Edit } from "./editing";
 import { FieldChange } from "./fields";
+import { DraftRun, noteStored, watchReplaced } from "./lostWrites";
 import { ProfileName } from "./profileErrors";
 
 type Table = Map<defined, unknown>;
 
 /**
  * Limits the cost of the `stale_read` warning, whose check compares the whole draft on each read of `profile.data`.
- * After this many tables have been compared, only reads 1, 2, 4, 8 and so on are checked.
+ * After this many tables have been compared, only reads 1, 2, 4, 8 and so on are checked, unless they would throw.
  */
 const MAX_COMPARED_TABLES = 50000;
 
 /** What an {@link OpenDraft} needs from its profile. */
 export interface DraftHost {
 	readonly name: ProfileName;
-	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults">;
+	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults" | "isStrict">;
+	/** The value of `profile.data` without any draft. */
+	readonly shown: DataField<object>;
+	readonly blindUpdates: BlindUpdates;
 	readonly platform: Platform;
 	/** Sends nested calls and reads of `profile.data` to this draft, or to none with `false`. */
 	readonly setDraft: (draft: OpenDraft | false) => void;
@@ -31,33 +41,36 @@ export interface DraftHost {
 
 /**
  * The writable copy of a profile's data that a running function of the game, the *outer function*, is changing. Calls
- * of the profile's `edit`, `increment` and `set` from inside that function are *nested calls*. They change the draft in
- * place, so the outer function's tables stay valid and everything is stored or discarded together. A nested call that
- * fails changes nothing. No method yields.
+ * of the profile's `edit`, `update`, `increment` and `set` from inside that function are *nested calls*. They change
+ * the draft in place, so that everything is stored or discarded together. A nested call that fails changes nothing.
+ * No method yields.
  */
 export class OpenDraft implements Closable {
-	/**
-	 * True while nested `edit`, `increment` and `set` calls change this draft. False once the outer function has
-	 * returned.
-	 */
+	/** True while nested calls change this draft. False once the outer function has returned. */
 	public takesCalls!: boolean;
 	/** Called for each nested call that changes the draft. */
 	public onJoin?: () => void;
 	private readonly host!: DraftHost;
+	/** The run of the outer function. */
+	private readonly run!: DraftRun;
 	/** The draft of the same profile that was open before this one, if any. */
 	private readonly outer!: OpenDraft | false;
 	/**
 	 * The writable copy of the data that the game's function changes. `base` is the frozen data that it was copied
 	 * from, and `sources` has the original of each copied table.
 	 */
-	private readonly tables!: object;
+	public readonly tables!: object;
 	private readonly base!: object;
 	private readonly sources!: Sources;
 	/**
-	 * What `profile.data` returns: a frozen copy of the draft, made after the last `edit`, `increment` or `set` call
-	 * inside the outer function. False before the first such call.
+	 * What `profile.data` returns: a frozen copy of the draft, made after the last nested call. False before the
+	 * first one.
 	 */
 	private snapshot!: object | false;
+	/** True if the game wrote directly to the draft before its last nested call. */
+	private hasDirectWrites?: boolean;
+	/** True while the function of a nested `update` runs. Its result would overwrite further nested calls. */
+	private isUpdating?: boolean;
 	private reads?: { count: number; readonly maxChecked: number };
 
 	/**
@@ -74,6 +87,7 @@ export class OpenDraft implements Closable {
 		const fields = {
 			takesCalls: true,
 			host,
+			run: running.run,
 			outer,
 			tables,
 			base,
@@ -100,28 +114,55 @@ export class OpenDraft implements Closable {
 		this.host.setDraft(this.outer);
 	}
 
+	public savepoint(): Savepoint | undefined {
+		if (!this.takesCalls) return undefined;
+		const { snapshot, hasDirectWrites, run } = this;
+		const { replaced } = run;
+		const tables = new Checkpoint([this.tables], true);
+		const restore = (): void => {
+			tables.restore();
+			this.snapshot = snapshot;
+			this.hasDirectWrites = hasDirectWrites;
+			run.replaced = replaced;
+		};
+		return { tables, restore };
+	}
+
+	/** Returns true if the draft differs from the profile's data. */
+	public hasChanges(): boolean {
+		return !sameData(this.host.shown.data, this.tables);
+	}
+
 	/**
-	 * Returns the value of `profile.data` while the draft is open: `snapshot` if there is one, and otherwise `stored`.
-	 * Warns if that value lacks changes that the outer function has written to the draft.
+	 * Returns the value of `profile.data` while the draft is open. If that lacks changes that the outer function has
+	 * written to the draft, it warns, or throws in a strict run.
 	 */
-	public read(stored: object): object {
-		const shown = this.snapshot || stored;
+	public read(): object {
+		const { run } = this;
+		// A listener cannot reach the draft, and a product or a lenient function must still deliver its goods.
+		const role = findRun(running.run, (each) => each === run || each.role !== "edit")?.role;
+		const mayThrow = (role === "edit" || role === "commit") && isStrict(run);
 		this.reads ??= { count: 0, maxChecked: MAX_COMPARED_TABLES / this.sources.size() };
 		const count = ++this.reads.count;
-		const isChecked = count <= this.reads.maxChecked || (count & (count - 1)) === 0;
-		if (isChecked && !sameData(shown, this.tables)) {
-			const { platform, name } = this.host;
-			const place = gameLine();
-			const text =
-				`Baton: profile.data at ${place} does not show what the running function has written to its draft of ` +
-				`"${name.key}". Read the draft, or write with increment, set or a nested edit`;
-			warnOnce(platform, "stale_read", text, name, `stale ${place}`);
+		const isChecked = mayThrow || count <= this.reads.maxChecked || (count & (count - 1)) === 0;
+		if (isChecked && !sameData(this.shown(), this.tables)) {
+			const mistake: Mistake = {
+				code: "stale_read",
+				problem: `profile.data at ${gameLine()} does not show what the running function has written to its draft`,
+				effect: "A check can then see coins that are already spent",
+				fix: "Read the draft, or write with increment, set or a nested edit",
+				subject: this.host.name,
+			};
+			// Another thread may be a listener of one of the game's own signals.
+			reportMistake(run, mistake, mayThrow && isUndoable());
+			if (mayThrow) reportIfAsync(running.run as FunctionRun, mistake);
 		}
-		return shown;
+		return this.shown();
 	}
 
 	/** Runs a nested `increment` or `set`. Errors: `invalid_data`. */
 	public changeField(change: FieldChange): Result<object> {
+		this.join(change.what);
 		const refusal = change.refusal(this.host.gate, this.host.name.key, this.tables);
 		if (refusal !== undefined) return refusal;
 		const old = (this.tables as Table).get(change.field);
@@ -135,104 +176,132 @@ export class OpenDraft implements Closable {
 			return isStorable;
 		};
 		// Store a writable copy, since the outer function may write to the value and it may contain frozen tables.
-		return this.keep(
-			isStorableBefore,
-			() => write(old),
-			() => write(writableCopy(value)),
-		);
+		const kept = this.keep(isStorableBefore, () => write(writableCopy(value)));
+		if (!kept.success) write(old);
+		else if (typeIs(old, "table") || typeIs(old, "buffer")) watchReplaced(this.run, this.host.name, [old]);
+		return kept;
 	}
 
 	/**
 	 * Runs a nested `edit`. Errors: `invalid_data`. Throws at the caller of `profile.edit` if the function throws or
 	 * yields.
 	 */
-	public edit(edit: Edit): Result<object> {
-		const { tables, sources, snapshot } = this;
-		const { platform } = this.host;
-		if (edit.keys === undefined) thawAll(tables as Table, sources, new Set());
-		else thawAlong(tables as Table, edit.keys, sources);
+	public edit({ change: by, keys }: Edit): Result<object> {
+		const { tables, sources } = this;
+		this.join("profile.edit");
+		if (keys === undefined) thawAll(tables as Table, sources, new Set());
+		else thawAlong(tables as Table, keys, sources);
 		const before = this.folded();
-		const checkpoint = new Checkpoint([tables], true);
-		const undo = (): void => {
-			checkpoint.restore();
-			this.snapshot = snapshot;
-		};
-		const ran = noYield(() => edit.change(tables), platform.task.cancel, true);
-		if (!ran.ok) undo();
-		const returned = valueOf(ran, "the function given to profile.edit", 4);
-		const changed = checkpoint.changed();
-		const copyAllInserted = (): void => {
-			const isOwn = (value: unknown): boolean => checkpoint.has(value) || sources.has(value as object);
-			for (const each of changed) if (typeIs(each, "table")) copyInserted(each as Table, isOwn);
-		};
-		const kept = this.keep(() => this.preview(before).success, undo, copyAllInserted);
-		if (kept.success)
-			warnOfResult(platform, edit.change, returned, tables, before, changed.isEmpty() ? before : kept.value);
-		return kept;
+		return this.runNested("profile.edit", by, (run, checkpoint) => {
+			const answer = by(tables);
+			const changed = checkpoint.changed();
+			const returned = resultOf(by, answer, !changed.isEmpty());
+			noteStored(tables);
+			const copyAllInserted = (): void => {
+				const isOwn = (value: unknown): boolean => checkpoint.has(value) || sources.has(value as object);
+				// Skip the tables that a deeper call has replaced, since changing them would look like a lost write.
+				const attached = this.run.replaced !== undefined ? new Checkpoint([tables], true) : checkpoint;
+				for (const each of changed)
+					if (typeIs(each, "table") && attached.has(each)) copyInserted(each as Table, isOwn);
+			};
+			const kept = this.keep(() => this.preview(before).success, copyAllInserted);
+			if (kept.success)
+				checkEditResult(run, { by, returned, before, after: changed.isEmpty() ? before : kept.value });
+			return kept;
+		});
+	}
+
+	/** Runs a nested `update`. Fails and throws like {@link edit}, and throws if it would overwrite direct writes. */
+	public update(change: (data: object) => unknown): Result<object> {
+		const { name, gate, platform, blindUpdates } = this.host;
+		this.join("profile.update");
+		if (isBlind(change) && this.wasWrittenDirectly()) {
+			const text =
+				`Baton: profile.update was called inside a function that has written to its draft of "${name.key}", and ` +
+				`would overwrite that. Build the new data from the parameter of update's function`;
+			error(text, 3);
+		}
+		const before = this.folded();
+		const given = this.preview(before);
+		if (!given.success) return err(gate.refusals.report(given.error));
+		return this.runNested("profile.update", change, () => {
+			this.snapshot = given.value;
+			this.isUpdating = true;
+			const ran = noYield(() => resultOf(change, change(given.value)), platform.task.cancel, true);
+			this.isUpdating = false;
+			const returned = valueOf(ran, "the function given to profile.update", 0);
+			noteStored(returned);
+			// Fold the result, since it may contain tables of a draft, which validation would freeze.
+			const after = typeIs(returned, "table") ? fold(returned, before, new Map()) : returned;
+			const previewed = this.preview(after);
+			if (!previewed.success) return err(gate.refusals.report(previewed.error));
+			// The earlier nested calls of a commit or message are a part of its change.
+			blindUpdates.isOutdated ||=
+				findRun(this.run, ({ role }) => role !== "edit" && role !== "listener") !== undefined;
+			if (isBlind(change)) blindUpdates.note(change, before, previewed.value);
+			applyToDraft(this.tables, before, after as object);
+			return this.show(previewed.value);
+		});
+	}
+
+	/** Begins the nested call `what`. */
+	private join(what: string): void {
+		if (this.isUpdating)
+			error(`Baton: ${what} was called inside the function given to profile.update, at ${gameLine()}`, 0);
+		this.run.hasNestedCalls = true;
+		this.hasDirectWrites ||= !sameData(this.shown(), this.tables);
+	}
+
+	private wasWrittenDirectly(): boolean {
+		return this.hasDirectWrites === true || (this.outer !== false && this.outer.wasWrittenDirectly());
+	}
+
+	/** Runs `body`, which calls the game's function `by`. If it fails, all drafts and profiles are rolled back. */
+	private runNested(
+		what: string,
+		by: Callback,
+		body: (run: FunctionRun, checkpoint: Checkpoint) => Result<object>,
+	): Result<object> {
+		const { platform, gate, name } = this.host;
+		const run = beginRun(platform, "edit", by, gate.isStrict);
+		run.hasNestedCalls = true;
+		const checkpoint = run.savepoints!.get(this)!.tables;
+		const ran = noYield(() => body(run, checkpoint), platform.task.cancel, true);
+		if (ran.ok && ran.value.success) {
+			endRun(run);
+			watchReplaced(this.run, name, checkpoint.replaced());
+		} else failRun(run);
+		return valueOf(ran, `the function given to ${what}`, 5);
 	}
 
 	/**
-	 * Finishes a nested call, and calls `undo` if that made the draft unstorable. If the draft was already unstorable,
-	 * such as an array that the outer function is still filling, the change stays and is validated at the end.
+	 * Finishes a nested call. Returns an error if that made the draft unstorable, and the caller must then undo it. If the
+	 * draft was already unstorable, such as an array that the outer function is still filling, the change stays and is
+	 * validated at the end.
 	 */
-	private keep(isStorableBefore: () => boolean, undo: () => void, onStorable: () => void): Result<object> {
+	private keep(isStorableBefore: () => boolean, onStorable: () => void): Result<object> {
 		const data = this.folded();
 		const previewed = this.preview(data);
 		if (previewed.success) onStorable();
-		else if (isStorableBefore()) {
-			undo();
-			return err(this.host.gate.refusals.report(previewed.error));
-		}
-		this.snapshot = previewed.success ? previewed.value : data;
+		else if (isStorableBefore()) return err(this.host.gate.refusals.report(previewed.error));
+		return this.show(previewed.success ? previewed.value : data);
+	}
+
+	private show(snapshot: object): Result<object> {
+		this.snapshot = snapshot;
 		this.onJoin?.();
-		return ok(this.snapshot);
+		return ok(snapshot);
+	}
+
+	private shown(): object {
+		return this.snapshot || this.host.shown.data;
 	}
 
 	private folded(): object {
 		return tryFold(this.tables, this.base, this.sources)[0];
 	}
 
-	private preview(data: object): Result<object> {
+	private preview(data: unknown): Result<object> {
 		return this.host.gate.preview(this.host.name.key, data, this.base);
 	}
-}
-
-const isFrozen = (value: object): boolean => table.isfrozen(value);
-
-/** Makes every table of a draft writable. Tables outside the outer function's path are still frozen. */
-function thawAll(parent: Table, sources: Sources, seen: Set<object>): void {
-	seen.add(parent);
-	for (const [key, child] of pairs(parent)) {
-		if (!typeIs(child, "table") || seen.has(child)) continue;
-		if (isFrozen(child)) parent.set(key, draftOf(child, sources));
-		else thawAll(child as Table, sources, seen);
-	}
-}
-
-/** Makes the tables along a path writable, as far as they exist. */
-function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sources): void {
-	let parent = top;
-	for (const key of keys) {
-		const child = parent.get(key);
-		if (!typeIs(child, "table")) return;
-		if (isFrozen(child)) {
-			parent.set(key, table.clone(child));
-			sources.set(parent.get(key) as object, child);
-		}
-		parent = parent.get(key) as Table;
-	}
-}
-
-/**
- * Copies the tables that the function of a nested `edit` has inserted, as a separate edit would. Otherwise a helper
- * that inserts the same template twice would make two items that share one table.
- */
-function copyInserted(parent: Table, isOwn: (value: unknown) => boolean): Table {
-	for (const [key, child] of parent) {
-		if (isOwn(child)) continue;
-		if (typeIs(child, "buffer")) parent.set(key, buffer.fromstring(buffer.tostring(child)));
-		else if (typeIs(child, "table") && !isFrozen(child))
-			parent.set(key, copyInserted(table.clone(child as Table), isOwn));
-	}
-	return parent;
 }

@@ -3,18 +3,23 @@ import { Sources } from "../data/fold";
 import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
-import { decidingOf, Decision, stayOutside } from "../util/deciding";
-import { noYield, valueOf } from "../util/noYield";
+import { stayOutside } from "../util/deciding";
+import { asListeners, beginRun, endRun, failRun, onRollback, Role, running } from "../util/functionRun";
+import { isUndoable, noYield, valueOf } from "../util/noYield";
+import { OrderedSignal } from "../util/orderedSignal";
+import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 import { logWarning } from "../util/warnings";
+import { BlindUpdates, isBlind } from "./blindUpdates";
 import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
 import { DataField, dataFieldOf, dataRedirectOf } from "./dataField";
-import { Draft, DraftOwner, EditPath, readEdit, updateFor } from "./editing";
+import { checkEditResult, Draft, DraftOwner, EditCall, EditPath, readEdit, updateFor } from "./editing";
 import { extrasOf } from "./extras";
 import { FieldChange } from "./fields";
 import { LiveData } from "./liveData";
+import { noteStored } from "./lostWrites";
 import { DraftHost, OpenDraft } from "./openDraft";
 import { Profile } from "./profile";
 import { badHandler, ProfileName } from "./profileErrors";
@@ -28,10 +33,17 @@ export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" |
 	readonly context: SessionContext<T>;
 	readonly name: ProfileName;
 	readonly state: SessionState;
-	readonly live: Pick<LiveData<DeepReadonly<T>>, "latest" | "change">;
+	readonly live: Pick<LiveData<DeepReadonly<T>>, "latest" | "change" | "revert">;
 	readonly commits: CommitSide<T>;
 	/** Returns the error that an edit would fail with now, if any. Does not yield. */
 	editError(): BatonError | undefined;
+}
+
+/** What an escrow's step adds to an update. */
+interface EscrowStep {
+	readonly role: Role;
+	/** Called after the change. Returns the open requests to store with the data, or undefined if the step declined. */
+	readonly attach: () => Attachments | undefined;
 }
 
 /**
@@ -47,21 +59,26 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public readonly shown: DataField<DeepReadonly<T>>;
 	public active = true;
 	public player?: Player;
-	public readonly onChanged: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
+	public readonly onChanged: OrderedSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	public readonly onSaved: Signal<[]>;
 	public readonly onReleased: Signal<[]>;
 	public readonly onLockLost: Signal<[BatonError]>;
 	public readonly onReleaseRequested: Signal<[requester: string]>;
+	public readonly blindUpdates: BlindUpdates;
 	/** True while the function of `edit` or `update` is running. */
 	public isUpdating = false;
 	/** The draft that a running function has open. It is `false` instead of undefined, which would be slow to read. */
 	private draft: OpenDraft | false = false;
-	private readonly drafting: DraftHost & { readonly owner: DraftOwner };
+	private readonly drafting: DraftHost & EditCall;
 	/** The data that `onChanged` last fired with. */
 	private told: DeepReadonly<T>;
-	private readonly deciding: { readonly now?: Decision };
 	private watchers: ReadonlyArray<() => void> = [];
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
+	private readonly runListeners = (): void => {
+		// Run the watchers first. They update leaderstats, which the game's handlers may read.
+		for (const watcher of this.watchers) watcher();
+		this.onChanged.deliver();
+	};
 
 	/** Returns the session behind a profile, or undefined if `value` is not a profile. Does not yield. */
 	public static hostOf(value: unknown): ProfileHost<object> | undefined {
@@ -82,10 +99,10 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 
 	/**
 	 * Returns true if `value` is a profile that a running edit or commit function is changing. It cannot join a commit
-	 * then.
+	 * then. A thread that an edit has spawned gets false, since it can wait for that edit.
 	 */
 	public static isInFunction(value: unknown): boolean {
-		return value instanceof OpenProfile && (value.isUpdating || value.isDeciding());
+		return value instanceof OpenProfile && ((value.isUpdating && isUndoable()) || value.isDeciding());
 	}
 
 	/**
@@ -98,19 +115,17 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return () => (own.watchers = own.watchers.filter((other) => other !== watcher));
 	}
 
-	/**
-	 * Like `update`, on behalf of the public function named `what`. `attach` runs after `change`, and may return
-	 * Baton's own fields to store with the data, such as open escrow requests. `by` is the game's function, for
-	 * warnings. Does not yield.
-	 */
+	/** Like `update`, for the escrow step named `what`. `by` is the game's function, for warnings. Does not yield. */
 	public static updateWith<D extends object>(
 		profile: Profile<D>,
 		what: string,
 		change: (data: DeepReadonly<D>) => DeepReadonly<D>,
-		attach: () => Attachments | undefined,
 		by: Callback,
+		step: EscrowStep,
 	): Result<DeepReadonly<D>> {
-		return (profile as OpenProfile<D>).apply(what, change, by, attach);
+		const own = profile as OpenProfile<D>;
+		own.blindUpdates.isOutdated = true;
+		return own.apply(what, change, by, step);
 	}
 
 	public constructor(
@@ -121,22 +136,23 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
 		this.shown = dataFieldOf(this, session.name, gate.forGame(session.live.latest), store.platform);
-		const [metatable, redirect] = dataRedirectOf(this, this.shown, () =>
-			(this.draft as OpenDraft).read(this.shown.data),
-		);
+		const [metatable, redirect] = dataRedirectOf(this, this.shown, () => (this.draft as OpenDraft).read());
+		this.blindUpdates = new BlindUpdates(store.platform, session.name);
 		this.drafting = {
 			name: session.name,
 			gate,
 			platform: store.platform,
+			shown: this.shown,
+			blindUpdates: this.blindUpdates,
 			owner: this,
+			onResult: checkEditResult,
 			setDraft: (draft) => {
 				this.draft = draft;
 				metatable.__index = draft !== false ? redirect : this.shown;
 			},
 		};
 		this.told = this.data;
-		this.deciding = decidingOf(store.platform);
-		this.onChanged = new Signal(taskLibrary);
+		this.onChanged = new OrderedSignal(taskLibrary);
 		this.onSaved = new Signal(taskLibrary);
 		this.onReleased = new Signal(taskLibrary);
 		this.onLockLost = new Signal(taskLibrary);
@@ -152,9 +168,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
 		// Fast path for an edit of an active profile outside any other call, since games do that many times a second
 		// for each player.
-		const isUsual =
-			typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number") && !this.isUpdating;
-		const isFree = isUsual && !this.draft && this.deciding.now === undefined && this.session.state.kind === "open";
+		const isUsual = typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number");
+		const isFree = isUsual && !running.run && this.session.state.kind === "open";
 		if (isFree && this.session.editError() === undefined) {
 			const { live, context } = this.session;
 			const made = context.gate.withSum(live.latest, field, amount);
@@ -173,13 +188,19 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>> {
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 2);
-		return this.apply("profile.update", change, change);
+		if (this.draft !== false && this.draft.takesCalls)
+			return this.draft.update(change as Callback) as Result<DeepReadonly<T>>;
+		return this.apply("profile.update", (data) => this.updated(change, data), change);
 	}
 
 	public save(): Result<undefined> {
 		const { session } = this;
 		this.refuseWhileDeciding("profile.save");
-		if (this.staged() !== undefined || session.commits.hasUnsaved())
+		if (
+			this.staged() !== undefined ||
+			session.commits.hasUnsaved() ||
+			(this.draft !== false && this.draft.hasChanges())
+		)
 			stayOutside(session.context.store.platform, "profile.save", "Save afterwards");
 		return this.session.save();
 	}
@@ -216,13 +237,11 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 
 	/**
 	 * Returns and reports the error that keeps the method `what` from changing data now, if any. Throws if that method
-	 * was called inside the function of an edit, a commit or a message that is changing this profile.
+	 * was called inside the function of an update or a commit that is changing this profile.
 	 */
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
 		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
-		// A message's function is running, and the data that it returns would overwrite this change.
-		if (this.draft !== false) error(`Baton: ${what} was called inside the function of a message`, 4);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
@@ -238,17 +257,25 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return this.take(changed === before ? ok(before) : gate.validate(this.key, changed, before), before);
 	}
 
+	/** Runs the function of an `update` that is not nested. */
+	private updated<R>(change: (data: DeepReadonly<T>) => R, data: DeepReadonly<T>): R {
+		const changed = resultOf(change, change(data));
+		noteStored(changed);
+		return changed;
+	}
+
 	private apply(
 		what: string,
 		change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
 		by: Callback,
-		attach?: () => Attachments | undefined,
+		step?: EscrowStep,
 	): Result<DeepReadonly<T>> {
-		const { gate } = this.session.context;
+		const { gate, store } = this.session.context;
 		const refusal = this.refusal(what);
 		if (refusal !== undefined) return refusal;
 		this.isUpdating = true;
 		const before = this.staged() ?? this.session.live.latest;
+		const run = beginRun(store.platform, step?.role ?? "edit", by, gate.isStrict);
 		// Validate inside `noYield` too. Its thread is reused, so its stack has already grown large enough for deep
 		// data.
 		const ran = noYield(
@@ -258,15 +285,20 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				// Check again, since the function may have caused the profile's release.
 				const closedMeanwhile = this.session.editError();
 				if (closedMeanwhile !== undefined) return err(closedMeanwhile);
-				const attached = attach?.();
+				const attached = step?.attach();
 				return changed === before && attached === undefined
 					? ok(before)
 					: gate.validate(this.key, changed, before, attached, by);
 			},
-			this.session.context.store.platform.task.cancel,
+			store.platform.task.cancel,
 			true,
 		);
 		this.isUpdating = false;
+		if (ran.ok && ran.value.success && (step === undefined || step.attach() !== undefined)) {
+			endRun(run);
+			if (what === "profile.update" && isBlind(by))
+				this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
+		} else failRun(run);
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
 	}
 
@@ -287,18 +319,18 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	 */
 	private change(data: DeepReadonly<T>, before: DeepReadonly<T>): void {
 		const { live, context } = this.session;
-		const extras = this.deciding.now && extrasOf(context.store.platform);
-		if (extras === undefined) return live.change(data);
-		const side = this.side();
-		if (extras.accepts(side))
-			return extras.stage(
-				side,
-				data,
-				(shown) => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>)),
-			);
-		// This profile's driver keeps transaction outcomes in another store, so the change cannot be atomic with the
-		// commit. Apply it now, and undo it on a rollback.
-		extras.onUndo(() => this.session.editError() ?? live.change(before));
+		if (!running.run) return live.change(data);
+		const extras = extrasOf(context.store.platform);
+		if (extras?.accepts(this.side())) {
+			const show = (shown: object): unknown => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>));
+			onRollback(() => show(before));
+			return extras.stage(this.side(), data, show);
+		}
+		// There is no commit to join, or this profile's driver keeps transaction outcomes in another store. Apply the
+		// change now, and undo it if the running function is rolled back.
+		const undo = (): unknown => this.session.editError() ?? live.revert(before);
+		if (extras !== undefined) extras.onUndo(undo);
+		else onRollback(undo);
 		live.change(data);
 	}
 
@@ -307,7 +339,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	 * call, returns the edited data. The session does not have that data yet.
 	 */
 	private staged(): DeepReadonly<T> | undefined {
-		const extras = this.deciding.now && extrasOf(this.session.context.store.platform);
+		if (!running.run) return undefined;
+		const extras = extrasOf(this.session.context.store.platform);
 		return extras?.guestOf(this.side())?.data as DeepReadonly<T> | undefined;
 	}
 
@@ -338,9 +371,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { told } = this;
 		this.told = data;
 		if (data === told) return;
-		// Run the watchers first. They update leaderstats, which the game's handlers may read.
-		for (const watcher of this.watchers) watcher();
-		if (this.onChanged.isHeard()) this.onChanged.fire(data, told);
+		if (this.onChanged.isHeard()) this.onChanged.enqueue(data, told);
+		else if (this.watchers.isEmpty()) return;
+		asListeners(this.runListeners);
 	}
 
 	public runReleasingHandlers(): void {

@@ -24,7 +24,10 @@ export interface Profile<T extends object> {
 	readonly player?: Player;
 	/** The user ids that the record is tagged with, for GDPR requests. If undefined, the stored tags stay. */
 	readonly userIds?: ReadonlyArray<number>;
-	/** Fires when the data changes, including when an aborted trade or transaction is rolled back. */
+	/**
+	 * Fires when the data changes, including when a change is rolled back. All listeners hear the changes in order, even
+	 * if one of them edits the profile.
+	 */
 	readonly onChanged: Subscribable<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	/** Fires after each successful save. */
 	readonly onSaved: Subscribable<[]>;
@@ -62,8 +65,9 @@ export interface Profile<T extends object> {
 	 * and later writes to the draft have no effect. For large data, pass a `path`: only the top table and the tables
 	 * along the path are then copied and writable. Does not yield. Throws and fails like {@link update}.
 	 *
-	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `increment` and
-	 * `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the last such call.
+	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `update`,
+	 * `increment` and `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the
+	 * last such call.
 	 */
 	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>>;
 
@@ -83,7 +87,8 @@ export interface Profile<T extends object> {
 
 	/**
 	 * Saves the data now, and yields until it is stored. Returns at once if nothing has changed. It waits for a trade,
-	 * transaction or purchase of this profile, and up to 5 s for those of other profiles.
+	 * transaction or purchase of this profile, and up to 5 s for those of other profiles. Throws inside the function of
+	 * an edit if there is anything to save, including changes in the draft.
 	 *
 	 * Errors:
 	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying in the background.

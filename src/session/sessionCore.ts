@@ -82,7 +82,10 @@ export class SessionCore<T extends object>
 			},
 			onAnnounce: () => this.announce(),
 			onDropped: () => this.onDropped(),
-			onCommitBegan: (commit) => this.redo.onCommitBegan(commit),
+			onCommitBegan: (commit) => {
+				this.profile.blindUpdates.isOutdated = true;
+				this.redo.onCommitBegan(commit);
+			},
 			onCommitLate: () => this.redo.onCommitLate(),
 			onCommitEnded: () => this.redo.onCommitEnded(),
 			isScanned: () => context.tails?.scanned.has(context.store.place) !== false,

@@ -4,8 +4,11 @@ import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { Lost, standingOf } from "../record/write";
 import { Result } from "../result";
+import { running } from "../util/functionRun";
 import { BackOff } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
+import { warnOnce } from "../util/warnings";
+import { BlindUpdates } from "./blindUpdates";
 import { SessionContext } from "./context";
 import { KeyTraffic } from "./keyTraffic";
 import { WriteSequence } from "./writeSequence";
@@ -20,7 +23,7 @@ export interface InboxHost<T extends object> {
 	readonly state: SessionState;
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: { readonly traffic: KeyTraffic };
-	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly isUpdating: boolean };
+	readonly profile: Pick<Profile<T>, "key" | "save"> & { readonly blindUpdates: BlindUpdates };
 	/**
 	 * If set, a background save starts once `live.stableVersion` reaches this, which means that the changes up to this
 	 * version no longer wait for a commit.
@@ -89,19 +92,31 @@ export class SessionInbox<T extends object> {
 	public deliver(): void {
 		const { host, mailbox } = this;
 		const { state, live } = host;
-		// The memory backend responds at once, so this can run inside an edit, whose result would overwrite the
-		// message's effect.
-		if (host.profile.isUpdating) {
+		// The memory backend responds at once, so this can run inside an edit, whose result or rollback would
+		// overwrite the message's effect.
+		if (running.run !== false) {
 			host.context.store.platform.task.defer(() => this.deliver());
 			return;
 		}
 		// Do not apply messages during a commit either, since rolling it back would erase their effect.
 		const isCommitting = live.commit !== undefined || (state.kind === "reserved" && state.phase !== "shared");
 		if (isCommitting || closedBy(state) !== undefined) return;
-		const data = mailbox.deliver(live.latest, live.version + 1, host.profile);
+		const { latest } = live;
+		const data = mailbox.deliver(latest, live.version + 1, host.profile);
 		if (data === undefined) return;
+		if (live.latest !== latest) this.warnOfLostEdit();
 		if (mailbox.needsSave()) host.saveFrom ??= live.version + 1;
+		host.profile.blindUpdates.isOutdated = true;
 		live.change(data);
+	}
+
+	private warnOfLostEdit(): void {
+		const { platform, name: store } = this.host.context.store;
+		const { key } = this.host.profile;
+		const text =
+			`Baton: the function of a message edited its recipient "${key}", and the data that it returned overwrote that ` +
+			`edit. Make the change in the returned data instead`;
+		warnOnce(platform, "helper_in_message", text, { store, key }, `lost edit in ${store}`);
 	}
 
 	private readLater(): void {

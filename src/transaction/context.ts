@@ -1,17 +1,21 @@
 import { Draft, editedTogether, EditPath, JoinedDraft, readEdit, watchingDrafts } from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
-import { warnOfEarlyReturn } from "../data/slips";
+import { reportEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
 import { Post } from "../message/carrier";
 import { OpenMessage } from "../message/openMessage";
+import { Extras } from "../session/extras";
+import { noteStored } from "../session/lostWrites";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
+import { beginRun, endRun, failRun, onRollback } from "../util/functionRun";
 import { closeOpened, opened } from "../util/noYield";
+import { resultOf } from "../util/promises";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
 
@@ -69,11 +73,12 @@ export class Staging implements TransactionContext {
 	/** True if the function of a `ctx.edit` has returned false. */
 	public isCancelled = false;
 	public readonly sends = new Array<StagedSend>();
-	private readonly staged = new Map<object, object>();
-	private isOver = false;
+	/** Set this once the transaction's function has ended. */
+	public isOver = false;
+	private readonly staged = new Map<object, object | undefined>();
 	/**
 	 * True if a `ctx.edit` function returned true or a number, as `(data) => (data.level = 5)` does. It then ran to its
-	 * end, so `finish` does not warn about a transaction that returns nothing and changes nothing.
+	 * end, so `run` does not warn about a transaction that returns nothing and changes nothing.
 	 */
 	private hasWholeEdit = false;
 
@@ -100,7 +105,7 @@ export class Staging implements TransactionContext {
 		if (this.refused !== undefined || this.isCancelled) return;
 		const staged = this.staged.get(handle);
 		const call = ([draft]: Array<object>): unknown => {
-			const returned = edit.change(draft);
+			const returned = resultOf(edit.change, edit.change(draft));
 			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
 			return returned;
 		};
@@ -108,14 +113,17 @@ export class Staging implements TransactionContext {
 		const owner = OpenProfile.ownerOf(profile);
 		let joined: JoinedDraft | undefined;
 		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
+		const run = beginRun(context.store.platform, "edit", edit.change);
 		const [isOk, changed] = pcall(() =>
 			editedTogether(edit, [this.get(profile)], owners, call, context.store.platform),
 		);
 		// The game may catch the error, and later calls must not join the discarded draft.
 		closeOpened(openBefore);
+		const isOverwritten = this.staged.get(handle) !== staged;
+		if (isOk && !isOverwritten) endRun(run);
+		else failRun(run);
 		if (!isOk) error(changed, 0);
-		if (this.staged.get(handle) !== staged)
-			error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
+		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		joined?.linger();
 		if (changed === false) this.isCancelled = true;
 		else this.set(profile, changed[0] as T);
@@ -124,6 +132,9 @@ export class Staging implements TransactionContext {
 	public set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void {
 		const participant = this.find(profile, "set");
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
+		noteStored(data);
+		const staged = this.staged.get(participant.handle);
+		onRollback(() => this.staged.set(participant.handle, staged));
 		const validated = participant.validate(data, this.process);
 		if (!validated.success) this.refused ??= validated.error;
 		this.staged.set(participant.handle, validated.success ? validated.value : (data as object));
@@ -140,22 +151,27 @@ export class Staging implements TransactionContext {
 		const envelope = messenger.envelope(to, name, value);
 		const sender = this.participants.find(({ isLockless }) => !isLockless) ?? this.participants[0];
 		this.refused ??= keptProblem(sender);
-		if (envelope.success) this.sends.push({ messenger, envelope: envelope.value, sender });
-		else this.refused ??= envelope.error;
+		noteStored(value);
+		if (envelope.success) {
+			this.sends.push({ messenger, envelope: envelope.value, sender });
+			onRollback(() => this.sends.pop());
+		} else this.refused ??= envelope.error;
 	}
 
 	/**
-	 * Call this when the transaction's function has ended, with its return value or false if it threw. Warns if it
-	 * seems to have returned early without returning false, which commits instead of cancelling.
+	 * Calls the transaction's function and returns its result. Reports if it seems to have returned early without
+	 * returning false, which commits instead of cancelling.
 	 */
-	public finish(returned: unknown, hasChangedOthers: boolean): void {
-		this.isOver = true;
-		if (typeIs(returned, "boolean") || this.isCancelled || this.refused !== undefined || !this.sends.isEmpty())
-			return;
-		const { participants } = this;
-		const changed = participants.filter((each) => (this.staged.get(each.handle) ?? each.data()) !== each.data());
-		const deed = { returned, listed: participants.size(), changed: changed.size(), hasChangedOthers };
-		warnOfEarlyReturn(participants[0].context.store.platform, this.process, deed, this.hasWholeEdit ? 0 : 1);
+	public run(extras: Extras): unknown {
+		const { process } = this;
+		const returned: unknown = resultOf(process, process(this));
+		extras.onReturn((hasChangedOthers) => {
+			if (this.isCancelled || this.refused !== undefined || !this.sends.isEmpty()) return;
+			const before = this.participants.map((each) => each.data());
+			const after = this.result(false).map(({ data }) => data);
+			reportEarlyReturn(extras.run, { returned, before, after, hasChangedOthers }, this.hasWholeEdit ? 0 : 1);
+		});
+		return returned;
 	}
 
 	/**

@@ -5,6 +5,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
 import { OpenProfile } from "../session/openProfile";
 import { standingFor } from "../util/gameLine";
+import { resultOf } from "../util/promises";
 import { Transactable, TransactionContext } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
@@ -31,7 +32,8 @@ export function positional<T extends object>(
 		profiles,
 		standingFor(change, (ctx: TransactionContext) => {
 			const owners = profiles.map((profile) => OpenProfile.ownerOf(profile));
-			const nexts = forList(change, owners, store.platform)(profiles.map((profile) => ctx.get(profile)));
+			const all = profiles.map((profile) => ctx.get(profile));
+			const nexts = resultOf(change, forList(change, owners, store.platform)(all));
 			if (nexts === false) return false;
 			if (!typeIs(nexts, "table") || nexts.size() !== profiles.size()) {
 				error(`Baton: the function of driver.transaction returns ${profiles.size()} data, or false`, 0);

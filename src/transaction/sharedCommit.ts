@@ -101,12 +101,12 @@ export class SharedCommit {
 		}
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
+		const isStrict = participants.some(({ context }) => context.gate.isStrict);
+		const decider = { what: "the function of a transaction", by: process, isStrict };
 		const [isOk, decided] = pcall(() =>
-			whileDeciding(this.extras, participants, { what: "the function of a transaction", by: process }, () =>
-				process(staging),
-			),
+			whileDeciding(this.extras, participants, decider, () => staging.run(this.extras)),
 		);
-		staging.finish(isOk && decided, this.extras.hasChangedOthers);
+		staging.isOver = true;
 		if (!isOk) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
 		// Check the sessions' write quota again. `TxQueue.add` may have waited only for a single write, but a message

@@ -12,6 +12,7 @@ import { storedBytes } from "../session/keyTraffic";
 import { ID_BYTES } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import { err, ok, Result } from "../result";
+import { noteCallSite } from "../util/gameLine";
 import { checkOptions, textUpTo } from "../util/options";
 import { runAll } from "../util/parallel";
 import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
@@ -49,8 +50,8 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
  * Both profiles must be open on this server and belong to the same driver.
  *
  * `mutate` receives both players' data, and returns their new data or false to cancel. It must not yield. It may call
- * `edit`, `increment` and `set` of these profiles only if it is wrapped in `editing`. Its edits of other profiles
- * become part of the trade. If it throws, `trade` throws the same error and nothing is written.
+ * `edit`, `update`, `increment` and `set` of these profiles only if it is wrapped in `editing`. Its edits of other
+ * profiles become part of the trade. If it throws, `trade` throws the same error and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
  * trade is stored: two to three seconds, or for a whole outage if there are edits on top. It may first wait up to a
@@ -79,6 +80,7 @@ export function trade<T extends object>(
 	const { platform } = a.context.store;
 	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB))
 		followOutside(platform, "trade", NESTED_CURE);
+	noteCallSite(mutate);
 	const extras = new Extras(platform, a.context.markers);
 	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));
 	const began = platform.clock();
@@ -106,8 +108,11 @@ function tradeReserved<T extends object>(
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
-	const change = whileDeciding(extras, [a, b], { what: "a trade's function", by: mutate }, () =>
-		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
+	const change = whileDeciding(
+		extras,
+		[a, b],
+		{ what: "a trade's function", by: mutate, isStrict: context.gate.isStrict },
+		() => mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
 	if (change === false) return ok("cancelled");
 	if (!typeIs(change, "table")) error("Baton: a trade's function returns both data, or false", 0);

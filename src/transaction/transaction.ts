@@ -2,6 +2,7 @@ import { OpenProfile } from "../session/openProfile";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
 import { followOutside } from "../util/deciding";
+import { noteCallSite } from "../util/gameLine";
 import { firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -18,8 +19,8 @@ import { txQueue } from "./txQueue";
  *
  * `process` reads with `ctx.get`, writes with `ctx.edit` or `ctx.set`, and returns false to cancel. `ctx.send` sends a
  * message to a player who is not on this server. `process` must not yield. It may call a listed profile's `edit`,
- * `increment` and `set` only inside `ctx.edit` for that profile. If it throws, `transaction` throws the same error and
- * nothing is written.
+ * `update`, `increment` and `set` only inside `ctx.edit` for that profile. If it throws, `transaction` throws the same
+ * error and nothing is written.
  *
  * This server's transactions on the same lockless profile run in order, and may share one commit. `process` runs at
  * most once, unless you set `rerun`.
@@ -56,6 +57,7 @@ export function transaction(
 		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
 	);
 	if (!isTaken) followOutside(platform, "transaction", NESTED_CURE);
+	noteCallSite(process);
 	const request = new TxRequest(platform, () => participantsOf(given), process, settings);
 	const began = platform.clock();
 	const problem = firstClosed(participants) ?? request.reserve();

@@ -51,6 +51,31 @@ export class Checkpoint {
 		return changed;
 	}
 
+	/** Returns the noted tables and buffers whose place a new one has taken. Removed ones do not count. */
+	public replaced(): Array<defined> {
+		const replaced = new Array<defined>();
+		for (const [source, copy] of this.tables) {
+			for (const [key, child] of copy) {
+				const now = rawget(source, key);
+				if (now !== child && this.has(child) && type(now) === type(child) && !this.has(now))
+					replaced.push(child as defined);
+			}
+		}
+		return replaced;
+	}
+
+	/** Drops the tables and buffers that `other` has noted too. */
+	public forget(other: Checkpoint): void {
+		for (const [source] of other.tables) this.tables.delete(source);
+		for (const [bytes] of other.buffers) this.buffers.delete(bytes);
+	}
+
+	/** Takes the contents of the tables and buffers that both have noted from `later`. */
+	public advance(later: Checkpoint): void {
+		for (const [source, copy] of this.tables) this.tables.set(source, later.tables.get(source) ?? copy);
+		for (const [bytes, text] of this.buffers) this.buffers.set(bytes, later.buffers.get(bytes) ?? text);
+	}
+
 	public restore(): void {
 		for (const [source, copy] of this.tables) {
 			if (isFrozen(source)) continue;

@@ -1,32 +1,15 @@
 import { Platform } from "../platform/platform";
+import { findRun, FunctionRun, running, warnOfKeptEdits } from "./functionRun";
 import { gameLine } from "./gameLine";
-import { isUndoable, noYield, NotReturned, Returned } from "./noYield";
-import { perPlatform } from "./perPlatform";
+import { isUndoable } from "./noYield";
 import { Waiter } from "./waiter";
 
-/** One run of a game's function whose changes may be taken back in the same frame. */
-export interface Decision {
-	isUndone: boolean;
-}
-
-/** The run that is under way on a server. */
-export const decidingOf = perPlatform((): { now?: Decision } => ({}));
-
-/** Runs such a function, as `noYield` does. */
-export function decide<R>(platform: Platform, decision: Decision, change: () => R): Returned<R> | NotReturned {
-	const deciding = decidingOf(platform);
-	const outer = deciding.now;
-	deciding.now = decision;
-	const ran = noYield(change, platform.task.cancel, true);
-	deciding.now = outer;
-	return ran;
-}
-
 /**
- * Begins the public call `what`, which writes in a thread of its own and so would outlast an undo. Throws inside a function
- * that can be undone. In a thread that a deciding function has started, it yields until that is over, and returns its run.
+ * Begins the public call `what`, which writes in its own thread and so would outlast a rollback (rule E25). Throws inside
+ * a function that can be rolled back. In a thread or listener that such a function has started, it yields until the
+ * function is over, and returns its run. Otherwise it returns false.
  */
-export function stayOutside(platform: Platform, what: string, cure = "Call it afterwards"): Decision | undefined {
+export function stayOutside(platform: Platform, what: string, cure = "Call it afterwards"): FunctionRun | false {
 	if (isUndoable()) {
 		error(
 			`Baton: ${what} was called inside the function of a purchase, trade, transaction, escrow, message or edit, at ` +
@@ -34,15 +17,22 @@ export function stayOutside(platform: Platform, what: string, cure = "Call it af
 			0,
 		);
 	}
-	const { now } = decidingOf(platform);
-	if (now === undefined) return undefined;
-	const over = new Waiter<Decision>(platform);
-	platform.task.defer(() => over.resolve(now));
-	return over.wait();
+	const { run } = running;
+	if (run === false) return false;
+	const over = new Waiter<true>(platform);
+	platform.task.defer(() => over.resolve(true));
+	over.wait();
+	return run;
 }
 
 /** As {@link stayOutside}, for a call that moves goods. It also throws if the function that has started its thread is undone. */
 export function followOutside(platform: Platform, what: string, cure: string): void {
-	if (stayOutside(platform, what, cure)?.isUndone !== true) return;
-	error(`Baton: ${what} at ${gameLine()} was not made: the function that spawned it is undone. ${cure} instead`, 0);
+	const run = stayOutside(platform, what, cure);
+	if (findRun(run, ({ failure }) => failure === "undone") !== undefined)
+		error(
+			`Baton: ${what} at ${gameLine()} was not made: the function that spawned it is undone. ${cure} instead`,
+			0,
+		);
+	const failed = findRun(run, ({ failure }) => failure === "kept");
+	if (failed !== undefined) warnOfKeptEdits(failed);
 }

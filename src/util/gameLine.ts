@@ -6,6 +6,7 @@ const authors = setmetatable(new Map<Callback, Callback | string>(), { __mode: "
 
 /** Has warnings about `wrapper` name the game's function behind it, or a place of {@link gameLine}. Returns `wrapper`. */
 export function standingFor<F extends Callback>(author: Callback | string, wrapper: F): F {
+	if (!typeIs(author, "string")) noteCallSite(author);
 	authors.set(wrapper, author);
 	return wrapper;
 }
@@ -22,10 +23,23 @@ export function gameLine(of?: Callback): string {
 		if (typeIs(author, "string")) return author;
 		return author !== undefined ? gameLine(author) : (gamesPlace(source, line) ?? gameLine());
 	}
+	return callSite(coroutine.running());
+}
+
+function callSite(thread: thread): string {
 	let place: string | undefined;
-	for (let level = 2; place === undefined; level++) {
-		const [source, line] = debug.info(level, "sl");
+	for (let level = 1; place === undefined; level++) {
+		const [source, line] = debug.info(thread, level, "sl");
 		place = source !== undefined ? gamesPlace(source, line) : "an unknown line";
 	}
 	return place;
+}
+
+/**
+ * If `given` is a variadic wrapper, makes warnings about it name the game's current line in `thread`. roblox-ts wraps
+ * each async function that way, so its own line is in the runtime library. Does not yield.
+ */
+export function noteCallSite(given: Callback, thread = coroutine.running()): void {
+	const [count, isVariadic] = debug.info(given, "a");
+	if (count === 0 && isVariadic && !authors.has(given)) authors.set(given, callSite(thread));
 }

@@ -1,3 +1,5 @@
+import { Checkpoint } from "./checkpoint";
+
 /** A call that returned. */
 export interface Returned<T> {
 	readonly ok: true;
@@ -37,8 +39,17 @@ export function isUndoable(): boolean {
 	return undoable !== undefined && undoable === coroutine.running();
 }
 
-/** Something that a callback opens for as long as it runs. */
+/** An earlier state of a draft. */
+export interface Savepoint {
+	readonly tables: Checkpoint;
+	readonly restore: () => void;
+}
+
+/** A draft that a callback keeps open for as long as it runs. */
 export interface Closable {
+	readonly tables: object;
+	/** Records the draft's state. Returns undefined if writes to it no longer count. */
+	savepoint(): Savepoint | undefined;
 	close(): void;
 }
 

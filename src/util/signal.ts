@@ -34,9 +34,9 @@ export interface Subscribable<T extends Array<unknown>> {
  * or the code that fires the event.
  */
 export class Signal<T extends Array<unknown>> implements Subscribable<T> {
-	private listeners: ReadonlyArray<Listener<T>> = [];
+	protected listeners: ReadonlyArray<Listener<T>> = [];
 
-	public constructor(private readonly taskLibrary: TaskLibrary) {}
+	public constructor(protected readonly taskLibrary: TaskLibrary) {}
 
 	/** Calls `callback` on every `fire` until disconnected, in the order of connecting. Does not yield. */
 	public connect(callback: (...args: T) => void): SignalConnection {
@@ -76,11 +76,7 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 	 */
 	public fire(...args: T): void {
 		// `listeners` is replaced, never changed in place, so this walks the handlers of this very moment.
-		for (const listener of this.listeners) {
-			if (!listener.connected) continue;
-			if (listener.onlyOnce) listener.disconnect();
-			this.taskLibrary.spawn(listener.callback, ...args);
-		}
+		for (const listener of this.listeners) notify(this.taskLibrary, listener, ...args);
 	}
 
 	/** Disconnects every handler. Does not yield. */
@@ -109,13 +105,21 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 	}
 }
 
+/** Starts a handler in its own thread, unless it was disconnected meanwhile. Does not yield. */
+export function notify<T extends Array<unknown>>(taskLibrary: TaskLibrary, listener: Listener<T>, ...args: T): void {
+	if (!listener.connected) return;
+	if (listener.onlyOnce) listener.disconnect();
+	taskLibrary.spawn(listener.callback, ...args);
+}
+
 /** Throws at the caller of `method`. */
 function checked<F extends Callback>(method: string, callback: F): F {
 	if (!typeIs(callback, "function")) error(`Baton: call it as signal:${method}(handler), with a function`, 3);
 	return callback;
 }
 
-interface Listener<T extends Array<unknown>> {
+/** A connected handler. */
+export interface Listener<T extends Array<unknown>> {
 	readonly callback: (...args: T) => void;
 	readonly onlyOnce: boolean;
 	connected: boolean;

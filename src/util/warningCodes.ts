@@ -54,6 +54,35 @@ const GAME_CODE = {
 	 */
 	stale_read: "warning",
 	/**
+	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table. The
+	 * write was not saved, so an item may be duplicated or destroyed.
+	 * @fix Read the table from the draft again after calling a helper.
+	 */
+	lost_write: "warning",
+	/**
+	 * A function failed, but its edits of other profiles [were kept](drafts.md#when-an-edit-fails), or a call that it
+	 * had spawned went through.
+	 * @fix Set [`strict`](drafts.md#strict-mode), or change the other profiles after the function has succeeded.
+	 */
+	partial_edit: "warning",
+	/**
+	 * A function that changes data returned a Promise that had not settled. Baton did not wait for it, so a trade or
+	 * purchase may have been saved with only a part of its changes.
+	 * @fix Wait before or after the call, and set [`strict`](drafts.md#strict-mode). Check what the players received.
+	 */
+	promise_pending: "error",
+	/**
+	 * A function returned a rejected Promise, and what it had written to its draft was kept.
+	 * @fix Remove `async`, so that a throw changes nothing, or set [`strict`](drafts.md#strict-mode).
+	 */
+	promise_rejected: "warning",
+	/**
+	 * Code calls `update` repeatedly with a function without parameters, and one call replaced a field that a commit,
+	 * escrow or message had changed.
+	 * @fix Build the new data from the function's parameter. Let a [state store](state-stores.md) follow the profile.
+	 */
+	update_overwrote: "warning",
+	/**
 	 * A function returned new data, but `edit`, `editing` and an escrow's steps store only what is written to [the
 	 * draft](drafts.md).
 	 * @fix Write to the draft, or use `update`. If an escrow's order or answer only happens to have the fields of your
@@ -68,7 +97,7 @@ const GAME_CODE = {
 	cancel_ignored: "warning",
 	/**
 	 * A product's function changed nothing, but the purchase was granted.
-	 * @fix Throw to reject a purchase. For a donation, return `true` inside `editing`.
+	 * @fix To decline a purchase, return `NotProcessedYet` or throw. For a donation, return `true` inside `editing`.
 	 */
 	empty_purchase: "warning",
 	/**

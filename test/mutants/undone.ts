@@ -1,6 +1,7 @@
 import { BoundPosts } from "../../src/dropIn/boundPosts";
 import { Overwrites } from "../../src/dropIn/overwrites";
 import { Extras } from "../../src/session/extras";
+import { LiveData } from "../../src/session/liveData";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
@@ -29,6 +30,13 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			(load("src/util/noYield") as { isUndoable: () => boolean }).isUndoable = () => false;
 		},
+	},
+	{
+		name: "a failed draft keeps its edits of other profiles",
+		rules: ["E26"],
+		scriptedOnly,
+		breaks: (load) =>
+			replace(classOf<LiveData<object>>(load, "src/session/liveData", "LiveData"), "revert", () => () => {}),
 	},
 	{
 		name: "a trade's message is freed before the decision",

@@ -2,7 +2,8 @@ import { storedSize } from "../../backend/throughput";
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
-import { noYield } from "../../util/noYield";
+import { beginRun, endRun, failRun } from "../../util/functionRun";
+import { NotReturned, noYield, Returned } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { Validator } from "../../data/check/storable";
@@ -138,9 +139,9 @@ export class MessageRules<T extends object> {
 			for (const message of record.Meta.Inbox ?? []) {
 				const kind = message.Tx === undefined ? this.kindOf(message) : undefined;
 				if (kind === undefined) continue;
-				const ran = this.run(kind, data as object, message.Value);
-				if (!ran.ok || !typeIs(ran.value, "table")) continue;
-				data = ran.value;
+				const ran = this.run(kind, data as object, message.Value, ok);
+				if (!ran.ok || !typeIs(ran.value.unwrap(), "table")) continue;
+				data = ran.value.unwrap();
 				taken.push(message);
 				const validated = validate(data);
 				if (validated.success) return validated.value;
@@ -149,13 +150,26 @@ export class MessageRules<T extends object> {
 		return gated.success ? ok({ ...gated.value, taken }) : gated;
 	}
 
-	private run(kind: Apply, data: object, value: unknown, recipient?: object) {
+	/** Runs a message's handler, and passes its result to `validate`. */
+	private run<R>(
+		kind: Apply,
+		data: object,
+		value: unknown,
+		validate: (changed: object) => Result<R>,
+		recipient?: object,
+	): Returned<Result<R>> | NotReturned {
+		const { platform } = this;
+		const run = beginRun(platform, "lenient", kind);
 		// Pass a copy of the value, since the handler may put it into its draft and change it, and may run again.
-		return noYield(
-			() => kind(this.gate.forGame(data), writableCopy(value), recipient),
-			this.platform.task.cancel,
+		const ran = noYield(
+			() => validate(kind(this.gate.forGame(data), writableCopy(value), recipient)),
+			platform.task.cancel,
 			true,
 		);
+		if (ran.ok && ran.value.success) endRun(run);
+		// Defer the listeners of a rollback. They may edit the recipient, which the other messages' result would overwrite.
+		else failRun(run, platform.task.defer);
+		return ran;
 	}
 
 	private kindOf(message: StoredMessage): Apply | undefined {
@@ -173,10 +187,13 @@ export class MessageRules<T extends object> {
 		const { Name, Value } = message;
 		const kind = this.kindOf(message);
 		if (kind === undefined) return undefined;
-		const ran = this.run(kind, data, Value, recipient);
+		const validate = (changed: object): Result<DeepReadonly<T>> => {
+			const filled = this.gate.filled(changed);
+			return filled.success ? this.gate.validate(key, filled.value, data, undefined, kind) : filled;
+		};
+		const ran = this.run(kind, data, Value, validate, recipient);
 		if (!ran.ok) return this.refuse(key, Name, `its function ${ran.yielded ? "yielded" : `threw: ${ran.message}`}`);
-		const filled = this.gate.filled(ran.value);
-		const validated = filled.success ? this.gate.validate(key, filled.value, data, undefined, kind) : filled;
+		const validated = ran.value;
 		return validated.success ? validated.value : this.refuse(key, Name, validated.error.message);
 	}
 

@@ -101,8 +101,7 @@ export = () => {
 
 	describe("a product that refuses as Roblox's own callback would", () => {
 		const { NotProcessedYet } = Enum.ProductPurchaseDecision;
-		for (const refusal of [NotProcessedYet, "inventory full"])
-			check(`by ${refusal}`, ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => refusal)));
+		check("by a text", ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => "inventory full")));
 		check("after a write", ["NotProcessedYet", "data.coins"], ({ buy }) =>
 			buy(
 				editing<Data>((data) => {

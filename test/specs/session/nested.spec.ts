@@ -219,15 +219,15 @@ export = () => {
 		});
 	});
 
-	it("update, a function without a draft, and a lockless profile still throw", () => {
+	it("a nested call throws in a function without a draft, and on a lockless profile", () => {
 		withPlayers((ann, bob, { driver }) => {
 			const guild = driver.lockless("Guild").unwrap();
-			thrownBy(() => ann.edit(() => ann.update((data) => data)), "profile.update was called inside");
 			const awarding = <R>(result: R): R => {
 				award(ann, 1);
 				return result;
 			};
 			thrownBy(() => ann.update(awarding), "profile.increment was called inside");
+			thrownBy(() => ann.edit(() => ann.update(awarding)), "profile.increment was called inside");
 			thrownBy(() => trade(ann, bob, (a, b) => awarding([a, b] as const)), "profile.increment was called inside");
 			guild.fetch().unwrap();
 			thrownBy(() => guild.edit(() => guild.increment("coins", 1)), "profile.increment was called inside");

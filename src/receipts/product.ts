@@ -1,0 +1,52 @@
+import { isNotProcessedYet, reportIgnoredCancel, warnOfReturnedData } from "../data/slips";
+import { changedBy } from "../session/editing";
+import { extrasOf } from "../session/extras";
+import { OpenProfile } from "../session/openProfile";
+import { FunctionRun } from "../util/functionRun";
+import { gameLine } from "../util/gameLine";
+import { reportMistake } from "../util/mistakes";
+import { sameData } from "../util/sameData";
+
+/**
+ * Runs the game's function `by` of a product on the `data` of the profile `buyer`, and returns the new data. Call this as
+ * the function of the purchase's commit, which fails afterwards if the product has declined. Does not yield.
+ */
+export function runProduct(by: Callback, buyer: object, data: object, receipt: ReceiptInfo): object {
+	const { context, live } = OpenProfile.hostOf(buyer)!;
+	const extras = extrasOf(context.store.platform)!;
+	let returned: unknown;
+	const after = changedBy(by, data, {
+		owner: OpenProfile.ownerOf(buyer) || undefined,
+		second: receipt,
+		onResult: ({ platform }, result) => {
+			returned = result.returned;
+			warnOfReturnedData(platform, result);
+		},
+	});
+	// Do not compare with `data`, since the function may have written to its buffers.
+	const before = context.gate.forGame(live.latest);
+	extras.onReturn((hasChangedOthers) => {
+		if (!hasChangedOthers && sameData(before, after)) checkEmptyPurchase(extras.run, returned);
+		else reportIgnoredCancel(extras.run, { by, returned, before, after }, hasChangedOthers);
+	});
+	return after;
+}
+
+/** Handles a product that has changed nothing. Throws to decline the purchase. */
+function checkEmptyPurchase(run: FunctionRun, returned: unknown): void {
+	if (returned === true) return;
+	const author = `the product's function at ${gameLine(run.by)}`;
+	if (isNotProcessedYet(returned)) error(`${author} returned NotProcessedYet`, 0);
+	reportMistake(
+		run,
+		{
+			code: "empty_purchase",
+			problem: `${author} changed nothing`,
+			effect: "The purchase is granted, so the player has paid for nothing",
+			fix:
+				"To decline a purchase, throw or return NotProcessedYet. For a donation, return true inside editing: " +
+				"editing(() => true), or in Luau Baton.editing(function() return true end)",
+		},
+		returned === false,
+	);
+}

@@ -1,0 +1,55 @@
+import { Checkpoint } from "../util/checkpoint";
+import { FunctionRun, running } from "../util/functionRun";
+import { gameLine } from "../util/gameLine";
+import { reportMistake } from "../util/mistakes";
+import { opened } from "../util/noYield";
+import { ProfileName } from "./profileErrors";
+
+// A nested call can replace a table that the outer function still holds. A later write to that table, or to one inside
+// it, is a *lost write*: it changes no profile. Nothing here yields.
+
+/** Tables that a nested call has replaced in the draft of the profile `name`, with their contents at that time. */
+interface Replaced {
+	readonly name: ProfileName;
+	readonly tables: Checkpoint;
+}
+
+/** A run that has opened drafts. */
+export interface DraftRun extends FunctionRun {
+	replaced?: ReadonlyArray<Replaced>;
+}
+
+/** Watches the tables and buffers in `values`, which a nested call has replaced in a draft of `run`. */
+export function watchReplaced(run: DraftRun, name: ProfileName, values: ReadonlyArray<defined>): void {
+	if (values.isEmpty()) return;
+	const tables = new Checkpoint([values], true);
+	for (const draft of opened) {
+		const attached = draft.savepoint();
+		if (attached !== undefined) tables.forget(attached.tables);
+	}
+	run.replaced = [...(run.replaced ?? []), { name, tables }];
+}
+
+/** Call this when `value` goes into any profile. The writes to its tables so far are then not lost. */
+export function noteStored(value: unknown): void {
+	let stored: Checkpoint | undefined;
+	for (let run: DraftRun | undefined = running.run || undefined; run !== undefined; run = run.parent) {
+		for (const { tables } of run.replaced ?? []) tables.advance((stored ??= new Checkpoint([{ value }])));
+	}
+}
+
+/** Reports the lost writes of the function of `run`, which has returned and leaves `drafts` to be stored. */
+export function reportLostWrites(run: DraftRun, drafts: object): void {
+	noteStored(drafts);
+	if (run.replaced === undefined) return;
+	for (const outer of opened) noteStored(outer.tables);
+	const lost = run.replaced.find(({ tables }) => !tables.isUnchanged());
+	if (lost === undefined) return;
+	reportMistake(run, {
+		code: "lost_write",
+		problem: `the function at ${gameLine(run.by)} wrote to a table that a nested set, edit or update had replaced`,
+		effect: "That write is lost, which can duplicate or destroy an item",
+		fix: "Read the table from the draft again after calling a helper",
+		subject: lost.name,
+	});
+}

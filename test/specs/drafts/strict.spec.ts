@@ -1,0 +1,156 @@
+import { editing, trade, transaction } from "../../../src";
+import { expectText, same, thrownBy } from "../assertions";
+import { Change, COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, never, Scene, withScene } from "./scene";
+
+const STRICT = { strict: true };
+
+/** Functions that give Ann and Bob a coin each, and then make a mistake. They are named by the code of its warning. */
+function mistakesIn({ ann, bob }: Scene): Record<string, Change> {
+	const after =
+		(mistake: Change): Change =>
+		(data) => {
+			data.coins += 1;
+			bob.increment("coins", 1);
+			return mistake(data);
+		};
+	return {
+		promise_pending: after(never),
+		promise_rejected: after(() => Promise.reject("promise_rejected")),
+		lost_write: after(({ pets }) => [ann.set("pets", []), pets.push({ name: "egg" })]),
+		stale_read: after(() => ann.data.coins),
+		cancel_ignored: after(() => ann.edit((data) => data.xp++ < 0)),
+	};
+}
+
+export = () => {
+	it("each mistake in an edit, trade or transaction throws every time, and changes nothing", () => {
+		forEachWay({ ...EDITS, ...COMMITS }, STRICT, (scene, run) => {
+			for (const [code, change] of pairs(mistakesIn(scene)))
+				for (const _ of $range(1, 2)) thrownBy(() => run(change), code);
+			scene.expectCoins("50, 50, 50");
+			scene.expectWarnings();
+		});
+	});
+
+	it("each mistake in a message or give only warns, also in a nested call", () => {
+		for (const isNested of [false, true]) {
+			forEachWay(DELIVERIES, STRICT, (scene, run) => {
+				for (const [code, change] of pairs(mistakesIn(scene))) {
+					run(isNested ? () => scene.ann.edit(change) : change);
+					expectText(scene.lobby.server.warnings.join(), `[${code}]`);
+				}
+				scene.expectCoins("55, 55, 50");
+			});
+		}
+	});
+
+	it("a lockless edit throws at its call, and only warns when it runs again", () => {
+		withScene(STRICT, (scene) => {
+			const guild = scene.guild();
+			thrownBy(() => guild.edit((data) => data.coins++ < 0), "cancel_ignored");
+			let runs = 0;
+			guild.edit((data) => data.coins++ > 0 && ++runs === 1).unwrap();
+			guild.save().unwrap();
+			same(scene.lobby.coins("Guild"), 51, "the record");
+			scene.expectWarnings("cancel_ignored");
+		});
+	});
+
+	it("a product is declined for a Promise, a lost write, NotProcessedYet, or false without a change", () => {
+		withScene(STRICT, (scene) => {
+			const { promise_pending, promise_rejected, lost_write, stale_read } = mistakesIn(scene);
+			const refuse: Change = (data) => [data.coins++, Enum.ReceiptDecision.NotProcessedYet][1];
+			for (const change of [promise_pending, promise_rejected, lost_write, refuse, () => false])
+				same(scene.buy(change), false, "the grant");
+			scene.expectCoins("50, 50, 50");
+			same(scene.buy(stale_read) && scene.buy((data) => data.coins++ < 0), true, "the other grants");
+			scene.expectCoins("52, 51, 50");
+		});
+	});
+
+	it("the later steps of a pending Promise are cancelled", () => {
+		withScene(STRICT, (scene) => {
+			let resume = (): void => {};
+			const lookup = new Promise<void>((resolve) => (resume = resolve));
+			same(
+				scene.buy(() => lookup.then(() => scene.ann.increment("coins", 500))),
+				false,
+				"the grant",
+			);
+			resume();
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+
+	it("every failed edit or update undoes its edits of other profiles", () => {
+		withScene(STRICT, (scene) => {
+			const { ann, bob } = scene;
+			const overdraw: Change = (data) => [(data.coins -= 100), bob.increment("coins", 100)];
+			for (const profile of [ann, scene.guild()]) {
+				same(profile.edit(overdraw).success, false, "the edit");
+				same(profile.update(editing(overdraw)).success, false, "the update");
+			}
+			thrownBy(() => ann.edit(() => !bob.increment("coins", 1).success), "cancel_ignored");
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+
+	it("a stale read throws in an async function, between calls of ctx.edit, and late in a long loop [long]", () => {
+		withScene({ ...STRICT, starter: { pets: table.create(1000, { name: "cat" }) } }, (scene) => {
+			const { ann } = scene;
+			thrownBy(() => ann.edit(async (data) => data.coins++ + ann.data.coins), "stale_read");
+			const between = () =>
+				transaction([ann], (ctx) => {
+					ctx.edit(ann, (data) => data.coins++);
+					return ann.data.coins > 0;
+				});
+			thrownBy(between, "stale_read");
+			const loop: Change = (data) => {
+				for (const _ of $range(1, 70)) same(ann.data.coins, 50, "the coins");
+				return data.coins++ + ann.data.coins;
+			};
+			thrownBy(() => ann.edit(loop), "stale_read");
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+
+	it("a listener's read never throws", () => {
+		withScene(STRICT, (scene) => {
+			const { ann, bob, cat, lobby } = scene;
+			const seen = new Array<number>();
+			const read = () => seen.push(ann.data.coins);
+			bob.onChanged.connect(() => [read(), cat.edit(read)]);
+			ann.edit(async (data) => [data.coins--, bob.increment("coins", 1)]).unwrap();
+			ann.edit((data) => [data.coins--, lobby.server.task.spawn(read)]).unwrap();
+			same(seen.join(), "50, 50, 49", "the reads");
+		});
+	});
+
+	it("a return value that correct code could produce does not throw", () => {
+		withScene({ ...STRICT, starter: { pets: [{ name: "cat" }] } }, (scene) => {
+			const { ann, bob } = scene;
+			ann.edit((data: Data & { music?: boolean }) => (data.music = false)).unwrap();
+			ann.edit(() => false).unwrap();
+			ann.edit((data) => ({ ...data, coins: 0 })).unwrap();
+			const oneSided: Change = (data) => {
+				data.coins += 1;
+			};
+			for (const change of [oneSided, (data: Data) => (data.pets[0].name = "lion")])
+				same(trade<Data>(ann, bob, editing(change)).unwrap(), "committed", "the outcome");
+			thrownBy(() => COMMITS.trade(scene, (data) => [data.coins--, "inventory full"][1]), "cancel_ignored");
+			scene.expectCoins("51, 50, 50");
+		});
+	});
+
+	it("a commit is strict if any of its drivers is", () => {
+		withScene({}, (scene) => {
+			const { ann, lobby } = scene;
+			const bank = lobby.newDriver({ name: "Bank", defaults, strict: true }).load("Bank").unwrap();
+			for (const [code, change] of pairs(mistakesIn(scene))) {
+				thrownBy(() => transaction([ann, bank], (ctx) => ctx.edit(ann, change as Callback)), code);
+				thrownBy(() => COMMITS.trade(scene, (data) => bank.increment("xp", 1).success && change(data)), code);
+			}
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+};

@@ -1,0 +1,173 @@
+import { editing, Profile, trade, transaction } from "../../../src";
+import { expectText, failureOf, same, thrownBy } from "../assertions";
+import { playWith } from "../game";
+import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, petsOf, Ways, withScene } from "./scene";
+
+const starter = { pets: [{ name: "cat" }, { name: "dragon" }] };
+const PRODUCT: Ways = { product: (scene, change) => scene.buy(change) };
+
+/** Helpers that replace the list of pets with a copy that also has an egg. */
+const ADD_EGG: Array<(profile: Profile<Data>) => unknown> = [
+	(profile) => profile.set("pets", [...profile.data.pets, { name: "egg" }]),
+	(profile) => profile.update((data) => ({ ...data, pets: [...data.pets, { name: "egg" }] })),
+	(profile) => profile.edit((data) => (data.pets = [...data.pets, { name: "egg" }])),
+];
+
+export = () => {
+	describe("a nested update", () => {
+		it("receives the draft's contents, and leaves unchanged tables attached", () => {
+			forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter, strict: true }, (scene, run) => {
+				run((data) => {
+					const { pets } = data;
+					data.coins += 1;
+					pets.push({ name: "egg" });
+					scene.ann.update((own) => ({ ...own, coins: own.coins + 500 })).unwrap();
+					data.coins += 2;
+					pets.shift();
+				});
+				scene.expectCoins("553, 50, 50");
+				same(petsOf(scene.ann), "dragon, egg", "the pets");
+				scene.expectWarnings();
+			});
+		});
+
+		it("keeps a moved table attached, and copies one that it inserts twice", () => {
+			withScene({ starter, strict: true }, ({ ann }) => {
+				ann.edit((data) => {
+					const [cat, dragon] = data.pets;
+					ann.update((own) => ({ ...own, pets: [own.pets[1], own.pets[1], own.pets[0]] })).unwrap();
+					cat.name = "lion";
+					dragon.name = "hydra";
+				}).unwrap();
+				same(petsOf(ann), "dragon, hydra, lion", "the pets");
+			});
+		});
+
+		it("may write to buffers, remove fields, and return a table of the draft", () => {
+			const initial: { bytes: buffer; list: Array<number>; extra?: number } = {
+				bytes: buffer.create(1),
+				list: [],
+			};
+			playWith<typeof initial>({ driver: { defaults: initial, strict: true } }, (lobby) => {
+				const { profile } = lobby.join();
+				const edit = (data: typeof initial) => {
+					data.extra = 1;
+					profile.update(({ bytes }) => {
+						buffer.writeu8(bytes, 0, 7);
+						return { bytes, list: data.list };
+					});
+					data.list.push(1);
+				};
+				const { bytes, list, extra } = lobby.run(() => profile.edit(edit).unwrap());
+				same(`${buffer.readu8(bytes, 0)} ${list.join()} ${extra}`, "7 1 nil", "the data");
+			});
+		});
+
+		it("changes nothing if it fails", () => {
+			withScene({}, (scene) => {
+				const { ann, bob } = scene;
+				const cycle = new Array<object>();
+				cycle.push(cycle);
+				const update = (result: () => unknown) =>
+					ann.update((_) => (bob.increment("coins", 1).success && result()) as Data);
+				ann.edit((data) => {
+					data.coins += 1;
+					for (const result of [() => {}, () => false, () => ({ coins: 0 / 0 }), () => ({ cycle })])
+						same(failureOf(update(result)).type, "invalid_data", "the error");
+					thrownBy(() => update(() => scene.wait()), "profile.update yielded");
+					ann.increment("coins", 1).unwrap();
+				}).unwrap();
+				scene.expectCoins("52, 50, 50");
+			});
+		});
+
+		it("without parameters joins the draft, unless that has direct writes", () => {
+			withScene({}, (scene) => {
+				const { ann } = scene;
+				const store = (coins: number) => ann.update(() => ({ ...defaults, coins })).unwrap();
+				same(
+					scene.buy(() => [store(100), store(550)]),
+					true,
+					"the grant",
+				);
+				store(551);
+				thrownBy(() => ann.edit((data) => [data.xp++, store(0)]), "would overwrite");
+				thrownBy(() => ann.edit((data) => [data.xp++, ann.increment("xp", 1), store(0)]), "would overwrite");
+				const twoEdits = () =>
+					transaction([ann], (ctx) => {
+						ctx.edit(ann, (data) => data.xp++);
+						ctx.edit(ann, () => store(0));
+					});
+				thrownBy(twoEdits, "would overwrite");
+				scene.expectCoins("551, 50, 50");
+				scene.expectWarnings();
+			});
+		});
+	});
+
+	describe("a lost write", () => {
+		it("warns after any helper has replaced the table", () => {
+			for (const addEgg of ADD_EGG) {
+				forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter }, (scene, run) => {
+					run(({ pets }) => [addEgg(scene.ann), pets.pop()]);
+					scene.expectWarnings("lost_write");
+					expectText(scene.lobby.server.warnings[0], '"Player_7"');
+				});
+			}
+		});
+
+		it("warns for a table inside the replaced one", () => {
+			withScene({ starter }, (scene) => {
+				scene.ann.edit(({ pets }) => [ADD_EGG[0](scene.ann), (pets[0].name = "lion")]);
+				scene.expectWarnings("lost_write");
+			});
+		});
+
+		it("is not reported if the table is only read, stored again, removed, or restored by a rollback", () => {
+			withScene({ starter, strict: true }, (scene) => {
+				const { ann, bob, cat } = scene;
+				ann.edit(({ pets }) => [ann.set("pets", pets), pets.push({ name: "egg" }), ann.set("pets", pets)]);
+				ann.edit(({ pets: [pet] }) => [ann.edit((own) => own.pets.shift()), (pet.name = "sold")]);
+				ann.edit(({ pets }) => {
+					pcall(() => ann.edit(() => [ann.set("pets", []), error("no luck")]));
+					pets.push({ name: "fox" });
+				});
+				const giveAll = editing<Data, Data, false>(({ pets }, taker) => {
+					ann.set("pets", []);
+					for (const pet of pets) pet.name = pet.name.upper();
+					taker.pets.push(pets[0]);
+					bob.edit((data) => data.pets.push(pets[1]));
+					cat.edit((data) => data.pets.push(pets[2]));
+				});
+				trade(ann, bob, giveAll).unwrap();
+				same([ann, bob, cat].map(petsOf).join("|"), "|cat, dragon, DRAGON, EGG|cat, dragon, FOX", "the pets");
+				scene.expectWarnings();
+			});
+		});
+	});
+
+	describe("an update without parameters", () => {
+		it("warns once when it repeatedly writes a store's copy over Baton's change", () => {
+			forEachWay({ ...COMMITS, ...DELIVERIES, ...PRODUCT }, { strict: true }, (scene, run) => {
+				for (const coins of $range(51, 53)) {
+					run((data) => (data.coins += 500));
+					scene.ann.update(() => ({ ...defaults, coins })).unwrap();
+					same(scene.lobby.warned("[update_overwrote]"), coins === 51 ? 0 : 1, "the warnings");
+				}
+				expectText(scene.lobby.server.warnings[0], "update.spec:", "data.coins");
+			});
+		});
+
+		it("is silent if it keeps that change, or replaces only the game's own edits", () => {
+			withScene({}, (scene) => {
+				const store = (coins: number, xp: number) => scene.ann.update(() => ({ ...defaults, coins, xp }));
+				store(50, 1);
+				scene.buy((data) => (data.coins += 500));
+				store(550, 2);
+				scene.ann.increment("coins", 1);
+				store(0, 0);
+				scene.expectWarnings();
+			});
+		});
+	});
+};
