@@ -3,7 +3,7 @@ import { ReplicatedStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 
 /** The commits of the earlier releases, oldest first. `tools/lib/releases.ts` compiles them into the test place. */
-export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2"] as const;
+export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2", "5aea8c09"] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Those that have tails, messages and leaderboards. */
@@ -17,6 +17,9 @@ export const ESCROW_RELEASES = RECENT_RELEASES.filter((release) => release !== "
 
 /** Those that store redo records, retried journals and Roblox values. */
 export const REDO_RELEASES: ReadonlyArray<Release> = ESCROW_RELEASES.filter((release) => release !== "2e3cb52");
+
+/** Those that store `UDim`s, and whose logs and release requests fail over to another service. */
+export const FAILOVER_RELEASES = REDO_RELEASES.filter((release) => release !== "7bb660d2");
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;

@@ -1,5 +1,5 @@
 import { must, same } from "../assertions";
-import { LATER_RELEASES, RELEASES } from "./builds";
+import { FAILOVER_RELEASES, LATER_RELEASES, RELEASES } from "./builds";
 import { BOTH_WAYS, plus, sameData, withBuilds } from "./mixedGame";
 
 export = () => {
@@ -32,13 +32,20 @@ export = () => {
 				});
 			});
 
-			it("a living server that hears no messages keeps its lock", () => {
+			const failsOver = FAILOVER_RELEASES.some((release) => builds.includes(release));
+
+			it(`a living server that hears no messages ${failsOver ? "hands over through MemoryStore" : "keeps its lock"}`, () => {
 				withBuilds(builds, (first, second, world) => {
 					const { profile } = first.join();
 					first.server.partition("Messaging");
 					world.wait(700);
-					expect(second.arrive().cause?.type).to.equal("profile_locked");
-					expect(first.holds() && profile.active).to.equal(true);
+					first.change(profile, (data) => plus(data, 9));
+					const arrival = second.arrive();
+					expect(arrival.cause?.type ?? arrival.profile?.data.coins).to.equal(
+						failsOver ? 109 : "profile_locked",
+					);
+					expect(first.holds()).to.equal(!failsOver);
+					expect(profile.active).to.equal(!failsOver);
 				});
 			});
 
