@@ -58,7 +58,7 @@ export { TradeChange, TradeOptions } from "./transaction/trade";
 export { TransactionOptions } from "./transaction/options";
 export { TransactionOutcome } from "./transaction/options";
 export { Transactable, TransactionContext, TransactionProfile } from "./transaction/context";
-export { Signal, SignalConnection, Subscribable } from "./util/signal";
+export { BatonConnection, BatonSignal, Signal, SignalConnection, Subscribable } from "./util/signal";
 export { BatonWarning, WarningSeverity } from "./util/warnings";
 export { MetricHandler } from "./util/metrics";
 export { escrow, stock } from "./escrow/escrow";

@@ -5,7 +5,7 @@ import { LocklessProfile } from "../lockless/locklessProfile";
 import { Err, Ok, Result } from "../result";
 import { Profile } from "../session/profile";
 import { TransactionOptions } from "../transaction/options";
-import { Subscribable } from "../util/signal";
+import { BatonSignal } from "../util/signal";
 
 /**
  * The outcome of a trade with the driver option `api: "0.1"`. `unsettled` lists the keys that get their result at their
@@ -45,7 +45,7 @@ type Positional<T extends object> = Parameters<DataDriver<T>["transaction"]>;
 
 /** The members of a driver whose types differ with `api: "0.1"`. */
 export interface Driver01<T extends object> {
-	readonly onReady: Subscribable<[player: Player, profile: Profile<T> & Api01]>;
+	readonly onReady: BatonSignal<[player: Player, profile: Profile<T> & Api01]>;
 	load(key: number | string, options?: LoadOptions): Result<Profile<T> & Api01>;
 	lockless(key: string, userIds?: ReadonlyArray<number>): Result<LocklessProfile<T> & Api01>;
 	get(key: number | string): (Profile<T> & Api01) | undefined;

@@ -20,7 +20,7 @@ import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
 import { stayOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
-import { Signal, Subscribable } from "../util/signal";
+import { Signal, BatonSignal } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
 import { DriverParts } from "./driverParts";
 import { Kernel } from "./kernel";
@@ -46,14 +46,14 @@ export class DataDriver<T extends object> {
 	 * Fires when a player's profile has loaded. Connect before `attach`. Scripts that may start later should use
 	 * `observe`.
 	 */
-	public readonly onReady: Subscribable<[player: Player, profile: Profile<T>]>;
+	public readonly onReady: BatonSignal<[player: Player, profile: Profile<T>]>;
 	/** Fires when a player's data fails to load, just before the player is kicked. */
-	public readonly onLoadFailed: Subscribable<[player: Player, cause: BatonError]>;
+	public readonly onLoadFailed: BatonSignal<[player: Player, cause: BatonError]>;
 	/**
 	 * Fires when this server has saved a user's data, even if the user is not on this server. `data` is undefined if it
 	 * was erased.
 	 */
-	public readonly onSaved: Subscribable<[userId: number, data: DeepReadonly<T> | undefined]>;
+	public readonly onSaved: BatonSignal<[userId: number, data: DeepReadonly<T> | undefined]>;
 	/** The name of the DataStore. */
 	public readonly name: string;
 	/** The Roblox services that the driver uses. Tests can replace them with the `platform` option. */

@@ -2,7 +2,7 @@ import { Platform } from "../platform/platform";
 import { robloxPlatform } from "../platform/roblox";
 import { healthMonitorOf, unprotectedSeconds } from "../util/healthMonitor";
 import { metricSignalOf } from "../util/metrics";
-import { Signal, SignalConnection, Subscribable } from "../util/signal";
+import { Signal, BatonConnection, BatonSignal } from "../util/signal";
 import { BatonWarning, warningSignalOf } from "../util/warnings";
 
 /**
@@ -43,25 +43,25 @@ export function health(platform?: Platform): Health {
  * Forwards to a signal of the running server. The signal is created on first use, so that requiring Baton has no side
  * effects.
  */
-class ServerSignal<T extends Array<unknown>> implements Subscribable<T> {
+class ServerSignal<T extends Array<unknown>> implements BatonSignal<T> {
 	public constructor(private readonly signalOf: (platform: Platform) => Signal<T>) {}
 
-	public connect(callback: (...args: T) => void): SignalConnection {
+	public connect(callback: (...args: T) => void): BatonConnection {
 		checkHandler(callback);
 		return this.signalOf(robloxPlatform()).connect(callback);
 	}
 
-	public once(callback: (...args: T) => void): SignalConnection {
+	public once(callback: (...args: T) => void): BatonConnection {
 		checkHandler(callback);
 		return this.signalOf(robloxPlatform()).once(callback);
 	}
 
-	public Connect(callback: (...args: T) => void): SignalConnection {
+	public Connect(callback: (...args: T) => void): BatonConnection {
 		checkHandler(callback);
 		return this.connect(callback);
 	}
 
-	public Once(callback: (...args: T) => void): SignalConnection {
+	public Once(callback: (...args: T) => void): BatonConnection {
 		checkHandler(callback);
 		return this.once(callback);
 	}
@@ -84,11 +84,11 @@ function checkHandler(handler: unknown): void {
  * Fires with `{ code, severity, message, store?, key? }` for each warning of all drivers and drop-in stores, later in
  * the same frame. Each handler runs in its own thread, and may yield.
  */
-export const onWarning: Subscribable<[warning: BatonWarning]> = new ServerSignal(warningSignalOf);
+export const onWarning: BatonSignal<[warning: BatonWarning]> = new ServerSignal(warningSignalOf);
 
 /**
  * Fires for each metric of all drivers and drop-in stores, later in the same frame. The page "Monitoring" of the manual
  * lists the names. Each handler runs in its own thread, and may yield.
  */
-export const onMetric: Subscribable<[name: string, value: number, tags: Readonly<Record<string, string>>]> =
+export const onMetric: BatonSignal<[name: string, value: number, tags: Readonly<Record<string, string>>]> =
 	new ServerSignal(metricSignalOf);

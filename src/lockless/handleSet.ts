@@ -2,7 +2,7 @@ import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
 import { DataField } from "../session/dataField";
 import { EventQueue, OrderedSignal } from "../util/orderedSignal";
-import { Signal, SignalConnection } from "../util/signal";
+import { Signal, BatonConnection } from "../util/signal";
 
 /** What a lockless profile keeps up to date in each caller's handle. */
 export interface Handle<T extends object> {
@@ -23,12 +23,12 @@ export class PinningSignal<A extends Array<unknown>> extends OrderedSignal<A> {
 		super(taskLibrary, queue);
 	}
 
-	public override connect(callback: (...args: A) => void): SignalConnection {
+	public override connect(callback: (...args: A) => void): BatonConnection {
 		this.pin();
 		return super.connect(callback);
 	}
 
-	public override once(callback: (...args: A) => void): SignalConnection {
+	public override once(callback: (...args: A) => void): BatonConnection {
 		this.pin();
 		return super.once(callback);
 	}

@@ -2,7 +2,7 @@ import { Draft, EditPath } from "../session/editing";
 import { FieldOf, NumberFieldOf } from "../session/fields";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
-import { Subscribable } from "../util/signal";
+import { BatonSignal } from "../util/signal";
 
 /**
  * A record that many servers can change at once, such as a guild bank. Each server queues its updates. A flush applies
@@ -26,9 +26,9 @@ export interface LocklessProfile<T extends object> {
 	 * Fires when `data` changes, because of a local update or a read of another server's. `previous` is undefined the
 	 * first time.
 	 */
-	readonly onChanged: Subscribable<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
+	readonly onChanged: BatonSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 	/** Fires after each successful flush. */
-	readonly onSaved: Subscribable<[]>;
+	readonly onSaved: BatonSignal<[]>;
 
 	/**
 	 * Reads the latest stored data and returns it with this server's queued updates applied. Returns the defaults if

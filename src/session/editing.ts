@@ -1,6 +1,7 @@
 import { FIRST_INDEX } from "../data/firstIndex";
 import { draftAlong, draftOf, fold, Sources, tryFold } from "../data/fold";
 import { DeepReadonly } from "../data/deepReadonly";
+import { Draft } from "../data/draft";
 import {
 	DraftResult,
 	reportEarlyReturn,
@@ -21,16 +22,7 @@ import { editTimeOf } from "./editTime";
 import { extrasOf } from "./extras";
 import { reportLostWrites } from "./lostWrites";
 
-/** A deeply writable version of `T`. The function of `edit` receives the data with this type. */
-export type Draft<T> = T extends string | number | boolean | undefined | buffer
-	? T
-	: T extends ReadonlyMap<infer K, infer V>
-		? Map<K, Draft<V>>
-		: T extends ReadonlySet<infer V>
-			? Set<V>
-			: T extends object
-				? { -readonly [K in keyof T]: Draft<T[K]> }
-				: T;
+export type { Draft };
 
 /**
  * A path of field names and array indexes, from the outside in. An edit with a path copies only the top table and the

@@ -3,7 +3,7 @@ import { FieldOf, NumberFieldOf } from "./fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
-import { Subscribable } from "../util/signal";
+import { BatonSignal } from "../util/signal";
 
 /**
  * The data of one player, or of another key that `driver.load` has opened. This server holds its session lock, and
@@ -28,21 +28,21 @@ export interface Profile<T extends object> {
 	 * Fires when the data changes, including when a change is rolled back. All listeners hear the changes in order, even
 	 * if one of them edits the profile.
 	 */
-	readonly onChanged: Subscribable<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
+	readonly onChanged: BatonSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	/** Fires after each successful save. */
-	readonly onSaved: Subscribable<[]>;
+	readonly onSaved: BatonSignal<[]>;
 	/** Fires once the session lock is released, so that other servers can load the profile. */
-	readonly onReleased: Subscribable<[]>;
+	readonly onReleased: BatonSignal<[]>;
 	/**
 	 * Fires when another server requests the lock of a profile that has no player. Call `release` if you no longer need
 	 * it. Baton releases a player's profile automatically, because that player has joined the other server.
 	 */
-	readonly onReleaseRequested: Subscribable<[requesterJobId: string]>;
+	readonly onReleaseRequested: BatonSignal<[requesterJobId: string]>;
 	/**
 	 * Fires when another server has taken the session lock. The error's `changes` field says whether the last changes
 	 * were saved.
 	 */
-	readonly onLockLost: Subscribable<[BatonError]>;
+	readonly onLockLost: BatonSignal<[BatonError]>;
 
 	/**
 	 * Adds `amount`, which may be negative, to a top-level number field. It copies no other data, so use it for

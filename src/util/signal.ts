@@ -29,32 +29,45 @@ export interface Subscribable<T extends Array<unknown>> {
 	Wait(): LuaTuple<T>;
 }
 
+/** A connection that Baton returns. Unlike your own {@link SignalConnection}, it always has `Destroy`. */
+export interface BatonConnection extends SignalConnection {
+	Destroy(): void;
+}
+
+/** An event that Baton fires. Its connections have `Destroy`. */
+export interface BatonSignal<T extends Array<unknown>> extends Subscribable<T> {
+	connect(callback: (...args: T) => void): BatonConnection;
+	once(callback: (...args: T) => void): BatonConnection;
+	Connect(callback: (...args: T) => void): BatonConnection;
+	Once(callback: (...args: T) => void): BatonConnection;
+}
+
 /**
  * A typed event. Each handler runs in its own thread, so a handler that yields or throws does not affect other handlers
  * or the code that fires the event.
  */
-export class Signal<T extends Array<unknown>> implements Subscribable<T> {
+export class Signal<T extends Array<unknown>> implements BatonSignal<T> {
 	protected listeners: ReadonlyArray<Listener<T>> = [];
 
 	public constructor(protected readonly taskLibrary: TaskLibrary) {}
 
 	/** Calls `callback` on every `fire` until disconnected, in the order of connecting. Does not yield. */
-	public connect(callback: (...args: T) => void): SignalConnection {
+	public connect(callback: (...args: T) => void): BatonConnection {
 		return this.add(callback, false);
 	}
 
 	/** Calls `callback` on the next `fire` only. Does not yield. */
-	public once(callback: (...args: T) => void): SignalConnection {
+	public once(callback: (...args: T) => void): BatonConnection {
 		return this.add(callback, true);
 	}
 
 	/** An alias of `connect`. */
-	public Connect(callback: (...args: T) => void): SignalConnection {
+	public Connect(callback: (...args: T) => void): BatonConnection {
 		return this.connect(checked("Connect", callback));
 	}
 
 	/** An alias of `once`. */
-	public Once(callback: (...args: T) => void): SignalConnection {
+	public Once(callback: (...args: T) => void): BatonConnection {
 		return this.once(checked("Once", callback));
 	}
 
@@ -85,7 +98,7 @@ export class Signal<T extends Array<unknown>> implements Subscribable<T> {
 		this.listeners = [];
 	}
 
-	private add(callback: (...args: T) => void, onlyOnce: boolean): SignalConnection {
+	private add(callback: (...args: T) => void, onlyOnce: boolean): BatonConnection {
 		const disconnect = (): void => {
 			if (!listener.connected) return;
 			listener.connected = listener.Connected = false;

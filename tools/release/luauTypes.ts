@@ -59,6 +59,9 @@ const INSTEAD: Readonly<Record<string, string>> = {
 		"{\n\ttake: (data: T, input: any) -> ...any,\n\tdecide: (shared: Shared, order: any) -> ...any,\n\tgive: any,\n\trefund: any,\n}",
 	StockDefinition:
 		"{\n\tcount: number,\n\tshards: any,\n\ttake: (data: T, input: any) -> ...any,\n\tgive: any,\n\trefund: any,\n}",
+	// An intersection cannot narrow a method's result, so `Destroy` is in `OPTIONAL_METHODS` instead.
+	BatonConnection: "SignalConnection",
+	BatonSignal: "Subscribable<T...>",
 	// Parts of `Handoff` that no game calls.
 	Sweep: "any",
 	PeerTails: "any",
@@ -109,6 +112,9 @@ const PARAMETERS: ReadonlyMap<string, string> = new Map([
 	["increment<D>", "field: string, amount: number"],
 	["set<D, K>", "field: string, value: any"],
 ]);
+
+/** Optional methods that Baton's own values always have. As `any`, a game can both call and omit them. */
+const OPTIONAL_METHODS = new Set(["SignalConnection.Destroy"]);
 
 const KEYWORDS = new Map<ts.SyntaxKind, string>([
 	[ts.SyntaxKind.StringKeyword, "string"],
@@ -292,6 +298,7 @@ export class LuauTypeWriter {
 			return `${doc}[${this.type(member.parameters[0]!.type!, file)}]: ${this.type(member.type, file)},`;
 		}
 		if (ts.isMethodDeclaration(member) || ts.isMethodSignature(member)) {
+			if (OPTIONAL_METHODS.has(`${self}.${name}`)) return `${doc}${name}: any,`;
 			const signature = this.signature(member, file, self);
 			return `${doc}${name}: ${member.questionToken !== undefined ? `(${signature})?` : signature},`;
 		}

@@ -157,3 +157,104 @@ const SWITCHED = [
 test("a game compiles against the type names of the package that it has switched from", () => {
 	assert.deepEqual(problemsOf(SWITCHED), [[], []]);
 });
+
+const LISTS = `
+	import { DataDriver, DeepReadonly, Draft, editing, Profile, trade } from "./index";
+	export type List<T> = Array<T> & { _list?: [T] };
+	export type Json = string | number | boolean | Array<Json> | { [key: string]: Json };
+	export type { DataDriver, DeepReadonly, Draft, editing, Profile, trade };
+`;
+
+/** A line after `@ts-expect-error` must not compile. */
+const SHAPES = {
+	"a branded list in a draft": `
+		declare const profile: Profile<{ ids: List<number>; pets: List<{ readonly tags: List<string> }> }>;
+		profile.edit((data) => {
+			data.ids.push(1);
+			data.ids = [1];
+			data.pets[0].tags = [];
+			data.pets.forEach((pet) => pet.tags.push("new"));
+			const own: List<number> = data.ids;
+			for (const id of data.ids) own.push(id);
+			// @ts-expect-error
+			data.ids.push("one");
+		});`,
+	"a branded list in profile.data": `
+		type Sorted = Array<number> & { readonly sorted: true };
+		declare const profile: Profile<{ ids: List<number>; sorted: Sorted }>;
+		export const lists: [ReadonlyArray<number>, Sorted] = [profile.data.ids, profile.data.sorted];
+		profile.update((data) => ({ ...data, ids: [...data.ids, 1] }));
+		// @ts-expect-error
+		profile.data.ids[0] = 1;`,
+	"recursive data": `
+		interface Data { extra: Json; log: Array<Json> }
+		const profile = new DataDriver<Data>({ name: "N", defaults: { extra: 1, log: [] } }).load(1).unwrap();
+		declare const json: Json;
+		profile.edit((data) => { data.extra = { a: [1, json] }; data.log.push(json); });
+		profile.update((data) => ({ ...data, log: [...data.log, json] }));
+		profile.set("extra", json);
+		trade(profile, profile, editing((a, b) => { a.log.push(b.extra); }));
+		// @ts-expect-error
+		profile.data.log.push(1);`,
+	tuples: `
+		declare const profile: Profile<{ pair: readonly [string, { n: number }]; some: [number?]; rest: [...Array<string>, number] }>;
+		export const pair: readonly [string, { n: number }] = profile.data.pair;
+		profile.edit((data) => {
+			data.pair[0] = "a";
+			data.pair[1].n += 1;
+			// @ts-expect-error
+			data.pair[0] = { n: 1 };
+			// @ts-expect-error
+			data.some = [1, 2];
+			// @ts-expect-error
+			data.rest = ["a"];
+		});
+		// @ts-expect-error
+		profile.data.pair[1].n = 1;`,
+	"generic code": `
+		export function add<V extends defined>(profile: Profile<{ items: Array<V> }>, item: Draft<V>): DeepReadonly<V> {
+			profile.edit((data) => { data.items[0] = item; });
+			return profile.data.items[0];
+		}
+		export function count<T extends { coins: number; items: Array<string> }>(profile: Profile<T>): number {
+			profile.edit((data) => { data.coins += 1; data.items.push("a"); });
+			return profile.data.coins + profile.data.items.size();
+		}
+		export const size = <L extends Array<string>>(a: DeepReadonly<L>, b: Draft<L>): number => a.size() + b.push("a");
+		export const narrow = <T extends { items: Array<string> }>(any: Profile<T>): Profile<{ items: Array<string> }> => any;`,
+	"the cast to a mutable type": `
+		interface Data { items: Array<{ tags: Array<string> }>; scores: Map<string, number> }
+		declare const profile: Profile<Data>;
+		export const cast = profile.data as Data;
+		// @ts-expect-error
+		export const direct: Data = profile.data;`,
+};
+
+test("drafts and readonly data keep the shape of the game's types", () => {
+	const problems = problemsOf(Object.values(SHAPES).map((code) => LISTS + code));
+	assert.deepEqual(
+		Object.keys(SHAPES).flatMap((name, index) => problems[index]!.map((text) => `${name}: ${text}`)),
+		[],
+	);
+});
+
+test("Baton's connections have Destroy, and a game's own need none", () => {
+	const code = `
+		import { onMetric, onWarning, SignalConnection, Subscribable } from "./index";
+		profile.onChanged.connect(print).Destroy();
+		profile.onSaved.Once(print).Destroy();
+		driver.onReady.Connect(print).Destroy();
+		driver.lockless("key").unwrap().onChanged.once(print).Destroy();
+		export const maid: Array<{ Destroy(): void }> = [onWarning.connect(print), onMetric.connect(print)];
+		const own: SignalConnection = { connected: true, Connected: true, disconnect() {}, Disconnect() {} };
+		class Own implements Subscribable<[]> {
+			connect() { return own; }
+			once() { return own; }
+			Connect() { return own; }
+			Once() { return own; }
+			Wait() { return $tuple(); }
+		}
+		export const events: Array<Subscribable<[]>> = [new Own(), profile.onSaved];
+	`;
+	assert.deepEqual(problemsOf([withProfile(code)]), [[]]);
+});

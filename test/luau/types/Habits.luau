@@ -33,6 +33,13 @@ local player, profile = playerData.onReady:Wait()
 print(player.UserId + profile.data.coins)
 print(profile.data.gems) -- refused
 
+profile.onChanged:connect(function() end):Destroy()
+local event: Baton.Subscribable<Data, Data> = profile.onChanged
+local connections: { Baton.SignalConnection } = { connection, event:connect(function() end) }
+local function disconnect(_: Baton.SignalConnection) end
+local custom: Baton.SignalConnection = { connected = true, Connected = true, disconnect = disconnect, Disconnect = disconnect }
+table.insert(connections, custom)
+
 local stop = playerData:observe(function(_, own)
 	print(own.data.gems) -- refused
 	return function()
