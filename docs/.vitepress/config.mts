@@ -52,6 +52,7 @@ const MANUAL = [
 			{ text: "From ProfileStore", link: "/moving-over" },
 			{ text: "Wrappers and type names", link: "/wrappers" },
 			{ text: "Importing", link: "/importing" },
+			{ text: "Reflex, Charm and Promises", link: "/state-stores" },
 		],
 	},
 	{

@@ -1,9 +1,5 @@
 /** Declares what the recipes need of libraries that are not installed here. */
 export const MODULES = `
-declare module "@rbxts/charm" {
-	export function atom<T>(initial: T): { (): T; (update: T): T };
-}
-
 declare module "@rbxts/react" {
 	export function useState<V>(): [V | undefined, (now: V) => void];
 	export function useEffect(effect: () => () => void, dependencies: Array<unknown>): void;

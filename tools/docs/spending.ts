@@ -18,11 +18,15 @@ export interface SpendingExample extends Place {
 	readonly exports?: ReadonlyArray<string>;
 	/** It has no driver of players, so only that spec plays it. */
 	readonly hasNoScene?: true;
+	/** The page shows it in this language only. */
+	readonly only?: "ts" | "luau";
 }
 
 const WHOLE = /^/;
 const ESCROW = "docs/escrow.md";
 const RECIPES = "docs/recipes.md";
+const IMPORTING = "docs/importing.md";
+const STORES = "docs/state-stores.md";
 const GIVE = "give(player, friend, 60)";
 
 /** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
@@ -87,6 +91,10 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
+	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
+	lyra: { page: IMPORTING, has: /txPatch/, exports: ["playerData", "steps"], hasNoScene: true, only: "luau" },
+	reflex: { page: STORES, has: /rbxts\/reflex/, exports: ["playerData", "store"], hasNoScene: true, only: "ts" },
+	charm: { page: STORES, has: /rbxts\/charm/, exports: ["playerData", "saves"], hasNoScene: true, only: "ts" },
 };
 
 const NOT_PLAYED: ReadonlyArray<Place> = [
@@ -104,13 +112,18 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 const CHANGES_DATA =
 	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
 
+/** Imports and state stores can lose data without any such call. */
+const COPIES_DATA = /fromLapis\(|txPatch|saves = atom/;
+
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
 
 /** The examples with their code in one language. Throws if a block changes data and is not listed here. */
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
 	const growing = growingPrograms(language).at(-1)!;
-	const blocks = [...growing, ...singleBlocks(language).flat()].filter(({ code }) => CHANGES_DATA.test(code));
+	const blocks = [...growing, ...singleBlocks(language).flat()].filter(
+		({ code }) => CHANGES_DATA.test(code) || COPIES_DATA.test(code),
+	);
 	const at = ({ page, has }: Place): Array<CodeBlock> =>
 		blocks.filter((block) => block.page === page && has.test(block.code));
 	const harmless = NOT_PLAYED.flatMap(at).filter(({ code }) => !RETURNS_FRESH_TABLE.test(code));
@@ -118,7 +131,8 @@ export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample
 	const unknown = blocks.filter((block) => !known.includes(block)).map(({ page, line }) => `${page}:${line}`);
 	if (unknown.length > 0)
 		throw new StepFailure(`${unknown.join(", ")} changes data: list it in EXAMPLES of tools/docs/spending.ts`);
-	return Object.entries(EXAMPLES).map(([name, example]) => {
+	const shown = Object.entries(EXAMPLES).filter(([, { only = language }]) => only === language);
+	return shown.map(([name, example]) => {
 		const found = at(example);
 		if (found.length !== 1)
 			throw new StepFailure(
