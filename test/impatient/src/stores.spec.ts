@@ -190,6 +190,25 @@ export = () => {
 	}
 
 	describe("Promises", () => {
+		it("a strict edit is kept only if its Promise is resolved", () => {
+			const { cloud, server, playerData, ServerPromise, coins } = start("charm");
+			const earnWith = (promise: () => unknown) =>
+				server.run(
+					() =>
+						pcall(() =>
+							playerData.get(ANN)!.edit((data) => {
+								data.coins += 1;
+								return promise();
+							}),
+						)[0],
+				);
+			expect(earnWith(() => ServerPromise.resolve())).to.equal(true);
+			expect(earnWith(() => ServerPromise.reject("failed"))).to.equal(false);
+			expect(earnWith(() => ServerPromise.delay(1))).to.equal(false);
+			cloud.wait(2);
+			expect(coins()).to.equal("101 100");
+		});
+
 		it("a trade commits after its caller has timed out", () => {
 			const { cloud, server, ServerPromise, pay, coins } = start("charm");
 			const [isInTime] = server.run(() => [
