@@ -95,12 +95,12 @@ export interface DraftResult {
 export function reportIgnoredCancel(
 	run: FunctionRun,
 	{ by, returned, before, after }: DraftResult,
-	hasChangedOthers = hasEditedOthers(run),
+	hasChangedOthers?: boolean,
 ): void {
 	if (!isRefusal(returned)) return;
 	// `(data) => (data.music = false)` returns false by accident.
 	const path = changedPath(after, before, returned === false ? false : undefined);
-	if (path === undefined && !hasChangedOthers) return;
+	if (path === undefined && !(hasChangedOthers ?? hasEditedOthers(run))) return;
 	reportMistake(
 		run,
 		{

@@ -265,6 +265,7 @@ export class OpenDraft implements Closable {
 		const { platform, gate, name } = this.host;
 		const run = beginRun(platform, "edit", by, gate.isStrict);
 		run.hasNestedCalls = true;
+		run.joined = this;
 		const checkpoint = run.savepoints!.get(this)!.tables;
 		const ran = noYield(() => body(run, checkpoint), platform.task.cancel, true);
 		if (ran.ok && ran.value.success) {

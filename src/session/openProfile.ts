@@ -4,7 +4,16 @@ import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { stayOutside } from "../util/deciding";
-import { asListeners, beginRun, endRun, failRun, onRollback, Role, running } from "../util/functionRun";
+import {
+	asListeners,
+	beginRun,
+	endRun,
+	failRun,
+	hasEditedOthers,
+	onRollback,
+	Role,
+	running,
+} from "../util/functionRun";
 import { isUndoable, noYield, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
 import { resultOf } from "../util/promises";
@@ -209,7 +218,12 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		// Called from an `onReleasing` handler. Yielding would keep the rest of that handler's changes out of the last
 		// save.
 		if (this.session.state.kind === "parting") return ok(undefined);
-		if (!this.session.commits.hasEnded()) stayOutside(this.session.context.store.platform, "profile.release");
+		// A release that this profile's own edit has spawned starts at once, and fails that edit. It waits only if the
+		// log could otherwise store other changes that are about to be rolled back.
+		const { run } = running;
+		const isAlone = this.isUpdating && run !== false && run.parent === undefined && !hasEditedOthers(run);
+		if (!this.session.commits.hasEnded() && (!isAlone || isUndoable()))
+			stayOutside(this.session.context.store.platform, "profile.release");
 		return this.session.release();
 	}
 

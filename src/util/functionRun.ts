@@ -37,6 +37,8 @@ export interface FunctionRun {
 	coversDropIns?: boolean;
 	/** The enclosing functions' drafts, as they were when the run began. */
 	savepoints?: Map<Closable, Savepoint>;
+	/** For a nested call, the draft that it changes. */
+	joined?: Closable;
 	/** Set if the function has failed. It says what became of its edits of other profiles. */
 	failure?: "undone" | "kept";
 }
@@ -87,15 +89,14 @@ export function endRun({ parent }: FunctionRun): void {
 export function failRun(run: FunctionRun, schedule = (announce: () => void): unknown => announce()): void {
 	if (!run.hasNestedCalls && !isStrict(run)) {
 		run.failure = "kept";
-		let hasEdits = hasEditedOthers(run);
-		run.savepoints?.forEach(({ tables }) => (hasEdits ||= !tables.isUnchanged()));
+		const hasEdits = hasEditedOthers(run);
 		endRun(run);
 		if (hasEdits) warnOfKeptEdits(run);
 		return;
 	}
 	run.failure = "undone";
 	const undos = new Array<() => void>();
-	while (hasEditedOthers(run)) undos.push(undoLog.pop()!);
+	while (undoLog.size() > run.mark) undos.push(undoLog.pop()!);
 	endRun(run);
 	run.savepoints?.forEach(({ restore }) => restore());
 	const [outer, announcements] = [postponed, new Array<() => void>()];
@@ -114,9 +115,13 @@ export function warnOfKeptEdits({ platform, by }: FunctionRun): void {
 	warnOnce(platform, "partial_edit", text);
 }
 
-/** Returns true if the current `run` has edited a profile that has no open draft. */
-export function hasEditedOthers(run: FunctionRun): boolean {
-	return undoLog.size() > run.mark;
+/** Returns true if the current run has changed another profile, or the draft of another profile. */
+export function hasEditedOthers({ mark, savepoints, joined }: FunctionRun): boolean {
+	if (undoLog.size() > mark) return true;
+	return (
+		savepoints !== undefined &&
+		[...savepoints].some(([draft, { tables }]) => draft !== joined && !tables.isUnchanged())
+	);
 }
 
 /** Registers `undo`, which reverts an edit if a current run is rolled back. It must not fire listeners directly. */

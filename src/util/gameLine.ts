@@ -23,23 +23,23 @@ export function gameLine(of?: Callback): string {
 		if (typeIs(author, "string")) return author;
 		return author !== undefined ? gameLine(author) : (gamesPlace(source, line) ?? gameLine());
 	}
-	return callSite(coroutine.running());
+	return callSite();
 }
 
-function callSite(thread: thread): string {
+function callSite(thread?: thread): string {
 	let place: string | undefined;
 	for (let level = 1; place === undefined; level++) {
-		const [source, line] = debug.info(thread, level, "sl");
+		const [source, line] = thread !== undefined ? debug.info(thread, level, "sl") : debug.info(level, "sl");
 		place = source !== undefined ? gamesPlace(source, line) : "an unknown line";
 	}
 	return place;
 }
 
 /**
- * If `given` is a variadic wrapper, makes warnings about it name the game's current line in `thread`. roblox-ts wraps
- * each async function that way, so its own line is in the runtime library. Does not yield.
+ * If `given` is a variadic wrapper, makes warnings about it name the game's current line, in `thread` or else in this
+ * one. roblox-ts wraps each async function that way, so its own line is in the runtime library. Does not yield.
  */
-export function noteCallSite(given: Callback, thread = coroutine.running()): void {
+export function noteCallSite(given: Callback, thread?: thread): void {
 	const [count, isVariadic] = debug.info(given, "a");
 	if (count === 0 && isVariadic && !authors.has(given)) authors.set(given, callSite(thread));
 }

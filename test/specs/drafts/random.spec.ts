@@ -72,11 +72,11 @@ function transfer({ from, to, coins, method, creditsFirst }: Transfer, profiles:
 		};
 		const changed = (data: Data): Data => change({ ...data, pets: [...data.pets] });
 		if (method === "field") {
-			profile.set("pets", changed(current(owner)).pets).unwrap();
-			profile.increment("coins", owner === to ? coins : -coins).unwrap();
-		} else if (method === "update") profile.update((data) => changed(data as Data)).unwrap();
+			assert(profile.set("pets", changed(current(owner)).pets).success);
+			assert(profile.increment("coins", owner === to ? coins : -coins).success);
+		} else if (method === "update") assert(profile.update((data) => changed(data as Data)).success);
 		else if (method === "direct" && drafts.has(owner)) change(drafts.get(owner)!);
-		else profile.edit(change).unwrap();
+		else assert(profile.edit(change).success);
 	}
 }
 

@@ -51,7 +51,7 @@ export = () => {
 			});
 		});
 
-		it("a throw, a yield, a nested update or refused data change nothing", () => {
+		it("a throw, a yield, an update that ignores the draft, or refused data change nothing", () => {
 			withPlayers((ann, _, { server }) => {
 				const before = ann.data;
 				const attempt = (extra: (data: Draft<Data>) => unknown) =>
@@ -61,7 +61,7 @@ export = () => {
 					});
 				thrownBy(() => attempt(() => error("no luck")), "no luck");
 				thrownBy(() => attempt(() => server.platform.task.wait(1)), "profile.edit yielded");
-				thrownBy(() => attempt(() => ann.update((data) => data)), "profile.update was called inside");
+				thrownBy(() => attempt(() => ann.update(() => before)), "profile.update was called inside");
 				const refused: Array<[(data: Draft<Data>) => unknown, string]> = [
 					[() => 0 / 0, "data.extra is NaN"],
 					[(data) => [data, data], "contains itself"],
