@@ -62,6 +62,14 @@ function wholeLuau(code: string, names: ReadonlyArray<string>): string {
 	return `local Baton = require(game:GetService("ServerScriptService").Baton)\n${code}\nreturn { ${fields} }\n`;
 }
 
+/** Sets `strict` in a sample that does not mention it, since readers copy the samples into strict games. */
+function withStrictDrivers(code: string): string {
+	if (/\bstrict(:| =) true/.test(code)) return code;
+	return code
+		.replace(/new DataDriver(<.*>)?\(\{/g, "$& strict: true,")
+		.replace(/DataDriver\.new\(\{/g, "$& strict = true,");
+}
+
 /** The server code of both example games, with their scripts as modules that hand out the driver. */
 function exampleSources(): Record<string, string> {
 	const read = (...path: Array<string>): string => readFileSync(fromRoot("example", ...path), "utf8");
@@ -97,6 +105,7 @@ export async function checkImpatientPlayer(packed: Packed, progress: (text: stri
 			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);
 		}
 	}
+	for (const [file, code] of Object.entries(sources)) sources[file] = withStrictDrivers(code);
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "impatient"], progress, sources);
 	progress("play");

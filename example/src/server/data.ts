@@ -25,6 +25,7 @@ export interface PlayerData extends Inventory {
 export const playerData = new DataDriver<PlayerData>({
 	name: "PlayerData",
 	defaults: { coins: START_COINS, items: [], isNew: true, lastPlayed: 0 },
+	strict: true,
 	// The first version's items had no color. Unlike a migration, this lets that version load them again.
 	fill: (data) => {
 		for (const item of data.items) item.color ??= toStored(new Color3(1, 1, 1));
@@ -51,5 +52,5 @@ export interface Stall {
 }
 
 /** Without session locks: every server may change a guild or a stall. */
-export const guilds = new DataDriver({ name: "Guilds", defaults: { bank: 0 }, platform });
-export const stalls = new DataDriver<Stall>({ name: "Stalls", defaults: { price: 0 }, platform });
+export const guilds = new DataDriver({ name: "Guilds", defaults: { bank: 0 }, strict: true, platform });
+export const stalls = new DataDriver<Stall>({ name: "Stalls", defaults: { price: 0 }, strict: true, platform });
