@@ -14,7 +14,7 @@ import {
 	Role,
 	running,
 } from "../util/functionRun";
-import { isUndoable, noYield, valueOf } from "../util/noYield";
+import { isUndoable, noYield, opened, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
@@ -255,7 +255,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	 */
 	private refusal(what: string): Err | undefined {
 		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
-		if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
+		if (this.session.state.kind === "reserved" && this.staged() === undefined) this.refuseWhileDeciding(what, 5);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
@@ -274,7 +274,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	/** Runs the function of an `update` that is not nested. */
 	private updated<R>(change: (data: DeepReadonly<T>) => R, data: DeepReadonly<T>): R {
 		const changed = resultOf(change, change(data));
-		noteStored(changed);
+		if (!opened.isEmpty()) noteStored(changed);
 		return changed;
 	}
 
@@ -387,7 +387,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (data === told) return;
 		if (this.onChanged.isHeard()) this.onChanged.enqueue(data, told);
 		else if (this.watchers.isEmpty()) return;
-		asListeners(this.runListeners);
+		if (running.run) asListeners(this.runListeners);
+		else this.runListeners();
 	}
 
 	public runReleasingHandlers(): void {

@@ -36,8 +36,8 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 		while (!queue.isEmpty()) {
 			const [event] = queue;
 			const listener = event.listeners[event.delivered++] as Listener<T> | undefined;
-			if (listener === undefined) queue.shift();
-			else notify(this.taskLibrary, listener, ...event.args);
+			if (event.delivered >= event.listeners.size()) queue.shift();
+			if (listener !== undefined) notify(this.taskLibrary, listener, ...event.args);
 		}
 	}
 }
