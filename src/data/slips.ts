@@ -165,8 +165,8 @@ function contains(data: unknown, text: string, seen = new Set<object>()): boolea
 }
 
 /**
- * Reports that the function of a trade or transaction has probably left early: it has returned nothing after changing fewer
- * than `fewest` profiles, or a text after changing one side at most. Only a text can throw in a strict run.
+ * Reports that the function of a trade or transaction has probably left early: it has returned nothing after changing
+ * fewer than `fewest` profiles, or a text after changing one side at most. Only a text can throw in a strict run.
  */
 export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): void {
 	const { returned, before, after, hasChangedOthers } = deed;

@@ -8,8 +8,8 @@ import { reportMistake } from "../util/mistakes";
 import { sameData } from "../util/sameData";
 
 /**
- * Runs the game's function `by` of a product on the `data` of the profile `buyer`, and returns the new data. Call this as
- * the function of the purchase's commit, which fails afterwards if the product has declined. Does not yield.
+ * Runs the game's function `by` of a product on the `data` of the profile `buyer`, and returns the new data. Call this
+ * as the function of the purchase's commit, which fails afterwards if the product has declined. Does not yield.
  */
 export function runProduct(by: Callback, buyer: object, data: object, receipt: ReceiptInfo): object {
 	const { context, live } = OpenProfile.hostOf(buyer)!;

@@ -86,8 +86,8 @@ export interface EditCall {
 }
 
 /**
- * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function, and throws for
- * its mistakes in a strict run. With an `owner`, call this inside a `FunctionRun` and `noYield`.
+ * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function, and throws
+ * for its mistakes in a strict run. With an `owner`, call this inside a `FunctionRun` and `noYield`.
  */
 export function edited<D>(edit: Edit, data: D, call: EditCall): D {
 	const before = data as object;
@@ -130,8 +130,8 @@ function locklessDraft(draft: object): Closable {
  * Runs `call` on writable drafts of several profiles' data, and returns the new data of each. Returns false if `call`
  * returns false. Call this inside a `FunctionRun` and `noYield`.
  *
- * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to report if `call`
- * returns after changing fewer profiles than that, which suggests a missing `return false`.
+ * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to report if
+ * `call` returns after changing fewer profiles than that, which suggests a missing `return false`.
  */
 export function editedTogether(
 	edit: Edit,
@@ -196,8 +196,8 @@ export function editing<D, M = defined | void, R = D>(
 }
 
 /**
- * Runs the function of a message or product, and returns the new data. If {@link editing} created the function, it gets a
- * draft, as in {@link edited}.
+ * Runs the function of a message or product, and returns the new data. If {@link editing} created the function, it gets
+ * a draft, as in {@link edited}.
  */
 export function changedBy(change: (data: never, second: never) => object, data: object, call: EditCall): object {
 	const edit = wrapped.get(change);

@@ -276,9 +276,9 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Finishes a nested call. Returns an error if that made the draft unstorable, and the caller must then undo it. If the
-	 * draft was already unstorable, such as an array that the outer function is still filling, the change stays and is
-	 * validated at the end.
+	 * Finishes a nested call. Returns an error if that made the draft unstorable, and the caller must then undo it. If
+	 * the draft was already unstorable, such as an array that the outer function is still filling, the change stays and
+	 * is validated at the end.
 	 */
 	private keep(isStorableBefore: () => boolean, onStorable: () => void): Result<object> {
 		const data = this.folded();

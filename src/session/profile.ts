@@ -25,8 +25,8 @@ export interface Profile<T extends object> {
 	/** The user ids that the record is tagged with, for GDPR requests. If undefined, the stored tags stay. */
 	readonly userIds?: ReadonlyArray<number>;
 	/**
-	 * Fires when the data changes, including when a change is rolled back. All listeners hear the changes in order, even
-	 * if one of them edits the profile.
+	 * Fires when the data changes, including when a change is rolled back. All listeners hear the changes in order,
+	 * even if one of them edits the profile.
 	 */
 	readonly onChanged: BatonSignal<[data: DeepReadonly<T>, previous: DeepReadonly<T>]>;
 	/** Fires after each successful save. */

@@ -5,9 +5,9 @@ import { isUndoable } from "./noYield";
 import { Waiter } from "./waiter";
 
 /**
- * Begins the public call `what`, which writes in its own thread and so would outlast a rollback (rule E25). Throws inside
- * a function that can be rolled back. In a thread or listener that such a function has started, it yields until the
- * function is over, and returns its run. Otherwise it returns false.
+ * Begins the public call `what`, which writes in its own thread and so would outlast a rollback (rule E25). Throws
+ * inside a function that can be rolled back. In a thread or listener that such a function has started, it yields until
+ * the function is over, and returns its run. Otherwise it returns false.
  */
 export function stayOutside(platform: Platform, what: string, cure = "Call it afterwards"): FunctionRun | false {
 	if (isUndoable()) {

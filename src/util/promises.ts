@@ -24,7 +24,10 @@ function isPromise(value: unknown): value is GamePromise {
 	return pcall(hasMethods, value)[1] === true;
 }
 
-/** Returns a settled Promise's value or throws its error, and throws for a pending one. Returns any other value as it is. */
+/**
+ * Returns a settled Promise's value or throws its error, and throws for a pending one. Returns any other value as it
+ * is.
+ */
 export function settledValue<R>(returned: R): R {
 	if (!isPromise(returned)) return returned;
 	if (returned.getStatus() === "Started") error("it returned a pending Promise, but it must not wait", 0);

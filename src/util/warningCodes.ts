@@ -54,9 +54,9 @@ const GAME_CODE = {
 	 */
 	stale_read: "warning",
 	/**
-	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table. The
-	 * write was not saved, so an item may be duplicated or destroyed.
-	 * @fix Read the table from the draft again after calling a helper.
+	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table.
+	 * The write was not saved, so an item may be duplicated or destroyed. @fix Read the table from the draft again
+	 * after calling a helper.
 	 */
 	lost_write: "warning",
 	/**

@@ -167,7 +167,8 @@ export class MessageRules<T extends object> {
 			true,
 		);
 		if (ran.ok && ran.value.success) endRun(run);
-		// Defer the listeners of a rollback. They may edit the recipient, which the other messages' result would overwrite.
+		// Defer the listeners of a rollback. They may edit the recipient, which the other messages' result would
+		// overwrite.
 		else failRun(run, platform.task.defer);
 		return ran;
 	}

@@ -10,7 +10,7 @@ const KEEPING: Ways = { ...EDITS, ...DELIVERIES, product: (scene, change) => sce
 
 const earnAndThrow: Change = async (data) => {
 	data.coins += 5;
-	throw "no luck";
+	error("no luck");
 };
 /** The types of functions without a draft reject a Promise, but Luau code can return one. */
 const richer = (async (data: Data) => ({ ...data, coins: data.coins + 1 })) as never;

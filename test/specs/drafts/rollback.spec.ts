@@ -160,13 +160,12 @@ export = () => {
 	it("a save, release or purchase that a failed edit has spawned sees the restored data", () => {
 		withScene({ backend: "Memory" }, (scene) => {
 			const { ann, bob, cat, lobby } = scene;
-			const { spawn } = lobby.server.task;
 			const change = () => {
 				pay(cat, bob, 10);
 				pay(cat, ann, 10);
-				spawn(() => bob.save());
-				spawn(() => bob.release());
-				spawn(() => scene.buy((data) => (data.coins += 500)));
+				lobby.server.task.spawn(() => bob.save());
+				lobby.server.task.spawn(() => bob.release());
+				lobby.server.task.spawn(() => scene.buy((data) => (data.coins += 500)));
 				fail();
 			};
 			thrownBy(() => cat.edit(change), "no luck");
