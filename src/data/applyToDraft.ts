@@ -1,4 +1,5 @@
 import { writableCopy } from "./copies";
+import { Sources } from "./fold";
 
 type Table = Map<defined, unknown>;
 
@@ -59,4 +60,11 @@ export function applyToDraft(draft: object, before: object, after: object): void
 	for (const [key] of before as Table) if (!(after as Table).has(key)) top.delete(key);
 	// Moved tables come last, so that a table that has stayed in its place keeps its identity.
 	for (const move of moves) move();
+}
+
+/** Notes in `sources` that each table of `draft` stands for the one at its place in `frozen`. Does not yield. */
+export function pairTables(draft: unknown, frozen: unknown, sources: Sources): void {
+	if (!typeIs(frozen, "table") || !isWritable(draft) || sources.get(draft as object) === frozen) return;
+	sources.set(draft as object, frozen);
+	for (const [key, child] of frozen as Table) pairTables((draft as Table).get(key), child, sources);
 }

@@ -62,6 +62,8 @@ function hasFieldsOf(value: object, data: object): boolean {
 /** The path to a value of `after` that differs from that of `before`, and is not `except`. Undefined if there is none. */
 export function changedPath(after: unknown, before: unknown, except?: false, depth = 0): string | undefined {
 	if (after === before || (except !== undefined && after === except)) return undefined;
+	// A new table that holds only `except` is no other change.
+	if (except !== undefined && typeIs(after, "table") && next(after)[0] !== undefined) before ??= {};
 	if (!typeIs(after, "table") || !typeIs(before, "table")) return sameData(after, before) ? undefined : "";
 	// Such data have a cycle, and are refused.
 	if (depth > MAX_DEPTH) return "";
@@ -107,7 +109,7 @@ export function reportIgnoredCancel(
 			code: "cancel_ignored",
 			problem: `the function at ${gameLine(by)} returned ${returned} after a change`,
 			effect: `That cancels nothing here: its change of ${path !== undefined ? `data${path}` : "another profile"} is kept`,
-			fix: "Check before you write, or throw",
+			fix: "Check before you write, or throw. If the change is meant, return nothing",
 		},
 		run.role !== "product" || returned !== false,
 	);

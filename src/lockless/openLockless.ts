@@ -10,9 +10,10 @@ import { readThrough } from "../recovery/reading";
 import { txTokens } from "../recovery/txLock";
 import { err, ok, Result } from "../result";
 import { PARTICIPANT_CURE } from "../session/openProfile";
+import { discardedBeforeSave } from "../session/profileErrors";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
-import { stayOutside } from "../util/deciding";
+import { saveOutside } from "../util/deciding";
 import { noteCallSite } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
 import { Operation, retried } from "../util/operation";
@@ -99,8 +100,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	public save(): Result<undefined> {
 		this.refuseWhileDeciding("profile.save");
-		if (this.isUpdating || this.isDirty() || !this.held.isEmpty())
-			stayOutside(this.context.store.platform, "profile.save", "Save afterwards");
+		const { platform, name } = this.context.store;
+		const [isInDraft, queued] = [this.isUpdating, this.countQueued()];
+		const hasFailed = (isInDraft || this.isDirty() || !this.held.isEmpty()) && saveOutside(platform);
+		if (hasFailed && (isInDraft || this.countQueued() < queued))
+			return err(discardedBeforeSave({ store: name, key: this.key }));
 		this.awaitHeld();
 		const closed = this.closedError();
 		if (closed !== undefined) return err(closed);

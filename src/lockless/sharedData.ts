@@ -114,7 +114,8 @@ export class SharedData<T extends object> implements CommitView {
 
 	private push(change: Change<T>): void {
 		const extras = extrasOf(this.context.store.platform);
-		if (extras === undefined) onRollback(() => this.dropNewest());
+		const { data, bases } = this;
+		if (extras === undefined) onRollback(() => this.dropNewest(bases === this.bases ? data : undefined));
 		if (extras === undefined && this.held.isEmpty()) {
 			this.updates.push(change, this.context.store.platform.clock());
 			return;
@@ -127,12 +128,16 @@ export class SharedData<T extends object> implements CommitView {
 		});
 	}
 
-	/** Undoes the last {@link push}. No flush has begun since then, because a function's run never yields. */
-	private dropNewest(): void {
-		const newest = this.held[this.held.size() - 1] as Held<T> | undefined;
-		if (newest !== undefined) return this.release((update) => update !== newest);
-		this.updates.pop();
-		this.replay();
+	/**
+	 * Undoes the last {@link push}. No flush has begun since then, because a function's run never yields. `before` is
+	 * the data without that update, if it is still known.
+	 */
+	private dropNewest(before: DeepReadonly<T> | undefined): void {
+		const { held } = this;
+		if (held.isEmpty()) this.updates.pop();
+		else this.held = held.filter((_, index) => index < held.size() - 1);
+		if (before !== undefined) this.setData(before);
+		else this.replay();
 		afterRollback(() => this.announce());
 	}
 

@@ -23,6 +23,8 @@ export function runProduct(by: Callback, buyer: object, data: object, receipt: R
 			warnOfReturnedData(platform, result);
 		},
 	});
+	// A function without a draft returns its decision in place of the data.
+	if (isNotProcessedYet(after)) checkEmptyPurchase(extras.run, after);
 	// Do not compare with `data`, since the function may have written to its buffers.
 	const before = context.gate.forGame(live.latest);
 	extras.onReturn((hasChangedOthers) => {
@@ -41,7 +43,7 @@ function checkEmptyPurchase(run: FunctionRun, returned: unknown): void {
 		run,
 		{
 			code: "empty_purchase",
-			problem: `${author} changed nothing`,
+			problem: `${author} changed nothing${returned === false ? " and returned false" : ""}`,
 			effect: "The purchase is granted, so the player has paid for nothing",
 			fix:
 				"To decline a purchase, throw or return NotProcessedYet. For a donation, return true inside editing: " +

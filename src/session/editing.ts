@@ -42,10 +42,7 @@ export interface JoinedDraft {
 	linger(): void;
 }
 
-/**
- * A profile that can redirect its edits to a draft, while a function of the game is
- * changing that draft.
- */
+/** A profile that can redirect its edits to a draft, while a function of the game is changing that draft. */
 export interface DraftOwner {
 	/** Redirects those calls to `draft`, a writable copy of `base`, until `closeOpened` closes it. Does not yield. */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
@@ -95,11 +92,12 @@ export function edited<D>(edit: Edit, data: D, call: EditCall): D {
 	const sources: Sources = new Map();
 	const draft = draftFor(edit, before, sources);
 	const openBefore = opened.size();
-	call.owner?.openDraft(draft, before, sources);
+	const { run } = running;
+	if (call.owner !== undefined) call.owner.openDraft(draft, before, sources);
+	else if (run !== false) opened.push(unownedDraft(draft));
 	let returned = by(draft, call.second);
 	closeOpened(openBefore);
 	const [after] = tryFold(draft, before, sources);
-	const { run } = running;
 	if (run === false) return after as D;
 	if (typeIs(returned, "table")) returned = resultOf(by, returned, after !== before);
 	if (run.hasNestedCalls || openBefore > 0) reportLostWrites(run, draft);
@@ -114,8 +112,8 @@ export function checkEditResult(run: FunctionRun, result: DraftResult): void {
 	reportIgnoredCancel(run, result);
 }
 
-/** The draft of a lockless profile. It takes no nested calls, but a failed inner edit must restore it. */
-function locklessDraft(draft: object): Closable {
+/** A draft that takes no nested calls, such as a lockless profile's. A failed inner edit must still restore it. */
+function unownedDraft(draft: object): Closable {
 	return {
 		tables: draft,
 		savepoint(): Savepoint {
@@ -145,7 +143,7 @@ export function editedTogether(
 	const drafts = all.map((data) => draftFor(edit, data, sources));
 	const openBefore = opened.size();
 	owners.forEach((owner, index) =>
-		owner ? owner.openDraft(drafts[index], all[index], sources) : opened.push(locklessDraft(drafts[index])),
+		owner ? owner.openDraft(drafts[index], all[index], sources) : opened.push(unownedDraft(drafts[index])),
 	);
 	const returned = resultOf(edit.change, call(drafts));
 	closeOpened(openBefore);

@@ -3,6 +3,8 @@ import { FunctionRun, running } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
 import { reportMistake } from "../util/mistakes";
 import { opened } from "../util/noYield";
+import { stepTo } from "../data/check/unstorable";
+import { sameData } from "../util/sameData";
 import { ProfileName } from "./profileErrors";
 
 // A nested call can replace a table that the outer function still holds. A later write to that table, or to one inside
@@ -52,4 +54,24 @@ export function reportLostWrites(run: DraftRun, drafts: object): void {
 		fix: "Read the table from the draft again after calling a helper",
 		subject: lost.name,
 	});
+}
+
+type Fields = ReadonlyMap<defined, unknown>;
+
+/**
+ * Reports if the nested update of `run`, which has no parameters, reverts other nested calls. Those have changed `old`
+ * into `before`, and the update has returned `after`.
+ */
+export function reportReverted(run: FunctionRun, name: ProfileName, old: object, before: object, after: object): void {
+	for (const [field] of [...(old as Fields), ...(before as Fields)]) {
+		const isAsOld = (data: object): boolean => sameData((data as Fields).get(field), (old as Fields).get(field));
+		if (isAsOld(before) || !isAsOld(after)) continue;
+		return reportMistake(run, {
+			code: "lost_write",
+			problem: `the update at ${gameLine(run.by)} takes no parameter, and restored the old data${stepTo(field)}`,
+			effect: "The change that an earlier nested call made to it is lost",
+			fix: "Build the new data from the function's parameter",
+			subject: name,
+		});
+	}
 }

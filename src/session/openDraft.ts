@@ -1,4 +1,4 @@
-import { applyToDraft } from "../data/applyToDraft";
+import { applyToDraft, pairTables } from "../data/applyToDraft";
 import { writableCopy } from "../data/copies";
 import { fold, Sources, tryFold } from "../data/fold";
 import { copyInserted, thawAll, thawAlong } from "../data/thaw";
@@ -16,7 +16,7 @@ import { BlindUpdates, isBlind } from "./blindUpdates";
 import { DataField } from "./dataField";
 import { checkEditResult, Edit } from "./editing";
 import { FieldChange } from "./fields";
-import { DraftRun, noteStored, watchReplaced } from "./lostWrites";
+import { DraftRun, noteStored, reportReverted, watchReplaced } from "./lostWrites";
 import { ProfileName } from "./profileErrors";
 
 type Table = Map<defined, unknown>;
@@ -67,6 +67,13 @@ export class OpenDraft implements Closable {
 	 * first one.
 	 */
 	private snapshot!: object | false;
+	/**
+	 * Extends `sources` with the tables of `snapshot`. Unchanged items thus keep their identity between nested calls,
+	 * which a helper needs to find an item of `profile.data` in the argument of `update`.
+	 */
+	private snapshotSources?: Sources;
+	/** The result of the last nested `update` without parameters. */
+	private blindResult?: object;
 	/** True if the game wrote directly to the draft before its last nested call. */
 	private hasDirectWrites?: boolean;
 	/** True while the function of a nested `update` runs. Its result would overwrite further nested calls. */
@@ -116,12 +123,13 @@ export class OpenDraft implements Closable {
 
 	public savepoint(): Savepoint | undefined {
 		if (!this.takesCalls) return undefined;
-		const { snapshot, hasDirectWrites, run } = this;
+		const { snapshot, hasDirectWrites, blindResult, run } = this;
 		const { replaced } = run;
 		const tables = new Checkpoint([this.tables], true);
 		const restore = (): void => {
 			tables.restore();
-			this.snapshot = snapshot;
+			this.setSnapshot(snapshot);
+			this.blindResult = blindResult;
 			this.hasDirectWrites = hasDirectWrites;
 			run.replaced = replaced;
 		};
@@ -213,7 +221,7 @@ export class OpenDraft implements Closable {
 
 	/** Runs a nested `update`. Fails and throws like {@link edit}, and throws if it would overwrite direct writes. */
 	public update(change: (data: object) => unknown): Result<object> {
-		const { name, gate, platform, blindUpdates } = this.host;
+		const { name, gate, platform } = this.host;
 		this.join("profile.update");
 		if (isBlind(change) && this.wasWrittenDirectly()) {
 			const text =
@@ -224,7 +232,7 @@ export class OpenDraft implements Closable {
 		const before = this.folded();
 		const given = this.preview(before);
 		if (!given.success) return err(gate.refusals.report(given.error));
-		return this.runNested("profile.update", change, () => {
+		return this.runNested("profile.update", change, (run) => {
 			this.snapshot = given.value;
 			this.isUpdating = true;
 			const ran = noYield(() => resultOf(change, change(given.value)), platform.task.cancel, true);
@@ -235,13 +243,20 @@ export class OpenDraft implements Closable {
 			const after = typeIs(returned, "table") ? fold(returned, before, new Map()) : returned;
 			const previewed = this.preview(after);
 			if (!previewed.success) return err(gate.refusals.report(previewed.error));
-			// The earlier nested calls of a commit or message are a part of its change.
-			blindUpdates.isOutdated ||=
-				findRun(this.run, ({ role }) => role !== "edit" && role !== "listener") !== undefined;
-			if (isBlind(change)) blindUpdates.note(change, before, previewed.value);
+			if (isBlind(change)) this.checkBlindUpdate(run, before, previewed.value);
 			applyToDraft(this.tables, before, after as object);
 			return this.show(previewed.value);
 		});
+	}
+
+	/** Reports what a nested `update` without parameters overwrites by replacing `before` with `after`. */
+	private checkBlindUpdate(run: FunctionRun, before: object, after: object): void {
+		const { name, shown, blindUpdates } = this.host;
+		reportReverted(run, name, this.blindResult ?? shown.data, before, after);
+		this.blindResult = after;
+		// The earlier nested calls of a commit or message are a part of its change.
+		blindUpdates.isOutdated ||= findRun(run, ({ role }) => role !== "edit" && role !== "listener") !== undefined;
+		blindUpdates.note(run.by, before, after);
 	}
 
 	/** Begins the nested call `what`. */
@@ -289,9 +304,17 @@ export class OpenDraft implements Closable {
 	}
 
 	private show(snapshot: object): Result<object> {
-		this.snapshot = snapshot;
+		this.setSnapshot(snapshot);
 		this.onJoin?.();
 		return ok(snapshot);
+	}
+
+	private setSnapshot(snapshot: object | false): void {
+		this.snapshot = snapshot;
+		this.snapshotSources ??= setmetatable(new Map<object, object>(), { __index: this.sources as never });
+		// A snapshot that is not frozen is unstorable, and may have a cycle.
+		const frozen = snapshot || this.base;
+		if (table.isfrozen(frozen)) pairTables(this.tables, frozen, this.snapshotSources);
 	}
 
 	private shown(): object {
@@ -299,7 +322,8 @@ export class OpenDraft implements Closable {
 	}
 
 	private folded(): object {
-		return tryFold(this.tables, this.base, this.sources)[0];
+		const sources = this.snapshotSources ?? this.sources;
+		return tryFold(this.tables, sources.get(this.tables), sources)[0];
 	}
 
 	private preview(data: unknown): Result<object> {

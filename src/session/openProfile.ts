@@ -3,7 +3,7 @@ import { Sources } from "../data/fold";
 import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
-import { stayOutside } from "../util/deciding";
+import { saveOutside, stayOutside } from "../util/deciding";
 import {
 	asListeners,
 	beginRun,
@@ -31,7 +31,7 @@ import { LiveData } from "./liveData";
 import { noteStored } from "./lostWrites";
 import { DraftHost, OpenDraft } from "./openDraft";
 import { Profile } from "./profile";
-import { badHandler, ProfileName } from "./profileErrors";
+import { badHandler, discardedBeforeSave, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
 
 /** The advice in the error for calling a participant's methods inside a commit's function. */
@@ -205,12 +205,13 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public save(): Result<undefined> {
 		const { session } = this;
 		this.refuseWhileDeciding("profile.save");
-		if (
-			this.staged() !== undefined ||
-			session.commits.hasUnsaved() ||
-			(this.draft !== false && this.draft.hasChanges())
-		)
-			stayOutside(session.context.store.platform, "profile.save", "Save afterwards");
+		const { data } = this.shown;
+		const isInDraft = this.draft !== false && this.draft.hasChanges();
+		if (isInDraft || this.staged() !== undefined || session.commits.hasUnsaved()) {
+			const hasFailed = saveOutside(session.context.store.platform);
+			if (hasFailed && (isInDraft || !sameData(data, this.shown.data)))
+				return err(discardedBeforeSave(session.name));
+		}
 		return this.session.save();
 	}
 
@@ -218,11 +219,12 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		// Called from an `onReleasing` handler. Yielding would keep the rest of that handler's changes out of the last
 		// save.
 		if (this.session.state.kind === "parting") return ok(undefined);
-		// A release that this profile's own edit has spawned starts at once, and fails that edit. It waits only if the
-		// log could otherwise store other changes that are about to be rolled back.
+		// A release that this profile's own edit has spawned starts at once, and fails that edit. It waits if that
+		// failure could roll back other changes, which the log must not store.
 		const { run } = running;
 		const isAlone = this.isUpdating && run !== false && run.parent === undefined && !hasEditedOthers(run);
-		if (!this.session.commits.hasEnded() && (!isAlone || isUndoable()))
+		const mayStart = isAlone && this.releasingHandlers.isEmpty() && !isUndoable();
+		if (!mayStart && !this.session.commits.hasEnded())
 			stayOutside(this.session.context.store.platform, "profile.release");
 		return this.session.release();
 	}
@@ -254,7 +256,11 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	 * was called inside the function of an update or a commit that is changing this profile.
 	 */
 	private refusal(what: string): Err | undefined {
-		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
+		if (this.isUpdating)
+			error(
+				`Baton: ${what} was called inside the function given to profile.update. Use edit, which allows that`,
+				4,
+			);
 		if (this.session.state.kind === "reserved" && this.staged() === undefined) this.refuseWhileDeciding(what, 5);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));

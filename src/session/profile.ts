@@ -92,6 +92,7 @@ export interface Profile<T extends object> {
 	 *
 	 * Errors:
 	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying in the background.
+	 * - `aborted`: a listener or spawned thread called it for a change that was then rolled back.
 	 * - `undecided`: Baton does not know yet whether the profile's last transaction is committed.
 	 * - `lock_lost`, `released`, `unresolved_transaction`: as in {@link update}.
 	 */

@@ -183,3 +183,11 @@ export function goesOnUnsaved(name: ProfileName): string {
 export function badHandler(name: ProfileName, what: string): string {
 	return `Baton: an onReleasing handler of ${named(name)} ${what}`;
 }
+
+/** The error of a save that has waited for a function whose changes were then discarded. */
+export function discardedBeforeSave({ store, key }: ProfileName): BatonError {
+	const message =
+		`Baton: "${key}" in store "${store}" was not saved: the function that was changing it at the call has failed, ` +
+		`and its change was discarded. Save after that function has succeeded`;
+	return new BatonError("aborted", message, { store, key });
+}

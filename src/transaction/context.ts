@@ -14,7 +14,7 @@ import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { beginRun, endRun, failRun, onRollback } from "../util/functionRun";
-import { closeOpened, opened } from "../util/noYield";
+import { noYield, valueOf } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
@@ -99,7 +99,8 @@ export class Staging implements TransactionContext {
 		change: (data: Draft<T>) => defined | void,
 		path?: EditPath,
 	): void {
-		const { handle, key, context } = this.find(profile, "edit");
+		const participant = this.find(profile, "edit");
+		const { handle, key, context } = participant;
 		const edit = readEdit("ctx.edit", change, path);
 		// Skip the edit. Nothing will be committed, and rejected data may contain a cycle.
 		if (this.refused !== undefined || this.isCancelled) return;
@@ -109,35 +110,35 @@ export class Staging implements TransactionContext {
 			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
 			return returned;
 		};
-		const openBefore = opened.size();
 		const owner = OpenProfile.ownerOf(profile);
 		let joined: JoinedDraft | undefined;
 		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
-		const run = beginRun(context.store.platform, "edit", edit.change);
-		const [isOk, changed] = pcall(() =>
-			editedTogether(edit, [this.get(profile)], owners, call, context.store.platform),
+		const { platform } = context.store;
+		const run = beginRun(platform, "edit", edit.change);
+		// The transaction's own guard against yields does not cover an async function, which runs in another thread.
+		const ran = noYield(
+			() => editedTogether(edit, [this.get(profile)], owners, call, platform),
+			platform.task.cancel,
+			true,
 		);
-		// The game may catch the error, and later calls must not join the discarded draft.
-		closeOpened(openBefore);
 		const isOverwritten = this.staged.get(handle) !== staged;
-		if (isOk && !isOverwritten) endRun(run);
+		if (ran.ok && !isOverwritten) endRun(run);
 		else failRun(run);
-		if (!isOk) error(changed, 0);
+		const changed = valueOf(ran, "the function given to ctx.edit", 3);
 		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		joined?.linger();
 		if (changed === false) this.isCancelled = true;
-		else this.set(profile, changed[0] as T);
+		else this.stage(participant, changed[0]);
 	}
 
 	public set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void {
 		const participant = this.find(profile, "set");
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
 		noteStored(data);
-		const staged = this.staged.get(participant.handle);
-		onRollback(() => this.staged.set(participant.handle, staged));
-		const validated = participant.validate(data, this.process);
-		if (!validated.success) this.refused ??= validated.error;
-		this.staged.set(participant.handle, validated.success ? validated.value : (data as object));
+		this.stage(participant, data);
+		// `profile.data` does not show the new data, so report later reads of it as stale.
+		const owner = OpenProfile.ownerOf(profile);
+		if (owner && this.refused === undefined) owner.openDraft(data, data, new Map()).linger();
 	}
 
 	public send<M>(message: Message<M>, to: number | string | UserLike, value: M): void {
@@ -184,6 +185,14 @@ export class Staging implements TransactionContext {
 			data: this.staged.get(participant.handle) ?? participant.data(),
 			isStamped: isNamed && place === 0,
 		}));
+	}
+
+	private stage(participant: Participant, data: object): void {
+		const staged = this.staged.get(participant.handle);
+		onRollback(() => this.staged.set(participant.handle, staged));
+		const validated = participant.validate(data, this.process);
+		if (!validated.success) this.refused ??= validated.error;
+		this.staged.set(participant.handle, validated.success ? validated.value : data);
 	}
 
 	private find(profile: object, method: string): Participant {

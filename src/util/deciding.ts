@@ -36,3 +36,9 @@ export function followOutside(platform: Platform, what: string, cure: string): v
 	const failed = findRun(run, ({ failure }) => failure === "kept");
 	if (failed !== undefined) warnOfKeptEdits(failed);
 }
+
+/** As {@link stayOutside}, for `profile.save`. Returns true if it has waited for a function that then failed. */
+export function saveOutside(platform: Platform): boolean {
+	const run = stayOutside(platform, "profile.save", "Save afterwards");
+	return findRun(run, ({ failure }) => failure !== undefined) !== undefined;
+}

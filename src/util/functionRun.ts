@@ -39,7 +39,7 @@ export interface FunctionRun {
 	savepoints?: Map<Closable, Savepoint>;
 	/** For a nested call, the draft that it changes. */
 	joined?: Closable;
-	/** Set if the function has failed. It says what became of its edits of other profiles. */
+	/** Set if the function has failed. After `undone`, the sends and commits that it has spawned throw. */
 	failure?: "undone" | "kept";
 }
 
@@ -51,7 +51,7 @@ const undoLog = new Array<() => void>();
 /** Set during a rollback, to collect the callbacks of {@link afterRollback}. */
 let postponed: Array<() => void> | undefined;
 
-/** Begins a run. The caller must end it with {@link endRun} or {@link failRun} before it yields or throws. */
+/** Begins a run. Call the game's function through `noYield`, and then {@link endRun} or {@link failRun}. */
 export function beginRun(platform: Platform, role: Role, by: Callback, hasStrictDriver = false): FunctionRun {
 	const parent = running.run || undefined;
 	const run: FunctionRun = {

@@ -4,6 +4,7 @@ import { Mistake, reportMistake } from "./mistakes";
 
 /** The methods of roblox-lua-promise. A game can have several copies of it, so Baton recognizes no single class. */
 interface GamePromise {
+	andThen(onResolved: () => void): GamePromise;
 	getStatus(): unknown;
 	awaitStatus(): LuaTuple<[status: unknown, value: unknown]>;
 	cancel(): void;
@@ -47,13 +48,14 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 	noteCallSite(by, run.caller);
 	const author = `the function at ${gameLine(by)}`;
 	if (returned.getStatus() === "Started") {
-		// The call is about to fail, so the Promise's later steps must not deliver anything.
-		if (isStrict(run)) pcall(() => returned.cancel());
+		// The call is about to fail, so the Promise's later steps must not deliver anything. Cancelling a consumer
+		// leaves the Promise running if it has others.
+		if (isStrict(run)) pcall(() => returned.andThen(() => {}).cancel());
 		reportMistake(run, {
 			code: "promise_pending",
 			problem: `${author} returned a pending Promise`,
 			effect: "Baton does not wait for it, so its result and its later writes to a draft are lost",
-			fix: "Wait before the call or after it, and pass a function that does not wait",
+			fix: "Move the await before or after the call, since an async function keeps running and its helpers still change data",
 		});
 		return returned;
 	}
@@ -67,7 +69,7 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 		code: "promise_rejected",
 		problem: `${author} returned a rejected Promise`,
 		effect: `What it had written to its draft is kept. The error was: ${value}`,
-		fix: "Throw from a function that is not async, which changes nothing",
+		fix: "Fix that error, or check before you write",
 	});
 	return returned;
 }

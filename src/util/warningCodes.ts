@@ -54,9 +54,10 @@ const GAME_CODE = {
 	 */
 	stale_read: "warning",
 	/**
-	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table.
-	 * The write was not saved, so an item may be duplicated or destroyed. @fix Read the table from the draft again
-	 * after calling a helper.
+	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table, or
+	 * a nested `update` restored a field's old value. The write was not saved, so an item may be duplicated or
+	 * destroyed.
+	 * @fix Read the table from the draft again after calling a helper, and build an update from its parameter.
 	 */
 	lost_write: "warning",
 	/**
@@ -68,12 +69,12 @@ const GAME_CODE = {
 	/**
 	 * A function that changes data returned a Promise that had not settled. Baton did not wait for it, so a trade or
 	 * purchase may have been saved with only a part of its changes.
-	 * @fix Wait before or after the call, and set [`strict`](drafts.md#strict-mode). Check what the players received.
+	 * @fix [Await before or after the call](state-stores.md#promises). Check what the players received.
 	 */
 	promise_pending: "error",
 	/**
 	 * A function returned a rejected Promise, and what it had written to its draft was kept.
-	 * @fix Remove `async`, so that a throw changes nothing, or set [`strict`](drafts.md#strict-mode).
+	 * @fix Fix the error that the message quotes. Without `async`, a throw discards the draft.
 	 */
 	promise_rejected: "warning",
 	/**
@@ -370,7 +371,7 @@ const COMMITS = {
 	commit_abandoned: "warning",
 	/**
 	 * A purchase was not granted. Roblox [asks again](receipts.md#how-it-works) at the player's next join or purchase.
-	 * @fix If the product's function is missing, throws or yields, fix it.
+	 * @fix If the product's function is missing, throws or yields, fix it. Ignore this if it declined on purpose.
 	 */
 	purchase_deferred: "warning",
 } as const;

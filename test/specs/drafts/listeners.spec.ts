@@ -1,5 +1,5 @@
 import { same } from "../assertions";
-import { withScene } from "./scene";
+import { pay, withScene } from "./scene";
 
 export = () => {
 	for (const isLockless of [false, true]) {
@@ -31,6 +31,20 @@ export = () => {
 			});
 			for (const _ of $range(1, 2)) ann.increment("coins", 1);
 			same(ann.data.xp, 2, "the edits");
+		});
+	});
+
+	it("a listener's failed edit does not undo what later listeners do for the current event", () => {
+		withScene({}, (scene) => {
+			const { ann, bob, cat } = scene;
+			bob.onChanged.once(() => ann.edit(() => pay(ann, bob, 100)));
+			bob.onChangeOf(
+				({ xp }) => xp,
+				() => cat.increment("coins", 7),
+			);
+			bob.onChanged.connect(({ coins }) => coins > 100 && cat.increment("coins", 1000));
+			bob.increment("xp", 1);
+			scene.expectCoins("50, 50, 57");
 		});
 	});
 

@@ -1,4 +1,4 @@
-import { boundReceipts, editing, escrow, trade, transaction } from "../../../src";
+import { boundReceipts, editing, escrow, trade, transaction, TransactionContext } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { recordWith } from "../game";
@@ -148,6 +148,18 @@ export = () => {
 			scene.wait();
 			same(severities.join(), "error, error, error, error, error", "the severities");
 			for (const text of lobby.server.warnings) expectText(text, "promises.spec:");
+		});
+	});
+
+	it("a ctx.edit that yields in an async transaction fails it, and later edits are stored", () => {
+		withScene({}, (scene) => {
+			const { ann, bob, lobby } = scene;
+			const process = async (ctx: TransactionContext) => ctx.edit(ann, () => scene.wait());
+			thrownBy(() => transaction([ann], process as never), "ctx.edit yielded");
+			scene.wait();
+			bob.increment("coins", 500);
+			bob.save().unwrap();
+			same(lobby.coins("Player_8"), 550, "Bob's record");
 		});
 	});
 

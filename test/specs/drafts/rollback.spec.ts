@@ -118,6 +118,26 @@ export = () => {
 		});
 	});
 
+	it("a rollback restores an enclosing lockless draft, and reruns no earlier lockless edit", () => {
+		withScene({}, (scene) => {
+			const guild = scene.guild();
+			let runs = 0;
+			guild.edit((data) => [runs++, inFailingEdit(scene, () => (data.coins += 100))]);
+			inFailingEdit(scene, () => guild.increment("coins", 1));
+			same(`${guild.data!.coins} ${runs}`, "50 1", "the coins and the runs");
+		});
+	});
+
+	it("a release that an edit spawns keeps the edits of its handlers", () => {
+		withScene({ strict: true }, (scene) => {
+			const { ann, bob, lobby } = scene;
+			ann.onReleasing(() => pay(ann, bob, 5));
+			ann.edit(() => lobby.server.task.spawn(() => ann.release()));
+			scene.wait();
+			scene.expectCoins("45, 55, 50");
+		});
+	});
+
 	it("a lockless edit that waits behind a commit's edit is undone alone", () => {
 		withScene({}, (scene) => {
 			const guild = scene.guild();
@@ -219,6 +239,26 @@ export = () => {
 				thrownBy(() => ann.edit(() => [ann.increment("xp", 7), ann.save()]), "profile.save was called inside");
 				thrownBy(() => ann.edit((data) => [data.xp++, ann.save()]), "profile.save was called inside");
 				thrownBy(() => guild.edit((data) => [data.xp++, guild.save()]), "profile.save was called inside");
+			});
+		});
+
+		it("returns aborted in a spawned thread if the profile's change is rolled back", () => {
+			withScene({}, (scene) => {
+				const { ann, bob, cat, lobby } = scene;
+				const guild = scene.guild();
+				const results = new Array<string>();
+				const save = (profile: Pick<typeof ann, "save">) => {
+					const saved = profile.save();
+					results.push(saved.success ? "saved" : saved.error.type);
+				};
+				cat.increment("xp", 1);
+				inFailingEdit(scene, () => {
+					pay(ann, bob, 10);
+					guild.increment("coins", 1);
+					for (const each of [ann, bob, guild, cat]) lobby.server.task.spawn(save, each);
+				});
+				scene.wait();
+				same(results.join(), "aborted, aborted, aborted, saved", "the results");
 			});
 		});
 

@@ -68,17 +68,19 @@ export = () => {
 		});
 	});
 
-	it("the later steps of a pending Promise are cancelled", () => {
+	it("the later steps of a pending Promise are cancelled, unless other code waits for it", () => {
 		withScene(STRICT, (scene) => {
 			let resume = (): void => {};
 			const lookup = new Promise<void>((resolve) => (resume = resolve));
+			void lookup.then(() => scene.bob.increment("coins", 1));
+			thrownBy(() => EDITS.edit(scene, () => lookup), "promise_pending");
 			same(
 				scene.buy(() => lookup.then(() => scene.ann.increment("coins", 500))),
 				false,
 				"the grant",
 			);
 			resume();
-			scene.expectCoins("50, 50, 50");
+			scene.expectCoins("50, 51, 50");
 		});
 	});
 
@@ -114,6 +116,18 @@ export = () => {
 		});
 	});
 
+	it("a read of profile.data after ctx.set is stale", () => {
+		withScene(STRICT, ({ ann }) => {
+			const spend = (times: number) =>
+				transaction([ann], (ctx) => {
+					for (const _ of $range(1, times)) ctx.set(ann, { ...ann.data, coins: ann.data.coins - 10 });
+				});
+			thrownBy(() => spend(2), "stale_read");
+			spend(1).unwrap();
+			same(ann.data.coins, 40, "the coins");
+		});
+	});
+
 	it("a listener's read never throws", () => {
 		withScene(STRICT, (scene) => {
 			const { ann, bob, cat, lobby } = scene;
@@ -130,6 +144,7 @@ export = () => {
 		withScene({ ...STRICT, starter: { pets: [{ name: "cat" }] } }, (scene) => {
 			const { ann, bob } = scene;
 			ann.edit((data: Data & { music?: boolean }) => (data.music = false)).unwrap();
+			ann.edit((data: Data & { sound?: { isOn?: boolean } }) => ((data.sound ??= {}).isOn = false)).unwrap();
 			ann.edit(() => false).unwrap();
 			ann.edit((data) => ({ ...data, coins: 0 })).unwrap();
 			const oneSided: Change = (data) => {

@@ -43,6 +43,23 @@ export = () => {
 			});
 		});
 
+		it("gets the same items as profile.data showed after an earlier nested call", () => {
+			for (const addEgg of ADD_EGG) {
+				withScene({ starter }, ({ ann }) => {
+					ann.edit(() => {
+						addEgg(ann);
+						const egg = ann.data.pets[2];
+						ann.edit((data) => data.pets.shift());
+						pcall(() =>
+							ann.edit(() => [ann.edit((data) => (data.pets[1].name = "hen")), error("no luck")]),
+						);
+						ann.update((data) => ({ ...data, pets: data.pets.filter((pet) => pet !== egg) }));
+					}).unwrap();
+					same(petsOf(ann), "dragon", "the pets");
+				});
+			}
+		});
+
 		it("may write to buffers, remove fields, and return a table of the draft", () => {
 			const initial: { bytes: buffer; list: Array<number>; extra?: number } = {
 				bytes: buffer.create(1),
@@ -114,6 +131,16 @@ export = () => {
 					expectText(scene.lobby.server.warnings[0], '"Player_7"');
 				});
 			}
+		});
+
+		it("warns if an update without parameters reverts another nested call, but not its own change", () => {
+			withScene({}, (scene) => {
+				const store = (coins: number) => scene.ann.update(() => ({ ...defaults, coins }));
+				scene.ann.edit(() => [store(60), store(50)]);
+				scene.expectWarnings();
+				scene.ann.edit(() => [scene.ann.increment("coins", -10), store(50)]);
+				scene.expectWarnings("lost_write");
+			});
 		});
 
 		it("warns for a table inside the replaced one", () => {
