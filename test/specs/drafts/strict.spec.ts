@@ -72,7 +72,7 @@ export = () => {
 		withScene(STRICT, (scene) => {
 			let resume = (): void => {};
 			const lookup = new Promise<void>((resolve) => (resume = resolve));
-			void lookup.then(() => scene.bob.increment("coins", 1));
+			lookup.then(() => scene.bob.increment("coins", 1)).catch(error);
 			thrownBy(() => EDITS.edit(scene, () => lookup), "promise_pending");
 			same(
 				scene.buy(() => lookup.then(() => scene.ann.increment("coins", 500))),
