@@ -172,7 +172,7 @@ export = () => {
 	it("a connection has Destroy", () => {
 		play((lobby) => {
 			const connection = lobby.driver.onReady.connect(() => error("called"));
-			connection.Destroy!();
+			connection.Destroy();
 			same(connection.connected, false, "connected");
 			lobby.join();
 		});
