@@ -136,7 +136,7 @@ export = () => {
 			driver.transaction([ann], ([a]) => [withoutPets(a)]),
 		);
 		check("by a message", ERASED, ({ send }) => send(withoutPets));
-		check("by a product", ERASED, ({ buy }) => buy(withoutPets));
+		check("by a product", ERASED, ({ buy }) => buy((data) => withoutPets({ ...data, coins: data.coins + 1 })));
 		check("by a lockless edit that waits for its flush", ["erased data.coins"], ({ bank }) => {
 			const key = bank.lockless("G").unwrap();
 			key.edit((data) => (data.coins = undefined!));
