@@ -50,8 +50,9 @@ export function blocksOf(page: string, text: string, language: Language = "ts"):
 	return blocks;
 }
 
-/** The blocks of a page in one language. */
+/** The samples of a page in one language. The reference has none, because its blocks are signatures. */
 export function blocksIn(page: string, language: Language): ReadonlyArray<CodeBlock> {
+	if (page === "docs/reference.md") return [];
 	return blocksOf(page, readFileSync(fromRoot(page), "utf8"), language);
 }
 

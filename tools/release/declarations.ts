@@ -74,11 +74,21 @@ export function isOneThing(type: string): boolean {
 	return "({".includes(type[0]!);
 }
 
+/** Returns a parameter's written type. One that defaults to `this.field` has the type of that field. */
+export function writtenTypeOf(node: ts.ParameterDeclaration | ts.PropertyDeclaration): ts.TypeNode | undefined {
+	const owner = ts.findAncestor(node, ts.isClassDeclaration);
+	const fields = owner?.members.flatMap((member): ReadonlyArray<typeof node> =>
+		ts.isConstructorDeclaration(member) ? member.parameters : ts.isPropertyDeclaration(member) ? [member] : [],
+	);
+	return node.type ?? fields?.find(({ name }) => `this.${name.getText()}` === node.initializer?.getText())?.type;
+}
+
 /** The type of what has none written down, by its first value. */
 export function typeOfConstant(node: ts.ParameterDeclaration | ts.ClassElement | ts.TypeElement): string {
 	const made = "initializer" in node ? node.initializer : undefined;
 	const text = made?.getText() ?? "";
 	if (text === "true" || text === "false") return "boolean";
+	if (/^["`]/.test(text)) return "string";
 	if (/^([\d_.]+|[A-Z_]+(\.\w+)?)$/.test(text)) return "number";
 	throw new StepFailure(`"${node.getText()}" of ${node.getSourceFile().fileName} has no type of its own`);
 }

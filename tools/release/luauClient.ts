@@ -36,16 +36,16 @@ export function makeLuauClient(folder: string): void {
 	}
 	rmSync(join(folder, "client"), { recursive: true });
 	const { types, fields } = new LuauTypeWriter().write("client/index.ts");
-	const docOf = (name: string): string => fields.find((field) => field.name === name)!.doc;
+	const members = ["replica", "replicas", "fromStored"]
+		.map((name) => fields.find((field) => field.name === name)!)
+		.map(({ name, type, doc }) => `${doc}${name}: ${type},`);
 	const entry = `--!strict
 -- Baton for clients. Made from the TypeScript source: do not edit.
 
 ${types}
 
 type Baton = {
-${docOf("replica")}replica: (name: string) -> Replica<any>,
-${docOf("replicas")}replicas: (name: string) -> Replicas<any>,
-${docOf("fromStored")}fromStored: (stored: string) -> any,
+${members.join("\n")}
 }
 
 local baton: Baton = {

@@ -15,6 +15,7 @@ import {
 	optional,
 	isOneThing,
 	typeOfConstant,
+	writtenTypeOf,
 	indent,
 	docOf,
 	UNTYPED_PARAMETERS,
@@ -102,6 +103,8 @@ const SIGNATURES: Readonly<Record<string, string>> = {
 	toStored: "(value: RobloxValue | UDim | UDim2) -> string",
 	replicate: "<T>(driver: DataDriver<T>, pick: (data: T, player: any) -> any, options: ReplicateOptions?) -> ()",
 	fromStored: "(stored: string) -> any",
+	replica: "(name: string) -> Replica<any>",
+	replicas: "(name: string) -> Replicas<any>",
 	// Their definitions tell Luau no input and no answer. A game may name both in the type of its variable.
 	escrow: "<T, Shared>(players: EscrowPlayers<T>, shared: DataDriver<Shared>, name: string, definition: EscrowDefinition<T, Shared, any, any, any>) -> Escrow<T, any, any>",
 	stock: "<T>(players: EscrowPlayers<T>, name: string, definition: StockDefinition<T, any, any>) -> Stock<T, any>",
@@ -174,6 +177,16 @@ export class LuauTypeWriter {
 			this.written.set(name, this.typeOf(this.find(file, name), file));
 		}
 		return { types: inDependencyOrder(this.written).join("\n\n"), fields };
+	}
+
+	/** Returns the Luau type of a function, member or type expression, or the whole declaration of a named type. */
+	public translate(node: ts.NamedDeclaration | ts.TypeNode): string {
+		const file = node.getSourceFile();
+		if (ts.isTypeNode(node)) return this.type(node, file);
+		if (ts.isFunctionDeclaration(node)) return SIGNATURES[node.name!.text] ?? this.signature(node, file);
+		if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return this.typeOf(node, file);
+		if (ts.isMethodDeclaration(node) || ts.isMethodSignature(node)) return this.signature(node, file, "any");
+		return this.property(node as ts.PropertyDeclaration, file);
 	}
 
 	private open(path: string): ts.SourceFile {
@@ -283,9 +296,7 @@ export class LuauTypeWriter {
 			if (!ts.isConstructorDeclaration(member)) continue;
 			for (const parameter of member.parameters) {
 				if (!isPublic(parameter)) continue;
-				const type = this.type(parameter.type!, file);
-				const shown = parameter.questionToken !== undefined ? optional(type) : type;
-				fields.push(`${docOf(parameter)}${parameter.name.getText()}: ${shown},`);
+				fields.push(`${docOf(parameter)}${parameter.name.getText()}: ${this.property(parameter, file)},`);
 			}
 		}
 		return `{\n${indent(fields.join("\n"))}\n}`;
@@ -303,10 +314,20 @@ export class LuauTypeWriter {
 			return `${doc}${name}: ${member.questionToken !== undefined ? `(${signature})?` : signature},`;
 		}
 		if (ts.isPropertyDeclaration(member) || ts.isPropertySignature(member)) {
-			const type = member.type !== undefined ? this.type(member.type, file) : typeOfConstant(member);
-			return `${doc}${name}: ${member.questionToken !== undefined ? optional(type) : type},`;
+			return `${doc}${name}: ${this.property(member, file)},`;
 		}
 		throw new StepFailure(`cannot say "${member.getText()}" in Luau`);
+	}
+
+	private property(
+		node: ts.PropertyDeclaration | ts.PropertySignature | ts.ParameterDeclaration,
+		file: ts.SourceFile,
+	): string {
+		const made = node.type === undefined && "initializer" in node ? node.initializer : undefined;
+		if (made !== undefined && ts.isNewExpression(made))
+			return this.reference(made.expression.getText(), made.typeArguments, file, node);
+		const type = node.type !== undefined ? this.type(node.type, file) : typeOfConstant(node);
+		return node.questionToken !== undefined ? optional(type) : type;
 	}
 
 	private signature(node: ts.SignatureDeclaration, file: ts.SourceFile, self?: string): string {
@@ -335,8 +356,10 @@ export class LuauTypeWriter {
 	private parameters(parameters: ts.NodeArray<ts.ParameterDeclaration>, file: ts.SourceFile): string {
 		return parameters
 			.map((parameter) => {
-				const type = parameter.type !== undefined ? this.type(parameter.type, file) : typeOfConstant(parameter);
-				if (parameter.dotDotDotToken !== undefined) return type.endsWith("...") ? type : `...${type}`;
+				const written = writtenTypeOf(parameter);
+				const type = written !== undefined ? this.type(written, file) : typeOfConstant(parameter);
+				if (parameter.dotDotDotToken !== undefined)
+					return type.endsWith("...") ? type : `...${type.replace(/^{ (.*) }$/, "$1")}`;
 				const isOptional = parameter.questionToken !== undefined || parameter.initializer !== undefined;
 				// For an optional parameter, the old checker refuses a mixed list such as `{ "pets", 1 }`.
 				if (isOptional && type === "EditPath") return `...${type}`;

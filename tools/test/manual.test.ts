@@ -8,8 +8,9 @@ import { withCodeGroups } from "../../docs/.vitepress/codeGroups.mts";
 import { writeLlmsText } from "../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../docs/apiIndex.ts";
-import { pages } from "../docs/blocks.ts";
+import { blocksIn, pages } from "../docs/blocks.ts";
 import { generateReferencePage } from "../docs/reference.ts";
+import { EXAMPLES } from "../docs/referenceEntries.ts";
 import { fromRoot } from "../lib/root.ts";
 
 const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
@@ -111,6 +112,35 @@ void test("the reference is up to date, and has every call of the kit", () => {
 			[],
 		);
 	}
+});
+
+void test("every entry of the reference starts with its TypeScript and Luau signatures", () => {
+	const entries = generateReferencePage().split(/^### /m).slice(1);
+	const field = /^.*\n\nTypeScript: `[^`]+`(, optional)? · Luau: `[^`]+`\n/;
+	const blocks = /^.*\n\n\*\*TypeScript\*\*\n\n```ts\n[^`]+```\n\n\*\*Luau\*\*\n\n```luau\n[^`]+```\n/;
+	assert.deepEqual(
+		entries.filter((entry) => !field.test(entry) && !blocks.test(entry)),
+		[],
+	);
+	for (const [name, text] of [
+		["driver.profileOf(player)", "driver.profileOf(player: Player): Profile<T> | undefined"],
+		["driver.profileOf(player)", "driver:profileOf(player: Player): Profile<T>?"],
+		["profile.onChanged", "profile.onChanged:Connect(function(data: T, previous: T) end)"],
+		["client.fire(remote, ...args)", "client:fire(remote: string, ...any)"],
+		["secretHeader", "TypeScript: `SecretHeader`, optional · Luau: `SecretHeader?`"],
+	] as const) {
+		assert.ok(entries.find((entry) => entry.startsWith(`\`${name}\``))?.includes(text), text);
+	}
+});
+
+void test("every example that the reference links to uses its call", () => {
+	const reference = generateReferencePage();
+	const wrong = Object.entries(EXAMPLES).filter(([name, address]) => {
+		const samples = (["ts", "luau"] as const).flatMap((each) => blocksIn(`docs/${address.split("#")[0]!}`, each));
+		const use = new RegExp(`\\b${name.split(".").at(-1)!}[(<.:]`);
+		return !new RegExp(`### \`${name}[(\`]`).test(reference) || !samples.some(({ code }) => use.test(code));
+	});
+	assert.deepEqual(wrong, []);
 });
 
 void test("no page has syntax that GitHub shows literally, and the site makes tabs of every labelled block", () => {
