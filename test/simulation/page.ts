@@ -71,6 +71,8 @@ export class Page {
 	/** The same by the store's time, in milliseconds. */
 	private heldTime = 0;
 	private fence?: Fence;
+	/** The id of the last `Pending` that the replay of a redo record has written. */
+	private replayId?: string;
 	private writer?: string;
 	/** By token: who has replaced the stamp of its release. */
 	private readonly restampers = new Map<string, string | undefined>();
@@ -137,9 +139,11 @@ export class Page {
 		if (stamp !== undefined && stamp !== after.Meta.ReleasedToken) this.restampers.set(stamp, version.writer);
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
-		// A message of the holder's server does not undo what a redo record's executor has prepared.
+		// The old holder may write a message or clear its fenced lock. Neither undoes the prepare of a replay.
 		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
-		if (!staysFenced || this.taken === undefined)
+		const staysPrepared = after.Pending !== undefined && after.Pending.Id === this.replayId;
+		if (after.Lock?.Seq === FENCED_SEQ) this.replayId = after.Pending?.Id;
+		if (!(staysFenced || staysPrepared) || this.taken === undefined)
 			this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
 		this.note(after, version);
 		const was = before?.Meta.Turn ?? 0;

@@ -1,3 +1,6 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { FENCED_SEQ } from "../../../src/record/shape";
+import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { breaks, Desk, JOURNAL, KEY, OTHER } from "./desk";
 import { WALLETS } from "../../simulation/book";
 import { judgeHands } from "../../simulation/hands";
@@ -216,6 +219,28 @@ export = () => {
 			breaks("deposit 2 of session 2 was written by session 1", withDeposit, (desk) => {
 				desk.deposit(2);
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { deposits: [1, 2] }));
+			});
+		});
+
+		it("a deposit that another server commits, unless it is in the redo record that this server has prepared", () => {
+			const prepare = (Seq: number) => (desk: Desk) => {
+				opened(desk);
+				const Data = { ...NEW_WALLET, deposits: [desk.deposit(1)] };
+				const Pending = { Id: "redo", Data, Migrations: [], JobId: desk.s2.jobId };
+				desk.world.wait(300);
+				desk.write(
+					{ ...desk.record(desk.lock("a", { Seq })), Pending },
+					Seq === FENCED_SEQ ? desk.s2 : desk.s1,
+				);
+				desk.write({ ...desk.record(undefined, {}, { ReleasedToken: "a" }), Pending });
+			};
+			const commit = (desk: Desk) => desk.world.store(MARKER_STORE).set("redo", "committed", { writer: "S2" });
+			breaks("deposit 1 of S1 was written by S2", prepare(2), commit);
+			simulate({ seed: 1 }, (world) => {
+				const desk = new Desk(world);
+				prepare(FENCED_SEQ)(desk);
+				commit(desk);
+				expect(desk.said()).to.equal("");
 			});
 		});
 
