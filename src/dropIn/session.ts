@@ -163,6 +163,8 @@ export class Session implements Scanned {
 	public begin(host: SessionHost): void {
 		const { profile } = this.core;
 		this.host = host;
+		// Once the session has ended, the game may clear the tables, so a difference is no longer a change.
+		this.core.session.hasUnscannedChanges = () => this.isActive() && this.late.exist();
 		this.connections = [
 			profile.onReleaseRequested.connect(() => this.finish("External")),
 			profile.onReleased.connect(() => this.close()),

@@ -26,6 +26,8 @@ export interface Session<T extends object> {
 	readonly lock: SessionLock;
 	readonly inbox: SessionInbox<T>;
 	readonly writes: SessionWrites;
+	/** Set by the drop-in. Returns true if the game has changed its tables since the last scan. Must not throw. */
+	hasUnscannedChanges?: () => boolean;
 	/**
 	 * Starts the writes that a load may leave to do: correcting the lock's `Presence` flag, and saving large migrated
 	 * data. `idleSeconds` is the time between the record's previous write and the load.

@@ -1,5 +1,5 @@
 import { DeepReadonly } from "../data/deepReadonly";
-import { BatonError } from "../errors";
+import { BatonError, LostChanges } from "../errors";
 import { Lost } from "../record/write";
 import { err, ok, Result } from "../result";
 import { roomFor } from "../tails/budget";
@@ -40,6 +40,7 @@ export class SessionCore<T extends object>
 {
 	public state: SessionState = OPEN;
 	public saveFrom?: number;
+	public hasUnscannedChanges?: () => boolean;
 	public readonly key: string;
 	public readonly name: ProfileName;
 	public readonly live: LiveData<DeepReadonly<T>>;
@@ -215,17 +216,16 @@ export class SessionCore<T extends object>
 		// A read and a write in flight may both detect the loss.
 		if (this.state.kind === "lost") return this.state.why;
 		const isTakenBack = this.state.kind === "returning" && this.state.by === "reacquire";
-		const changes = isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
-		const unstable = this.redo.mayBeReplayed() ? "unsure" : "lost";
-		const problem = lostLock(
-			this.name,
-			why,
-			holder,
-			this.live.hasUnstableEdits() ? unstable : changes,
-			isTakenBack,
-		);
+		const problem = lostLock(this.name, why, holder, this.lostChanges(isTakenBack), isTakenBack);
 		this.end({ kind: "lost", why: problem, reason: why });
 		return problem;
+	}
+
+	/** Returns what became of the session's latest changes, now that its lock is lost. */
+	private lostChanges(isTakenBack: boolean): LostChanges {
+		if (this.hasUnscannedChanges?.() === true) return "lost";
+		if (this.live.hasUnstableEdits()) return this.redo.mayBeReplayed() ? "unsure" : "lost";
+		return isTakenBack ? "stored" : this.writes.unsaved.changesIn(this.writes.partOf(this.live.stable));
 	}
 
 	/**
@@ -273,7 +273,9 @@ export class SessionCore<T extends object>
 		this.turnTo(event);
 		// Warn if the session ends with changes that neither the record nor the lock's next holder is known to get. The
 		// player may be gone by now, and an earlier `save_failing` warning may have said that nothing is lost.
-		const mayLose = this.writes.hasChanges() && this.writes.handedOn !== this.live.latest;
+		const mayLose =
+			(this.writes.hasChanges() && this.writes.handedOn !== this.live.latest) ||
+			this.hasUnscannedChanges?.() === true;
 		const loss = mayLose ? endedUnsaved(this.name, this.state) : undefined;
 		if (loss !== undefined) logWarning(this.context.store.platform, "session_lost", loss, this.name);
 		this.writes.tail.leave();

@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { Scanner } from "../../../src/dropIn/scanner";
 import { StoreProfile } from "../../../src/dropIn/storeTypes";
 import { DataDriver } from "../../../src/driver/dataDriver";
-import { must, same } from "../assertions";
+import { holds, must, same } from "../assertions";
 import { Lobby } from "./lobby";
 import { canonical, Data, template } from "./programs";
 
@@ -45,6 +45,22 @@ export = () => {
 			world.wait(40);
 			same(canonical(lobby.start().Data), canonical(template()), "the data");
 		}));
+
+	it("a session that loses its lock warns of changes that no scan has seen, and only of those", () => {
+		for (const coins of [7, 0]) {
+			play((lobby, world) => {
+				lobby.server.run(() => lobby.library.SetConstant("SCAN_BETWEEN_SAVES", 0));
+				lobby.server.run(() => lobby.library.SetConstant("AUTO_SAVE_PERIOD", 3000));
+				const profile = lobby.start();
+				profile.Data.coins += coins;
+				world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+				new Lobby(world).start("a", { Steal: true });
+				world.waitUntil(() => !profile.IsActive(), 600);
+				const warnings = lobby.server.warnings.filter((text) => holds(text, "[session_lost]"));
+				same(warnings.size(), coins > 0 ? 1 : 0, `the warnings for ${coins} coins`);
+			});
+		}
+	});
 
 	it("a load whose write hangs takes 20 s longer", () =>
 		play((lobby, world) => {
