@@ -54,6 +54,11 @@ export class TailLink {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
+	/** Like {@link hasLoggedRedoPart}, but also true while an unacknowledged write of the log may have that part. */
+	public mayHaveRedoPart(): boolean {
+		return this.hasLoggedRedoPart() || this.joined?.tails.isInDoubt() === true;
+	}
+
 	/**
 	 * Call this before a save, which must not store newer data than the log has. Yields while a generation of the log
 	 * is unacknowledged. With `needsNew`, also waits until the session's changes are logged, unless no other profile

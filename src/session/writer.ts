@@ -26,6 +26,9 @@ import { dueWrite, hasEnded, SessionEvent, SessionState, WriteKind } from "./sta
 import { TailLink } from "./tailLink";
 import { Unsaved } from "./unsaved";
 
+/** Seconds between the checks of a release that waits for a redo record to be replaced. */
+const REDO_POLL_SECONDS = 0.05;
+
 /** The write operations that a driver may request of a session. Methods yield only if they say so. */
 export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
@@ -64,7 +67,7 @@ export interface WriterHost<T extends object> {
 		readonly userIds?: ReadonlyArray<number>;
 		readonly onSaved: Signal<[]>;
 	};
-	readonly redo: Pick<RedoParticipant, "issue">;
+	readonly redo: Pick<RedoParticipant, "issue" | "isStillNeeded">;
 	readonly inbox: { receive(inbox: ReadonlyArray<StoredMessage> | undefined): void };
 	dispatch(event: SessionEvent): void;
 	/** Applies an event that ends the session, such as a lost lock, and notifies the driver. */
@@ -349,6 +352,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	private writeAhead(isAwaited: boolean): DataPart {
 		const { sequence, unsaved } = this;
 		backlogOf(this.host.context.store.platform).awaitEditor();
+		this.awaitRedoReplaced();
 		const needsNew = isAwaited || unsaved.confirmed === undefined || sequence.isStored(unsaved.confirmed.data);
 		// Skip the wait if an earlier write has already sent this data, unless the log holds the session's part of a
 		// redo record. A release would invalidate that whole redo record, possibly before the log has the other
@@ -358,6 +362,21 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		const older = allowed === "confirmed" ? unsaved.confirmed : undefined;
 		unsaved.supersede();
 		return older ?? this.partOf(this.live.stable);
+	}
+
+	/**
+	 * Yields while a write with the session's data would invalidate a redo record that other sessions of this closing
+	 * server depend on: until their commits end, or the log has a generation without this session's part (rule E21).
+	 */
+	private awaitRedoReplaced(): void {
+		const { host, tail } = this;
+		const mustWait = (): boolean => host.redo.isStillNeeded() && tail.mayHaveRedoPart();
+		if (!mustWait()) return;
+		// The session's commit has just been stored, so a failing log may work again.
+		tail.retryAfterOutage();
+		tail.startWritingAhead();
+		do host.context.store.platform.task.wait(REDO_POLL_SECONDS);
+		while (mustWait());
 	}
 
 	private onStored(part: DataPart | undefined, written: StoredRecord | undefined): void {

@@ -263,6 +263,11 @@ export class Tails {
 		this.coverage.report("trade", detail);
 	}
 
+	/** Returns true if a generation was sent after the last acknowledged one, and may be stored. Does not yield. */
+	public isInDoubt(): boolean {
+		return this.writer.isInDoubt;
+	}
+
 	/** Returns true if the last write of the primary log failed. Does not yield. */
 	public isFailing(): boolean {
 		const { primary } = this.writer;

@@ -149,6 +149,12 @@ export const redoRecords: ReadonlyArray<RuleMutant> = [
 			),
 	},
 	{
+		name: "a closing server releases a lock that another commit's redo record needs",
+		rules: ["E21"],
+		scriptedOnly: "it needs two late commits, a failing log and an outage that ends late in a shutdown",
+		breaks: (load) => replace(participants(load), "isStillNeeded", () => () => false),
+	},
+	{
 		name: "the prepare of a redo record drops a pointer without its journal",
 		rules: ["E22"],
 		breaks: seesRecord((record, { platform }) =>

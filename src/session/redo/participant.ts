@@ -51,6 +51,8 @@ export class RedoParticipant {
 	private state: RedoState = IDLE;
 	/** The session's registration with the server's `RedoTracker`, while it is in a commit. */
 	private member?: RedoMember & { readonly commit: Commit };
+	/** True once a shutdown has left the session's data to the redo record. */
+	private isLeftOver = false;
 	private readonly tracker: RedoTracker;
 
 	public constructor(
@@ -114,6 +116,21 @@ export class RedoParticipant {
 		if (!commit.isUndone) tracker.addIssuedOutcome(commit);
 		const ranges = sequence.rangesUpTo(lastSeq);
 		return { data: latest, bases: [before, outcome], ranges, size: plan.size, ids: commit.idsOf(host.live) };
+	}
+
+	/** Like {@link issue}, for a shutdown that stops waiting for the session's commit. */
+	public issueAtShutdown(): RedoPart | undefined {
+		const part = this.issue();
+		this.isLeftOver = part !== undefined;
+		return part;
+	}
+
+	/**
+	 * Returns true if a shutdown has left this session to a redo record that a late commit still depends on. Releasing
+	 * the lock would invalidate that record for all its sessions (rule E21).
+	 */
+	public isStillNeeded(): boolean {
+		return this.isLeftOver && this.tracker.hasLateCommit();
 	}
 
 	/**

@@ -57,6 +57,10 @@ export class RedoTracker {
 		for (const { commit, touchTail } of this.members) if (commit.stage === "late") touchTail();
 	}
 
+	public hasLateCommit(): boolean {
+		return this.members.some((member) => member.commit.stage === "late");
+	}
+
 	/** Plans the redo record for all late commits. If one is possible, notifies the sessions of `commit`. */
 	public planFor(commit: RedoCommit): RedoPlan {
 		const late = this.members.filter((member) => member.commit.stage === "late");

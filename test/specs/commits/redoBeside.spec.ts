@@ -1,9 +1,10 @@
 import { DataDriver, editing, escrow, httpBackend, receipts, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { TAILS_NAME } from "../../../src/tails/generation";
 import { simulate } from "../../../kit/cloud/simulate";
 import { hasWarned } from "../../simulation/judge/warnings";
-import { must, same } from "../assertions";
+import { holds, must, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Lobby } from "../dropIn/lobby";
 import { AFTER, loaded, play } from "../dropIn/market";
@@ -193,6 +194,48 @@ export = () => {
 			expect(state(other)).to.equal(WHOLE);
 			must(world.now() - since < 30, `they wait ${world.now() - since} s`);
 		});
+	});
+
+	/** Bob gives his new pet to Cat while each is in a stuck commit. Cat's ends late in a shutdown, with the log down. */
+	function closeWithTwoCommits(shop: PetShop, isTradeStuck: boolean): void {
+		const cat = shop.of(CAT);
+		const outages = [CAT, BOB].map((user) => shop.outage({ key: keyOf(user) }));
+		shop.start(() => transaction([cat], (ctx) => ctx.edit(cat, (data) => (data.coins += 5))));
+		shop.begin("trade");
+		shop.give(BOB, CAT);
+		shop.pay(BOB);
+		shop.world.wait(12);
+		for (const service of ["DataStore", "MemoryStore"] as const) shop.outage({ service, store: TAILS_NAME });
+		shop.pay(CAT);
+		shop.start(() => {
+			while (!shop.server.warnings.some((text) => holds(text, "[commit_left_over]"))) shop.server.task.wait(0.1);
+			outages[0].remove();
+			if (!isTradeStuck) outages[1].remove();
+		});
+		shop.desert();
+	}
+
+	it("rule E21: a commit that ends in a shutdown keeps its locks while another needs their redo record", () => {
+		playPets(
+			(shop, other) => {
+				closeWithTwoCommits(shop, true);
+				const stored = (shop.record(keyOf(CAT))!.Data as Pets).coins;
+				expect(state(other)).to.equal(WHOLE);
+				same(stored, 5, "the coins that Cat's commit has stored");
+			},
+			{ profile: "near" },
+		);
+	});
+
+	it("rule E21: the locks of a redo record are released once all its commits have ended", () => {
+		playPets(
+			(shop, other) => {
+				closeWithTwoCommits(shop, false);
+				for (const user of [ANN, BOB, CAT]) same(shop.record(keyOf(user))!.Lock, undefined, `lock ${user}`);
+				expect(`${state(other)} ${other.of(CAT).data.coins}`).to.equal(`${WHOLE} 6`);
+			},
+			{ profile: "near" },
+		);
 	});
 
 	it("rule E15: a redo record has the guests of a purchase, also those of a drop-in", () => {
