@@ -90,6 +90,7 @@ const INTERNALS = [
 		text: "Internals",
 		items: [
 			{ text: "Overview and terms", link: "/internals/" },
+			{ text: "The specification", link: "/internals/specification" },
 			{ text: "Architecture", link: "/internals/architecture" },
 			{ text: "Protocol rules", link: "/internals/protocol" },
 			{ text: "Session locks", link: "/internals/session-locks" },
@@ -112,6 +113,9 @@ const INTERNALS = [
 
 /** Where the site is hosted. GitHub Pages serves a project below `/<repository>/`. */
 const url = (process.env.BATON_SITE_URL ?? "").replace(/\/?$/, "/");
+
+/** GitHub Actions names the repository that it builds. A local build has no address to link to. */
+const { GITHUB_SERVER_URL: host, GITHUB_REPOSITORY: repository } = process.env;
 
 export default defineConfig({
 	title: "Baton",
@@ -146,6 +150,7 @@ export default defineConfig({
 		nav: [
 			{ text: "Guide", link: "/getting-started" },
 			{ text: "API", link: "/api/" },
+			...(host && repository ? [{ text: "Repository", link: `${host}/${repository}` }] : []),
 		],
 		sidebar: { "/internals/": INTERNALS, "/": MANUAL },
 	},

@@ -68,6 +68,16 @@ void test("the sidebar begins with the six pages to ship, and has every page", (
 	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md", "docs/live-check.md"]);
 });
 
+void test("the specs that the specification's page lists exist", () => {
+	const listed = read("docs/internals/specification.md")
+		.split("## Specs")[1]!
+		.match(/(?<=`)\w+\/[\w-]+(?=`)/g)!;
+	assert.deepEqual(
+		listed.filter((path) => !exists(`test/specs/${path}.spec.ts`)),
+		[],
+	);
+});
+
 void test("the manual stays short", () => {
 	const generated = ["docs/reference.md", "docs/warnings.md"];
 	const parts: Array<[name: string, pages: ReadonlyArray<string>, maxWords: number]> = [
