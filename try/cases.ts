@@ -18,6 +18,8 @@ export interface ShownCase {
 }
 
 const ONE_INSTANT = "Everyone recovered to the same moment. Nothing was duplicated or lost.";
+const SMALL_CHANGES =
+	"The player is in. Only about 1 KB of changes per player survives: with more, all progress since the outage began is lost.";
 
 const interrupted = ["its note", "A's first save", "B's first save", "the decision", "A's last save", "B's last save"];
 
@@ -46,6 +48,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "crash-in-outage",
 				name: "Crash: during a DataStore outage",
 				danger: "DataStores have been down for a while, and now S1 is about to crash.",
+				verdict: SMALL_CHANGES,
 				lead: 7,
 				speed: 4,
 				isCompared: true,
@@ -84,6 +87,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 				id: "close-in-outage",
 				name: "Shutdown: during a DataStore outage",
 				danger: "S1 is about to shut down while DataStores are down.",
+				verdict: SMALL_CHANGES,
 				lead: 35,
 				speed: 4,
 				isCompared: true,

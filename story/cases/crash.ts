@@ -166,7 +166,7 @@ export const crashRows: ReadonlyArray<HostCase> = [
 	},
 	{
 		id: "close-in-outage",
-		title: "The server shuts down during a DataStore outage: the player loses nothing",
+		title: "The server shuts down during a DataStore outage: changes under 1 KB per player survive",
 		promised: { ...BACK, maxLostSeconds: 0.1 },
 		body: closeInOutage,
 	},

@@ -91,6 +91,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
+	sharedRecords: {
+		page: "docs/moving-over.md",
+		has: /StartSessionAsync[^]*shareWith/,
+		exports: ["playerData"],
+		hasNoScene: true,
+	},
+	ownMigrations: { page: "docs/moving-over.md", has: /shareWith[^]*fill/, exports: ["playerData"], hasNoScene: true },
 	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
 	lyra: { page: IMPORTING, has: /txPatch/, exports: ["playerData", "steps"], hasNoScene: true, only: "luau" },
 	reflex: { page: STORES, has: /rbxts\/reflex/, exports: ["playerData", "store"], hasNoScene: true, only: "ts" },
@@ -113,7 +120,7 @@ const CHANGES_DATA =
 	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
 
 /** Imports and state stores can lose data without any such call. */
-const COPIES_DATA = /fromLapis\(|txPatch|saves = atom/;
+const COPIES_DATA = /fromLapis\(|shareWith|txPatch|saves = atom/;
 
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;

@@ -27,9 +27,9 @@ export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
 	},
 	{
 		id: "close-in-outage",
-		event: "A server shuts down during a DataStore outage.",
+		event: "A server shuts down during a DataStore outage, with under 1 KB of changes per player.",
 		ending: ({ lostSeconds }) =>
-			`The player joins another server, and has lost ${seconds(lostSeconds)} of progress.`,
+			`The player has lost ${seconds(lostSeconds)} of progress. With more, all progress since the outage began is lost.`,
 	},
 	{
 		id: "trade-interrupted-5",

@@ -41,6 +41,16 @@ function savedByLapis(defaultData: object, version: number, staysLocked = false)
 	return cloud;
 }
 
+/** Returns a cloud with a record for user 1 in ProfileStore's format, under the key that its tutorial uses. */
+function savedByProfileStore(data: object): Cloud {
+	const cloud = new Cloud();
+	const MetaData = { ProfileCreateTime: 1, SessionLoadCount: 1, LastUpdate: 1, MetaTags: {} };
+	cloud
+		.store("PlayerStore")
+		.set("1", { Data: data, MetaData, GlobalUpdates: [0, []], UserIds: [1], RobloxMetaData: {} });
+	return cloud;
+}
+
 /** Returns a cloud with a record for user 1 in the format of Lyra 0.6. */
 function savedByLyra(file: object, appliedMigrations: Array<string> = []): Cloud {
 	const cloud = new Cloud();
@@ -64,6 +74,21 @@ const PATCHES: Array<[title: string, before: object, after: object, first?: Chan
 
 export = () => {
 	for (const language of ["ts", "luau"]) {
+		describe(`ProfileStore (${language})`, () => {
+			const load = (cloud: Cloud, name: string) => start(cloud, `${language}/${name}`).load();
+
+			it("finds an existing player's data", () => {
+				expect(load(savedByProfileStore({ coins: 500 }), "sharedRecords")).to.equal(textOf({ coins: 500 }));
+			});
+
+			it("upgrades an existing player once with the game's own migration, and a new player never", () => {
+				const upgraded = textOf({ version: 2, coins: 5000 });
+				expect(load(savedByProfileStore({ coins: 500 }), "ownMigrations")).to.equal(upgraded);
+				expect(load(savedByProfileStore({ version: 2, coins: 5000 }), "ownMigrations")).to.equal(upgraded);
+				expect(load(new Cloud(), "ownMigrations")).to.equal(textOf({ version: 2, coins: 0 }));
+			});
+		});
+
 		describe(`Lapis (${language})`, () => {
 			const name = `${language}/lapis`;
 
