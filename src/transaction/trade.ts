@@ -46,6 +46,15 @@ export interface TradeOptions {
 export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepReadonly<T> | T] | false;
 
 /**
+ * A trade's function. The compiler prints this name if a function changes its data in place without `editing`.
+ * @inline
+ */
+type ReturnNewDataOrWrapInEditing<T extends object> = (
+	dataA: DeepReadonly<T>,
+	dataB: DeepReadonly<T>,
+) => TradeChange<T>;
+
+/**
  * Changes two players' data atomically: both get what `mutate` returns, or neither changes, even if the server crashes.
  * Both profiles must be open on this server and belong to the same driver.
  *
@@ -66,7 +75,7 @@ export type TradeChange<T extends object> = readonly [DeepReadonly<T> | T, DeepR
 export function trade<T extends object>(
 	profileA: Profile<T>,
 	profileB: Profile<T>,
-	mutate: (dataA: DeepReadonly<T>, dataB: DeepReadonly<T>) => TradeChange<T>,
+	mutate: ReturnNewDataOrWrapInEditing<T>,
 	options: TradeOptions = {},
 ): Result<TransactionOutcome> {
 	const [a, b] = [asOpen(profileA, "first"), asOpen(profileB, "second")];

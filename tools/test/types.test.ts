@@ -258,3 +258,15 @@ test("Baton's connections have Destroy, and a game's own need none", () => {
 	`;
 	assert.deepEqual(problemsOf([withProfile(code)]), [[]]);
 });
+
+test("a trade that changes its data without editing gets an error that names the fix", () => {
+	const statements = [
+		"trade(profile, profile, (giver, taker) => { giver.coins -= 1; taker.coins += 1; });",
+		"trade(profile, profile, (giver: Data) => { giver.coins -= 1; return true; });",
+	];
+	const sources = statements.map((statement) => withProfile(`import { trade } from "./index"; ${statement}`));
+	for (const problems of problemsOf(sources)) {
+		assert.match(problems.join("\n"), /ReturnNewDataOrWrapInEditing/);
+		assert.doesNotMatch(problems.join("\n"), /Api01|overload/);
+	}
+});
