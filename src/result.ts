@@ -1,4 +1,5 @@
 import { BatonError } from "./errors";
+import { checkColon } from "./util/callStyle";
 
 /** The result of a call that succeeded. */
 export interface Ok<T> {
@@ -23,11 +24,9 @@ export interface Err {
  */
 export type Result<T> = Ok<T> | Err;
 
-function valueOf<T>(this: Ok<T>): T {
-	return this.value;
-}
-
-function raise(this: Err): never {
+function unwrap<T>(this: Result<T>): T {
+	checkColon(this);
+	if (this.success) return this.value;
 	// Print the message, because Roblox shows no text for a thrown table. It is not a warning, since the caller may
 	// catch it.
 	print(this.error.message);
@@ -37,10 +36,10 @@ function raise(this: Err): never {
 /** Creates a successful result, for a custom backend. Does not yield. */
 export function ok<T>(value: T): Ok<T> {
 	// Use a plain table: a class instance takes three times as long to create, and each call creates several results.
-	return { success: true, value, unwrap: valueOf };
+	return { success: true, value, unwrap };
 }
 
 /** Creates a failed result, for a custom backend. Does not yield. */
 export function err(cause: BatonError): Err {
-	return { success: false, error: cause, unwrap: raise };
+	return { success: false, error: cause, unwrap: unwrap<never> };
 }

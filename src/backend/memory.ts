@@ -1,4 +1,5 @@
 import { Result, err, ok } from "../result";
+import { checkDot } from "../util/callStyle";
 import { perPlatform } from "../util/perPlatform";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "./backend";
 import { BackendContext, BackendFactory } from "./factory";
@@ -70,5 +71,6 @@ const recordsOfServer = perPlatform(() => new MemoryRecords());
  * records. To share records between emulated servers, pass each the same `shared`. Does not yield.
  */
 export function memoryBackend(shared?: MemoryRecords): BackendFactory {
+	checkDot(shared, "Baton.memoryBackend");
 	return (context) => new MemoryBackend(context, shared ?? recordsOfServer(context.platform));
 }

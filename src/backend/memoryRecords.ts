@@ -1,3 +1,4 @@
+import { checkColon } from "../util/callStyle";
 import { ReadRecord, RecordVersion } from "./backend";
 
 /** How many versions of one key are kept. */
@@ -67,11 +68,13 @@ export class MemoryRecords {
 
 	/** Returns a copy of the record `id`. */
 	public get(id: string): ReadRecord | undefined {
+		checkColon(this, MemoryRecords);
 		return this.keys.get(id)?.get();
 	}
 
 	/** Returns the ids of all records that start with `beginning`. */
 	public ids(beginning: string): Array<string> {
+		checkColon(this, MemoryRecords);
 		const found = new Array<string>();
 		for (const [id, kept] of this.keys) {
 			if (id.sub(1, beginning.size()) === beginning && kept.get() !== undefined) found.push(id);
@@ -81,6 +84,7 @@ export class MemoryRecords {
 
 	/** Stores a copy of `record`, or deletes the record if it is undefined. `now` is in Unix seconds. */
 	public put(id: string, record: ReadRecord | undefined, now: number): void {
+		checkColon(this, MemoryRecords);
 		let kept = this.keys.get(id);
 		if (kept === undefined) {
 			kept = new KeptKey();
@@ -91,11 +95,13 @@ export class MemoryRecords {
 
 	/** Returns a copy of the record as it was at `time`, in Unix seconds. */
 	public at(id: string, time: number): ReadRecord | undefined {
+		checkColon(this, MemoryRecords);
 		return this.keys.get(id)?.at(time);
 	}
 
 	/** Returns the record's versions, newest first. */
 	public list(id: string, limit: number): Array<RecordVersion> {
+		checkColon(this, MemoryRecords);
 		return this.keys.get(id)?.list(limit) ?? [];
 	}
 }

@@ -1,5 +1,6 @@
 import { Patch } from "../data/patchFormat";
 import { TaskLibrary } from "../platform/platform";
+import { checkColon } from "../util/callStyle";
 import { Receiver, Replica } from "./receiver";
 
 /** Every player's view, from a `replicate` call with `to: "everybody"`. */
@@ -27,6 +28,7 @@ export class Gallery<T extends object> implements Replicas<T> {
 	}
 
 	public of(player: Player): Receiver<T> {
+		checkColon(this, Gallery);
 		// The emulated cloud's players are tables.
 		const isPlayer = typeIs(player, "Instance") ? player.IsA("Player") : typeIs(player, "table");
 		if (!isPlayer) error(`Baton: replicas:of needs a Player, not ${typeOf(player)}`, 2);

@@ -2,6 +2,7 @@ import { patched } from "../data/applyPatch";
 import { List, Patch } from "../data/patchFormat";
 import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
+import { checkColon } from "../util/callStyle";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
 
@@ -77,10 +78,12 @@ export class Receiver<T extends object> implements Replica<T> {
 	}
 
 	public get(): DeepReadonly<T> | undefined {
+		checkColon(this, Receiver);
 		return this.data;
 	}
 
 	public observe(handler: (data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined) => void): () => void {
+		checkColon(this, Receiver);
 		if (!typeIs(handler, "function")) error("Baton: replica.observe needs a function that gets the data", 2);
 		const connection = this.changed.connect(handler);
 		if (this.data !== undefined) this.tasks.spawn(handler, this.data, undefined);
@@ -91,6 +94,7 @@ export class Receiver<T extends object> implements Replica<T> {
 		pick: (data: DeepReadonly<T>) => V,
 		handler: (now: V, before: V | undefined) => void,
 	): () => void {
+		checkColon(this, Receiver);
 		if (!typeIs(pick, "function") || !typeIs(handler, "function"))
 			error("Baton: replica.observeOf takes two functions: which part of the data, and what to do", 2);
 		return this.observe((data, previous) => {

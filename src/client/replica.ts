@@ -1,6 +1,7 @@
 import { clientPlayers, clientTasks, isForEverybody, waitForRemote } from "../platform/instances";
 import { ownedTasks } from "../platform/ownedTasks";
 import { TaskLibrary } from "../platform/platform";
+import { checkDot } from "../util/callStyle";
 import { Gallery, Replicas } from "./gallery";
 import { Receiver, Replica } from "./receiver";
 
@@ -14,6 +15,7 @@ const galleries = new Map<string, object>();
  * option of `replicate`. All scripts on a client share the same replica. Does not yield.
  */
 export function replica<T extends object>(name: string): Replica<T> {
+	checkDot(name, "BatonClient.replica");
 	if (!typeIs(name, "string")) error('Baton: replica needs the name of the driver, such as "PlayerData"', 2);
 	const known = receivers.get(name);
 	if (known !== undefined) return known as Replica<T>;
@@ -32,6 +34,7 @@ export function replica<T extends object>(name: string): Replica<T> {
  * client share the same replicas. Does not yield.
  */
 export function replicas<T extends object>(name: string): Replicas<T> {
+	checkDot(name, "BatonClient.replicas");
 	if (!typeIs(name, "string")) error('Baton: replicas needs the "name" that replicate has got', 2);
 	const known = galleries.get(name);
 	if (known !== undefined) return known as Replicas<T>;

@@ -6,6 +6,7 @@ import { TransactionProfile } from "../transaction/context";
 import { TransactionOptions } from "../transaction/options";
 import { trade as coreTrade, TradeOptions } from "../transaction/trade";
 import { transaction as coreTransaction } from "../transaction/transaction";
+import { checkDot } from "../util/callStyle";
 import { adaptDriver, adaptProfiles, isProfile01, options01, outcome01, trade01 } from "./api01";
 import { forward } from "./forward";
 import { Api01, Driver01, Result01, TradeResult } from "./types01";
@@ -39,6 +40,7 @@ interface CompiledClass {
 // The constructor above serves subclasses. This is the same without its stack frame, so that the error for a wrong option
 // names the game's line.
 (VersionedDriver as unknown as CompiledClass).new = (options) => {
+	checkDot(options, "DataDriver.new");
 	const driver = setmetatable({}, VersionedDriver as LuaMetatable<object>) as CoreDriver<object>;
 	(CoreDriver as unknown as CompiledClass).constructor(driver, coreOptions(options));
 	if (options.api !== undefined) adaptDriver(driver);
@@ -67,17 +69,20 @@ interface DriverConstructor<T extends object> {
 export const DataDriver = VersionedDriver as unknown as DriverConstructor<object>;
 export type DataDriver<T extends object> = CoreDriver<T>;
 
-type Trade01 = <T extends object>(
-	profileA: Profile<T> & Api01,
+// For other profiles this overload has the wrong number of parameters, so that compile errors do not mention it.
+type Trade01 = <T extends object, P = Api01>(
+	profileA: Profile<T> & P,
 	profileB: Profile<T>,
 	mutate: Mutate<T>,
-	options?: TradeOptions,
+	...rest: P extends Api01 ? [options?: TradeOptions] : [never, never]
 ) => Result01<TradeResult>;
 
-export const trade = ((a: Profile<object>, b: Profile<object>, mutate: Mutate<object>, options?: TradeOptions) =>
-	a instanceof OpenProfile && isProfile01(a)
+export const trade = ((a: Profile<object>, b: Profile<object>, mutate: Mutate<object>, options?: TradeOptions) => {
+	checkDot(a, "Baton.trade");
+	return a instanceof OpenProfile && isProfile01(a)
 		? forward(trade01<object>, a, b, mutate, options)
-		: forward(coreTrade<object>, a, b, mutate, options)) as unknown as Trade01 & typeof coreTrade;
+		: forward(coreTrade<object>, a, b, mutate, options);
+}) as unknown as Trade01 & typeof coreTrade;
 
 /** Applies if at least one of the profiles is of a driver with the option. */
 type Transaction01 = <const P extends ReadonlyArray<TransactionProfile>>(
@@ -91,6 +96,7 @@ export const transaction = ((
 	process: Process,
 	options?: TransactionOptions,
 ) => {
+	checkDot(profiles, "Baton.transaction");
 	const isApi01 = adaptProfiles(profiles);
 	const result = forward(coreTransaction, profiles, process, options);
 	return isApi01 ? outcome01(result) : result;

@@ -1,3 +1,5 @@
+import { checkDot } from "../util/callStyle";
+
 // Clients load this module, too. Its texts are a stored format.
 
 /** The types that {@link toStored} accepts, in addition to `UDim` and `UDim2`. */
@@ -59,6 +61,7 @@ function textOf(value: unknown): string {
  * contains NaN or infinity.
  */
 export function toStored<T extends RobloxValue | UDim | UDim2>(value: T): Stored<T> {
+	checkDot(value, "Baton.toStored");
 	return textOf(value) as Stored<T>;
 }
 
@@ -103,6 +106,7 @@ function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
  * has removed.
  */
 export function fromStored<T extends RobloxValue | UDim | UDim2>(stored: Stored<T>): T {
+	checkDot(stored, "Baton.fromStored");
 	if (!typeIs(stored, "string")) error(`Baton: fromStored takes what toStored has made, not ${typeOf(stored)}`, 2);
 	const [isOk, value] = pcall(valueOf, stored);
 	if (isOk && value !== undefined) return value as T;

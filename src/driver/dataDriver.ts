@@ -18,6 +18,7 @@ import { Session } from "../session/session";
 import { Transactable } from "../transaction/context";
 import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
+import { checkColon } from "../util/callStyle";
 import { stayOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
 import { Signal, BatonSignal } from "../util/signal";
@@ -33,6 +34,7 @@ import { ErasureTemplate, eraseUser, templateOf } from "./erase";
 import { heedRestarts } from "./restartNotice";
 import { saveAll } from "./saveAll";
 import { ServerState, serverState } from "./serverState";
+import { StudioSlips } from "./studioSlips";
 import { checkMoment, peekAt, restoreAt } from "./versions";
 
 /** The default `limit` of `listVersions`. */
@@ -62,6 +64,7 @@ export class DataDriver<T extends object> {
 	private readonly readySignal: Signal<[player: Player, profile: Profile<T>]>;
 	private readonly failedSignal: Signal<[player: Player, cause: BatonError]>;
 	private readonly observers: Observers<T>;
+	private readonly slips: StudioSlips;
 	private readonly server: ServerState;
 	private readonly parts: DriverParts<T>;
 	/** Closes the driver by `deadline`, and returns true if no write is left. Registered with `ServerState.enter`. */
@@ -116,6 +119,13 @@ export class DataDriver<T extends object> {
 		}
 		parts.link.enter();
 		parts.messages.start();
+		this.slips = new StudioSlips(platform, this.name);
+		this.slips.expectAttach(
+			() =>
+				this.sessions === undefined &&
+				!parts.context.isClosing &&
+				(this.readySignal.isHeard() || this.observers.isHeard()),
+		);
 	}
 
 	/**
@@ -123,7 +133,9 @@ export class DataDriver<T extends object> {
 	 * leaves or the server shuts down. `kernel` is only for game frameworks. Does not yield. Throws if the driver is
 	 * already attached or closed.
 	 */
-	public attach(kernel: Kernel = this.server.sharedKernel()): void {
+	public attach(kernel?: Kernel): void {
+		checkColon(this, DataDriver);
+		kernel ??= this.server.sharedKernel();
 		if (this.sessions !== undefined) error(`Baton: driver "${this.name}" is attached already`, 2);
 		// A script that starts late cannot know that the server is shutting down, so attach without loading instead of
 		// throwing.
@@ -131,6 +143,7 @@ export class DataDriver<T extends object> {
 		else if (this.parts.context.isClosing)
 			error(`Baton: driver "${this.name}" is closed and cannot be attached`, 2);
 		this.kernel = kernel;
+		this.parts.keys.isAttached = true;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
 		// destroyed.
 		inOwnThread(this.platform, () => {
@@ -155,6 +168,7 @@ export class DataDriver<T extends object> {
 	 * `profile_closed`, `roblox`. Throws if an option is unknown.
 	 */
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
+		checkColon(this, DataDriver);
 		stayOutside(this.platform, "driver.load", "Load before it");
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
 		const loaded = request.success ? this.parts.opener.open(request.value) : request;
@@ -187,6 +201,7 @@ export class DataDriver<T extends object> {
 	 * Errors: `invalid_key`, `profile_closed`, and `already_loaded` if this server opened the key with `load`.
 	 */
 	public lockless(key: string, userIds?: ReadonlyArray<number>): Result<LocklessProfile<T>> {
+		checkColon(this, DataDriver);
 		readLoadOptions("driver.lockless", { userIds });
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
@@ -213,6 +228,7 @@ export class DataDriver<T extends object> {
 	 * The message is also kept while the player is on a server that does not define it.
 	 */
 	public message<M>(name: string, apply: (data: DeepReadonly<T>, message: M) => DeepReadonly<T> | T): Message<M> {
+		checkColon(this, DataDriver);
 		const problem = checkName("the name of a message", name);
 		if (problem !== undefined) error(`Baton: driver.message: ${problem}`, 2);
 		if (!typeIs(apply, "function"))
@@ -229,7 +245,9 @@ export class DataDriver<T extends object> {
 
 	/** Returns this server's open profile for `key` (a user id or a DataStore key), or undefined. Does not yield. */
 	public get(key: number | string | UserLike): Profile<T> | undefined {
+		checkColon(this, DataDriver);
 		const named = this.parts.keys.of(key);
+		if (!named.success) this.slips.expectId("get", key);
 		const session = named.success ? this.parts.slots.get(named.value)?.session : undefined;
 		return session !== undefined && isInUse(session) ? session.profile : undefined;
 	}
@@ -239,7 +257,8 @@ export class DataDriver<T extends object> {
 	 * called before `attach`.
 	 */
 	public profileOf(player: Player): Profile<T> | undefined {
-		return this.attached("profileOf").profileOf(player);
+		checkColon(this, DataDriver);
+		return this.attached("profileOf", player).profileOf(player);
 	}
 
 	/**
@@ -251,6 +270,7 @@ export class DataDriver<T extends object> {
 	 * `attach`. Does not yield. Throws if `handler` is not a function.
 	 */
 	public observe(handler: ProfileObserver<T>): () => void {
+		checkColon(this, DataDriver);
 		if (!typeIs(handler, "function"))
 			error("Baton: driver.observe needs a function that gets a player and the profile", 2);
 		return this.observers.add(handler);
@@ -262,7 +282,8 @@ export class DataDriver<T extends object> {
 	 * Errors: `player_left`, the errors of `load`, and `released` or `lock_lost` if the profile has already closed.
 	 */
 	public waitForProfile(player: Player): Result<Profile<T>> {
-		return this.attached("waitForProfile").waitFor(player);
+		checkColon(this, DataDriver);
+		return this.attached("waitForProfile", player).waitFor(player);
 	}
 
 	/**
@@ -275,7 +296,8 @@ export class DataDriver<T extends object> {
 	 * Errors: `released` if the player has no open profile, and those of `profile.release`.
 	 */
 	public releaseForTeleport(player: Player): Result<undefined> {
-		const profile = this.attached("releaseForTeleport").profileOf(player);
+		checkColon(this, DataDriver);
+		const profile = this.attached("releaseForTeleport", player).profileOf(player);
 		// If a release is already running its handlers, nothing is saved yet, so do not report success.
 		if (profile?.active === true && OpenProfile.hostOf(profile)!.state.kind !== "parting") return profile.release();
 		const message =
@@ -294,6 +316,7 @@ export class DataDriver<T extends object> {
 	 * no versions. Throws if an option is unknown, or `at` is not in the past.
 	 */
 	public peek(key: number | string | UserLike, options: PeekOptions = {}): Result<DeepReadonly<T> | undefined> {
+		checkColon(this, DataDriver);
 		const { at, savesFirst } = readPeekOptions(options);
 		if (at !== undefined) checkMoment('driver.peek: option "at"', at, this.platform.time(), 3);
 		const named = this.parts.keys.of(key);
@@ -317,6 +340,7 @@ export class DataDriver<T extends object> {
 	 * positive integer.
 	 */
 	public listVersions(key: number | string | UserLike, limit = VERSIONS): Result<ReadonlyArray<RecordVersion>> {
+		checkColon(this, DataDriver);
 		if (!typeIs(limit, "number") || !(limit >= 1) || limit % 1 !== 0) {
 			error("Baton: driver.listVersions needs a limit that is a whole number, 1 or more", 2);
 		}
@@ -339,6 +363,7 @@ export class DataDriver<T extends object> {
 		unixSeconds: number,
 		options: LoadOptions = {},
 	): Result<DeepReadonly<T>> {
+		checkColon(this, DataDriver);
 		checkMoment("driver.restoreAt", unixSeconds, this.platform.time(), 3);
 		stayOutside(this.platform, "driver.restoreAt");
 		const request = this.requestOf(key, readLoadOptions("driver.restoreAt", options));
@@ -360,6 +385,7 @@ export class DataDriver<T extends object> {
 	 * again.
 	 */
 	public erase(userId: number | string | UserLike): Result<undefined> {
+		checkColon(this, DataDriver);
 		stayOutside(this.platform, "driver.erase");
 		return eraseUser(this.parts, idOrKey(userId));
 	}
@@ -370,6 +396,7 @@ export class DataDriver<T extends object> {
 	 * not yield.
 	 */
 	public erasureTemplate(): ErasureTemplate {
+		checkColon(this, DataDriver);
 		return templateOf(this.parts);
 	}
 
@@ -383,6 +410,7 @@ export class DataDriver<T extends object> {
 		change: (data: ReadonlyArray<DeepReadonly<T>>) => ReadonlyArray<DeepReadonly<T> | T> | false,
 		options?: TransactionOptions,
 	): Result<TransactionOutcome> {
+		checkColon(this, DataDriver);
 		return positional(profiles, change, options, this.parts.context.store);
 	}
 
@@ -392,6 +420,7 @@ export class DataDriver<T extends object> {
 	 * Errors: the error of the first profile that failed to save. Its message includes the number of failures.
 	 */
 	public saveAll(): Result<number> {
+		checkColon(this, DataDriver);
 		stayOutside(this.platform, "driver.saveAll", "Save afterwards");
 		return saveAll(this.parts);
 	}
@@ -403,6 +432,7 @@ export class DataDriver<T extends object> {
 	 * Errors: `roblox`, listing the keys that were not released in time. Baton keeps retrying while the server runs.
 	 */
 	public close(): Result<undefined> {
+		checkColon(this, DataDriver);
 		stayOutside(this.platform, "driver.close");
 		return inOwnThread(this.platform, () => {
 			const closed = this.parts.closeBy(this.platform.clock() + SHUTDOWN.drivers);
@@ -431,9 +461,10 @@ export class DataDriver<T extends object> {
 		this.parts.runOn((this.kernel ?? this.server.sharedKernel()).scheduler);
 	}
 
-	private attached(method: string): PlayerSessions<T> {
+	private attached(method: string, player: Player): PlayerSessions<T> {
 		if (this.sessions === undefined)
 			error(`Baton: call driver:attach() before driver:${method}(), on "${this.name}"`, 3);
+		this.slips.expectPlayer(method, player);
 		return this.sessions;
 	}
 }

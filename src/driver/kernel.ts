@@ -1,3 +1,4 @@
+import { checkColon } from "../util/callStyle";
 import { Scheduler, SchedulerLike } from "../util/scheduler";
 import { Platform } from "../platform/platform";
 import { Signal } from "../util/signal";
@@ -31,6 +32,7 @@ class PlainSessions implements KernelSessions {
 	public constructor(private readonly platform: Platform) {}
 
 	public finish(player: Player, endNow: () => void): boolean {
+		checkColon(this, PlainSessions);
 		if (this.ended.has(player)) return false;
 		this.ended.add(player);
 		this.platform.task.spawn(endNow);

@@ -1,8 +1,9 @@
 import { checkKey } from "../backend/limits";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { idOrKey, isUser, UserLike } from "../platform/user";
+import { idOrKey, isPlayer, isUser, UserLike } from "../platform/user";
 import { err, ok, Result } from "../result";
+import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { logWarning, warnOnce } from "../util/warnings";
 import { DriverOptions } from "./options";
@@ -20,6 +21,8 @@ const PLAYER_FIELDS = new Set(["Name", "DisplayName", "AccountAge", "LocaleId", 
 
 /** Tells which record is a user's, and checks keys. Nothing here yields. */
 export class Keys {
+	/** True once the driver is attached, so that its keys are known to be mostly those of players. */
+	public isAttached = false;
 	private texts?: ReadonlyArray<string>;
 
 	public constructor(
@@ -41,12 +44,34 @@ export class Keys {
 				),
 			);
 		}
+		if (isPlayer(who)) return err(invalidKey(name, `a Player is not a key of store "${name}"; pass player.UserId`));
 		if (typeIs(who, "number") && who % 1 !== 0) {
 			return err(invalidKey(name, `${who} is no user id for store "${name}": it is not a whole number`));
 		}
 		const key = typeIs(who, "number") ? this.ofUser(who) : who;
 		const problem = keyError(name, key);
 		return problem === undefined ? ok(key) : err(problem);
+	}
+
+	/** Like {@link of}, for a message. Warns if `to` is a user id in a string, and that user has another key. */
+	public ofRecipient(to: number | string | UserLike): Result<string> {
+		const { name, key: keyOf } = this.options;
+		// Other drivers may well have keys such as "7", for example the ids of groups.
+		const isForPlayers = this.isAttached || keyOf !== undefined;
+		if (isForPlayers && typeIs(to, "string") && to.match("^%-?[1-9]%d*$")[0] !== undefined) {
+			const own = this.tryUser(tonumber(to)!);
+			if (own !== to && own !== "") {
+				warnOnce(
+					this.platform,
+					"message_to_numeric_key",
+					`Baton: a message at ${gameLine()} goes to the key "${to}" of store "${name}", but the data of user ` +
+						`${to} is in "${own}". To reach that user, pass the id as a number`,
+					{ store: name, key: to },
+					`numeric keys of ${name}`,
+				);
+			}
+		}
+		return this.of(to);
 	}
 
 	/** The user whose record has this key: one of `userIds`, or the one whose id is a part of the key. */

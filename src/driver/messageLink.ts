@@ -34,7 +34,7 @@ export class MessageLink<T extends object> implements Reach {
 	}
 
 	public keyOf(to: number | string | UserLike): Result<string> {
-		return this.parts.keys.of(to);
+		return this.parts.keys.ofRecipient(to);
 	}
 
 	public hand(key: string, record: StoredRecord): boolean {

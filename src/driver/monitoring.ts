@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { robloxPlatform } from "../platform/roblox";
+import { checkColon, checkDot } from "../util/callStyle";
 import { healthMonitorOf, unprotectedSeconds } from "../util/healthMonitor";
 import { metricSignalOf } from "../util/metrics";
 import { Signal, BatonConnection, BatonSignal } from "../util/signal";
@@ -27,8 +28,9 @@ export interface Health {
  * for tests.
  */
 export function health(platform?: Platform): Health {
+	checkDot(platform, "Baton.health");
 	if (platform !== undefined && !(typeIs(platform, "table") && typeIs(platform.shared, "table")))
-		error("Baton: health needs no argument. In Luau, call it with a dot: Baton.health()", 2);
+		error("Baton: health needs no argument. Call it as Baton.health()", 2);
 	const server = platform ?? robloxPlatform();
 	const { dataStores, memoryStore, messaging } = healthMonitorOf(server);
 	return {
@@ -47,26 +49,31 @@ class ServerSignal<T extends Array<unknown>> implements BatonSignal<T> {
 	public constructor(private readonly signalOf: (platform: Platform) => Signal<T>) {}
 
 	public connect(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, ServerSignal);
 		checkHandler(callback);
 		return this.signalOf(robloxPlatform()).connect(callback);
 	}
 
 	public once(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, ServerSignal);
 		checkHandler(callback);
 		return this.signalOf(robloxPlatform()).once(callback);
 	}
 
 	public Connect(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, ServerSignal);
 		checkHandler(callback);
 		return this.connect(callback);
 	}
 
 	public Once(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, ServerSignal);
 		checkHandler(callback);
 		return this.once(callback);
 	}
 
 	public Wait(): LuaTuple<T> {
+		checkColon(this, ServerSignal);
 		return this.signalOf(robloxPlatform()).Wait();
 	}
 }
@@ -74,10 +81,7 @@ class ServerSignal<T extends Array<unknown>> implements BatonSignal<T> {
 /** Throws at the caller of the signal's method. */
 function checkHandler(handler: unknown): void {
 	if (!typeIs(handler, "function"))
-		error(
-			"Baton: onWarning and onMetric need a function. In Luau, use a colon: Baton.onWarning:Connect(handler)",
-			3,
-		);
+		error(`Baton: onWarning and onMetric need a function to connect, not ${typeOf(handler)}`, 3);
 }
 
 /**

@@ -21,6 +21,11 @@ export class Observers<T extends object> {
 		this.onBegun = new Signal(tasks);
 	}
 
+	/** Returns true if the game observes any profiles. */
+	public isHeard(): boolean {
+		return this.onBegun.isHeard();
+	}
+
 	/** The player's profile is loaded, or taken back. */
 	public begin(player: Player, profile: Profile<T>): void {
 		const before = this.visits.get(profile);

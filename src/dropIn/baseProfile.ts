@@ -1,4 +1,4 @@
-import { gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd";
+import { checkColon, gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd";
 import { copyOf } from "./copy";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
@@ -73,14 +73,17 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	}
 
 	public IsActive(): boolean {
+		checkColon(this, BaseProfile);
 		return this._baton.isActive();
 	}
 
 	public Reconcile(): void {
+		checkColon(this, BaseProfile);
 		fillIn(this.Data, this._baton.context.template);
 	}
 
 	public AddUserId(userId: number): void {
+		checkColon(this, BaseProfile);
 		const { library, id } = this._baton.context.driver;
 		if (!isUserId(this._baton, userId) || this.UserIds.includes(userId)) return;
 		// Studio's test players have negative ids, which Roblox rejects.
@@ -88,11 +91,13 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	}
 
 	public RemoveUserId(userId: number): void {
+		checkColon(this, BaseProfile);
 		if (!isUserId(this._baton, userId) || !this.UserIds.includes(userId)) return;
 		this.UserIds.remove(this.UserIds.indexOf(userId));
 	}
 
 	public Save(): void {
+		checkColon(this, BaseProfile);
 		const { session, key, context } = this._baton;
 		if (session === undefined) error(`Baton: "${key}" has no session to save; overwrite it instead`, 2);
 		if (session.isActive()) session.save(true);

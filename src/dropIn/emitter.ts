@@ -1,4 +1,4 @@
-import { Platform, Waiter } from "../frontEnd";
+import { checkColon, Platform, Waiter } from "../frontEnd";
 
 /** A signal of `ProfileStore` or `ProfileService`. Each listener runs in its own thread, newest first. */
 export interface ProfileSignal<T extends Array<unknown>> {
@@ -19,12 +19,14 @@ class Listener<T extends Array<unknown>> implements RBXScriptConnection {
 	) {}
 
 	public Disconnect(): void {
+		checkColon(this, Listener);
 		if (this.Connected) this.all.remove(this.all.indexOf(this));
 		this.Connected = false;
 	}
 
 	/** An alias of `Disconnect`, for cleanup libraries such as Maid and Janitor. */
 	public Destroy(): void {
+		checkColon(this, Listener);
 		this.Disconnect();
 	}
 }
@@ -40,6 +42,7 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {}
 
 	public Connect(callback: (...args: T) => void): RBXScriptConnection {
+		checkColon(this, Emitter);
 		if (!typeIs(callback, "function")) error(`Baton: a listener must be a function, not ${typeOf(callback)}`, 2);
 		const listener = new Listener(callback, this.platform.clock(), this.listeners);
 		this.listeners.unshift(listener);
@@ -47,10 +50,12 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 	}
 
 	public ConnectParallel(callback: (...args: T) => void): RBXScriptConnection {
+		checkColon(this, Emitter);
 		return this.Connect(callback);
 	}
 
 	public Once(callback: (...args: T) => void): RBXScriptConnection {
+		checkColon(this, Emitter);
 		const connection = this.Connect((...args) => {
 			connection.Disconnect();
 			callback(...args);
@@ -59,10 +64,12 @@ export class Emitter<T extends Array<unknown>> implements ProfileSignal<T> {
 	}
 
 	public GetListenerCount(): number {
+		checkColon(this, Emitter);
 		return this.listeners.size();
 	}
 
 	public Wait(): LuaTuple<T> {
+		checkColon(this, Emitter);
 		const event = new Waiter<T>(this.platform);
 		this.Once((...args) => event.resolve(args));
 		return select(1, ...event.wait()!) as unknown as LuaTuple<T>;

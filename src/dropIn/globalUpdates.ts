@@ -1,4 +1,4 @@
-import { GlobalUpdates, Platform } from "../frontEnd";
+import { checkColon, GlobalUpdates, Platform } from "../frontEnd";
 import { Emitter } from "./emitter";
 import { copyOf } from "./copy";
 import { GlobalUpdateData, ListedUpdate, ServiceConnection, ServiceGlobalUpdates } from "./serviceTypes";
@@ -33,39 +33,47 @@ export class Updates implements ServiceGlobalUpdates {
 	}
 
 	public GetActiveUpdates(): Array<ListedUpdate> {
+		checkColon(this, Updates);
 		return this.listed(false, this.locked);
 	}
 
 	public GetLockedUpdates(): Array<ListedUpdate> {
+		checkColon(this, Updates);
 		return this.listed(true, this.cleared);
 	}
 
 	public ListenToNewActiveUpdate(listener: Listener): ServiceConnection {
+		checkColon(this, Updates);
 		this.requireSession(false);
 		return this.onActive.Connect(listener) as ServiceConnection;
 	}
 
 	public ListenToNewLockedUpdate(listener: Listener): ServiceConnection {
+		checkColon(this, Updates);
 		this.requireSession(false);
 		return this.onLocked.Connect(listener) as ServiceConnection;
 	}
 
 	public LockActiveUpdate(id: number): void {
+		checkColon(this, Updates);
 		this.requireSession(true);
 		if (!this.entry(id)[2] && !this.locked.includes(id)) this.locked.push(id);
 	}
 
 	public ClearLockedUpdate(id: number): void {
+		checkColon(this, Updates);
 		this.requireSession(true);
 		if (this.entry(id)[2] && !this.cleared.includes(id)) this.cleared.push(id);
 	}
 
 	public AddActiveUpdate(data: GlobalUpdateData): void {
+		checkColon(this, Updates);
 		this.requireSender(data);
 		this.entries.push([++this.lastId, 1, false, data]);
 	}
 
 	public ChangeActiveUpdate(id: number, data: GlobalUpdateData): void {
+		checkColon(this, Updates);
 		this.requireSender(data);
 		const entry = this.activeEntry(id);
 		entry[1] += 1;
@@ -73,6 +81,7 @@ export class Updates implements ServiceGlobalUpdates {
 	}
 
 	public ClearActiveUpdate(id: number): void {
+		checkColon(this, Updates);
 		this.requireSender({});
 		this.entries.remove(this.entries.indexOf(this.activeEntry(id)));
 	}

@@ -1,4 +1,4 @@
-import { GlobalUpdates, Platform } from "../frontEnd";
+import { checkColon, checkDot, GlobalUpdates, Platform } from "../frontEnd";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Updates } from "./globalUpdates";
@@ -47,6 +47,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 		key: string,
 		onLocked: Takeover | NotReleasedHandler = "ForceLoad",
 	): ServiceProfile<T, M> | undefined {
+		checkColon(this, Store);
 		const { driver, loads, template } = this._baton;
 		driver.checkKey(key);
 		return loads.start(key, {
@@ -60,6 +61,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 		key: string,
 		handler: (updates: ServiceGlobalUpdates) => void,
 	): ServiceGlobalUpdates | undefined {
+		checkColon(this, Store);
 		const { driver, records } = this._baton;
 		const { platform } = driver.library;
 		driver.checkKey(key);
@@ -78,6 +80,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 	}
 
 	public ViewProfileAsync(key: string, version?: string): ServiceProfile<T, M> | undefined {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		const stored = readView(this._baton, key, version);
 		return stored !== undefined ? new ServiceHost<T, M>(this._baton, key, stored).profile : undefined;
@@ -89,6 +92,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 		minDate?: DateTime | number,
 		maxDate?: DateTime | number,
 	): ServiceVersionQuery<T, M> {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		return new Versions(this._baton.driver, key, [direction, minDate, maxDate], (version) =>
 			this.ViewProfileAsync(key, version),
@@ -96,10 +100,12 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 	}
 
 	public TradeAsync(profiles: ReadonlyArray<Trader>, change: () => unknown): TradeAnswer {
+		checkColon(this, Store);
 		return trade(this._baton.driver.library, profiles, change);
 	}
 
 	public WipeProfileAsync(key: string): boolean {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		return this._baton.records.remove(key);
 	}
@@ -115,11 +121,15 @@ export function create(platform: Platform): ProfileServiceModule {
 		CorruptionSignal: library.onOverwrite,
 		CriticalStateSignal: library.onCriticalToggle,
 		GetProfileStore: (index, template) => {
+			checkDot(index, "ProfileService.GetProfileStore");
 			const id = typeIs(index, "table") ? { name: index.Name, scope: index.Scope } : { name: index };
 			return new Store(open({ ...id, isMock: false }, template), open({ ...id, isMock: true }, template));
 		},
 		IsLive: () => library.isLive(),
-		SetConstant: (name, value) => library.setConstant(name, value),
+		SetConstant: (name, value) => {
+			checkDot(name, "ProfileService.SetConstant");
+			library.setConstant(name, value);
+		},
 	};
 	library.onChanged.connect(() => (api.ServiceLocked = library.isClosing));
 	return api;

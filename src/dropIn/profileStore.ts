@@ -1,4 +1,4 @@
-import { Platform } from "../frontEnd";
+import { checkColon, checkDot, Platform } from "../frontEnd";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Library } from "./library";
@@ -31,6 +31,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	}
 
 	public StartSessionAsync(key: string, params: StartSessionParams = {}): StoreProfile<T, M> {
+		checkColon(this, Store);
 		const { driver, loads, template } = this._baton;
 		driver.checkKey(key);
 		if (!typeIs(params, "table")) error("Baton: the params of StartSessionAsync must be a table", 2);
@@ -43,6 +44,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	}
 
 	public MessageAsync(key: string, message: defined): boolean {
+		checkColon(this, Store);
 		const { driver, records } = this._baton;
 		driver.checkKey(key);
 		if (!typeIs(message, "table")) error("Baton: the message of MessageAsync must be a table", 2);
@@ -51,6 +53,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	}
 
 	public GetAsync(key: string, version?: string): StoreProfile<T, M> | undefined {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		const stored = readView(this._baton, key, version);
 		return stored !== undefined ? new StoreHost(this, this._baton, key, stored).profile : undefined;
@@ -62,6 +65,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 		minDate?: DateTime | number,
 		maxDate?: DateTime | number,
 	): StoreVersionQuery<T, M> {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		return new Versions(this._baton.driver, key, [direction, minDate, maxDate], (version) =>
 			this.GetAsync(key, version),
@@ -69,10 +73,12 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 	}
 
 	public TradeAsync(profiles: ReadonlyArray<Trader>, change: () => unknown): TradeAnswer {
+		checkColon(this, Store);
 		return trade(this._baton.driver.library, profiles, change);
 	}
 
 	public RemoveAsync(key: string): boolean {
+		checkColon(this, Store);
 		this._baton.driver.checkKey(key);
 		return this._baton.records.remove(key);
 	}
@@ -89,9 +95,17 @@ export function create(platform: Platform): ProfileStoreModule {
 		OnError: library.onError,
 		OnOverwrite: library.onOverwrite,
 		OnCriticalToggle: library.onCriticalToggle,
-		New: (name, template) =>
-			new Store(open({ name, isMock: false }, template ?? {}), open({ name, isMock: true }, template ?? {})),
-		SetConstant: (name, value) => library.setConstant(name, value),
+		New: (name, template) => {
+			checkDot(name, "ProfileStore.New");
+			return new Store(
+				open({ name, isMock: false }, template ?? {}),
+				open({ name, isMock: true }, template ?? {}),
+			);
+		},
+		SetConstant: (name, value) => {
+			checkDot(name, "ProfileStore.SetConstant");
+			library.setConstant(name, value);
+		},
 	};
 	library.onChanged.connect(() => {
 		api.IsClosing = library.isClosing;

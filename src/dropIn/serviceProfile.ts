@@ -1,4 +1,4 @@
-import { Carried, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "../frontEnd";
+import { Carried, checkColon, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "../frontEnd";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
@@ -33,19 +33,23 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 	}
 
 	public GetMetaTag(name: string): unknown {
+		checkColon(this, Profile);
 		return this.MetaData.MetaTags.get(name);
 	}
 
 	public GetMetaTags(name: string): unknown {
+		checkColon(this, Profile);
 		return this.GetMetaTag(name);
 	}
 
 	public SetMetaTag(name: string, value: unknown): void {
+		checkColon(this, Profile);
 		if (!typeIs(name, "string") || name === "") error("Baton: a meta tag's name must be a string, not empty", 2);
 		this.MetaData.MetaTags.set(name, value);
 	}
 
 	public ListenToRelease(listener: (placeId?: number, jobId?: string) => void): RBXScriptConnection {
+		checkColon(this, Profile);
 		const connection = this._baton.onRelease.Connect(listener);
 		const { ActiveSession } = this.MetaData;
 		if (this._baton.session?.isActive() === false) listener(ActiveSession?.[0], ActiveSession?.[1]);
@@ -53,6 +57,7 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 	}
 
 	public ListenToHopReady(listener: () => void): ServiceConnection {
+		checkColon(this, Profile);
 		const { onHopReady, isHopReady, context } = this._baton;
 		const connection = onHopReady.Connect(listener) as ServiceConnection;
 		if (isHopReady) context.driver.library.platform.task.spawn(listener);
@@ -60,20 +65,24 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 	}
 
 	public Release(): void {
+		checkColon(this, Profile);
 		this._baton.session?.finish("Manual");
 	}
 
 	public Identify(): string {
+		checkColon(this, Profile);
 		const { name, scope } = this._baton.context.driver.id;
 		return `[Store:"${name}";${scope !== undefined ? `Scope:"${scope}";` : ""}Key:"${this._baton.key}"]`;
 	}
 
 	public ClearGlobalUpdates(): void {
+		checkColon(this, Profile);
 		this._baton.requireView("ClearGlobalUpdates");
 		this.GlobalUpdates = new Updates(this._baton.context.driver.library.platform, [0, []], "view");
 	}
 
 	public OverwriteAsync(): void {
+		checkColon(this, Profile);
 		this._baton.requireView("OverwriteAsync");
 		this._baton.overwrite(this.GlobalUpdates.toStored());
 	}

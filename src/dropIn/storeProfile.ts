@@ -1,4 +1,4 @@
-import { Carried, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd";
+import { Carried, checkColon, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
@@ -40,16 +40,19 @@ class Profile<T extends object, M> extends BaseProfile<T, M, StoreHost<T, M>> im
 	}
 
 	public EndSession(): void {
+		checkColon(this, Profile);
 		this._baton.session?.finish("Manual");
 	}
 
 	public SetAsync(): void {
+		checkColon(this, Profile);
 		this._baton.requireView("SetAsync");
 		this.OnSave.fire();
 		this._baton.overwrite();
 	}
 
 	public MessageHandler<V>(handler: (message: V, processed: () => void) => void): void {
+		checkColon(this, Profile);
 		if (!typeIs(handler, "function")) error("Baton: MessageHandler needs a function", 2);
 		this._baton.addHandler(handler as Handler);
 	}

@@ -1,4 +1,4 @@
-import { Changes, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd";
+import { Changes, checkColon, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -41,6 +41,7 @@ export class Versions<P> {
 	}
 
 	public NextAsync(): P | undefined {
+		checkColon(this, Versions);
 		while (this.unread.isEmpty() && this.state !== "finished") {
 			if (this.state === "listing") this.changes.wait();
 			else inOwnThread(this.driver.library.platform, () => this.turnPage());

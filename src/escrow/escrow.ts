@@ -3,6 +3,7 @@ import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
+import { checkColon, checkDot } from "../util/callStyle";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
@@ -66,12 +67,6 @@ function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown
 	);
 }
 
-/** Luau passes the first argument as `self` to a method that is called with a dot. Throws at the caller of `method`. */
-function checkReceiver(receiver: unknown, method: string): void {
-	if (!(receiver instanceof OpenEscrow || receiver instanceof OpenStock))
-		error(`Baton: call ${method} with a colon, as in sale:${method}(...)`, 3);
-}
-
 class OpenEscrow implements Escrow<object, unknown, defined> {
 	public constructor(
 		private readonly coordinator: EscrowCoordinator,
@@ -80,7 +75,7 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 	) {}
 
 	public run(profile: unknown, key: string, input: unknown): Result<EscrowOutcome<defined>> {
-		checkReceiver(this, "run");
+		checkColon(this, OpenEscrow);
 		const { coordinator, kind, shared } = this;
 		const payer = payerOf(coordinator, kind, profile);
 		// A group's id, or an input whose key was left out, would be taken for a user id.
@@ -103,7 +98,7 @@ class OpenStock implements Stock<object, unknown> {
 	) {}
 
 	public run(profile: unknown, input: unknown): Result<EscrowOutcome<number>> {
-		checkReceiver(this, "run");
+		checkColon(this, OpenStock);
 		const { coordinator, kind } = this;
 		const { name, shards, size } = kind;
 		const payer = payerOf(coordinator, kind, profile);
@@ -116,7 +111,7 @@ class OpenStock implements Stock<object, unknown> {
 	}
 
 	public left(): Result<number> {
-		checkReceiver(this, "left");
+		checkColon(this, OpenStock);
 		const { keys, shards } = this.kind;
 		return inOwnThread(keys.context.store.platform, () => shards.left());
 	}
@@ -136,6 +131,7 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	name: string,
 	definition: EscrowDefinition<T, Shared, Input, Order, Answer>,
 ): Escrow<T, Input, Answer> {
+	checkDot(players, "Baton.escrow");
 	if (!((shared as unknown) instanceof DataDriver))
 		error("Baton: escrow needs the DataDriver of the shared keys as its second argument", 2);
 	const payers = checked("escrow", players, name, definition, ["take", "decide"]);
@@ -168,6 +164,7 @@ export function stock<T extends object, Input, Order>(
 	name: string,
 	definition: StockDefinition<T, Input, Order>,
 ): Stock<T, Input> {
+	checkDot(players, "Baton.stock");
 	const payers = checked("stock", players, name, definition, ["count", "take"]);
 	checkOptions(`stock "${name}"`, definition, { ...STEPS, count: positiveInteger, shards: SHARDS }, 2);
 	const max = KEY_BYTES - shardKey("", MAX_SHARDS).size();

@@ -40,6 +40,7 @@ export {
 	withWholeLists,
 } from "../sharing/rawRecord";
 export { NESTED_CURE } from "../transaction/whileReserved";
+export { checkColon, checkDot } from "../util/callStyle";
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
 export { followOutside, stayOutside } from "../util/deciding";

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { checkColon, checkDot } from "../util/callStyle";
 import { perPlatform } from "../util/perPlatform";
 import { JobPriority, SchedulerLike } from "../util/scheduler";
 import { HEARTBEAT } from "../util/timing";
@@ -30,6 +31,7 @@ export class Handoff {
 
 	/** Returns the instance that a server's attached drivers share. Does not yield. */
 	public static shared(platform: Platform, jobId: string): Handoff {
+		checkColon(this, Handoff);
 		const handoffs = sharedHandoffs(platform);
 		let handoff = handoffs.get(jobId);
 		if (handoff === undefined) {
@@ -58,6 +60,7 @@ export class Handoff {
 	private readonly parts: ServerParts;
 
 	public constructor(platform: Platform, options: HandoffOptions) {
+		checkDot(platform, "Handoff.new", 3);
 		const parts = new ServerParts(platform, options);
 		this.parts = parts;
 		this.jobId = options.jobId;
@@ -75,12 +78,14 @@ export class Handoff {
 	 * background. If that fails, Baton warns and joins poll instead. Does not yield.
 	 */
 	public register(driver: HandoffDriver): void {
+		checkColon(this, Handoff);
 		this.parts.drivers.add(driver);
 		this.parts.requests.listen();
 	}
 
 	/** Sends a heartbeat now, and then every 3 s on `scheduler`. Does not yield. Further calls do nothing. */
 	public start(scheduler: SchedulerLike, priority: JobPriority = "Background"): void {
+		checkColon(this, Handoff);
 		this.parts.heartbeat.start(scheduler, priority);
 	}
 
@@ -89,11 +94,13 @@ export class Handoff {
 	 * server sends heartbeats.
 	 */
 	public awaitFirstBeat(seconds: number): void {
+		checkColon(this, Handoff);
 		this.parts.heartbeat.awaitFirst(seconds);
 	}
 
 	/** Sends one heartbeat, and then logs unsaved changes. Yields. Warns on the first of a series of failures. */
 	public beat(): void {
+		checkColon(this, Handoff);
 		this.parts.heartbeat.beat();
 	}
 
@@ -103,31 +110,37 @@ export class Handoff {
 	 * false does not prove a crash. Yields.
 	 */
 	public isAlive(jobId: string): boolean | undefined {
+		checkColon(this, Handoff);
 		return this.parts.lives.isAlive(jobId);
 	}
 
 	/** @deprecated Use {@link isAlive}. Reads a server's heartbeat once. Yields. */
 	public read(jobId: string): PresenceReading {
+		checkColon(this, Handoff);
 		return this.parts.lives.read(jobId);
 	}
 
 	/** @deprecated Returns a number that changes whenever earlier `stopped` results of {@link read} become invalid. */
 	public epoch(): number {
+		checkColon(this, Handoff);
 		return this.presence.epoch;
 	}
 
 	/** @deprecated Returns how many seconds apart two `stopped` results of {@link read} must be to prove a crash. */
 	public silenceSeconds(): number {
+		checkColon(this, Handoff);
 		return this.presence.silenceSeconds();
 	}
 
 	/** @deprecated Use {@link isAlive}. */
 	public lifeOf(jobId: string): ReleasedLifeWatch {
+		checkColon(this, Handoff);
 		return this.parts.lives.watchOf(jobId);
 	}
 
 	/** Returns true if this server's last heartbeat and log write reached MemoryStore. Does not yield. */
 	public reachesMemory(): boolean {
+		checkColon(this, Handoff);
 		return !this.presence.isFailing && !this.tails.isFailing();
 	}
 
@@ -136,6 +149,7 @@ export class Handoff {
 	 * that their absence would prove a crash. Does not yield.
 	 */
 	public flag(): boolean {
+		checkColon(this, Handoff);
 		return this.presence.flag();
 	}
 
@@ -144,6 +158,7 @@ export class Handoff {
 	 * player has not joined this server. Yields until the message is sent or has failed.
 	 */
 	public request(driverName: string, key: string, holder: string, token?: string, isForNobody = false): void {
+		checkColon(this, Handoff);
 		this.parts.requests.request(driverName, key, holder, token, isForNobody);
 	}
 
@@ -151,6 +166,7 @@ export class Handoff {
 	 * @deprecated Use {@link request}. Sends the request without the store's scope, as servers of 0.1 expect. Yields.
 	 */
 	public requestUnscoped(driverName: string, key: string, holder: string, token: string, isForNobody = false): void {
+		checkColon(this, Handoff);
 		this.parts.requests.requestUnscoped(driverName, key, holder, token, isForNobody);
 	}
 
@@ -160,6 +176,7 @@ export class Handoff {
 	 * the holder acknowledges it, at most four times. Yields until it is first sent or has failed.
 	 */
 	public hint(driverName: string, key: string, holder: string, token: string, isAwaited: boolean): void {
+		checkColon(this, Handoff);
 		this.parts.requests.hint(driverName, key, holder, token, isAwaited);
 	}
 
@@ -169,6 +186,7 @@ export class Handoff {
 	 * sent or has failed. If it is lost, the requester finds out with its next try.
 	 */
 	public reply(driverName: string, key: string, requester: string, isMarked = false): void {
+		checkColon(this, Handoff);
 		this.parts.requests.reply(driverName, key, requester, isMarked);
 	}
 
@@ -177,6 +195,7 @@ export class Handoff {
 	 * not yield.
 	 */
 	public destroy(): void {
+		checkColon(this, Handoff);
 		this.parts.destroy();
 	}
 
@@ -185,6 +204,7 @@ export class Handoff {
 	 * unacknowledged, which also removes the heartbeat and the log. Otherwise they stay, as after a crash. Yields.
 	 */
 	public close(nothingCanLand: boolean): void {
+		checkColon(this, Handoff);
 		this.parts.close(nothingCanLand);
 	}
 }

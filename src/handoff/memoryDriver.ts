@@ -2,6 +2,7 @@ import { isMemoryFull } from "../backend/robloxErrors";
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { checkColon } from "../util/callStyle";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { Attempted, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
 
@@ -89,6 +90,7 @@ export class MemoryDriver<T extends defined> {
 
 	/** Reads a key. Yields. */
 	public get(key: string): MemoryRead<T> {
+		checkColon(this, MemoryDriver);
 		const problem = keyProblem(key);
 		if (problem !== undefined) return { status: "failed", error: this.refusal("read", key, problem) };
 		const answer = this.call((map) => map.GetAsync(key));
@@ -100,7 +102,9 @@ export class MemoryDriver<T extends defined> {
 	 * Writes a value that expires after `ttlSeconds`. Yields. Errors: `invalid_data` (nothing was written), `roblox`
 	 * (the write may still be applied).
 	 */
-	public set(key: string, value: T, ttlSeconds: number = this.ttlSeconds): Result<MemorySet> {
+	public set(key: string, value: T, ttlSeconds?: number): Result<MemorySet> {
+		checkColon(this, MemoryDriver);
+		ttlSeconds ??= this.ttlSeconds;
 		const problem = keyProblem(key) ?? ttlProblem(ttlSeconds) ?? this.valueProblem(value);
 		if (problem !== undefined) return err(this.refusal("write", key, problem));
 		const answer = this.call((map) => map.SetAsync(key, value, ttlSeconds));
@@ -118,8 +122,10 @@ export class MemoryDriver<T extends defined> {
 	public update(
 		key: string,
 		transform: (value: T | undefined) => T | undefined,
-		ttlSeconds: number = this.ttlSeconds,
+		ttlSeconds?: number,
 	): Result<T | undefined> {
+		checkColon(this, MemoryDriver);
+		ttlSeconds ??= this.ttlSeconds;
 		const problem = keyProblem(key) ?? ttlProblem(ttlSeconds);
 		if (problem !== undefined) return err(this.refusal("update", key, problem));
 		/** The last run of `transform`, in any try. */
@@ -148,6 +154,7 @@ export class MemoryDriver<T extends defined> {
 
 	/** Removes a key, if it exists. Yields. Errors: as `set`. */
 	public remove(key: string): Result<undefined> {
+		checkColon(this, MemoryDriver);
 		const problem = keyProblem(key);
 		if (problem !== undefined) return err(this.refusal("removal", key, problem));
 		const answer = this.call((map) => map.RemoveAsync(key));

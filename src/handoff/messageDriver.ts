@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
+import { checkColon } from "../util/callStyle";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { awaitPublishTurn } from "./publishPace";
@@ -62,6 +63,7 @@ export class MessageDriver {
 	 * Errors: `invalid_data` (nothing was sent), `roblox` (the message may still arrive).
 	 */
 	public publish(topic: string, message: unknown): Result<undefined> {
+		checkColon(this, MessageDriver);
 		const problem = topicProblem(topic) ?? this.messageProblem(message);
 		if (problem !== undefined) {
 			return err(
@@ -84,6 +86,7 @@ export class MessageDriver {
 	 * Roblox has made the subscription. Errors: `invalid_data`, `roblox`.
 	 */
 	public subscribe(topic: string, callback: (data: unknown, sent: number) => void): Result<Subscription> {
+		checkColon(this, MessageDriver);
 		const problem = topicProblem(topic);
 		if (problem !== undefined) {
 			return err(new BatonError("invalid_data", `Baton: topic "${topic}" was not subscribed to: ${problem}.`));
@@ -111,6 +114,7 @@ export class MessageDriver {
 
 	/** Ends all subscriptions of this driver. Does not yield. */
 	public disconnect(): void {
+		checkColon(this, MessageDriver);
 		for (const subscription of this.subscriptions) subscription.disconnect();
 		this.subscriptions = [];
 	}
@@ -160,6 +164,7 @@ class OpenSubscription implements Subscription {
 	}
 
 	public disconnect(): void {
+		checkColon(this, OpenSubscription);
 		this.active = false;
 		const connection = this.connection;
 		this.connection = undefined;

@@ -3,6 +3,7 @@ import { DataDriver, partsOf } from "../driver/dataDriver";
 import { ErasureTemplate } from "../driver/erase";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ok, Result } from "../result";
+import { checkColon, checkDot } from "../util/callStyle";
 import { isA, optionProblems } from "../util/options";
 import { logWarning } from "../util/warnings";
 import { Board } from "./board";
@@ -52,6 +53,7 @@ export function leaderboard<T extends object>(
 	value: (data: DeepReadonly<T>) => number | undefined,
 	options: LeaderboardOptions = {},
 ): Leaderboard {
+	checkDot(driver, "Baton.leaderboard");
 	const problem = checkName("the name of a leaderboard", name);
 	if (problem !== undefined) error(`Baton: leaderboard: ${problem}`, 2);
 	if (!typeIs(value, "function"))
@@ -85,6 +87,7 @@ class OpenLeaderboard implements Leaderboard {
 	) {}
 
 	public top(count: number, weeksAgo: 0 | 1 = 0): Result<ReadonlyArray<RankedUser>> {
+		checkColon(this, OpenLeaderboard);
 		const isCount = typeIs(count, "number") && count >= 1 && count <= MAX_PLACES && count % 1 === 0;
 		if (!isCount) error(`Baton: leaderboard.top needs a count from 1 to ${MAX_PLACES}`, 2);
 		if (weeksAgo !== 0 && !(this.store.isWeekly && weeksAgo === 1)) {
@@ -95,6 +98,7 @@ class OpenLeaderboard implements Leaderboard {
 	}
 
 	public erasureTemplates(): ReadonlyArray<ErasureTemplate> {
+		checkColon(this, OpenLeaderboard);
 		const { store, scope } = this;
 		return store.names.map((dataStore) => ({
 			kind: "Ordered Key",

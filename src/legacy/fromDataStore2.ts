@@ -1,4 +1,5 @@
 import { checkName, NAME_BYTES } from "../backend/limits";
+import { checkDot } from "../util/callStyle";
 import { checkOptions } from "../util/options";
 import { LegacyFormat } from "./importLegacy";
 import { LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
@@ -63,6 +64,7 @@ export function fromDataStore2<T>(
 	convert: (value: unknown) => T | undefined,
 	options?: DataStore2Options,
 ): LegacyFormat<T> {
+	checkDot(mainKey, "Baton.fromDataStore2");
 	const purchasesIn = purchaseReader("fromDataStore2", options);
 	const scope = options?.scope;
 	checkOptions("fromDataStore2", { scope }, { scope: (value) => checkName("the scope", value) }, 2);

@@ -1,3 +1,4 @@
+import { checkDot } from "../util/callStyle";
 import { LegacyFormat, LegacyKeyInfo, NO_KEY_INFO, WithKeepOut } from "./importLegacy";
 import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 
@@ -32,6 +33,7 @@ export function fromLapis<T>(
 	convert: (data: unknown, migrationVersion: number, key: LegacyKeyInfo) => T | undefined,
 	options?: LegacyOptions,
 ): WithKeepOut<LegacyFormat<T>> {
+	checkDot(convert, "Baton.fromLapis");
 	const deadAfterSeconds = deadAfter("fromLapis", LOCK_EXPIRE_SECONDS, options);
 	const purchasesIn = purchaseReader("fromLapis", options);
 	const format: WithKeepOut<LegacyFormat<T>> = {

@@ -1,3 +1,4 @@
+import { checkDot } from "../util/callStyle";
 import { deepClone } from "../util/deepClone";
 import { LegacyFormat, LegacyLock, NO_KEY_INFO, WithKeepOut } from "./importLegacy";
 import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
@@ -68,6 +69,7 @@ export function fromProfileStore<T>(
 	convert: (data: unknown, messages: ReadonlyArray<unknown>, extras: ProfileExtras) => T | undefined,
 	options?: LegacyOptions,
 ): WithKeepOut<LegacyFormat<T>> {
+	checkDot(convert, "Baton.fromProfileStore");
 	const deadAfterSeconds = deadAfter("fromProfileStore", ASSUME_DEAD_SECONDS, options);
 	const purchasesIn = purchaseReader("fromProfileStore", options);
 	const format: WithKeepOut<LegacyFormat<T>> = {

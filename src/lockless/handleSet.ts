@@ -1,6 +1,7 @@
 import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
 import { DataField } from "../session/dataField";
+import { checkColon } from "../util/callStyle";
 import { EventQueue, OrderedSignal } from "../util/orderedSignal";
 import { Signal, BatonConnection } from "../util/signal";
 
@@ -24,11 +25,13 @@ export class PinningSignal<A extends Array<unknown>> extends OrderedSignal<A> {
 	}
 
 	public override connect(callback: (...args: A) => void): BatonConnection {
+		checkColon(this, PinningSignal);
 		this.pin();
 		return super.connect(callback);
 	}
 
 	public override once(callback: (...args: A) => void): BatonConnection {
+		checkColon(this, PinningSignal);
 		this.pin();
 		return super.once(callback);
 	}

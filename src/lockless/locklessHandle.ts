@@ -4,6 +4,7 @@ import { FieldChange } from "../session/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
+import { checkColon } from "../util/callStyle";
 import { stayOutside } from "../util/deciding";
 import { gameLine, standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
@@ -41,11 +42,13 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	}
 
 	public fetch(): Result<DeepReadonly<T>> {
+		checkColon(this, LocklessHandle);
 		const closed = this.closedError();
 		return closed !== undefined ? err(closed) : this.shared.fetch();
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {
+		checkColon(this, LocklessHandle);
 		const update = updateFor(readEdit("profile.edit", change, path), {
 			platform: this.shared.context.store.platform,
 			onResult: checkEditResult,
@@ -57,18 +60,21 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	}
 
 	public increment(field: string, amount: number): Result<undefined> {
-		const change = new FieldChange(this, "profile.increment", field, amount);
+		checkColon(this, LocklessHandle);
+		const change = new FieldChange("profile.increment", field, amount);
 		return this.refusalOf(change) ?? this.shared.update((data) => change.appliedTo(data), change.what);
 	}
 
 	public set(field: string, value: unknown): Result<undefined> {
-		const change = new FieldChange(this, "profile.set", field, value);
+		checkColon(this, LocklessHandle);
+		const change = new FieldChange("profile.set", field, value);
 		// It runs again at the flush, far from the game's call.
 		const update = standingFor<Change<T>>(gameLine(), (data) => change.appliedTo(data));
 		return this.refusalOf(change) ?? this.shared.update(update, change.what);
 	}
 
 	public update(change: Change<T>): Result<undefined> {
+		checkColon(this, LocklessHandle);
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.shared.context.gate.refusals.report(closed))
@@ -76,11 +82,13 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	}
 
 	public save(): Result<undefined> {
+		checkColon(this, LocklessHandle);
 		const closed = this.closedError();
 		return closed !== undefined ? err(closed) : this.shared.save();
 	}
 
 	public close(): Result<undefined> {
+		checkColon(this, LocklessHandle);
 		const { shared } = this;
 		if (this.active) stayOutside(shared.context.store.platform, "profile.close");
 		if (this.active) shared.handles.unclosed -= 1;

@@ -1,5 +1,6 @@
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
+import { checkColon } from "../util/callStyle";
 import { followOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
 import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
@@ -24,6 +25,7 @@ export class OpenMessage<M> implements Message<M> {
 	) {}
 
 	public send(to: number | string | UserLike, message: M, options: SendOptions = {}): Result<"applied" | "queued"> {
+		checkColon(this, OpenMessage);
 		checkOptions("message.send", options, RULES, 2);
 		const envelope = this.messenger.envelope(to, this.name, message);
 		if (!envelope.success) return envelope;

@@ -17,3 +17,9 @@ export function isUser(value: unknown): value is UserLike {
 export function idOrKey(who: number | string | UserLike): number | string | UserLike {
 	return isUser(who) && (who.DomainType as EnumItem).Name === "EXPERIENCE" ? who.Id : who;
 }
+
+/** Returns true for a `Player`, or a test's table that stands for one. */
+export function isPlayer(value: unknown): value is Player {
+	if (typeIs(value, "Instance")) return value.IsA("Player");
+	return typeIs(value, "table") && typeIs((value as Player).UserId, "number");
+}

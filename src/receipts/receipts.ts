@@ -5,6 +5,7 @@ import { BatonError, signed } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
+import { checkDot } from "../util/callStyle";
 import { noteCallSite, standingFor } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
@@ -56,6 +57,7 @@ export function receipts<T extends object>(
 	handlers: ReceiptHandlers<T>,
 	options: ReceiptOptions = {},
 ): (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision {
+	checkDot(driver, "Baton.receipts");
 	checkHandlers(handlers);
 	const onStored = announcer("receipts", driver, options);
 	const { PurchaseGranted, NotProcessedYet } = Enum.ProductPurchaseDecision;
@@ -73,6 +75,7 @@ export function boundReceipts<T extends object>(
 	handlers: ReceiptHandlers<T> | ReceiptHandler<T>,
 	options: ReceiptOptions = {},
 ): (receipt: ReceiptInfo) => Enum.ReceiptDecision {
+	checkDot(driver, "Baton.boundReceipts");
 	if (typeIs(handlers, "function")) noteCallSite(handlers);
 	else checkHandlers(handlers);
 	const onStored = announcer("boundReceipts", driver, options);

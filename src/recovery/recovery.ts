@@ -9,6 +9,7 @@ import { StoredTail } from "../record/tail";
 import { StoredPointer } from "../record/types";
 import { isPointerTo } from "../record/write";
 import { err, ok, Result } from "../result";
+import { checkColon, checkDot } from "../util/callStyle";
 import { retried } from "../util/operation";
 import { quickFor } from "../util/retry";
 import { COMMIT, DEFAULTS } from "../util/timing";
@@ -57,6 +58,7 @@ export class Recovery {
 
 	/** @param ttlSeconds The minimum age of a lock that `resolve` may take if it gets no `claim`. */
 	public constructor(context: Store | JournalContext, ttlSeconds = DEFAULTS.lockTtl) {
+		checkDot(context, "Recovery.new", 3);
 		if (context instanceof Store) {
 			this.store = context;
 			this.ttlSeconds = ttlSeconds;
@@ -110,6 +112,7 @@ export class Recovery {
 		problemOf?: RecordRules["problemOf"],
 		isProved?: () => boolean,
 	): Result<TakenLock | undefined> {
+		checkColon(this, Recovery);
 		if (!isPointer(pending)) return err(this.failure(key, "malformed pending transaction"));
 		const pointer = pending;
 		const decided = this.journal(pointer.Key, (value) => decideJournal(value, pointer.Token, "Aborted"));
@@ -138,11 +141,13 @@ export class Recovery {
 	 * record needs it. If this fails, the journal stays behind, which is harmless. Yields.
 	 */
 	public acknowledge(journalKey: string, token: string, participant: string): void {
+		checkColon(this, Recovery);
 		this.acknowledgeAll(journalKey, token, [participant]);
 	}
 
 	/** Like {@link acknowledge}, for several records. Yields. */
 	public acknowledgeAll(journalKey: string, token: string, participants: ReadonlyArray<string>): void {
+		checkColon(this, Recovery);
 		const pointer = { Key: journalKey, Token: token };
 		const noted = this.journal(journalKey, (value) => settleJournal(value, token, participants));
 		let journal = noted.success ? journalIn(noted.value) : undefined;
@@ -162,11 +167,13 @@ export class Recovery {
 
 	/** Updates a journal with the transform `decide`, and retries if that fails. Yields. */
 	public update(key: string, decide: (value: unknown) => JournalDecision): Result<JournalDecision> {
+		checkColon(this, Recovery);
 		return this.journal(key, decide);
 	}
 
 	/** Removes a journal, if the backend can remove records. Yields. */
 	public cleanup(journalKey: string): void {
+		checkColon(this, Recovery);
 		removeJournal(this.store, journalKey);
 	}
 

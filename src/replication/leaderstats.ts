@@ -1,6 +1,7 @@
 import { DataDriver } from "../driver/dataDriver";
 import { ShownStat, showStat } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
+import { checkDot } from "../util/callStyle";
 import { noYield } from "../util/noYield";
 import { mustBe } from "../util/options";
 import { checkCall, followProfiles, warningOfFailures, warningOnce } from "./follow";
@@ -23,6 +24,7 @@ export function leaderstats<T extends object>(
 	stats: Readonly<Record<string, (data: DeepReadonly<T>) => number | string>>,
 	options: LeaderstatsOptions = {},
 ): void {
+	checkDot(driver, "Baton.leaderstats");
 	checkCall("leaderstats", driver, options, { order: mustBe("a list of names", (value) => typeIs(value, "table")) });
 	const names = namesInOrder(stats, options.order ?? []);
 	const { platform } = driver;

@@ -2,6 +2,7 @@ import { checkName } from "../backend/limits";
 import { DataDriver } from "../driver/dataDriver";
 import { createRemote, shareClientModule } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
+import { checkDot } from "../util/callStyle";
 import { isA, oneOf } from "../util/options";
 import { checkCall } from "./follow";
 import { Replicator } from "./replicator";
@@ -47,6 +48,7 @@ export function replicate<T extends object>(
 	pick: (data: DeepReadonly<T>, player: Player) => object,
 	options: ReplicateOptions = {},
 ): void {
+	checkDot(driver, "Baton.replicate");
 	checkCall("replicate", driver, options, {
 		name: (value) => checkName("the name", value),
 		to: oneOf("owner", "everybody"),

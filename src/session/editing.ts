@@ -13,6 +13,7 @@ import {
 	warnOfSplitChange,
 } from "../data/slips";
 import { Platform } from "../platform/platform";
+import { checkDot } from "../util/callStyle";
 import { Checkpoint } from "../util/checkpoint";
 import { FunctionRun, running } from "../util/functionRun";
 import { standingFor } from "../util/gameLine";
@@ -184,6 +185,7 @@ export function editing<D, M = defined | void, R = D>(
 	change: (data: Draft<D>, second: false extends R ? NoInfer<Draft<D>> : M) => unknown,
 	path?: EditPath,
 ): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
+	checkDot(change, "Baton.editing");
 	// TypeScript infers the return type `R` from the call that receives this function. `R` includes false, which
 	// cancels, only for a trade or transaction.
 	const edit = readEdit("editing", change, path);

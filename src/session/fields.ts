@@ -21,12 +21,10 @@ type Fields = Map<string, unknown>;
 export class FieldChange {
 	/** Validates the arguments of the public method named `what`. Throws at that method's caller. */
 	public constructor(
-		receiver: unknown,
 		public readonly what: "profile.increment" | "profile.set",
 		public readonly field: string,
 		private readonly value: unknown,
 	) {
-		if (!typeIs(receiver, "table")) error(`Baton: call it with a colon, as in ${what.gsub("%.", ":")[0]}(...)`, 4);
 		if (!typeIs(field, "string"))
 			error(`Baton: ${what} needs the name of a top-level field, not ${typeOf(field)}. For others, use edit`, 4);
 		if (what === "profile.increment" && !typeIs(value, "number"))

@@ -3,6 +3,7 @@ import { Sources } from "../data/fold";
 import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
+import { checkColon } from "../util/callStyle";
 import { saveOutside, stayOutside } from "../util/deciding";
 import {
 	asListeners,
@@ -169,12 +170,14 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
+		checkColon(this, OpenProfile);
 		const edit = readEdit("profile.edit", change, path);
 		if (this.draft !== false && this.draft.takesCalls) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
 		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
+		checkColon(this, OpenProfile);
 		// Fast path for an edit of an active profile outside any other call, since games do that many times a second
 		// for each player.
 		const isUsual = typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number");
@@ -187,14 +190,16 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				return ok(made);
 			}
 		}
-		return this.applyToField(new FieldChange(this, "profile.increment", field, amount));
+		return this.applyToField(new FieldChange("profile.increment", field, amount));
 	}
 
 	public set(field: string, value: unknown): Result<DeepReadonly<T>> {
-		return this.applyToField(new FieldChange(this, "profile.set", field, value));
+		checkColon(this, OpenProfile);
+		return this.applyToField(new FieldChange("profile.set", field, value));
 	}
 
 	public update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<DeepReadonly<T>> {
+		checkColon(this, OpenProfile);
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 2);
 		if (this.draft !== false && this.draft.takesCalls)
@@ -203,6 +208,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public save(): Result<undefined> {
+		checkColon(this, OpenProfile);
 		const { session } = this;
 		this.refuseWhileDeciding("profile.save");
 		const { data } = this.shown;
@@ -216,6 +222,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public release(): Result<undefined> {
+		checkColon(this, OpenProfile);
 		// Called from an `onReleasing` handler. Yielding would keep the rest of that handler's changes out of the last
 		// save.
 		if (this.session.state.kind === "parting") return ok(undefined);
@@ -230,11 +237,13 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public reacquire(): Result<undefined> {
+		checkColon(this, OpenProfile);
 		if (!this.active) stayOutside(this.session.context.store.platform, "profile.reacquire");
 		return this.session.reacquire();
 	}
 
 	public onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void {
+		checkColon(this, OpenProfile);
 		if (!typeIs(pick, "function") || !typeIs(handler, "function"))
 			error("Baton: profile.onChangeOf takes two functions: which part of the data, and what to do", 2);
 		const connection = this.onChanged.connect((data, previous) => {
@@ -245,6 +254,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public onReleasing(handler: (profile: Profile<T>) => void): () => void {
+		checkColon(this, OpenProfile);
 		this.releasingHandlers = [...this.releasingHandlers, handler];
 		return () => {
 			this.releasingHandlers = this.releasingHandlers.filter((other) => other !== handler);

@@ -13,6 +13,7 @@ import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
+import { checkColon } from "../util/callStyle";
 import { beginRun, endRun, failRun, onRollback } from "../util/functionRun";
 import { noYield, valueOf } from "../util/noYield";
 import { resultOf } from "../util/promises";
@@ -88,6 +89,7 @@ export class Staging implements TransactionContext {
 	) {}
 
 	public get<T extends object>(profile: Transactable<T>): DeepReadonly<T> {
+		checkColon(this, Staging);
 		const participant = this.find(profile, "get");
 		return participant.context.gate.forGame(
 			this.staged.get(participant.handle) ?? participant.data(),
@@ -99,6 +101,7 @@ export class Staging implements TransactionContext {
 		change: (data: Draft<T>) => defined | void,
 		path?: EditPath,
 	): void {
+		checkColon(this, Staging);
 		const participant = this.find(profile, "edit");
 		const { handle, key, context } = participant;
 		const edit = readEdit("ctx.edit", change, path);
@@ -132,6 +135,7 @@ export class Staging implements TransactionContext {
 	}
 
 	public set<T extends object>(profile: Transactable<T>, data: DeepReadonly<T> | T): void {
+		checkColon(this, Staging);
 		const participant = this.find(profile, "set");
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
 		noteStored(data);
@@ -142,6 +146,7 @@ export class Staging implements TransactionContext {
 	}
 
 	public send<M>(message: Message<M>, to: number | string | UserLike, value: M): void {
+		checkColon(this, Staging);
 		if (this.isOver) error("Baton: ctx.send was called after the transaction's function had returned", 2);
 		if (!(message instanceof OpenMessage))
 			error("Baton: ctx.send takes a message that driver.message has defined", 2);

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { checkColon } from "./callStyle";
 import { logWarning } from "./warnings";
 
 /**
@@ -83,6 +84,7 @@ class PlannedJob implements Job {
 	}
 
 	public cancel(): void {
+		checkColon(this, PlannedJob);
 		if (this.cancelled) return;
 		this.cancelled = true;
 		this.onCancel(this);
@@ -109,6 +111,7 @@ export class Scheduler implements SchedulerLike {
 	}
 
 	public schedule(options: JobOptions, body: () => void): Job {
+		checkColon(this, Scheduler);
 		if (!(options.periodSeconds > 0))
 			error(`Baton: job "${options.name}" needs a period of more than 0 seconds`, 2);
 		const job = new PlannedJob(options, this.platform.clock(), this.platform.random, body, (cancelled) => {
@@ -122,6 +125,7 @@ export class Scheduler implements SchedulerLike {
 
 	/** Cancels every job. Does not yield. */
 	public stop(): void {
+		checkColon(this, Scheduler);
 		for (const job of [...this.jobs]) job.cancel();
 		if (this.timer !== undefined) this.platform.task.cancel(this.timer);
 		this.timer = undefined;

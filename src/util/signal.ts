@@ -1,4 +1,5 @@
 import { TaskLibrary } from "../platform/platform";
+import { checkColon } from "./callStyle";
 import { Waiter } from "./waiter";
 
 /** The connection of a handler to a {@link Signal}. */
@@ -53,26 +54,31 @@ export class Signal<T extends Array<unknown>> implements BatonSignal<T> {
 
 	/** Calls `callback` on every `fire` until disconnected, in the order of connecting. Does not yield. */
 	public connect(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, Signal);
 		return this.add(callback, false);
 	}
 
 	/** Calls `callback` on the next `fire` only. Does not yield. */
 	public once(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, Signal);
 		return this.add(callback, true);
 	}
 
 	/** An alias of `connect`. */
 	public Connect(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, Signal);
 		return this.connect(checked("Connect", callback));
 	}
 
 	/** An alias of `once`. */
 	public Once(callback: (...args: T) => void): BatonConnection {
+		checkColon(this, Signal);
 		return this.once(checked("Once", callback));
 	}
 
 	/** Yields until the next `fire`, and returns its values. */
 	public Wait(): LuaTuple<T> {
+		checkColon(this, Signal);
 		const event = new Waiter<T>({ task: this.taskLibrary });
 		this.once((...args) => event.resolve(args));
 		return select(1, ...event.wait()!) as unknown as LuaTuple<T>;
@@ -80,6 +86,7 @@ export class Signal<T extends Array<unknown>> implements BatonSignal<T> {
 
 	/** Returns true if any handler is connected. Does not yield. */
 	public isHeard(): boolean {
+		checkColon(this, Signal);
 		return !this.listeners.isEmpty();
 	}
 
@@ -88,12 +95,14 @@ export class Signal<T extends Array<unknown>> implements BatonSignal<T> {
 	 * yield.
 	 */
 	public fire(...args: T): void {
+		checkColon(this, Signal);
 		// `listeners` is replaced, never changed in place, so this walks the handlers of this very moment.
 		for (const listener of this.listeners) notify(this.taskLibrary, listener, ...args);
 	}
 
 	/** Disconnects every handler. Does not yield. */
 	public disconnectAll(): void {
+		checkColon(this, Signal);
 		for (const listener of this.listeners) listener.connected = listener.Connected = false;
 		this.listeners = [];
 	}

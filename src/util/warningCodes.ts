@@ -10,6 +10,24 @@ const STUDIO = {
 	 */
 	studio_in_memory: "info",
 	/**
+	 * A driver has `onReady` listeners, observers, `leaderstats` or `replicate`, but was not attached within 20 s, so it
+	 * loads no players. Only Studio warns of this.
+	 * @fix Call `attach` after connecting the listeners.
+	 */
+	driver_not_attached: "warning",
+	/**
+	 * `get` was given a Player, or `profileOf`, `waitForProfile` or `releaseForTeleport` a user id, so it found no
+	 * profile. Only Studio warns of this.
+	 * @fix Pass `player.UserId` to `get`, and the Player to the others.
+	 */
+	player_or_id: "warning",
+	/**
+	 * A message went to a key such as `"7"` in a store of players, where user 7 has another key. That user does not get
+	 * it.
+	 * @fix Pass a user id as a number. A string is always a key.
+	 */
+	message_to_numeric_key: "warning",
+	/**
 	 * An edit added a top-level field that neither `defaults` nor `check` knows. Only Studio warns of this.
 	 * @fix Fix the spelling, or add the field to `defaults` or `check`.
 	 */

@@ -1,6 +1,7 @@
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { Result, err, ok } from "../../result";
+import { checkDot } from "../../util/callStyle";
 import { pauseAfter } from "../../util/retry";
 import { Waiter } from "../../util/waiter";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "../backend";
@@ -265,6 +266,7 @@ class RecordServerBackend extends RemovingHttpBackend {
  * does not use it otherwise. Does not yield. Throws if an option is invalid.
  */
 export function httpBackend(options: HttpOptions): BackendFactory {
+	checkDot(options, "Baton.httpBackend");
 	checkHttpOptions(options);
 	return (context) => {
 		if (options.recordServer === true) return new RecordServerBackend(context, options);

@@ -111,6 +111,7 @@ export = () => {
 	});
 
 	it("rejects a call with a colon", () => {
-		expect(() => health({} as never)).to.throw("call it with a dot");
+		expect(() => health({ health } as never)).to.throw("call health with a dot");
+		expect(() => health({} as never)).to.throw("needs no argument");
 	});
 };

@@ -1,0 +1,49 @@
+import { Platform } from "../platform/platform";
+import { isPlayer } from "../platform/user";
+import { gameLine } from "../util/gameLine";
+import { warnOnce } from "../util/warnings";
+
+/** Seconds after a driver's creation at which Studio warns if the game waits for its players but has not attached it. */
+const ATTACH_SECONDS = 20;
+
+/** Warns in Studio of mistakes with a driver that otherwise look as if a profile were still loading. Nothing yields. */
+export class StudioSlips {
+	public constructor(
+		private readonly platform: Platform,
+		private readonly store: string,
+	) {}
+
+	/** Warns if `isForgotten` returns true once the game has had time to call `attach`. */
+	public expectAttach(isForgotten: () => boolean): void {
+		const { platform, store } = this;
+		if (!platform.isStudio) return;
+		platform.task.delay(ATTACH_SECONDS, () => {
+			if (!isForgotten()) return;
+			warnOnce(
+				platform,
+				"driver_not_attached",
+				`Baton: driver "${store}" has listeners for players' profiles, but has not been attached after ` +
+					`${ATTACH_SECONDS} s, so it loads nobody. Call driver:attach() after connecting them`,
+				{ store },
+			);
+		});
+	}
+
+	/** Warns if `method`, which takes a Player, got a user id. */
+	public expectPlayer(method: string, given: unknown): void {
+		if (typeIs(given, "number")) this.warn(method, `the user id ${given}`, "Pass the Player, or use get(userId)");
+	}
+
+	/** Warns if `method`, which takes a user id or a key, got a Player. */
+	public expectId(method: string, given: unknown): void {
+		if (isPlayer(given)) this.warn(method, "a Player", "Pass player.UserId, or use profileOf(player)");
+	}
+
+	private warn(method: string, given: string, fix: string): void {
+		const { platform, store } = this;
+		if (!platform.isStudio) return;
+		const call = `${method} of driver "${store}" at ${gameLine()}`;
+		const text = `Baton: ${call} got ${given}, so it finds no profile. ${fix}`;
+		warnOnce(platform, "player_or_id", text, { store }, call);
+	}
+}

@@ -1,0 +1,40 @@
+// Luau passes the value before a colon as a call's first argument, so swapping a dot and a colon shifts all arguments.
+// Public methods and functions begin with one of these checks. A wrapper would add a stack frame, and Baton's other
+// errors would then name the wrong line.
+
+/** A class as roblox-ts compiles it, or an instance, which reads `__index` from its class. */
+interface Indexed {
+	readonly __index?: unknown;
+}
+
+function isOfClass(receiver: object, owner: object): boolean {
+	let found = (receiver as Indexed).__index;
+	while (found !== owner && typeIs(found, "table")) found = (getmetatable(found) as Indexed | undefined)?.__index;
+	return found === owner;
+}
+
+/**
+ * Throws at the caller of the running method if it was called with a dot, so that `receiver` is not an instance of
+ * `owner`. Subclasses and proxies pass. Omit `owner` for a method of a plain table.
+ */
+export function checkColon(receiver: unknown, owner?: object): void {
+	if (typeIs(receiver, "table") && (owner === undefined || isOfClass(receiver, owner))) return;
+	const [method] = debug.info(2, "n");
+	error(`Baton: call ${method} with a colon instead of a dot, as in object:${method}(...)`, 3);
+}
+
+/**
+ * Throws if the function `call`, such as "Baton.trade", was called with a colon, so that its `first` argument is the
+ * module or class that holds it. `level` is the stack level to blame, counted from that function.
+ */
+export function checkDot(first: unknown, call: string, level = 2): void {
+	if (!typeIs(first, "table")) return;
+	const metatable = getmetatable(first);
+	const isInstance = typeIs(metatable, "table") && (metatable as Indexed).__index === metatable;
+	if (isInstance) return;
+	const [, name] = call.split(".");
+	// Use pcall, since indexing a game's table may throw.
+	const [, member] = pcall(() => (first as Record<string, unknown>)[name]);
+	if (typeIs(member, "function"))
+		error(`Baton: call ${name} with a dot instead of a colon, as in ${call}(...)`, level + 1);
+}

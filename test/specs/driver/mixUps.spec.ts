@@ -1,0 +1,95 @@
+import { transaction } from "../../../src";
+import { DriverOptions } from "../../../src/driver/options";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { failureOf, holds, must, same } from "../assertions";
+import { Coins, Game, USER } from "../game";
+
+const warnings = ({ server }: Game, code: string) => server.warnings.filter((text) => holds(text, `[${code}]`));
+
+function open(world: World, isStudio: boolean, driver?: Partial<DriverOptions<Coins>>) {
+	const lobby = new Game(world, { server: { isStudio }, driver });
+	const tip = lobby.driver.message<number>("tip", (data, coins) => ({ coins: data.coins + coins }));
+	return { lobby, tip };
+}
+
+export = () => {
+	it("a message to a user id in a string warns once, and names the user's key", () => {
+		for (const isInTransaction of [false, true]) {
+			simulate({}, (world) => {
+				const { lobby, tip } = open(world, false);
+				const { profile } = lobby.attach().join(8);
+				for (const to of ["7", "9"]) {
+					if (isInTransaction)
+						lobby.run(() => transaction([profile], (ctx) => ctx.send(tip, to, 1))).unwrap();
+					else lobby.run(() => tip.send(to, 1)).unwrap();
+				}
+				const texts = warnings(lobby, "message_to_numeric_key");
+				same(texts.size(), 1, "the warnings");
+				must(holds(texts[0], '"Player_7"') && holds(texts[0], "mixUps.spec"), texts[0]);
+			});
+		}
+	});
+
+	it("messages to ids, to users' own keys and to groups' numeric keys are silent", () => {
+		const key = ({ UserId }: Player) => `${UserId}`;
+		for (const [to, isAttached, options] of [
+			[USER, true, {}],
+			["Player_7", true, {}],
+			["7", true, { key }],
+			["7", false, {}],
+		] as const) {
+			simulate({}, (world) => {
+				const { lobby, tip } = open(world, false, options);
+				if (isAttached) lobby.attach();
+				lobby.run(() => tip.send(to, 1)).unwrap();
+				same(warnings(lobby, "message_to_numeric_key").size(), 0, `the warnings for ${to}`);
+			});
+		}
+	});
+
+	it("a Player in place of a key is rejected with the fix", () =>
+		simulate({}, (world) => {
+			const { lobby, tip } = open(world, false);
+			const { player } = lobby.attach().join();
+			const { type: kind, message } = failureOf(lobby.run(() => tip.send(player as never, 1)));
+			must(kind === "invalid_key" && holds(message, "pass player.UserId"), message);
+		}));
+
+	it("Studio warns of a driver that has listeners for players and is never attached", () => {
+		for (const [isStudio, step, count] of [
+			[true, () => {}, 1],
+			[false, () => {}, 0],
+			[true, (lobby: Game) => lobby.attach(), 0],
+			[true, (lobby: Game) => lobby.run(() => lobby.driver.close()), 0],
+		] as const) {
+			simulate({}, (world) => {
+				const { lobby } = open(world, isStudio);
+				lobby.run(() => lobby.newDriver({ name: "Guilds" }));
+				world.wait(15);
+				step(lobby);
+				world.wait(120);
+				same(warnings(lobby, "driver_not_attached").size(), count, "the warnings");
+			});
+		}
+	});
+
+	it("Studio warns once for each line that mixes up a user id and a Player", () => {
+		for (const isStudio of [true, false]) {
+			simulate({}, (world) => {
+				const { lobby } = open(world, isStudio);
+				const { driver } = lobby.attach();
+				const { player, profile } = lobby.join();
+				same(driver.get(USER) === profile && driver.profileOf(player) === profile, true, "the lookups");
+				same(warnings(lobby, "player_or_id").size(), 0, "the warnings for correct calls");
+				for (const _ of $range(1, 2)) {
+					same(driver.get(player as never), undefined, "get");
+					same(driver.profileOf(USER as never), undefined, "profileOf");
+				}
+				const texts = warnings(lobby, "player_or_id");
+				same(texts.size(), isStudio ? 2 : 0, "the warnings");
+				if (isStudio) must(holds(texts[0], "player.UserId") && holds(texts[1], "get(userId)"), texts.join());
+			});
+		}
+	});
+};
