@@ -74,12 +74,22 @@ export function isOneThing(type: string): boolean {
 	return "({".includes(type[0]!);
 }
 
-/** Returns a parameter's written type. An alias of the same file that is tagged `@inline` stands for its definition. */
-export function writtenTypeOf({ type }: ts.ParameterDeclaration | ts.PropertyDeclaration): ts.TypeNode | undefined {
-	if (type === undefined || !ts.isTypeReferenceNode(type)) return type;
+/** Replaces a reference to an alias of the same file that is tagged `@inline` by that alias's definition. */
+function inlined(type: ts.TypeNode): ts.TypeNode {
+	if (!ts.isTypeReferenceNode(type)) return type;
 	const aliases = type.getSourceFile().statements.filter(ts.isTypeAliasDeclaration);
 	const alias = aliases.find(({ name }) => name.text === type.typeName.getText());
 	return alias && ts.getJSDocTags(alias).some(({ tagName }) => tagName.text === "inline") ? alias.type : type;
+}
+
+/** Returns a parameter's written type. One that defaults to `this.field` has the type of that field. */
+export function writtenTypeOf(node: ts.ParameterDeclaration | ts.PropertyDeclaration): ts.TypeNode | undefined {
+	if (node.type !== undefined) return inlined(node.type);
+	const owner = ts.findAncestor(node, ts.isClassDeclaration);
+	const fields = owner?.members.flatMap((member): ReadonlyArray<typeof node> =>
+		ts.isConstructorDeclaration(member) ? member.parameters : ts.isPropertyDeclaration(member) ? [member] : [],
+	);
+	return fields?.find(({ name }) => `this.${name.getText()}` === node.initializer?.getText())?.type;
 }
 
 /** The type of what has none written down, by its first value. */
