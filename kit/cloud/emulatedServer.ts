@@ -135,7 +135,12 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			warn: (message) => {
 				this.warnings.push(message);
 				note(`warn ${message}`);
-				if (message.find("this is a bug of Baton", 1, true)[0] !== undefined)
+				// The warnings of early releases have no codes.
+				if (
+					["[internal_error]", "this is a bug of Baton"].some(
+						(part) => message.find(part, 1, true)[0] !== undefined,
+					)
+				)
 					this.spawn(() => error(message, 0));
 			},
 			...connect?.(this),

@@ -39,9 +39,9 @@ export class Stage {
 	public constructor(language: "ts" | "luau", module: string) {
 		const { server } = this;
 		// Ann leaves while Roblox still asks for her purchase.
-		this.cloud.expectWarning("Roblox will ask again");
+		this.cloud.expectWarning("purchase_deferred");
 		// That sample is wrong on purpose.
-		if (module === `${language}/faultyGift`) this.cloud.expectWarning("refused");
+		if (module === `${language}/faultyGift`) this.cloud.expectWarning("edit_rejected");
 		const Baton = server.require<Library>(`ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`);
 		const start = server.require<(names: ServerNames) => Started>(`ServerScriptService/Game/${module}`);
 		this.library = Baton;

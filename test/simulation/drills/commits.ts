@@ -67,7 +67,7 @@ function aborted(stage: Stage): void {
 	while (decisions().size() < 2 && world.now() - since < 60) world.wait(0.25);
 	stage.keepEarning(holder);
 	stage.wait(10, 40);
-	if (hasWarned(server, since, "edits are dropped"))
+	if (hasWarned(server, since, "[edits_dropped]"))
 		stage.book.broken(keyOf(1), "an aborted trade has dropped later edits");
 }
 

@@ -231,7 +231,7 @@ export function playFleet(seed: number, boot: Boot): SeedReport {
 	for (const { startedAt, endedAt = world.now(), warnings } of world.servers) {
 		serverSeconds += endedAt - startedAt;
 		const saying = (part: string): number => warnings.filter((text) => text.find(part)[0] !== undefined).size();
-		judge.count("a record taken from a silent old server", saying("is not on Baton"));
+		judge.count("a record taken from a silent old server", saying("old_library_crashed"));
 		judge.count("a record taken from a stopped Baton server", saying("which has stopped"));
 	}
 	return {

@@ -13,7 +13,7 @@ export function droppedAt(
 ): number | undefined {
 	if ((landed !== undefined && redoKeys === undefined) || commits.during(server, at, at, key).isEmpty())
 		return undefined;
-	return warnedAt(server, at, `"${key}"`, "edits are dropped");
+	return warnedAt(server, at, `"${key}"`, "[edits_dropped]");
 }
 
 /** Checks that a fault explains why the edit was dropped with its commit at `at`. */

@@ -14,8 +14,11 @@ const PROOF_SECONDS = 4;
 /** No release is given up sooner. */
 const GIVEN_UP_SECONDS = 5;
 
-/** Parts of the warnings by which a taker tells of a loss. */
-const LOSSES = ["may be lost", "may lack", "edits are dropped"];
+/** The codes of the warnings by which a taker tells of a loss. */
+const LOSSES = ["[log_missing]", "[peek_incomplete]", "[edits_dropped]"];
+
+/** The codes of the warnings by which a holder tells that the edits after a commit are at risk. */
+const EDITS_AT_RISK = ["[commit_stuck]", "[commit_left_over]", "[edits_dropped]"];
 
 /** What a server was given as a record's data. */
 export interface Load {
@@ -112,7 +115,7 @@ function isTold(checker: CheckerContext, edit: Edit, take: Take): boolean {
 	if (!isHeard || (checker.trail.listed.get(server.jobId) ?? math.huge) > at) return true;
 	if (isReplaced(checker, edit, take)) return true;
 	const isSwept = server.world.servers.some((other) =>
-		hasWarned(other, 0, `crashed server ${server.jobId}`, "may be lost"),
+		hasWarned(other, 0, `crashed server ${server.jobId}`, "[log_missing]"),
 	);
 	return (
 		isSwept ||
@@ -141,8 +144,10 @@ export function judgeLoss(checker: CheckerContext, { edit, load, at }: Loss): vo
 	if (exemption === undefined) return checker.raise({ rule: "kept", at, key, text, server, edit });
 	checker.exempt(edit, exemption);
 	// Its own server has warned.
-	if (exemption === EXEMPTIONS.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "goes on here")) return;
-	if (exemption === EXEMPTIONS.failedRedo && hasWarned(server, edit.at, `"${key}"`, "edits")) return;
+	if (exemption === EXEMPTIONS.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "[rejoined_unsaved]"))
+		return;
+	const warnsOfEdits = (code: string): boolean => hasWarned(server, edit.at, `"${key}"`, "edits", code);
+	if (exemption === EXEMPTIONS.failedRedo && EDITS_AT_RISK.some(warnsOfEdits)) return;
 	const isBlind = [take!, take!.removal ?? take!].some(({ by }) => by !== undefined && checker.blind.has(by));
 	if (exemption !== EXEMPTIONS.returned && !isBlind && !isTold(checker, edit, take!))
 		checker.raise({ rule: "told", at, key, text: `${text}, without a warning`, server, edit });

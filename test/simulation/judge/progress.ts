@@ -53,7 +53,7 @@ export function checkProgress(checker: CheckerContext, edit: Edit, healedAt: num
 		const since = checker.trail.takeOf(server, key, edit.at)?.at ?? 0;
 		return permit(
 			EXEMPTIONS.tooLarge,
-			() => hasWarned(server, since, `"${key}"`, "is larger than") || isReportedLost(edit),
+			() => hasWarned(server, since, `"${key}"`, "4 MB", "[value_not_storable]") || isReportedLost(edit),
 		);
 	}
 	const dropped = droppedAt(checker, edit);

@@ -44,7 +44,7 @@ export function judgeRevoked(checker: CheckerContext, edit: Edit): void {
 	if (at === undefined || checker.trail.isOverwritten(edit, at)) return;
 	// A partner's save or logged release does not wait for a slow log, and ends the redo record.
 	const hasCause = !needsRedo(checker, edit, at) || checker.incidentsOf(server).wasLogDisturbed(at, at);
-	const isReported = warnsOf(server, at, [...FAILING, "trade"]) || hasWarned(server, edit.at, "edits are dropped");
+	const isReported = warnsOf(server, at, [...FAILING, "trade"]) || hasWarned(server, edit.at, "[edits_dropped]");
 	if (hasCause && isReported) return;
 	const text = `${describe(edit)} has left the redo record without a ${hasCause ? "warning" : "cause"}`;
 	checker.raise({ rule: hasCause ? "told" : "kept", at, key, server, edit, text });

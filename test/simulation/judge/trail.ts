@@ -242,7 +242,7 @@ export class Trail {
 	private lacksLog({ server, key, readAt }: Overwrite): boolean {
 		const reads = this.world.trace.select({ server, store: TAILS, since: readAt });
 		const hasCause = this.blind.has(server) || reads.some((call) => hasFailed(call, this.world.now()));
-		return hasCause && hasWarned(server, readAt, `"${key}"`, "may lack");
+		return hasCause && hasWarned(server, readAt, `"${key}"`, "[peek_incomplete]");
 	}
 
 	/** Only a lock that claims a heartbeat goes by a proof, and a taker has one only if its own lock does. */

@@ -3,17 +3,26 @@ import { Server } from "../../../kit/cloud/server";
 /** A server warns of each cause once in so many seconds. */
 const QUIET_SECONDS = 300;
 
-/** The causes of `tails.uncovered`, each with a part of the warning that the guarantees promise. */
+/** The causes of `tails.uncovered`, each with the code of the warning that the guarantees promise. */
 const WARNINGS = {
-	heartbeat: "presence cannot be written",
-	entry: "cannot be kept in MemoryStore",
-	spill: "cannot be kept in the data store",
-	size: "players change more than can be kept",
-	slow: "a save went ahead",
-	trade: "a trade, transaction or purchase is slow",
+	heartbeat: "[heartbeat_failing]",
+	entry: "[log_failing]",
+	spill: "[log_failing]",
+	size: "[log_too_large]",
+	slow: "[log_slow]",
+	trade: "[commit_slow]",
 };
 
-const LOSSES = ["not known to be", "are lost", "edits are dropped"];
+/** The codes of the warnings that say that a key's changes are lost, or may be. */
+const LOSSES = [
+	"[session_lost]",
+	"[shutdown_unsaved]",
+	"[shutdown_unflushed]",
+	"[store_rejected_data]",
+	"[released_undecided]",
+	"[commit_left_over]",
+	"[edits_dropped]",
+];
 
 export type Cause = keyof typeof WARNINGS;
 

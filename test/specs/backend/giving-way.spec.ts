@@ -169,7 +169,7 @@ export = () => {
 					world.wait(3);
 					shop.server.shutdown();
 					must(stored() < 300, "all are stored");
-					const told = shop.server.warnings.filter((text) => holds(text, "writes of messages wait"));
+					const told = shop.server.warnings.filter((text) => holds(text, "[messages_unsent]"));
 					same(told.size(), 1, "the warnings");
 				},
 				{ api },
@@ -196,11 +196,7 @@ export = () => {
 			const stored = flood(shop, 300);
 			world.wait(3);
 			shop.server.run(() => shop.counters.close());
-			same(
-				shop.server.warnings.filter((text) => holds(text, "writes of messages wait")).size(),
-				1,
-				"the warnings",
-			);
+			same(shop.server.warnings.filter((text) => holds(text, "[messages_unsent]")).size(), 1, "the warnings");
 			world.waitUntil(() => stored() === 300, 200);
 		}));
 

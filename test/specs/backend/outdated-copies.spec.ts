@@ -52,7 +52,7 @@ export = () => {
 			lobby.earn(profile, 1).unwrap();
 			world.waitUntil(() => sent.answer !== undefined);
 			same(sent.answer!.unwrap(), "committed", "the transaction");
-			same(lobby.warned("waits with its sender"), 1, "the warnings");
+			same(lobby.warned("[message_held]"), 1, "the warnings");
 		}));
 
 	it("a load whose answer is lost does not report a lock that only its outdated copy had", () =>

@@ -99,7 +99,7 @@ export = () => {
 					shop.give(BOB, CAT, pet);
 					other.start(() => answerOf(other.driver.restoreAt(ANN, at)));
 					world.wait(30);
-					expect(`${commit.answer} ${shop.warned("edits are dropped")}`).to.equal("committed 0");
+					expect(`${commit.answer} ${shop.warned("[edits_dropped]")}`).to.equal("committed 0");
 				});
 			});
 		});

@@ -42,7 +42,7 @@ export = () => {
 				world.wait(1);
 				shop.give(BOB, CAT);
 				shop.desert();
-				expect(`${commit.answer} ${shop.warned("edits are dropped")}`).to.equal("aborted 0");
+				expect(`${commit.answer} ${shop.warned("[edits_dropped]")}`).to.equal("aborted 0");
 				expect(other.owners()).to.equal(`${ANN}`);
 			});
 		});

@@ -44,7 +44,7 @@ export = () => {
 				const commit = shop.begin("send");
 				shop.give(BOB, CAT);
 				shop.desert();
-				expect(`${commit.answer} ${shop.warned("waits with its sender")}`).to.equal("committed 1");
+				expect(`${commit.answer} ${shop.warned("[message_held]")}`).to.equal("committed 1");
 				world.store(STORE).set(keyOf(DAN), recordWith({ coins: 0, pets: [] }));
 				expect(other.owners()).to.equal(`${CAT}`);
 				world.wait(100);

@@ -12,7 +12,7 @@ function giveAndRun(shop: PetShop, other: PetShop, kind: Kind, stop?: () => void
 	shop.give(BOB, CAT, pet);
 	shop.desert();
 	stop?.();
-	same(shop.warned("edits are dropped"), 0, `the drops in a ${kind}`);
+	same(shop.warned("[edits_dropped]"), 0, `the drops in a ${kind}`);
 	same(other.owners(pet), isShown ? `${CAT}` : pet === "dragon" ? `${ANN}` : "", `who has the pet of a ${kind}`);
 	return commit.answer;
 }

@@ -28,7 +28,12 @@ export = () => {
 						world.wait(52);
 						finish(shop, how);
 						same(state(other, kind), WHOLE, `the data after ${effect} and a ${how}`);
-						same(shop.warned("is slow") + other.warned("edits are dropped"), 0, "the warnings of a loss");
+						same(shop.warned("[solo_save_slow]"), 0, "the warnings of a slow save");
+						same(
+							shop.warned("[commit_slow]") + other.warned("[edits_dropped]"),
+							0,
+							"the warnings of a loss",
+						);
 					});
 				}
 			}
@@ -112,7 +117,7 @@ export = () => {
 			playPets((shop, other) => {
 				getStuck(shop, kind, { store: MARKER_STORE });
 				shop.server.crash();
-				expect(`${state(other)} ${shop.warned("is slow")} ${other.tips()}`).to.equal(`${TORN} 1 0`);
+				expect(`${state(other)} ${shop.warned("[commit_slow]")} ${other.tips()}`).to.equal(`${TORN} 1 0`);
 			});
 		});
 	}
@@ -143,7 +148,7 @@ export = () => {
 			world.wait(40);
 			outage.remove();
 			world.wait(5);
-			expect(`${shop.of(BOB).active} ${shop.warned("purchase is slow")}`).to.equal("true 1");
+			expect(`${shop.of(BOB).active} ${shop.warned("[commit_slow]")}`).to.equal("true 1");
 		});
 	});
 
@@ -267,7 +272,7 @@ export = () => {
 			shop.pay(BOB, 10);
 			shop.save(shop.of(BOB)).unwrap();
 			shop.server.crash();
-			expect(`${state(other, "purchase")} ${other.warned("edits are dropped")}`).to.equal(`${CAT} 11 0`);
+			expect(`${state(other, "purchase")} ${other.warned("[edits_dropped]")}`).to.equal(`${CAT} 11 0`);
 		});
 	});
 
@@ -311,7 +316,7 @@ export = () => {
 				other.joinUntilIn(BOB, 600);
 				near(world.now() - since, 545, 15, "Bob's wait");
 				outage.remove();
-				expect(`${state(other)} ${other.warned("edits are dropped")}`).to.equal(`${TORN} 2`);
+				expect(`${state(other)} ${other.warned("[edits_dropped]")}`).to.equal(`${TORN} 2`);
 			});
 		});
 	}
@@ -373,7 +378,7 @@ export = () => {
 			shop.server.crash();
 			const { profile, seconds } = lobby.arrive(BOB);
 			must(profile !== undefined && seconds < 15, `the join takes ${seconds} s`);
-			expect(lobby.warned("edits are dropped")).to.equal(1);
+			expect(lobby.warned("[edits_dropped]")).to.equal(1);
 		});
 	});
 
@@ -470,7 +475,7 @@ export = () => {
 				other.join(DAN);
 				if (seconds > 0) other.outage({ effect: "delay", seconds });
 				other.joinUntilIn(BOB);
-				same(other.warned("edits are dropped"), 0, "the warnings of a loss");
+				same(other.warned("[edits_dropped]"), 0, "the warnings of a loss");
 				expect(state(other)).to.equal(WHOLE);
 			});
 		});
@@ -506,7 +511,7 @@ export = () => {
 			world.waitUntil(() => !first.server.alive, 30);
 			loseTails(shop.server);
 			expect(other.joinUntilIn(BOB).profile.data.coins).to.equal(0);
-			expect(other.warned("edits are dropped")).to.equal(1);
+			expect(other.warned("[edits_dropped]")).to.equal(1);
 		});
 	});
 
@@ -556,7 +561,7 @@ export = () => {
 		playPets((shop, other) => {
 			getStuck(shop, "trade", JOURNALS);
 			shop.desert();
-			expect(`${shop.warned("leaves its later edits")} ${shop.holds(keyOf(ANN))}`).to.equal("2 true");
+			expect(`${shop.warned("[commit_left_over]")} ${shop.holds(keyOf(ANN))}`).to.equal("2 true");
 			expect(state(other)).to.equal(WHOLE);
 		});
 	});
@@ -574,13 +579,13 @@ export = () => {
 			playPets((shop, other, world) => {
 				const { outage } = getStuck(shop, kind);
 				shop.start(() => {
-					while (shop.warned("leaves its later edits") === 0) shop.server.task.wait(0.1);
+					while (shop.warned("[commit_left_over]") === 0) shop.server.task.wait(0.1);
 					outage.remove();
 					shop.outage({ message: SHUT_DOWN });
 				});
 				shop.desert();
 				world.faults.clear();
-				expect(`${state(other, kind)} ${shop.warned("edits are dropped")}`).to.equal(`${WHOLE} 0`);
+				expect(`${state(other, kind)} ${shop.warned("[edits_dropped]")}`).to.equal(`${WHOLE} 0`);
 			});
 		});
 	}

@@ -82,7 +82,7 @@ export = () => {
 			fresh.start("a", { Cancel: () => false });
 			const first = world.trace.select({ server: fresh.server, key: "b" }).find(({ wrote }) => wrote)!;
 			must(first.at - since > 215, `b is written after ${first.at - since} s`);
-			must(!hasWarned(fresh.server, 0, '"a"', "edits are dropped"), "the redo record is given up");
+			must(!hasWarned(fresh.server, 0, '"a"', "[edits_dropped]"), "the redo record is given up");
 		});
 	});
 

@@ -85,7 +85,8 @@ export = () => {
 					finish(shop, how);
 					same(state(other), WHOLE, `the data after ${effect} and a ${how}`);
 					same(other.record(keyOf(ANN))!.Meta.TransactionIds?.size() ?? 0, 0, "the ids that Ann has");
-					same(shop.warned("is slow") + other.warned("edits are dropped"), 0, "the warnings of a loss");
+					same(shop.warned("[solo_save_slow]"), 0, "the warnings of a slow save");
+					same(shop.warned("[commit_slow]") + other.warned("[edits_dropped]"), 0, "the warnings of a loss");
 				});
 			}
 		}

@@ -29,7 +29,7 @@ export = () => {
 						6.5,
 					),
 				).to.equal("ok");
-				expect(`${causes.join()} ${shop.warned("is slow")}`).to.equal("trade 1");
+				expect(`${causes.join()} ${shop.warned("[commit_slow]")}`).to.equal("trade 1");
 				for (const user of [BOB, CAT]) shop.pay(user);
 				world.wait(4);
 				shop.server.crash();
@@ -57,7 +57,7 @@ export = () => {
 				);
 			expect(shop.run(another)).to.equal("busy");
 			world.wait(100);
-			expect(shop.warned("is stuck")).to.equal(2);
+			expect(shop.warned("[commit_stuck]")).to.equal(2);
 			outage.remove();
 			expect(`${shop.answer(commit)} ${shop.run(another)}`).to.equal("committed committed");
 			expect(shop.coins(keyOf(BOB))).to.equal(1);
@@ -145,7 +145,7 @@ export = () => {
 					world.wait(20);
 					for (const each of [outage, more]) each.remove();
 					world.wait(10);
-					expect(`${shop.warned("an update was refused")} ${shop.ended.size()}`).to.equal("0 0");
+					expect(`${shop.warned("[edit_rejected]")} ${shop.ended.size()}`).to.equal("0 0");
 					expect(other.owners()).to.equal(`${CAT}`);
 				});
 			}
@@ -164,7 +164,7 @@ export = () => {
 				shop.give(BOB, CAT);
 				other.join(ANN);
 				shop.desert();
-				expect(`${other.owners()} ${shop.warned("edits are dropped")}`).to.equal(`${CAT} 0`);
+				expect(`${other.owners()} ${shop.warned("[edits_dropped]")}`).to.equal(`${CAT} 0`);
 			});
 		}
 	});
@@ -179,7 +179,7 @@ export = () => {
 			other.join(ANN);
 			outage.remove();
 			world.wait(40);
-			expect(`${shop.warned("edits are dropped")} ${shop.ended.join()}`).to.equal(
+			expect(`${shop.warned("[edits_dropped]")} ${shop.ended.join()}`).to.equal(
 				`1 ${BOB} transaction_unfinished`,
 			);
 			expect(other.owners()).to.equal(`${ANN}`);
@@ -230,7 +230,7 @@ export = () => {
 					expect(shop.answer(commit)).to.equal("aborted");
 					expect(shop.answer(saved)).to.equal(isEdited ? "unresolved_transaction" : "ok");
 					expect(shop.ended.includes(`${BOB} transaction_unfinished`)).to.equal(isEdited);
-					expect(shop.warned("edits are dropped")).to.equal(isEdited ? 1 : 0);
+					expect(shop.warned("[edits_dropped]")).to.equal(isEdited ? 1 : 0);
 					expect(`${other.owners()} ${other.of(BOB).data.coins}`).to.equal(`${ANN} 5`);
 				});
 			}

@@ -64,7 +64,7 @@ export = () => {
 			simulate({ connect }, (world) => {
 				const lobby = new Game(world);
 				same(failureOf(lobby.tryLoad()).type, "profile_closed", "the load");
-				same(lobby.warned("closing already"), 1, "the warnings");
+				same(lobby.warned("[created_at_shutdown]"), 1, "the warnings");
 			});
 		});
 

@@ -273,7 +273,7 @@ export = () => {
 			[{}, strict, 0],
 		] as const) {
 			withPet({ server, driver: { check } }, (lobby) => {
-				same(lobby.warned("refuses unknown fields"), count, "warnings");
+				same(lobby.warned("[strict_check]"), count, "warnings");
 				must(count === 0 || lobby.warned("specs.game:") === 1, "it names no line");
 			});
 		}

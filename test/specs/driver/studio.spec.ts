@@ -32,7 +32,7 @@ function expectMemory(lobby: Game, world: World): void {
 	const seen = lobby.run(() => lobby.driver.peek(KEY)).unwrap()?.coins;
 	if (seen !== 5) error(`peek shows ${seen}`, 2);
 	lobby.run(() => lobby.driver.saveAll()).unwrap();
-	const told = lobby.server.warnings.filter((text) => holds(text, "kept in memory"));
+	const told = lobby.server.warnings.filter((text) => holds(text, "[studio_in_memory]"));
 	if (told.size() !== 1) error(`told ${told.size()} times`, 2);
 	expectText(told[0], STORE, "API Services");
 	if (lobby.server.kicks.size() > 0) error("a player was kicked", 2);

@@ -35,7 +35,7 @@ export = () => {
 				lobby.coming();
 				lobby.world.wait(3);
 				lobby.server.shutdown();
-				same(lobby.warned("last save was not answered"), 0, "the warnings");
+				same(lobby.warned("[shutdown_unsaved]"), 0, "the warnings");
 			}));
 
 		it("overtakes a request that hangs, once the budget is back", () =>

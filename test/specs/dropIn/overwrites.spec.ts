@@ -9,7 +9,7 @@ import { Data, template } from "./programs";
 const warned = (lobby: Lobby) =>
 	lobby.server.warnings.filter((text) => text.find("overwrites.spec", 1, true)[0] !== undefined);
 
-const proven = (lobby: Lobby) => warned(lobby).filter((text) => text.find("has undone")[0] !== undefined);
+const proven = (lobby: Lobby) => warned(lobby).filter((text) => text.find("commit_overwritten")[0] !== undefined);
 
 function crownsOf(lobby: Lobby, store: Parameters<typeof stock<Data, undefined, number>>[0] = lobby.store) {
 	return lobby.server.run(() =>

@@ -49,7 +49,11 @@ export = () => {
 						if (ending === "a leave") leave(lobby, profile);
 						else if (ending === "a shutdown") lobby.server.shutdown();
 						same(new Lobby(world).start().Data.coins, 5, "coins");
-						same(lobby.server.warnings.filter((text) => !holds(text, "only when")).join(), "", "warnings");
+						same(
+							lobby.server.warnings.filter((text) => !holds(text, "[late_field]")).join(),
+							"",
+							"warnings",
+						);
 					}, 3));
 			}
 		}

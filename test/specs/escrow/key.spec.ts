@@ -264,7 +264,7 @@ export = () => {
 			const successor = new Shop(world);
 			same(successor.ann.data().log.d, "t", "the steps at the load");
 			world.wait(260);
-			same(successor.warned("cannot be settled yet"), 1, "warnings");
+			same(successor.warned("[escrow_unsettled]"), 1, "warnings");
 			successor.expectDeposit(true);
 		}));
 

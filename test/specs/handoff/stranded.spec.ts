@@ -17,7 +17,7 @@ function endsAfter(body: (lobby: Game, profile: Profile<Coins>) => void): string
 
 function expectClean(lobby: Game, ends: number): void {
 	assert(lobby.coins() === 5, "the coins are not stored");
-	assert(lobby.warned("since reacquire has failed") === ends, "each end has one warning");
+	assert(lobby.warned("[reacquire_failed]") === ends, "each end has one warning");
 	assert(ends === 0 || lobby.lock() === undefined, "a lock is left");
 }
 

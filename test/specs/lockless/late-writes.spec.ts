@@ -212,7 +212,7 @@ export = () => {
 				world.wait(200);
 				same(guild.countQueued(), 1, "queued after the hour");
 				same(guild.data?.bank, 1, "the bank as seen here");
-				must(hall.warned("over an hour ago") > 0, "there was no warning");
+				must(hall.warned("[flush_unknown]") > 0, "there was no warning");
 				must(waiting.answer?.success === false, "the save was answered as stored");
 				outage.remove();
 				world.wait(60);

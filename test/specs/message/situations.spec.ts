@@ -156,7 +156,7 @@ export = () => {
 				world.waitUntil(() => profile.data.letters?.size() === 2, 5);
 				there.release(profile).unwrap();
 				expect(`${here.letters()}, ${here.waiting()}`).to.equal("a b, 2");
-				expect(there.warned("cannot be applied")).to.equal(1);
+				expect(there.warned("[message_failed]")).to.equal(1);
 			});
 		});
 
@@ -164,7 +164,7 @@ export = () => {
 			withPosts({}, ([here], world) => {
 				const other = new Post(world, { on: here.server, driver: { name: "Other" } });
 				for (const post of [here, other]) post.write("torn").unwrap();
-				expect(here.warned("cannot be applied")).to.equal(2);
+				expect(here.warned("[message_failed]")).to.equal(2);
 			});
 		});
 

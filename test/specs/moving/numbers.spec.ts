@@ -32,7 +32,7 @@ export = () => {
 		expect(name).to.equal("Ann");
 		expect(boost.factor).to.equal(1);
 		expect(scores.join(" ")).to.equal("3 0 -1e+308");
-		const warnings = lobby.server.warnings.filter((text) => holds(text, "not finite"));
+		const warnings = lobby.server.warnings.filter((text) => holds(text, "[numbers_replaced]"));
 		expect(warnings.size()).to.equal(1);
 		expectText(
 			warnings[0],
@@ -48,7 +48,7 @@ export = () => {
 		lobby.waitUntilFree();
 		const other = server(world);
 		expect(other.join().profile.data.coins).to.equal(1e308);
-		expect(other.warned("not finite")).to.equal(0);
+		expect(other.warned("[numbers_replaced]")).to.equal(0);
 	}
 
 	it("a profile of ProfileStore with numbers that are not finite moves over", () => {
@@ -103,7 +103,7 @@ export = () => {
 			const stored = lobby.record()!.Data as Stats;
 			expect(stored.coins).to.equal(1e308);
 			expect(stored.name).to.equal("Bob");
-			expect(lobby.warned("not finite")).to.equal(1);
+			expect(lobby.warned("[numbers_replaced]")).to.equal(1);
 		});
 	});
 
@@ -116,7 +116,7 @@ export = () => {
 			expectText(failureOf(lobby.tryLoad("old")).message, "importLegacy", "data.");
 			world.store(STORE).set("own", recordWith({ name: "Ann" }));
 			expect(failureOf(lobby.tryLoad("own")).type).to.equal("invalid_data");
-			expect(lobby.warned("not finite")).to.equal(0);
+			expect(lobby.warned("[numbers_replaced]")).to.equal(0);
 		});
 	});
 
@@ -128,7 +128,7 @@ export = () => {
 			expect(failureOf(refused).path).to.equal("data.coins");
 			world.store(STORE).set("check", recordWith({ coins: NAN, boost: { factor: 0 } }));
 			expectText(failureOf(lobby.tryLoad("check")).message, "did not pass the driver's check");
-			expect(lobby.warned("not finite")).to.equal(0);
+			expect(lobby.warned("[numbers_replaced]")).to.equal(0);
 		});
 	});
 };

@@ -23,7 +23,7 @@ export = () => {
 			lobby.run(() => lobby.driver.erase(1)).unwrap();
 			world.waitUntil(() => !inPlay.active, 2);
 			same(left(), "Player_12 Player_1_duel Player_1_untagged Slot3_1", "the keys");
-			same(lobby.warned("was not erased"), 2, "warnings");
+			same(lobby.warned("[erasure_skipped_key]"), 2, "warnings");
 			lobby.run(() => lobby.driver.erase("Slot3_1")).unwrap();
 			same(left(), "Player_12 Player_1_duel Player_1_untagged", "the keys");
 			thrownBy(() => lobby.run(() => lobby.driver.erase("12")), "as a number");

@@ -100,7 +100,7 @@ export = () => {
 				moving(profileOf({ gold: 70 }), { migrations, migrateImports }, (shop) => {
 					shop.release(shop.load()).unwrap();
 					same(shop.load().data.coins, coins, "coins");
-					same(shop.warned("migrateImports"), migrateImports === undefined ? 1 : 0, "warnings");
+					same(shop.warned("[import_migrations_unset]"), migrateImports === undefined ? 1 : 0, "warnings");
 				});
 			});
 		}

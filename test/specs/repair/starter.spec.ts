@@ -28,7 +28,7 @@ export = () => {
 					lobby.release(own).unwrap();
 				}
 				same(friend.data.coins, 1, "the sticks given");
-				same(lobby.warned("starter"), 0, "warnings");
+				same(lobby.warned("[default_erased]"), 0, "warnings");
 			});
 		});
 

@@ -2,7 +2,7 @@ import { StoredRecord } from "../../../src/record/types";
 import { PetShop } from "../commits/petShop";
 import { coreOf } from "./inside";
 
-export const BUG = "this is a bug of Baton";
+export const BUG = "[internal_error]";
 
 /** After `good` more writes, those of this user's session would put two commits on the record. */
 export function plantBug(shop: PetShop, user: number, good = 0): void {

@@ -13,7 +13,7 @@ interface Data {
 	bank: Array<Pet>;
 }
 
-const SLIP = "returned new data and left its draft alone";
+const SLIP = "[return_ignored]";
 const richer = (data: Data): Data => ({ ...data, coins: data.coins + 1 });
 
 function withLobby(body: (lobby: Game<Data>) => void): void {

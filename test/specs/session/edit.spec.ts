@@ -124,9 +124,9 @@ export = () => {
 					const profile = lobby.newDriver({ name: "Slow", defaults, platform }).load("k").unwrap();
 					profile.edit((data) => data.coins++);
 					profile.edit(() => (spent += 0.002), []);
-					same(lobby.warned("give it a path"), 0, "hints for a quick edit, or one with a path");
+					same(lobby.warned("[slow_edit]"), 0, "hints for a quick edit, or one with a path");
 					for (const _ of $range(1, 2)) profile.edit(() => (spent += 0.002));
-					same(lobby.warned("give it a path"), 1, "hints");
+					same(lobby.warned("[slow_edit]"), 1, "hints");
 				});
 			});
 		});

@@ -78,7 +78,7 @@ export = () => {
 				must(holds(problem.message, words), problem.message);
 			}
 			same(profile.data, before, "the data");
-			same(lobby.warned("an update was refused"), refusals.size(), "the warnings");
+			same(lobby.warned("[edit_rejected]"), refusals.size(), "the warnings");
 		});
 	});
 

@@ -9,7 +9,7 @@ import { lock } from "../record/records";
 import { coreOf } from "./inside";
 
 const KEY = "Player_1";
-const BUG = "this is a bug of Baton";
+const BUG = "[internal_error]";
 
 function withTwoCommits(record: StoredRecord): StoredRecord {
 	const Meta = { ...record.Meta, PendingTransaction: { Key: "journal", Token: "token" } };

@@ -69,7 +69,7 @@ export = () => {
 				if (leaves) lobby.server.leave(player);
 				expect(elsewhere.joinUntilIn().profile.data.coins).to.equal(0);
 				world.wait(80);
-				same(lobby.warned("last changes are not known to be saved"), coins > 0 ? 1 : 0, "warnings");
+				same(lobby.warned("[session_lost]"), coins > 0 ? 1 : 0, "warnings");
 				const last = lobby.server.warnings.filter((text) => holds(text, KEY)).pop();
 				if (coins > 0) expectText(last, "is over", "Check the data");
 			});
@@ -87,7 +87,7 @@ export = () => {
 			lobby.fault({ key: KEY, effect: "delay", seconds: 3 });
 			lobby.server.resume();
 			world.wait(30);
-			same(lobby.warned("last changes are not known to be saved"), 1, "warnings");
+			same(lobby.warned("[session_lost]"), 1, "warnings");
 		});
 	});
 
@@ -112,7 +112,7 @@ export = () => {
 				same(lobby.joinUntilIn().profile.data.coins, coins + 1, "coins after the return");
 			}
 			world.wait(120);
-			warnings = lobby.warned("not known to be saved");
+			warnings = lobby.warned("[session_lost]");
 		});
 		return warnings;
 	}
@@ -141,7 +141,7 @@ export = () => {
 			lobby.server.leave(again.player);
 			same(elsewhere.joinUntilIn().profile.data.coins, 0, "coins");
 			world.wait(120);
-			same(lobby.warned("not known to be saved"), 1, "warnings");
+			same(lobby.warned("[session_lost]"), 1, "warnings");
 		});
 	});
 

@@ -307,9 +307,7 @@ export = () => {
 					must(lobby.lock() === undefined, "the lock was left");
 					same(lobby.coins(), 1, "stored: what was there before");
 					same(lobby.updates({ key: KEY, since }).size(), 3, "tries");
-					const loud = lobby.server.warnings.filter((text) =>
-						holds(text, "changes since its last save are lost"),
-					);
+					const loud = lobby.server.warnings.filter((text) => holds(text, "[store_rejected_data]"));
 					same(loud.size(), 1, "reports of the loss");
 					same(second.load().data.coins, 1, "what the next server loads");
 				});

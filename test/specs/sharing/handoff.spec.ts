@@ -28,7 +28,7 @@ export = () => {
 					const lobby = scene.game().attach();
 					const { profile, seconds } = lobby.arrive();
 					expect(seconds).to.be.near(isStore ? 48 : 68, 3);
-					expect(lobby.warned("is not on Baton")).to.equal(1);
+					expect(lobby.warned("[old_library_crashed]")).to.equal(1);
 					lobby.run(() => profile!.update(() => ({ log: ["a"] })));
 					expect(logOf(scene.play(scene.start("old"), "b"))).to.equal("a b");
 					expect(lobby.server.kicks.size()).to.equal(1);

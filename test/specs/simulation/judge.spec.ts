@@ -89,7 +89,7 @@ class Stage {
 	}
 
 	public reportLoss(): void {
-		this.holder.platform.warn(`"${A}": its changes are lost`);
+		this.holder.platform.warn(`"${A}": its changes are lost [session_lost]`);
 	}
 
 	private write(server: Server, key: string, record: object): void {
@@ -233,7 +233,7 @@ export = () => {
 		it("one warning of data over 4 MB covers the session's later edits", () => {
 			draws(true, false, "is lost without a warning", (warns, stage, world) => {
 				stage.edit(A, { ...SESSION, bytes: 4_300_000 });
-				if (warns) stage.holder.platform.warn(`"${A}" is larger than a record's limit`);
+				if (warns) stage.holder.platform.warn(`"${A}" is larger than 4 MB [value_not_storable]`);
 				world.wait(1);
 				stage.edit();
 				stage.holder.shutdown();
@@ -265,7 +265,7 @@ export = () => {
 				stage.edit();
 				if (fails) world.faults.add({ service: "DataStore", effect: "failBefore" });
 				stage.save(A, []);
-				stage.holder.platform.warn(`"${A}": its edits are dropped`);
+				stage.holder.platform.warn(`"${A}": its edits are dropped [edits_dropped]`);
 			});
 		});
 	});
@@ -414,7 +414,7 @@ export = () => {
 				stage.generation(A, [1]);
 				const readAt = world.now();
 				stage.release(A, [1]);
-				stage.other.platform.warn(`"${A}" may lack changes`);
+				stage.other.platform.warn(`"${A}" may lack changes [peek_incomplete]`);
 				stage.judge.overwrites(stage.other, A, readAt, () => stage.save(A, [], stage.other));
 				stage.load(A, []);
 			});

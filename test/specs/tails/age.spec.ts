@@ -35,7 +35,7 @@ export = () => {
 						const worst = worstLoss(town, 40, () => {});
 						must(worst <= 5.75, `${worst} s would be lost`);
 						expect(town.gaps.join()).to.equal("save");
-						expect(town.warned("the save of a lone player is slow")).to.equal(1);
+						expect(town.warned("[solo_save_slow]")).to.equal(1);
 					};
 					withTown(1, body, { profile: "live", seed });
 				}

@@ -40,7 +40,7 @@ export = () => {
 				awaitBeat(first.server);
 				world.wait(1);
 			}
-			expect(first.warned("cannot be kept in MemoryStore")).to.equal(0);
+			expect(first.warned("[log_failing]")).to.equal(0);
 			first.server.crash();
 			const second = new Game(world).attach();
 			const back = users.map((user) => second.coming(user)).map((coming) => coming.wait());

@@ -14,7 +14,7 @@ export = () => {
 			}
 			world.wait(700);
 			expect(world.trace.count({ service: "MemoryStore", op: "RemoveAsync" })).to.equal(0);
-			must(newer.warned("two copies of Baton") > 0, "no warning");
+			must(newer.warned("[outdated_copy]") > 0, "no warning");
 		});
 	});
 
@@ -35,7 +35,7 @@ export = () => {
 				}
 				world.wait(4);
 				newer.server.crash();
-				must(newer.warned("two copies of Baton") > 0, "no warning");
+				must(newer.warned("[outdated_copy]") > 0, "no warning");
 				const back = new Game(world).attach();
 				const other = back.another("Other").attach();
 				const arrival = back.joinUntilIn();

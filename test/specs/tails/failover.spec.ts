@@ -145,7 +145,7 @@ export = () => {
 			const { profile, seconds } = taker.arrive(1);
 			same(profile?.data.coins, SETTLE_SECONDS, "the coins");
 			must(seconds < 14, `the join takes ${seconds} s`);
-			same(taker.warned("may be lost"), 0, "the warnings of a loss");
+			same(taker.warned("[log_missing]"), 0, "the warnings of a loss");
 		});
 	});
 

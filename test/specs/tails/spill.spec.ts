@@ -317,7 +317,7 @@ export = () => {
 			world.faults.add({ service: "MemoryStore", effect: "failBefore" });
 			const town = new Town(world, 1);
 			world.wait(SETTLE_SECONDS);
-			expect(town.warned("presence cannot be written")).to.equal(1);
+			expect(town.warned("[heartbeat_failing]")).to.equal(1);
 			expect(town.gaps[0]).to.equal("heartbeat");
 		});
 	});
@@ -365,7 +365,7 @@ export = () => {
 					world.wait(3);
 				}
 				expect(world.trace.count({ service: "DataStore", outcome: "failed" })).to.equal(0);
-				expect(town.warned("players change more than can be kept")).to.equal(1);
+				expect(town.warned("[log_too_large]")).to.equal(1);
 				expect(tonumber(town.crashed().wealth())! >= 38).to.equal(true);
 			});
 		});

@@ -64,7 +64,7 @@ export = () => {
 					const sweeper = new Town(world);
 					world.wait(1000);
 					expect(town.spill()).to.equal(undefined);
-					expect(sweeper.warned("had not saved may be lost")).to.equal(isLost ? 1 : 0);
+					expect(sweeper.warned("[log_missing]")).to.equal(isLost ? 1 : 0);
 				});
 			}
 		});
@@ -95,7 +95,7 @@ export = () => {
 				const later = new Town(world, 0, { name: "Other" });
 				world.wait(120);
 				expect(town.spill()).to.equal(undefined);
-				expect(later.warned("is given up")).to.equal(1);
+				expect(later.warned("[recovery_expired]")).to.equal(1);
 			};
 			withSpill(lacking, { maxSeconds: 40 * 86400 });
 		});
@@ -294,7 +294,7 @@ export = () => {
 				world.faults.add({ service: "MemoryStore", effect: "failBefore", until: world.now() + seconds });
 				const other = new Town(world, 1);
 				expect(other.wealth()).to.equal(`${coins}`);
-				expect(other.warned("may be lost")).to.equal(coins === 0 ? 1 : 0);
+				expect(other.warned("[log_missing]")).to.equal(coins === 0 ? 1 : 0);
 			});
 		}
 	});

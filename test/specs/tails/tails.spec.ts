@@ -436,7 +436,7 @@ export = () => {
 					second.server.leave(player);
 					const { profile } = second.joinUntilIn(USER, 610);
 					expect(`${profile.data.coins} ${second.world.now() - since > 595}`).to.equal("5 true");
-					expect(second.warned("is back without what server")).to.equal(1);
+					expect(second.warned("[recovery_rejected]")).to.equal(1);
 				});
 			});
 

@@ -352,7 +352,7 @@ export = () => {
 		});
 
 		it("warns of each key, and of nothing where the trade is through in time", () => {
-			const told = (market: Shop) => market.server.warnings.join("\n").find("is in a trade", 1, true)[0];
+			const told = (market: Shop) => market.server.warnings.join("\n").find("commit_left_over", 1, true)[0];
 			open((shop, world) => {
 				closeAt(shop, world, shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 1, effect: "hang", count: 3 }));
 				expect(told(shop)).to.be.ok();

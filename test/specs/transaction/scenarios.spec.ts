@@ -310,7 +310,7 @@ export = () => {
 				const loaded = fresh.server.run(() => driver.load(a.key, wish)).unwrap();
 				expect(parties.outcomeOf(loaded.data, a)).to.equal("aborted");
 				must(
-					fresh.server.warnings.some((warning) => holds(warning, "given up")),
+					fresh.server.warnings.some((warning) => holds(warning, "[commit_abandoned]")),
 					"nothing was said",
 				);
 				fresh.close();
