@@ -1,4 +1,4 @@
-import { BatonError, err, isShared, ok, OpenMessage, Result, shapeOf } from "../src/internal";
+import { BatonError, err, isShared, MAY_BE_STORED, ok, OpenMessage, Result, shapeOf } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { holderOf, usedAtIn } from "./look";
 import { refusalOfNewKey } from "./newKey";
@@ -71,6 +71,6 @@ export function send(
 	if (!isOk) return err(new BatonError("invalid_data", tostring(result)));
 	if (result.success || result.error === used) return ok(seen.sent!);
 	if (result.error.type !== "unknown_outcome" || seen.hasWritten === true) return result;
-	const cause = (result.error.cause?.message ?? "").split("; that write may be stored all the same").join("");
+	const cause = (result.error.cause?.message ?? "").split(MAY_BE_STORED).join("");
 	return err(new BatonError("roblox", `Baton: nothing was sent. ${cause}`, { ...details, retryable: true }));
 }

@@ -50,6 +50,7 @@ export { sharedBackend } from "./sharing/sharedBackend";
 export { isShared } from "./sharing/translate";
 export { TAILS_NAME } from "./tails/generation";
 export { eraseFromSpill } from "./tails/spill";
+export { MAY_BE_STORED } from "./util/causes";
 export { Changes } from "./util/changes";
 export { Operation, retried } from "./util/operation";
 export { DEFAULT_RETRY, ONE_TRY } from "./util/retry";

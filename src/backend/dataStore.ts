@@ -114,7 +114,7 @@ class DataStoreBackend implements Backend {
 			if (last.change?.write === undefined) return this.answer(call, { ...sent, last });
 			if (this.platform.clock() - began > RESTART_SECONDS) break;
 		}
-		return err(storeError(call, "retryable", "it has met an outdated copy"));
+		return err(storeError(call, "retryable", "Roblox kept returning an outdated, cached copy of the key"));
 	}
 
 	public read(key: string, fresh: boolean): Result<ReadRecord | undefined> {
@@ -238,9 +238,10 @@ class DataStoreBackend implements Backend {
 		}
 		if (last?.thrown !== undefined) return err(transformError(call, last.thrown));
 		if (failure !== undefined) return err(this.failure(call, failure));
-		if (change === undefined) return err(storeError(call, "retryable", "the store did not call the transform"));
+		if (change === undefined)
+			return err(storeError(call, "retryable", "UpdateAsync did not call its transform function"));
 		if (change.write === undefined) return ok({ report: change.report, wrote: false, mayHaveWritten });
-		return err(storeError(call, "retryable", "the store answered without what was written"));
+		return err(storeError(call, "retryable", "UpdateAsync did not return the value that it wrote"));
 	}
 
 	private found(value: unknown, info: KeyInfo | undefined): ReadRecord | undefined {

@@ -60,8 +60,12 @@ export function checkKey(store: string, key: unknown): string | undefined {
 	if (problem !== undefined || !typeIs(key, "string")) return problem;
 	for (const prefix of [RESERVED_PREFIX, PROBE_PREFIX]) {
 		if (key.sub(1, prefix.size()) !== prefix) continue;
-		return `the key "${key}" for store "${store}" begins with ${prefix}, which is reserved for Baton`;
+		return (
+			`the key "${key}" for store "${store}" begins with ${prefix}, ` +
+			"which is reserved for Baton; use another key"
+		);
 	}
-	if (key === CLOCK_KEY) return `the key "${key}" for store "${store}" is reserved for Baton's clock`;
+	if (key === CLOCK_KEY)
+		return `the key "${key}" for store "${store}" is reserved for Baton's clock; use another key`;
 	return undefined;
 }

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
+import { MAY_TAKE_EFFECT } from "../util/causes";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { isBroken, reportBug } from "../util/invariant";
 import { Operation, retried } from "../util/operation";
@@ -159,8 +160,9 @@ export class Store {
 	public throttled(key: string): Err {
 		const { name: store } = this;
 		const message =
-			`Baton: a request for "${key}" in store "${store}" was held back (KeyThrottled), since trades, saves and joins ` +
-			`need the rest of the quota. Try again later, and read or send less often.`;
+			`Baton: a request for "${key}" in store "${store}" was held back ` +
+			"(KeyThrottled), because trades, saves and joins need the rest of the " +
+			"DataStore quota. Try again later, and read or send less often.";
 		return err(new BatonError("roblox", message, { store, key, kind: "retryable", retryable: true }));
 	}
 
@@ -234,19 +236,17 @@ export class Store {
 	private caught<R>(what: string, key: string, call: () => Result<R>): Result<R> {
 		const [isOk, answer] = pcall(call);
 		if (isOk && answer !== undefined) return answer;
-		return this.unsure(what, key, isOk ? "got no answer from the backend" : `threw: ${answer}`);
+		return this.unsure(what, key, isOk ? "got no result from the backend" : `threw: ${answer}`);
 	}
 
 	private unanswered(what: string, key: string, since: number): Err {
 		const seconds = string.format("%.0f", this.platform.clock() - since);
-		return this.unsure(what, key, `was not answered within ${seconds} s`);
+		return this.unsure(what, key, `got no response within ${seconds} s`);
 	}
 
 	private unsure(what: string, key: string, why: string): Err {
 		const { name } = this;
-		const message =
-			`Baton: ${what} of "${key}" in store "${name}" ${why}. ` +
-			`It may have worked all the same, or may still work.`;
+		const message = `Baton: ${what} of "${key}" in store "${name}" ${why}.${MAY_TAKE_EFFECT}`;
 		return err(new BatonError("roblox", message, { store: name, key, kind: "retryable", retryable: true }));
 	}
 }

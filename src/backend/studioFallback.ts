@@ -44,7 +44,8 @@ export function studioFallback(primary: Backend, memory: Backend, { platform }: 
 		}
 		if (reached.isThere === undefined) {
 			reached.isThere = false;
-			const what = "Studio cannot reach the data stores, so everything is kept in memory and forgotten on Stop";
+			const what =
+				"Studio cannot reach DataStores, so all data is kept in memory and discarded when you press Stop";
 			logWarning(platform, "studio_in_memory", signed(`${what}: ${problem.message}`));
 		}
 		return call(memory);

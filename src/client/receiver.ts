@@ -96,7 +96,11 @@ export class Receiver<T extends object> implements Replica<T> {
 	): () => void {
 		checkColon(this, Receiver);
 		if (!typeIs(pick, "function") || !typeIs(handler, "function"))
-			error("Baton: replica.observeOf takes two functions: which part of the data, and what to do", 2);
+			error(
+				"Baton: replica.observeOf takes two functions: one that selects a " +
+					"part of the data, and a handler for that part",
+				2,
+			);
 		return this.observe((data, previous) => {
 			const now = pick(data);
 			const before = previous !== undefined ? pick(previous) : undefined;

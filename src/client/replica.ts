@@ -35,7 +35,7 @@ export function replica<T extends object>(name: string): Replica<T> {
  */
 export function replicas<T extends object>(name: string): Replicas<T> {
 	checkDot(name, "BatonClient.replicas");
-	if (!typeIs(name, "string")) error('Baton: replicas needs the "name" that replicate has got', 2);
+	if (!typeIs(name, "string")) error('Baton: replicas needs the "name" that the server passes to replicate', 2);
 	const known = galleries.get(name);
 	if (known !== undefined) return known as Replicas<T>;
 
@@ -47,7 +47,8 @@ export function replicas<T extends object>(name: string): Replicas<T> {
 		const remote = waitForRemote(name);
 		if (!isForEverybody(remote))
 			error(
-				`Baton: "${name}" goes to its owner only; use replica, or give replicate the option to = "everybody"`,
+				`Baton: "${name}" is replicated only to its owner; use replica, ` +
+					'or give replicate the option to = "everybody"',
 				0,
 			);
 		gallery.listen(remote);

@@ -141,7 +141,8 @@ export function trade01<T extends object>(
 			tradeError(
 				"duplicate_id" as ErrorType,
 				first,
-				`a trade "${id}" has committed already; nothing was changed`,
+				`a trade with the id "${id}" has already committed, so ` +
+					"nothing was changed. Use a new id for a new trade",
 			),
 		);
 	}

@@ -18,7 +18,7 @@ import {
 import { probe } from "./probe";
 
 function mustFit(fits: boolean): asserts fits {
-	if (!fits) error("Baton: the patch was made for other data", 0);
+	if (!fits) error("Baton: the patch was made for other data, so it cannot be applied", 0);
 }
 
 /**

@@ -38,8 +38,8 @@ function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 	warnOnce(
 		platform,
 		"fill_not_idempotent",
-		`Baton: "fill" at ${place} changes data${path} each time it runs, so at every load. Let it write only what ` +
-			`is missing or wrong`,
+		`Baton: "fill" at ${place} changes data${path} each time it runs, so every load changes ` +
+			"the data again. Make it write only values that are missing or wrong",
 		{},
 		`restless ${place}`,
 	);
@@ -49,7 +49,9 @@ function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 export function filled(fill: Fill, data: object, platform: Platform): Result<object> {
 	const ran = runFill(fill, data, platform);
 	if (!ran.ok) {
-		const what = ran.yielded ? "yielded, but it must not yield" : `threw: ${ran.message}`;
+		const what = ran.yielded
+			? "yielded, but it must not yield. Remove the call that waits"
+			: `threw: ${ran.message}`;
 		return err(new BatonError("migration_failed", `Baton: the option "fill" ${what}\n${ran.traceback}`));
 	}
 	if (platform.isStudio && ran.value !== data) warnIfRestless(fill, ran.value, platform);

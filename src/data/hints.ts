@@ -34,8 +34,8 @@ export class Hints {
 			logWarning(
 				this.platform,
 				"unknown_field",
-				`Baton: an update in store "${this.options.name}" has added the field "${field}", which neither "defaults" nor ` +
-					`"check" knows. Is it a typing slip? If not, name it in one of the two`,
+				`Baton: an edit in store "${this.options.name}" added the field "${field}", which neither ` +
+					'"defaults" nor "check" knows. Fix its spelling, or add it to one of them',
 				{ store: this.options.name },
 			);
 		}
@@ -49,9 +49,9 @@ export class Hints {
 			warnOnce(
 				this.platform,
 				"default_erased",
-				`Baton: the change at ${gameLine(by)} in store "${this.options.name}" has erased data${path}, and the next ` +
-					`load fills in its default. New data must keep the other fields. If players get it only once, move it to ` +
-					`the option "starter"`,
+				`Baton: the change at ${gameLine(by)} in store "${this.options.name}" has erased ` +
+					`data${path}, so the next load restores its default. Keep all fields in the data that you ` +
+					'return. If players should get it only once, move it to the option "starter"',
 				{ store: this.options.name },
 			);
 		}
@@ -62,9 +62,9 @@ export class Hints {
 		warnOnce(
 			this.platform,
 			"default_erased",
-			`Baton: the migration "${name}" at ${gameLine(migrate)} has erased data${path} in store "${this.options.name}", ` +
-				`and its default takes its place. Change the data that a migration gets, and return all of them. To reset a ` +
-				`field, assign its new value`,
+			`Baton: the migration "${name}" at ${gameLine(migrate)} has erased data${path} in store ` +
+				`"${this.options.name}", so its default replaces it. Change the data that the migration ` +
+				"gets, and return all of it. To reset a field, assign its new value",
 			{ store: this.options.name },
 		);
 	}
@@ -75,8 +75,9 @@ export class Hints {
 			warnOnce(
 				this.platform,
 				"escrow_not_migrated",
-				`Baton: a request of "${Name}" in store "${this.options.name}" was open during a migration, so its order and ` +
-					`answer keep their old format. Let "give" and "refund" take both formats, or mend their items with "fill"`,
+				`Baton: a request of "${Name}" in store "${this.options.name}" was open during a ` +
+					'migration, so its order and answer keep their old format. Let "give" and ' +
+					'"refund" accept both formats, or repair their items in "fill"',
 				{ store: this.options.name },
 			);
 		}
@@ -94,8 +95,9 @@ export class Hints {
 		logWarning(
 			this.platform,
 			"strict_check",
-			`Baton: the "check" of store "${name}" at ${gameLine()} refuses unknown fields. If you add one and revert that ` +
-				`update, everybody who has played it is locked out. Let them pass, as t.interface does`,
+			`Baton: the "check" of store "${name}" at ${gameLine()} rejects unknown fields. ` +
+				"If you add a field and then revert that update, players who have the field " +
+				"cannot load. Accept unknown fields, as t.interface does",
 			{ store: name },
 		);
 	}
@@ -105,8 +107,9 @@ export class Hints {
 		warnOnce(
 			this.platform,
 			"import_migrations_unset",
-			`Baton: store "${this.options.name}" imports old data without running its migrations on them. Set the option ` +
-				`"migrateImports" to true if they need them, or to false if importLegacy returns today's format`,
+			`Baton: store "${this.options.name}" imports old data without running its ` +
+				'migrations on it. Set the option "migrateImports" to true if the data needs ' +
+				"them, or to false if importLegacy returns the current format",
 			{ store: this.options.name },
 		);
 	}
@@ -115,8 +118,9 @@ export class Hints {
 	public sharedMigrations(library: string): void {
 		const { name: store } = this.options;
 		const text =
-			`Baton: store "${store}" runs all its migrations on records that ${library} has written, also those that your old ` +
-			`code has applied already. Set the option "migrateShared" to the name of the first one that they need, or to true or false`;
+			`Baton: store "${store}" runs all its migrations on records that ${library} wrote, ` +
+			'including any that your old code already applied. Set the option "migrateShared" to the ' +
+			"name of the first migration that those records need, or to true or false";
 		logWarning(this.platform, "shared_migrations_unset", text, { store });
 	}
 

@@ -52,7 +52,8 @@ export function checkMigrationNames(names: ReadonlyArray<string>): string | unde
 	const seen = new Set<string>();
 	for (const name of names) {
 		if (!typeIs(name, "string") || name === "") return "every migration needs a name that is not empty";
-		if (seen.has(name)) return `two migrations are named "${name}"; names must be unique, for each runs once`;
+		if (seen.has(name))
+			return `two migrations are named "${name}"; give each a unique name, since a name runs only once`;
 		seen.add(name);
 	}
 	return undefined;
@@ -86,7 +87,9 @@ export function runMigrations(
 		const outline = outlineOf(before, defaults);
 		const ran = noYield(() => settledValue(migrate(before)), cancel);
 		if (!ran.ok) {
-			const what = ran.yielded ? "yielded, but a migration must not yield" : `threw: ${ran.message}`;
+			const what = ran.yielded
+				? "yielded, but a migration must not yield. Remove the call that waits"
+				: `threw: ${ran.message}`;
 			return err(new BatonError("migration_failed", `Baton: the migration "${name}" ${what}\n${ran.traceback}`));
 		}
 		if (ran.value === undefined) {

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
 import { logWarning } from "../util/warnings";
 
 /** So many different refusals get a warning of their own in a period, so that a loop cannot fill the output. */
@@ -29,10 +30,12 @@ export class Refusals {
 			untold.set(what, (untold.get(what) ?? 0) + 1);
 		} else {
 			told.add(kind);
+			const line = gameLine();
+			const place = line !== UNKNOWN_LINE ? ` at ${line}` : "";
 			logWarning(
 				platform,
 				"edit_rejected",
-				`Baton: an update was refused, so its change is gone. ${cause.message}`,
+				`Baton: an edit${place} was rejected, so its change was discarded: ${cause.message}`,
 				cause,
 			);
 		}
@@ -47,7 +50,8 @@ export class Refusals {
 		logWarning(
 			this.platform,
 			"edit_rejected",
-			`Baton: more updates were refused in store "${this.store}" in the last ${PERIOD_SECONDS} s: ${counts.join(", ")}`,
+			`Baton: more edits were rejected in store "${this.store}" in the last ${PERIOD_SECONDS} ` +
+				`s: ${counts.join(", ")}. Check the result of each edit for its cause`,
 			{ store: this.store },
 		);
 	}

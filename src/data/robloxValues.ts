@@ -107,12 +107,13 @@ function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
  */
 export function fromStored<T extends RobloxValue | UDim | UDim2>(stored: Stored<T>): T {
 	checkDot(stored, "Baton.fromStored");
-	if (!typeIs(stored, "string")) error(`Baton: fromStored takes what toStored has made, not ${typeOf(stored)}`, 2);
+	if (!typeIs(stored, "string"))
+		error(`Baton: fromStored takes a string that toStored made, not ${typeOf(stored)}`, 2);
 	const [isOk, value] = pcall(valueOf, stored);
 	if (isOk && value !== undefined) return value as T;
 	error(
-		`Baton: fromStored takes what toStored has made of ${KINDS} that Roblox has, not ` +
-			"%q".format(stored.sub(1, 60)),
+		`Baton: fromStored cannot read ${"%q".format(stored.sub(1, 60))}. It takes ` +
+			`a string that toStored made from ${KINDS} that Roblox has`,
 		2,
 	);
 }

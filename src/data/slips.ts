@@ -18,8 +18,9 @@ export function warnOfIgnoredData(platform: Platform, change: Callback, returned
 	warnOnce(
 		platform,
 		"return_ignored",
-		`Baton: the function at ${gameLine(change)} returned new data and left its draft alone, so nothing has changed. ` +
-			`Write to the draft; or, to return data, use update or ctx.set, or leave out editing()`,
+		`Baton: the function at ${gameLine(change)} returned new data and did not ` +
+			"write to its draft, so nothing changed. Write to the draft. To return data " +
+			"instead, use update or ctx.set, or leave out editing()",
 		{},
 		`ignored ${gameLine(change)}`,
 	);
@@ -40,8 +41,10 @@ export function warnOfSplitChange(
 	warnOnce(
 		platform,
 		"return_ignored",
-		`Baton: the function at ${place} changed its draft and returned other data, which are ignored: their ` +
-			`data${tostring(changedPath(returned, draft) ?? "")} is lost. Write all changes to the draft`,
+		`Baton: the function at ${place} changed its draft and returned other data. ` +
+			"The return value is ignored, so its " +
+			`data${tostring(changedPath(returned, draft) ?? "")} is lost. Write all ` +
+			"changes to the draft",
 		{},
 		`split ${place}`,
 	);
@@ -108,8 +111,10 @@ export function reportIgnoredCancel(
 		{
 			code: "cancel_ignored",
 			problem: `the function at ${gameLine(by)} returned ${returned} after a change`,
-			effect: `That cancels nothing here: its change of ${path !== undefined ? `data${path}` : "another profile"} is kept`,
-			fix: "Check before you write, or throw. If the change is meant, return nothing",
+			effect:
+				"That does not cancel the call, so its change of " +
+				`${path !== undefined ? `data${path}` : "another profile"} is kept`,
+			fix: "Check before you write, or throw. If the change is intended, return nothing",
 		},
 		run.role !== "product" || returned !== false,
 	);
@@ -135,8 +140,8 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	warnOnce(
 		platform,
 		"cancel_ignored",
-		`Baton: the message's function at ${gameLine(change)} returned false and changed nothing, but the message is used ` +
-			`up. To keep it for the next load, throw. If this is meant, return nothing`,
+		`Baton: the message's function at ${gameLine(change)} returned false and changed nothing, but the ` +
+			"message is used up. To keep it for the next load, throw. If this is intended, return nothing",
 		{},
 		`used up ${gameLine(change)}`,
 	);
@@ -145,8 +150,9 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 /** The function of a message has changed the recipient's profile by a nested call. */
 export function warnOfMessageHelper(platform: Platform, change: Callback): void {
 	const text =
-		`Baton: the message's function at ${gameLine(change)} calls edit, update, increment or set on the recipient's profile. A player ` +
-		`who gets the message at a load has no profile yet, and would miss that change. Write to the draft instead`;
+		`Baton: the message's function at ${gameLine(change)} calls edit, update, increment or set on ` +
+		"the recipient's profile. A player who was offline gets the message during the load, has no " +
+		"profile yet, and would miss that change. Write to the draft instead";
 	warnOnce(platform, "helper_in_message", text);
 }
 
@@ -179,9 +185,9 @@ export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number):
 		run,
 		{
 			code: "cancel_ignored",
-			problem: `the function at ${gameLine(run.by)} returned ${returned === undefined ? "nothing" : "a text"}`,
+			problem: `the function at ${gameLine(run.by)} returned ${returned === undefined ? "nothing" : "a string"}`,
 			effect: `That commits its trade or transaction, after changing ${changed} of ${before.size()} profiles`,
-			fix: "Return false to cancel, or true if this is meant",
+			fix: "Return false to cancel, or true if this is intended",
 		},
 		// `(data) => (data.title = "King")` returns a text of the data by accident.
 		typeIs(returned, "string") && !contains([before, after], returned),

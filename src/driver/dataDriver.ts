@@ -88,7 +88,11 @@ export class DataDriver<T extends object> {
 		if (given !== undefined && given !== jobId) {
 			// Its locks would name a server that sends no heartbeats, so other servers would assume that it has
 			// crashed.
-			error(`Baton: DataDriver: option "jobId" is "${jobId}", but that of the given handoff is "${given}"`, 3);
+			error(
+				`Baton: DataDriver: option "jobId" is "${jobId}", but the given ` +
+					`handoff has "${given}". Use the same id in both`,
+				3,
+			);
 		}
 		this.readySignal = new Signal(taskLibrary);
 		this.failedSignal = new Signal(taskLibrary);
@@ -112,8 +116,9 @@ export class DataDriver<T extends object> {
 				.mapFiltered(({ profile }) => (profile.active && profile.player !== undefined ? profile : undefined));
 		if (!this.server.enter(place, this.closeBy, playing)) {
 			error(
-				`Baton: this server has a DataDriver named "${place}" already; use that one, or another name or scope. ` +
-					`A store of Baton's ProfileStore or ProfileService counts too: replace it with the driver`,
+				`Baton: this server already has a DataDriver named "${place}"; share that ` +
+					"driver, or use another name or scope. If it is a store of Baton's " +
+					"ProfileStore or ProfileService, replace that store with the driver",
 				3,
 			);
 		}
@@ -136,12 +141,13 @@ export class DataDriver<T extends object> {
 	public attach(kernel?: Kernel): void {
 		checkColon(this, DataDriver);
 		kernel ??= this.server.sharedKernel();
-		if (this.sessions !== undefined) error(`Baton: driver "${this.name}" is attached already`, 2);
+		if (this.sessions !== undefined)
+			error(`Baton: driver "${this.name}" is attached already; call attach only once`, 2);
 		// A script that starts late cannot know that the server is shutting down, so attach without loading instead of
 		// throwing.
 		if (this.server.isClosing()) this.parts.context.isClosing = true;
 		else if (this.parts.context.isClosing)
-			error(`Baton: driver "${this.name}" is closed and cannot be attached`, 2);
+			error(`Baton: driver "${this.name}" is closed and cannot be attached; create a new driver`, 2);
 		this.kernel = kernel;
 		this.parts.keys.isAttached = true;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
@@ -169,7 +175,7 @@ export class DataDriver<T extends object> {
 	 */
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
 		checkColon(this, DataDriver);
-		stayOutside(this.platform, "driver.load", "Load before it");
+		stayOutside(this.platform, "driver.load", "Load the profile before that call");
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
 		const loaded = request.success ? this.parts.opener.open(request.value) : request;
 		if (loaded.success) return ok(loaded.value.profile);
@@ -208,7 +214,13 @@ export class DataDriver<T extends object> {
 		const details = { store: this.name, key };
 		this.server.bindClose();
 		if (this.parts.context.isClosing) {
-			return err(new BatonError("profile_closed", `Baton: driver "${this.name}" is closing`, details));
+			return err(
+				new BatonError(
+					"profile_closed",
+					`Baton: driver "${this.name}" is closing, so it opens no more records`,
+					details,
+				),
+			);
 		}
 		if (this.parts.slots.get(key) !== undefined) return err(this.parts.opener.takenError(key)!);
 		const profile = this.parts.lockless.obtain(key, userIds);
@@ -239,7 +251,7 @@ export class DataDriver<T extends object> {
 		if (this.sessions !== undefined) error(`Baton: define the message "${name}" before driver.attach`, 2);
 		const { context, messages } = this.parts;
 		if (!context.messages.define(name, forMessage(apply, this.platform)))
-			error(`Baton: "${name}" is defined already`, 2);
+			error(`Baton: the message "${name}" is defined already; reuse it, or choose another name`, 2);
 		return new OpenMessage<M>(name, messages.messenger);
 	}
 
@@ -322,7 +334,7 @@ export class DataDriver<T extends object> {
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
 		if (at === undefined && savesFirst !== true) return peek(this.parts, named.value);
-		if (at === undefined) stayOutside(this.platform, "driver.peek", "Read before it");
+		if (at === undefined) stayOutside(this.platform, "driver.peek", "Peek before that call");
 		const { store } = this.parts.context;
 		// Wait for request budget here, because the reads below are shared with restores and messages, which must not
 		// wait (rule X21).

@@ -247,14 +247,16 @@ export class DriverParts<T extends object> {
 			const givesBack = this.acquirer.isGivingBack();
 			if (!givesBack && !this.context.trades.isRunning()) return flushed;
 			const what = givesBack
-				? "locks that are not known to be given back; no data are lost"
-				: "a trade or transaction that is not finished; the next loads of its profiles finish it";
+				? "session locks that may not have been released. No data is lost, " +
+					"but the next load of those records may have to wait"
+				: "an unfinished trade or transaction; the next loads of its profiles finish it";
 			const message = `Baton: driver "${name}" closes with ${what}`;
 			return err(new BatonError("roblox", message, { store: name, retryable: true }));
 		}
 		const message =
-			`Baton: driver "${name}" closes with ${left.size()} profiles whose last save was not answered: ` +
-			`${left.join(", ")}. Their changes since the last save are lost only if MemoryStore has not taken them either.`;
+			`Baton: driver "${name}" closes with ${left.size()} profiles whose last ` +
+			`save got no response: ${left.join(", ")}. Their changes since the last ` +
+			"save are lost unless they reached the write-ahead log.";
 		logWarning(platform, "shutdown_unsaved", `${message} ${describeUnprotected(platform)}`, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
 	}

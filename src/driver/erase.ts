@@ -63,8 +63,9 @@ export function eraseUser<T extends object>(
 		logWarning(
 			platform,
 			"erasure_left_journals",
-			`Baton: ${who} is erased from store "${name}", which has too many past trades to search. If a server crashed ` +
-				`during a trade of that user, a copy may be left: "baton sweep" removes it`,
+			`Baton: ${who} is erased from store "${name}", which has too many past ` +
+				"trades to search. If a server crashed during a trade of that user, a " +
+				'copy may remain. Run "baton sweep" to remove it',
 			{ store: name },
 		);
 	}

@@ -40,13 +40,19 @@ export class Keys {
 			return err(
 				invalidKey(
 					name,
-					`User ${who.Id} is of an app, so its id names no record of store "${name}"; use Player.User`,
+					`User ${who.Id} has an id that is specific to an app, so it names ` +
+						`no record of store "${name}"; use Player.User`,
 				),
 			);
 		}
 		if (isPlayer(who)) return err(invalidKey(name, `a Player is not a key of store "${name}"; pass player.UserId`));
 		if (typeIs(who, "number") && who % 1 !== 0) {
-			return err(invalidKey(name, `${who} is no user id for store "${name}": it is not a whole number`));
+			return err(
+				invalidKey(
+					name,
+					`${who} is not a valid user id for store "${name}"; pass a whole number, such as player.UserId`,
+				),
+			);
 		}
 		const key = typeIs(who, "number") ? this.ofUser(who) : who;
 		const problem = keyError(name, key);
@@ -116,8 +122,9 @@ export class Keys {
 			warnOnce(
 				platform,
 				"key_function_unstable",
-				`Baton: the option "key" of driver "${name}" reads "${found.field}", which user ${userId} does not have here. ` +
-					`It counts as nil, so the key is "${found.key}". Use only UserId, or one user may get two records`,
+				`Baton: the option "key" of driver "${name}" reads "${found.field}", which is not ` +
+					`available for user ${userId} on this server. It counts as nil, so the key is ` +
+					`"${found.key}". Use only UserId, or one user may get two records`,
 				{ store: name, key: found.key },
 				`keys of ${name}`,
 			);

@@ -202,10 +202,10 @@ const firstMigration = mustBe(
 const backendRule: Rule = (value) =>
 	typeIs(value, "function") || value === "DataStore" || value === "Memory"
 		? undefined
-		: 'must be "DataStore", "Memory" or what httpBackend and memoryBackend give';
+		: 'must be "DataStore", "Memory", or the result of httpBackend or memoryBackend';
 
 const legacyRule: Rule = (value) => {
-	const wrong = "must be a function, or what fromProfileStore, fromLapis and fromDataStore2 give";
+	const wrong = "must be a function, or the result of fromProfileStore, fromLapis or fromDataStore2";
 	if (typeIs(value, "function")) return undefined;
 	if (!typeIs(value, "table")) return wrong;
 	const { library, read, keepOut = {}, find } = value as Partial<Record<string, unknown>>;
@@ -218,7 +218,7 @@ const legacyRule: Rule = (value) => {
 const RULES: Rules<DriverOptions<object>> = {
 	name: (value) =>
 		value === MARKER_STORE
-			? `must not be "${MARKER_STORE}", which Baton keeps for itself`
+			? `must not be "${MARKER_STORE}", which is reserved for Baton`
 			: checkName("the store name", value),
 	scope: (value) => checkName("the scope", value),
 	defaults: isA("table"),
@@ -332,7 +332,8 @@ export function readOptions<T extends object>(options: DriverOptions<T>): Driver
 	}
 	if (options.shareWith !== undefined && formatOf(options.importLegacy)?.keepOut !== undefined) {
 		error(
-			'Baton: DataDriver: option "shareWith" lets old servers in, and this "importLegacy" keeps them out; remove one',
+			'Baton: DataDriver: option "shareWith" lets old servers keep using the records, ' +
+				'but this "importLegacy" locks them out; remove one of the two',
 			4,
 		);
 	}

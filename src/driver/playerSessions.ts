@@ -121,7 +121,10 @@ export class PlayerSessions<T extends object> {
 			logWarning(
 				this.platform,
 				"reacquire_failed",
-				signed(`the session of ${stay.player.Name} ends, since reacquire has failed: ${failure.message}`),
+				signed(
+					`the session of ${stay.player.Name} ends, because the released profile could not ` +
+						`be opened again. The player can rejoin. Cause: ${failure.message}`,
+				),
 				{ store: this.store, key: stay.key },
 			);
 			this.finish(stay, "load_failed");
@@ -295,7 +298,7 @@ export class PlayerSessions<T extends object> {
 		const { store } = this;
 		return new BatonError(
 			"profile_closed",
-			`Baton: driver "${store}" is closing and loads no profile for ${player.Name}`,
+			`Baton: driver "${store}" is closing, so it does not load the profile of ${player.Name}`,
 			{ store },
 		);
 	}

@@ -160,7 +160,9 @@ export class ProfileOpener<T extends object> {
 		const { name } = this.parts.context.store;
 		const { session } = slot;
 		const state = session === undefined ? "being loaded" : session.profile.active ? "open" : "being released";
-		const message = `Baton: "${key}" in store "${name}" is ${state} on this server; driver.get gives an open one`;
+		const message =
+			`Baton: "${key}" in store "${name}" is already ${state} on this server. Use ` +
+			"driver.get for an open profile, or release it before you load it again";
 		return new BatonError("already_loaded", message, { store: name, key });
 	}
 
@@ -288,7 +290,11 @@ export class ProfileOpener<T extends object> {
 		const { context } = this.parts;
 		const { name: store } = context.store;
 		if (context.isClosing) {
-			return new BatonError("profile_closed", `Baton: driver "${store}" is closing`, { store, key });
+			return new BatonError(
+				"profile_closed",
+				`Baton: driver "${store}" is closing, so it loads no more profiles`,
+				{ store, key },
+			);
 		}
 		if (request.isWanted()) return undefined;
 		const message = `Baton: player ${player?.Name} left before "${key}" of store "${store}" was loaded`;

@@ -107,14 +107,16 @@ export class ServerState {
 			logWarning(
 				this.platform,
 				"created_at_shutdown",
-				`Baton: this server is closing already, so nothing is loaded on it any more. ${why}`,
+				"Baton: a driver was first used while this server was shutting down, so it loads " +
+					`no profiles. Create drivers when the server starts. Cause: ${why}`,
 			);
 			this.closeAll();
 		} else if (!mentions(text, NO_SERVER)) {
 			logWarning(
 				this.platform,
 				"no_shutdown_hook",
-				`Baton: BindToClose has failed, so release all profiles before this server ends. ${why}`,
+				"Baton: BindToClose has failed, so profiles are not saved at shutdown. Call " +
+					`driver.close() or end each session before this server ends. Cause: ${why}`,
 			);
 		}
 	}

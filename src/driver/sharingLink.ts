@@ -100,8 +100,9 @@ export class SharingLink<T extends object> {
 		warnOnce(
 			this.raw.platform,
 			"foreign_messages",
-			`Baton: "${key}" in store "${this.raw.name}" has messages of ${this.parts.library}, which a driver does not read. ` +
-				`They wait for a server with that API. Send with driver.message instead`,
+			`Baton: "${key}" in store "${this.raw.name}" has messages from ` +
+				`${this.parts.library}, which a DataDriver does not read. They wait for a ` +
+				"server with that API. Send with driver.message instead",
 			{ store: this.raw.name, key },
 			`foreign messages of ${this.raw.place}`,
 		);
@@ -150,8 +151,11 @@ export class SharingLink<T extends object> {
 			else this.onNudge.fire(slot.key);
 		});
 		if (!subscribed.success && !this.isDeaf && !this.raw.platform.isStudio) {
-			const what = `servers on ProfileStore cannot ask for "${slot.key}", and may take it without its unsaved changes`;
-			logWarning(this.raw.platform, "messaging_failing", signed(`${what}: ${subscribed.error.message}`), {
+			const what =
+				"MessagingService is failing, so servers on ProfileStore cannot request the session " +
+				`lock of "${slot.key}", and may take it without its unsaved changes. If Roblox has ` +
+				"no outage, check how many subscriptions your game uses";
+			logWarning(this.raw.platform, "messaging_failing", signed(`${what}. Cause: ${subscribed.error.message}`), {
 				store: this.raw.name,
 				key: slot.key,
 			});

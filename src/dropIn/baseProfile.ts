@@ -46,7 +46,7 @@ function isUserId({ context, key }: ProfileHost, userId: unknown): boolean {
 		logWarning(
 			context.driver.library.platform,
 			"invalid_user_id",
-			`Baton: ${userId} is not a user id, so it was ignored`,
+			`Baton: ${userId} is not a user id, so it was ignored. Pass player.UserId`,
 			{ store: context.driver.id.name, key },
 		);
 	return isValid;
@@ -99,13 +99,18 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 	public Save(): void {
 		checkColon(this, BaseProfile);
 		const { session, key, context } = this._baton;
-		if (session === undefined) error(`Baton: "${key}" has no session to save; overwrite it instead`, 2);
+		if (session === undefined)
+			error(
+				`Baton: "${key}" was read without a session, so it cannot be ` +
+					"saved. Use SetAsync or OverwriteAsync instead",
+				2,
+			);
 		if (session.isActive()) session.save(true);
 		else
 			logWarning(
 				context.driver.library.platform,
 				"save_after_end",
-				`Baton: "${key}" was not saved: its session has ended`,
+				`Baton: "${key}" was not saved, because its session has ended. Check IsActive() before Save()`,
 				{ store: context.driver.id.name, key },
 			);
 	}

@@ -155,7 +155,9 @@ export class BoundPosts implements Carrier {
 		// has changed in between, so the earlier write can no longer be applied.
 		posting.mayBeStored = hasPost(after, post.Tx);
 		if (posting.mayBeStored) return ok(undefined);
-		const message = `Baton: "${key}" in store "${id.name}" takes no message until it ${isUnshared(before) ? "is shared" : "has room"}`;
+		const message =
+			`Baton: "${key}" in store "${id.name}" cannot receive a message until it ` +
+			`${isUnshared(before) ? "is shared with the original library" : "has room for one"}`;
 		const retryable = isUnshared(before) && core.settle(key);
 		return err(new BatonError("invalid_record", message, { store: id.name, key, retryable }));
 	}

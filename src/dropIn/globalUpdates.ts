@@ -127,12 +127,14 @@ export class Updates implements ServiceGlobalUpdates {
 
 	private requireSession(mustBeActive: boolean): void {
 		const { owner } = this;
-		if (typeIs(owner, "string")) error("Baton: this method needs a profile of LoadProfileAsync", 3);
-		if (mustBeActive && !owner.isActive()) error("Baton: the profile of these global updates is released", 3);
+		if (typeIs(owner, "string")) error("Baton: this method needs a profile from LoadProfileAsync", 3);
+		if (mustBeActive && !owner.isActive())
+			error("Baton: the profile of these global updates is released; check IsActive() first", 3);
 	}
 
 	private requireSender(data: unknown): void {
-		if (this.owner !== "sender") error("Baton: this method is for the handler of GlobalUpdateProfileAsync", 3);
+		if (this.owner !== "sender")
+			error("Baton: this method works only in the handler of GlobalUpdateProfileAsync", 3);
 		if (!typeIs(data, "table")) error("Baton: a global update must be a table", 3);
 	}
 }

@@ -90,9 +90,11 @@ export class LateFields {
 			}
 			const isNew = library.warnOnce(
 				"late_field",
-				`Baton: Data${tostring(path)} in store "${store}" changes only when a session ends, so a crash keeps the other ` +
-					`fields of that session without it. If they belong together, keep it up to date in Data, or call ` +
-					`${library.name}.SetConstant("SCAN_BETWEEN_SAVES", 0). If not, as with play time, ignore this`,
+				`Baton: Data${tostring(path)} in store "${store}" changes only when a session ` +
+					"ends, so a crash recovers the other fields without it. If it must match them, " +
+					"keep it up to date in Data, or call " +
+					`${library.name}.SetConstant("SCAN_BETWEEN_SAVES", 0). Otherwise, as with play ` +
+					"time, ignore this",
 				{ store },
 			);
 			if (isNew) this.warnings += 1;

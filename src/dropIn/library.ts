@@ -142,7 +142,7 @@ export class Library {
 		const errors = new Set<string>();
 		return (path, problem, effect, which) => {
 			const topic = `${store} ${path} ${problem}`;
-			const keys = which !== undefined ? ` (${tostring(which)})` : "";
+			const keys = which !== undefined ? `. Keys: ${tostring(which)}` : "";
 			const rest = effect !== undefined ? `. ${EFFECTS[effect]}` : keys;
 			const text = `Baton: ${path} of "${key}" in store "${store}" ${problem}${rest}`;
 			if (
@@ -177,7 +177,9 @@ export class Library {
 			logWarning(
 				this.platform,
 				"studio_in_memory",
-				`Baton: Studio cannot reach the data stores, so profiles are kept in memory: ${text}`,
+				"Baton: Studio cannot reach DataStores, so profiles are kept in memory " +
+					"and discarded when you press Stop. Publish the place, and turn on " +
+					`"Enable Studio Access to API Services". Cause: ${text}`,
 			);
 		}
 		this.changed();

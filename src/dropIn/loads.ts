@@ -83,7 +83,7 @@ export class Loads {
 	public start<P extends SessionHost>(key: string, request: LoadRequest<P>): P | undefined {
 		const { library, sessions, id } = this.driver;
 		const { platform, constants } = library;
-		stayOutside(platform, "A load", "Load before it");
+		stayOutside(platform, "A load", "Load the profile before that call");
 		if (library.isClosing) return undefined;
 		if (sessions.get(key)?.isActive() === true) {
 			error(`Baton: "${key}" in store "${id.name}" is already loaded on this server; end that session first`, 3);

@@ -124,7 +124,7 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 	const length = rawlen(value);
 	let copy: Table | undefined;
 	if (getmetatable(value) !== undefined) {
-		tell(walk, "has a metatable, which is not stored");
+		tell(walk, "has a metatable, which is not stored; set it again after loading");
 		copy = plainCopy(value);
 	}
 	walk.open.add(value);
@@ -154,14 +154,16 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 		if (name !== key || !rawequal(made, child)) (copy ??= plainCopy(value)).set(name, made);
 	}
 	walk.open.delete(value);
-	if (otherKeys !== undefined) tell(walk, "is a list, so its other keys are not stored", undefined, otherKeys);
-	if (numberKeys !== undefined) tell(walk, "has number keys, which load as strings", undefined, numberKeys);
+	if (otherKeys !== undefined)
+		tell(walk, "is a list, so its other keys are not stored; move them to a separate table", undefined, otherKeys);
+	if (numberKeys !== undefined)
+		tell(walk, "has number keys, which load as strings; use string keys", undefined, numberKeys);
 	if (elements < length) {
 		const gaps = new Array<number>();
 		copy ??= plainCopy(value);
 		for (let index = 1; index <= length; index++) if (!copy.has(index)) gaps.push(index);
 		for (const index of gaps) copy.set(index, GAP);
-		tell(walk, "is a list with gaps", undefined, gaps);
+		tell(walk, "is a list with gaps; remove items with table.remove, or use string keys", undefined, gaps);
 	}
 	if (copy !== undefined) walk.onCopied?.(value, copy);
 	return copy ?? value;

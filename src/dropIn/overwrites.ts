@@ -6,7 +6,7 @@ type Table = ReadonlyMap<defined, unknown>;
 /** The most values from earlier trades and escrows to keep checking, in addition to those from the latest one. */
 const MAX_EARLIER = 200;
 
-export const COMMIT_CURE = "Have the function change that copy too, or keep the field in Data alone";
+export const COMMIT_CURE = "Make the function change that copy too, or keep the field only in Data";
 
 /** A trade or escrow function of the game, whose changes must not be overwritten. */
 export interface Author {
@@ -159,8 +159,9 @@ export class Overwrites {
 		warnOnce(
 			this.platform,
 			"change_after_trade",
-			`Baton: ${what} at ${place} changed nothing, and ${this.pathOf(first)} has changed right after it. That is no part ` +
-				`of the trade, so a crash can undo it. Change Data in the function itself`,
+			`Baton: ${what} at ${place} changed nothing, and ${this.pathOf(first)} ` +
+				"changed right afterwards. That change is not part of the trade, so a " +
+				"crash can undo it. Change Data in the function itself",
 			this.name,
 			`late ${place}`,
 		);

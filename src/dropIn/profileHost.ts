@@ -69,7 +69,11 @@ export abstract class ProfileHost {
 	}
 
 	public requireView(method: string): void {
-		if (this.session !== undefined) error(`Baton: ${method} is only for profiles without a session`, 3);
+		if (this.session !== undefined)
+			error(
+				`Baton: ${method} is only for profiles that were read without a session. During a session, use Save`,
+				3,
+			);
 	}
 
 	/**

@@ -79,7 +79,7 @@ export class Records {
 	 */
 	public post(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const { library, core } = this.driver;
-		followOutside(library.platform, "A message", "Send afterwards, or right in the function of TradeAsync");
+		followOutside(library.platform, "A message", "Send afterwards, or directly in the function of TradeAsync");
 		if (library.isClosing) return undefined;
 		// Tag the write with an id, so that a retry can tell whether a failed try was applied.
 		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
@@ -159,7 +159,9 @@ export class Records {
 			}
 			if (!answer.success) return;
 			if (answer.value.after !== undefined) return this.tellHolder(key, answer.value.before);
-			const why = needsLoad(answer.value.before) ? "a trade is not finished" : "a session has begun since";
+			const why = needsLoad(answer.value.before)
+				? "it is in an unfinished trade"
+				: "a session has begun since it was read";
 			const message = `Baton: "${key}" in store "${id.name}" was not overwritten: ${why}. Read it again, and repeat the edit`;
 			logWarning(platform, "overwrite_rejected", message, { store: id.name, key });
 			library.onError.fire(message, id.name, key);
@@ -195,7 +197,7 @@ export class Records {
 		logWarning(
 			this.driver.library.platform,
 			"request_failed",
-			`Baton: version "${version}" of "${key}" could not be read: ${value}`,
+			`Baton: version "${version}" of "${key}" could not be read. Try again later. Cause: ${value}`,
 			{ store: this.driver.id.name, key },
 		);
 		return undefined;
@@ -213,8 +215,9 @@ export class Records {
 			logWarning(
 				library.platform,
 				"studio_live_profile",
-				`Baton: "${key}" in store "${id.name}" is open on a live server, whose unsaved play Studio cannot read. ` +
-					`Overwriting it now would drop that, and could double a gift; edit it from a live server`,
+				`Baton: "${key}" in store "${id.name}" is open on a live server, whose write-ahead log ` +
+					"Studio cannot read. Overwriting it now would discard its unsaved changes, and could dupe " +
+					"items. Edit it from a live server, or wait until the player has left",
 				{ store: id.name, key },
 			);
 		}
@@ -253,7 +256,9 @@ export class Records {
 		const tryOnce = (): Result<R> => {
 			this.awaitOwnRelease(key);
 			const result = attempt();
-			return result !== "again" ? ok(result) : err(new BatonError("roblox", "Baton: the store has not answered"));
+			return result !== "again"
+				? ok(result)
+				: err(new BatonError("roblox", "Baton: the DataStore has not responded; try again later"));
 		};
 		const terms = { isCancelled: () => library.isClosing, changes: library.changes };
 		const answer = inOwnThread(library.platform, () => retried(library.platform, RETRY, tryOnce, terms));

@@ -34,9 +34,9 @@ export class RemovedFields {
 	private report(field: defined): void {
 		const { store } = this.name;
 		const text =
-			`Baton: an OnSave listener has removed Data${stepTo(field)} in store "${store}", and OnSave fires again before ` +
-			`OnAfterSave, as it does for scans and trades. If OnAfterSave is meant to put that field back, it can be lost. ` +
-			`Keep it outside Data`;
+			`Baton: an OnSave listener removed Data${stepTo(field)} in store "${store}", and OnSave ` +
+			"fired again before OnAfterSave, as it does for scans and trades. If OnAfterSave should " +
+			"put that field back, its value can be lost. Keep it outside Data";
 		this.library.warnOnce("on_save_unpaired", text, this.name);
 	}
 }

@@ -1,6 +1,6 @@
 /** The last sentence of the warning about a value that Roblox would reject. It says what Baton does instead. */
 export const EFFECTS = {
-	skipped: "Saves go on without this change",
+	skipped: "Saves continue without this change",
 	repaired: "It is stored with U+FFFD in place of the broken bytes; cut text with utf8.offset, not with string.sub",
 } as const;
 

@@ -208,7 +208,8 @@ export class Scanner {
 				logWarning(
 					this.platform,
 					"background_error",
-					`Baton: a scan threw, so one profile keeps its last data: ${problem}`,
+					"Baton: a scan for changes threw, so one profile's latest changes were not picked up. " +
+						`Unless the line is in your own code, please report this: ${problem}`,
 				);
 			costs.set(session, clock() - at);
 			pass.done += 1;
@@ -229,8 +230,10 @@ export class Scanner {
 			warnOnce(
 				this.platform,
 				"slow_scan",
-				`Baton: scanning ${sessions.size()} profiles took ${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can ` +
-					`tear a gift that is made during such a scan. SetConstant("SCAN_FRAME_SECONDS", …) allows longer frames`,
+				`Baton: scanning ${sessions.size()} profiles for changes took ` +
+					`${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can dupe or lose ` +
+					"an item that moves between players during such a scan. Store less, or allow " +
+					'longer frames with SetConstant("SCAN_FRAME_SECONDS", …)',
 				{},
 				"slow scan",
 			);

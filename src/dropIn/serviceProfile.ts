@@ -44,7 +44,8 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 
 	public SetMetaTag(name: string, value: unknown): void {
 		checkColon(this, Profile);
-		if (!typeIs(name, "string") || name === "") error("Baton: a meta tag's name must be a string, not empty", 2);
+		if (!typeIs(name, "string") || name === "")
+			error("Baton: a meta tag's name must be a string that is not empty", 2);
 		this.MetaData.MetaTags.set(name, value);
 	}
 

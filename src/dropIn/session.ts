@@ -31,15 +31,17 @@ import { LastSaveReason } from "./storeTypes";
 import { Watch } from "./watches";
 
 const ON_SAVE_WARNING =
-	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash loses its play since the last " +
-	'save. If the listener may run every 3 s, call ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). ' +
-	"Do not set it if OnAfterSave undoes the listener's change, since that fires only after real saves";
+	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash " +
+	"loses its progress since the last save. If the listener may run every 3 s, call " +
+	'ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). Do not set it if OnAfterSave undoes ' +
+	"the listener's change, since that fires only after real saves";
 
 const ESCROW_WARNING =
-	"Baton: an escrow changes a profile that has an OnSave listener. If that listener overwrites what take, give or refund " +
-	"change, it undoes payments and goods: keep those fields in Data alone, or take them over in the store's OnEscrow";
+	"Baton: an escrow changes a profile that has an OnSave listener. If that listener " +
+	"overwrites what take, give or refund change, it undoes payments and goods: keep those " +
+	"fields only in Data, or update your copy of them in the store's OnEscrow";
 
-const ESCROW_CURE = "Take Data over into that copy in the store's OnEscrow, or keep the field in Data alone";
+const ESCROW_CURE = "Update that copy from Data in the store's OnEscrow, or keep the field only in Data";
 
 /**
  * A save includes the changes that the game makes up to this many seconds after `Save` or `EndSession`. ProfileStore
@@ -535,7 +537,9 @@ export class Session implements Scanned {
 		if (!isDropped && !this.snapshots.isRefused()) return true;
 		const { library, store } = this.context;
 		const { key } = this.core.profile;
-		const why = isDropped ? "its trade could not finish" : "its Data is no table, or over 4 MB";
+		const why = isDropped
+			? "its trade could not finish, so its later changes were dropped"
+			: "its Data is not a table, or is over 4 MB. Keep Data a table, and store less";
 		library.fail(`Baton: "${key}" in store "${store}" was not saved: ${why}`, store, key);
 		return false;
 	}

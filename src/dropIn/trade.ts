@@ -22,7 +22,7 @@ import { problems } from "./unlisted";
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
 
 function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost> {
-	const usage = "Baton: TradeAsync takes a list of profiles that have had a session, and a function";
+	const usage = "Baton: TradeAsync takes a list of profiles that were loaded with a session, and a function";
 	if (!typeIs(profiles, "table") || !typeIs(change, "function")) error(usage, 4);
 	const hosts = new Array<ProfileHost>();
 	for (const [index, profile] of pairs(profiles as Map<unknown, unknown>)) {

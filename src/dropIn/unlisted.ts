@@ -5,7 +5,7 @@ import { Session } from "./session";
 
 const CAUSES = {
 	ended: "whose session has ended. Check IsActive() first",
-	too_large: "whose Data is then no table, or over 4 MB. Store less",
+	too_large: "and left its Data over 4 MB or not a table. Keep Data a table, and store less",
 	unstorable: "and added a value that cannot be stored. Leave out the value that the warning names",
 };
 

@@ -62,7 +62,7 @@ export class Versions<P> {
 			logWarning(
 				platform,
 				"request_failed",
-				`Baton: the versions of "${this.key}" could not be listed: ${problem}`,
+				`Baton: the versions of "${this.key}" could not be listed. Try again later. Cause: ${problem}`,
 				{ store: this.driver.id.name, key: this.key },
 			);
 		this.state = isOk && this.pages?.IsFinished === false ? "idle" : "finished";

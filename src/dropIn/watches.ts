@@ -56,7 +56,9 @@ export class Watches {
 		logWarning(
 			library.platform,
 			"key_held_no_profile",
-			`Baton: "${key}" in store "${store}" held no profile. Its value is now in the record's field Overwritten`,
+			`Baton: "${key}" in store "${store}" held no profile, so the player starts with ` +
+				"the template. The old value is kept in the record's field Overwritten. If that " +
+				"is unexpected, check the store's name and the key",
 			{ store, key },
 		);
 		library.onOverwrite.fire(store, key);

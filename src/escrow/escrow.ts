@@ -45,7 +45,8 @@ function checked(what: string, players: unknown, name: string, definition: objec
 /** Throws at the caller of the public function if the name is taken. */
 function define(payers: Payers, kind: Kind): EscrowCoordinator {
 	const coordinator = (coordinatorsOf(payers.parts).coordinator ??= new EscrowCoordinator(payers));
-	if (!coordinator.define(kind)) error(`Baton: an escrow or stock "${kind.name}" is defined already`, 3);
+	if (!coordinator.define(kind))
+		error(`Baton: an escrow or stock "${kind.name}" is defined already; reuse it, or choose another name`, 3);
 	return coordinator;
 }
 
@@ -61,7 +62,8 @@ function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown
 	return (
 		payers.ofProfile(profile) ??
 		error(
-			`Baton: run of "${name}" needs a profile that was loaded from store "${store.name}", as profileOf gives it`,
+			`Baton: run of "${name}" needs a profile that was loaded from store ` +
+				`"${store.name}", such as the result of profileOf`,
 			3,
 		)
 	);
@@ -85,7 +87,12 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 		if (!named.success) return named;
 		const { name: store } = shared.context.store;
 		if (shared.context.isClosing)
-			return err(new BatonError("profile_closed", `Baton: driver "${store}" is closing`, { store, key }));
+			return err(
+				new BatonError("profile_closed", `Baton: driver "${store}" is closing, so it opens no more records`, {
+					store,
+					key,
+				}),
+			);
 		if (shared.slots.get(named.value) !== undefined) return err(shared.opener.takenError(named.value)!);
 		return coordinator.run(kind, payer, { Key: named.value }, input);
 	}
@@ -148,8 +155,8 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 		logWarning(
 			parts.context.store.platform,
 			"escrow_without_give",
-			`Baton: the escrow "${name}" at ${gameLine()} has neither "give" nor "refund", so what "decide" hands out reaches ` +
-				`nobody. Add "give", or an empty one if players get nothing`,
+			`Baton: the escrow "${name}" at ${gameLine()} has neither "give" nor "refund", so nobody ` +
+				'receives what "decide" grants. Add "give", or an empty one if players get nothing',
 		);
 	}
 	return new OpenEscrow(coordinator, kind, parts) as Escrow<T, Input, Answer>;
@@ -168,7 +175,7 @@ export function stock<T extends object, Input, Order>(
 	const payers = checked("stock", players, name, definition, ["count", "take"]);
 	checkOptions(`stock "${name}"`, definition, { ...STEPS, count: positiveInteger, shards: SHARDS }, 2);
 	const max = KEY_BYTES - shardKey("", MAX_SHARDS).size();
-	const problem = name.size() > max ? `it has over ${max} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
+	const problem = name.size() > max ? `it is longer than ${max} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
 	if (problem !== undefined) error(`Baton: stock: the name "${name}" cannot be used: ${problem}`, 2);
 	const { count, shards = 1 } = definition;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);

@@ -1,6 +1,7 @@
 import { BatonError, signed } from "../errors";
 import { StoredLock } from "../record/types";
 import { holderOf } from "../record/write";
+import { abortReason } from "../util/causes";
 
 /** Where a request is: a player's record, or a shared key. */
 export interface Where {
@@ -20,98 +21,111 @@ const named = ({ store, key }: Where): string => `"${key}" in store "${store}"`;
 export function otherRealm(name: string, players: Realm, keys: Realm): BatonError {
 	const advice =
 		players.realm === "live" && keys.realm === "Studio's own"
-			? 'Give that driver studio: "live"'
-			: "Keep both alike";
+			? 'Give the driver of the shared keys the option studio: "live"'
+			: "Use the same kind of storage for both";
 	const message =
-		`Baton: the escrow "${name}" takes and settles nothing here: the records of store "${players.store}" are ` +
-		`${players.realm}, and those of store "${keys.store}" are ${keys.realm}. ${advice}.`;
+		`Baton: the escrow "${name}" cannot run or settle requests on this server: ` +
+		`the records of store "${players.store}" are ${players.realm}, but those of ` +
+		`store "${keys.store}" are ${keys.realm}. ${advice}.`;
 	return new BatonError("unsupported", message, { store: keys.store });
 }
 
 export function tooManyRequests(player: Where, max: number): BatonError {
-	const message = `Baton: ${named(player)} has ${max} open requests. Nothing was taken. Try again when some are settled.`;
+	const message =
+		`Baton: ${named(player)} already has ${max} open requests, which is the ` +
+		"limit. Nothing was taken. Try again when some are settled.";
 	return new BatonError("busy", message, { ...player, retryable: true });
 }
 
 /** An order or an answer cannot be stored. */
 export function unfitValue(at: Where, name: string, path: string, reason: string): BatonError {
 	const message =
-		`Baton: a request of "${name}" for ${named(at)} was not served: its ${path} ${reason}. Nothing was changed. ` +
-		`Keep orders and answers to 4 KB of plain data.`;
+		`Baton: a request of "${name}" for ${named(at)} was rejected: its ${path} ${reason}. ` +
+		"Nothing was changed. Keep orders and answers to 4 KB of plain data.";
 	return new BatonError("invalid_data", message, { ...at, path });
 }
 
 export function missingRefund(name: string): string {
 	return (
-		`Baton: "take" of "${name}" changes the player's data, but there is no "refund", so a crash or a refusal would lose ` +
-		`the payment. Nothing was taken. Write a refund; an empty one keeps what was taken.`
+		`Baton: "take" of "${name}" changes the player's data, but there is no ` +
+		'"refund", so a crash or a declined request would lose the payment. Nothing ' +
+		'was taken. Add a "refund"; an empty one keeps the payment.'
 	);
 }
 
 export function ignoredResult(): string {
-	return "it returned new data and left its first argument alone. Change that in place.";
+	return "it returned new data and did not change its first argument. Write to that argument instead.";
 }
 
 export function failedDecide(at: Where, name: string, why: string): BatonError {
-	const message = `Baton: "decide" of "${name}" failed on ${named(at)}, so its request is refunded: ${why}`;
+	const message =
+		`Baton: "decide" of "${name}" failed on ${named(at)}, so its request is refunded. ` +
+		`Fix that function: ${why}`;
 	return new BatonError("invalid_data", message, at);
 }
 
 /** What is warned of a `give` or `refund` that has failed. */
 export function unsettled(player: Where, name: string, step: string, why: string): string {
 	return signed(
-		`Baton: "${step}" of "${name}" failed for ${named(player)}. The request stays open, and the next load tries ` +
-			`again: ${why}`,
+		`Baton: "${step}" of "${name}" failed for ${named(player)}. The request stays ` +
+			`open, and the next load tries again. Fix that function: ${why}`,
 	);
 }
 
 /** What is warned of a request that an earlier session has left, while its key cannot tell. */
 export function unresolved(player: Where, name: string, cause: BatonError): string {
 	return signed(
-		`Baton: an open request of "${name}" for ${named(player)} cannot be settled yet; Baton keeps trying. ` +
-			cause.message,
+		`Baton: an open request of "${name}" for ${named(player)} cannot be settled yet. Its ` +
+			`payment stays deducted, and Baton keeps trying. Cause: ${cause.message}`,
 	);
 }
 
 export function loadedKey(at: Where, lock: StoredLock): BatonError {
-	const message = `Baton: server ${lock.JobId} has loaded ${named(at)} with driver.load, so it decides no request`;
+	const message =
+		`Baton: server ${lock.JobId} has loaded ${named(at)} with driver.load, so no request can be ` +
+		"decided on it. Release it, and open shared keys only with driver.lockless";
 	return new BatonError("lockless_locked", message, { ...at, holder: holderOf(lock) });
 }
 
 export function unsavedPayment(player: Where): BatonError {
-	const message = `Baton: the payment of ${named(player)} was not saved in time`;
+	const message = `Baton: the payment of ${named(player)} was not saved in time. Try again later`;
 	return new BatonError("roblox", message, { ...player, retryable: true });
 }
 
 export function crowdedOut(at: Where): BatonError {
-	return new BatonError("busy", `Baton: ${named(at)} had no turn or room for it in time`, { ...at, retryable: true });
+	return new BatonError(
+		"busy",
+		`Baton: ${named(at)} was too busy or too full to decide the request in time. Try again later`,
+		{ ...at, retryable: true },
+	);
 }
 
 /** Without a cause, the player's next session has come first. */
 export function abortedRequest(player: Where, name: string, cause: BatonError | undefined): BatonError {
-	const why = cause?.message ?? "The player's next session has called it off.";
-	const message = `Baton: the request of "${name}" for ${named(player)} is refunded. ${why}`;
+	const why = cause !== undefined ? abortReason(cause) : "the player's next session cancelled it.";
+	const message = `Baton: the request of "${name}" for ${named(player)} is refunded. Cause: ${why}`;
 	return new BatonError("aborted", message, { ...player, cause });
 }
 
 export function undecidedRequest(player: Where, name: string): BatonError {
 	const message =
-		`Baton: whether the request of "${name}" for ${named(player)} is granted is not known yet. Do not repeat it: the ` +
-		`goods or the refund come by themselves.`;
+		`Baton: it is not known yet whether the request of "${name}" for ${named(player)} is ` +
+		"granted. Do not repeat it: the player gets the goods or the refund automatically.";
 	return new BatonError("undecided", message, player);
 }
 
 export function otherShards(at: Where, name: string, stored: unknown, given: number): BatonError {
 	const message =
-		`Baton: the stock "${name}" was begun with ${stored} shards, and this server defines ${given}, so it sells nothing. ` +
-		`Set shards to ${stored}, or give the stock a new name.`;
+		`Baton: the stock "${name}" started with ${stored} shards, but this server defines ${given}, ` +
+		`so it sells nothing. Set shards to ${stored}, or give the stock a new name.`;
 	return new BatonError("invalid_data", message, at);
 }
 
 /** What is warned of a key at which servers wait for long. `shards` is how many keys would do in its place. */
 export function overloaded(at: Where, seconds: number, shards: number): string {
 	return (
-		`Baton: ${named(at)} is overloaded: a server waits ${math.ceil(seconds)} s or more for its turn, and requests are ` +
-		`refunded after 60 s. This load needs at least ${shards} shards or keys, one for every 30 servers.`
+		`Baton: ${named(at)} is overloaded: a server waits ${math.ceil(seconds)} s or more ` +
+		"for its turn, and requests are refunded after 60 s. Spread this load over at " +
+		`least ${shards} shards or keys, one for every 30 servers.`
 	);
 }

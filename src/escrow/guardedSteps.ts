@@ -26,8 +26,9 @@ function settling<Args extends Array<unknown>>(
 		warnOnce(
 			platform,
 			"escrow_step_return",
-			`Baton: "${what}" of "${name}" at ${place} changed nothing, but it cannot refuse: the request is settled, and ` +
-				`the player gets nothing. Check in "take", or throw to keep the request open. If this is meant, return true`,
+			`Baton: "${what}" of "${name}" at ${place} changed nothing, but it cannot decline: ` +
+				'the request is settled, and the player gets nothing. Check in "take", or throw to ' +
+				"keep the request open. If this is intended, return true",
 			{},
 			`idle ${place}`,
 		);

@@ -181,7 +181,7 @@ export class Shards {
 		if (shape.kind === "nothing") return ok(undefined);
 		const data = shape.kind === "record" ? shape.record.Data : undefined;
 		const { Sold, Shards: stored } = (typeIs(data, "table") ? data : {}) as Partial<ShardData>;
-		if (!typeIs(Sold, "number")) return err(invalidRecord(store.name, key, "it is no shard of a stock"));
+		if (!typeIs(Sold, "number")) return err(invalidRecord(store.name, key, "it is not a shard of a stock"));
 		this.note(shard, Sold);
 		if (stored === this.size.shards) this.isChecked = true;
 		else if (stored !== undefined && this.mismatch === undefined) {

@@ -98,7 +98,7 @@ export class DropInWait implements LockWaiter {
 	private readEvidence(lock: StoredLock): Evidence | undefined {
 		const { JobId, Presence } = lock;
 		if (Presence === undefined)
-			return { kind: "overdue", lock, tails: { gap: "it keeps no tails" }, holds: () => true };
+			return { kind: "overdue", lock, tails: { gap: "that server keeps no write-ahead log" }, holds: () => true };
 		const { lives, peers } = internalsOf(this.context.observer!);
 		this.silence = lives.watchOf(JobId).watchSilence();
 		const { holds } = this.silence;
@@ -107,7 +107,8 @@ export class DropInWait implements LockWaiter {
 		// the only copy of the player's unsaved changes (rule T5.7).
 		if (!found.success) return undefined;
 		const { entry, spill } = found.value;
-		const gap = found.value.gap ?? (entry === undefined ? "its entry in MemoryStore cannot be read" : undefined);
+		const gap =
+			found.value.gap ?? (entry === undefined ? "its write-ahead log in MemoryStore cannot be read" : undefined);
 		return { kind: "overdue", lock, tails: { entry, spill, gap }, holds };
 	}
 }

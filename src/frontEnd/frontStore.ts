@@ -155,7 +155,8 @@ export class FrontStore {
 		const { place } = context.store;
 		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline))) {
 			error(
-				`Baton: this server uses the store "${place}" through another API already; use one for each store`,
+				`Baton: this server already uses the store "${place}" through another API; use only ` +
+					"one of DataDriver, ProfileStore and ProfileService for each store",
 				0,
 			);
 		}

@@ -181,15 +181,17 @@ export class MemoryDriver<T extends defined> {
 
 	private valueProblem(value: T): string | undefined {
 		const [success, text] = pcall(() => this.platform.http.JSONEncode(value));
-		if (!success) return `the value has no JSON form (${text})`;
+		if (!success) return `the value cannot be encoded as JSON (${text})`;
 		const bytes = text.size();
-		return bytes > MAX_VALUE_BYTES ? `the value is ${bytes} bytes as JSON, ${MAX_VALUE_BYTES} at most` : undefined;
+		return bytes > MAX_VALUE_BYTES
+			? `the value is ${bytes} bytes as JSON, but the limit is ${MAX_VALUE_BYTES}`
+			: undefined;
 	}
 
 	private refusal(what: string, key: string, problem: string): BatonError {
 		return new BatonError(
 			"invalid_data",
-			`Baton: the ${what} of "${key}" in map ${this.name} was not tried: ${problem}.`,
+			`Baton: the ${what} of "${key}" in map ${this.name} was not sent: ${problem}.`,
 			{
 				store: this.name,
 				key,
@@ -217,9 +219,9 @@ function keyProblem(key: string): string | undefined {
 	const bytes = key.size();
 	return bytes >= 1 && bytes <= MAX_KEY_BYTES
 		? undefined
-		: `a key has 1 to ${MAX_KEY_BYTES} bytes, this one ${bytes}`;
+		: `a key must have 1 to ${MAX_KEY_BYTES} bytes, not ${bytes}`;
 }
 
 function ttlProblem(seconds: number): string | undefined {
-	return seconds >= 0 && seconds <= MAX_TTL_SECONDS ? undefined : `it cannot live for ${seconds} s`;
+	return seconds >= 0 && seconds <= MAX_TTL_SECONDS ? undefined : `${seconds} s is not a valid expiration`;
 }

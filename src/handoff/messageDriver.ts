@@ -89,7 +89,9 @@ export class MessageDriver {
 		checkColon(this, MessageDriver);
 		const problem = topicProblem(topic);
 		if (problem !== undefined) {
-			return err(new BatonError("invalid_data", `Baton: topic "${topic}" was not subscribed to: ${problem}.`));
+			return err(
+				new BatonError("invalid_data", `Baton: this server did not subscribe to topic "${topic}": ${problem}.`),
+			);
 		}
 		return inOwnThread(this.platform, () => this.open(topic, callback));
 	}
@@ -125,11 +127,13 @@ export class MessageDriver {
 	}
 
 	private messageProblem(message: unknown): string | undefined {
-		if (message === undefined) return "it is undefined";
+		if (message === undefined) return "it is nil";
 		const [success, text] = pcall(() => this.platform.http.JSONEncode(message));
-		if (!success) return `it has no JSON form (${text})`;
+		if (!success) return `it cannot be encoded as JSON (${text})`;
 		const bytes = text.size();
-		return bytes > MAX_MESSAGE_BYTES ? `it is ${bytes} bytes as JSON, ${MAX_MESSAGE_BYTES} at most` : undefined;
+		return bytes > MAX_MESSAGE_BYTES
+			? `it is ${bytes} bytes as JSON, but the limit is ${MAX_MESSAGE_BYTES}`
+			: undefined;
 	}
 
 	private deliver(topic: string, callback: (data: unknown, sent: number) => void, message: ReceivedMessage): void {
@@ -175,7 +179,7 @@ class OpenSubscription implements Subscription {
 function topicProblem(topic: string): string | undefined {
 	const bytes = topic.size();
 	if (bytes >= 1 && bytes <= MAX_TOPIC_BYTES) return undefined;
-	return `a topic has 1 to ${MAX_TOPIC_BYTES} bytes, this one ${bytes}`;
+	return `a topic must have 1 to ${MAX_TOPIC_BYTES} bytes, not ${bytes}`;
 }
 
 function failure(what: string, answer: { readonly reason: string; readonly attempts: number }): BatonError {

@@ -146,9 +146,11 @@ export class Presence {
 			this.markBad();
 			if (!this.isFailing) {
 				const what =
-					"this server's presence cannot be written to MemoryStore, so other servers cannot see that this one runs. " +
-					"After a crash, its players may have to wait for their session locks to expire. If the data store fails, too, other servers may take the records of players who join them";
-				logWarning(this.platform, "heartbeat_failing", signed(`${what}: ${answer.error.message}`));
+					"this server's heartbeat cannot be written to MemoryStore, so other servers cannot see " +
+					"that it is running. After a crash, its players may have to wait for their session locks " +
+					"to expire. If DataStores fail too, other servers may take the locks of players who join " +
+					"them. Check Roblox's status and the experience's MemoryStore quota";
+				logWarning(this.platform, "heartbeat_failing", signed(`${what}. Cause: ${answer.error.message}`));
 			}
 			this.isFailing = true;
 			// Retry after 1 s. The next regular heartbeat would come just over 6 s after the last successful one, and

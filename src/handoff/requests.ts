@@ -105,8 +105,10 @@ export class Requests {
 		const sent = this.messages.publish(topic, message);
 		healthMonitorOf(this.platform).messaging.record(sent.success);
 		if (!sent.success && !this.isUnheard) {
-			const what = "this server cannot ask others for locks or answer them, so changing servers takes longer";
-			logWarning(this.platform, "messaging_failing", signed(`${what}: ${sent.error.message}`));
+			const what =
+				"this server cannot send lock requests or replies through MessagingService, so changing servers " +
+				"takes longer. If Roblox has no outage, check how many messages your game sends";
+			logWarning(this.platform, "messaging_failing", signed(`${what}. Cause: ${sent.error.message}`));
 		}
 		this.isUnheard = !sent.success;
 	}
@@ -125,12 +127,13 @@ export class Requests {
 				return;
 			}
 			const what =
-				"this server cannot hear requests for its locks, so players who leave it for another server may have to " +
-				"rejoin there; Baton keeps trying";
+				"this server cannot receive lock requests through MessagingService, so players who " +
+				"leave it for another server may have to rejoin there. Baton keeps trying. If Roblox " +
+				"has no outage, check how many subscriptions your game uses";
 			warnOnce(
 				this.platform,
 				"messaging_failing",
-				signed(`${what}: ${subscribed.error.message}`),
+				signed(`${what}. Cause: ${subscribed.error.message}`),
 				{},
 				`no subscription of ${this.jobId}`,
 			);

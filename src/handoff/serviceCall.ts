@@ -83,7 +83,7 @@ export function callService<T>(
 		const hasFailed = (): boolean => sent.reason !== undefined && (patience === undefined || failures === attempts);
 		changes.until(() => heard.answer !== undefined || hasFailed(), clock() + seconds);
 		if (heard.answer !== undefined) return ok(undefined);
-		if (sent.reason === undefined) return failed(`no answer within ${math.round(seconds * 10) / 10} s`, true);
+		if (sent.reason === undefined) return failed(`no response within ${math.round(seconds * 10) / 10} s`, true);
 		return failed(sent.reason, isRetryable?.(sent.reason) ?? true);
 	};
 	const isCancelled = (): boolean => heard.answer !== undefined;

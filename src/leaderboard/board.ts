@@ -19,14 +19,18 @@ export class Board {
 	public scoreOf(userId: number, data: object): Score | undefined {
 		const ran = noYield(() => this.value(data), this.platform.task.cancel);
 		if (!ran.ok) {
-			this.warnOfScore(`failed for user ${userId}, who keeps the old score: ${ran.message}\n${ran.traceback}`);
+			this.warnOfScore(
+				`failed for user ${userId}, who keeps the old score. Fix that ` +
+					`function: ${ran.message}\n${ran.traceback}`,
+			);
 			return undefined;
 		}
 		const { value } = ran;
 		if (typeIs(value, "number") && value === value) return math.floor(value);
 		if (value !== undefined) {
 			this.warnOfScore(
-				`gave ${value} (${typeOf(value)}) for user ${userId}, who is left out. Return a number or nil.`,
+				`returned ${value} (${typeOf(value)}) for user ${userId}, ` +
+					"who is left out. Return a number or nil.",
 			);
 		}
 		return "none";
@@ -45,14 +49,15 @@ export class Board {
 		const wasFailing = this.isFailing;
 		this.isFailing = answer !== true;
 		if (answer === true) return true;
-		const why = answer ?? `It was not answered within ${CALL_SECONDS} s.`;
+		const why = answer ?? `no response within ${CALL_SECONDS} s`;
 		const isRetryable = robloxErrorKind(why, platform.isStudio) === "retryable";
 		const outlook = isRetryable ? "Baton keeps trying" : "it misses scores until each player's next visit";
 		if (!wasFailing)
 			logWarning(
 				platform,
 				"leaderboard_unavailable",
-				`Baton: the leaderboard "${store.name}" cannot be written; ${outlook}. ${why}`,
+				`Baton: the leaderboard "${store.name}" cannot be written; ` +
+					`${outlook}. Player data is not affected. Cause: ${why}`,
 			);
 		return !isRetryable;
 	}

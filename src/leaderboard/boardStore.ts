@@ -110,8 +110,8 @@ export class BoardStore {
 		warnOnce(
 			this.records.platform,
 			"leaderboard_name_taken",
-			`Baton: the ordered data store of the leaderboard "${this.name}" has keys that are not Baton's, such as ` +
-				`"${key}". They push players off the list. Give the leaderboard another name.`,
+			`Baton: the OrderedDataStore of the leaderboard "${this.name}" has keys that are not Baton's, ` +
+				`such as "${key}". They push players off the list. Give the leaderboard another name.`,
 			{},
 			`foreign keys of ${this.name}`,
 		);

@@ -59,8 +59,8 @@ export class Publisher<T extends object> implements RecordFollower {
 		logWarning(
 			this.platform,
 			"scores_unsaved",
-			`Baton: driver "${this.parts.context.store.name}" closes before its leaderboards have the scores of users ` +
-				`${busy().join(", ")}. Their next visit corrects that.`,
+			`Baton: driver "${this.parts.context.store.name}" closes before its leaderboards have the ` +
+				`scores of users ${busy().join(", ")}. Each player's next visit corrects that.`,
 			{ store: this.parts.context.store.name },
 		);
 	}

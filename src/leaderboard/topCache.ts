@@ -51,7 +51,7 @@ export class TopCache {
 			this.lists.set(week, places);
 			return ok(places);
 		}
-		const why = isOk ? `not answered within ${CALL_SECONDS} s` : places;
+		const why = isOk ? `no response within ${CALL_SECONDS} s` : places;
 		const message = `Baton: the leaderboard "${store.name}" cannot be read: ${why}`;
 		const older = this.lists.get(week);
 		if (older === undefined) return err(new BatonError("roblox", message, { store: store.name, retryable: true }));

@@ -36,7 +36,7 @@ function newestBackup(place: string, dataStores: DataStoreService): Save | undef
 	// An erasure removes all saves and leaves their list.
 	const left = store.ListKeysAsync("", 1, "", true);
 	if (left.IsFinished && left.GetCurrentPage().isEmpty()) return undefined;
-	return error(`the ${BACKUPS} newest saves in "${place}" are deleted; remove them from the ordered store, too`, 0);
+	return error(`the ${BACKUPS} newest saves in "${place}" are deleted; remove them from the OrderedDataStore too`, 0);
 }
 
 /** The newest value under the old key, by either of the two ways in which DataStore2 saves. Yields; may throw. */

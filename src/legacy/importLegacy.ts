@@ -91,8 +91,8 @@ export function formatOf(importLegacy: ImportLegacy<unknown> | undefined): Legac
 
 /** What a game without `importLegacy` can do about a value that is no record. */
 export const IMPORT_ADVICE =
-	"If ProfileStore or ProfileService has written it, set the option shareWith. Otherwise give the driver an importLegacy " +
-	"function that turns it into data, or use another key";
+	"If ProfileStore or ProfileService wrote it, set the option shareWith. Otherwise give " +
+	"the driver an importLegacy function that converts it, or use another key";
 
 /** For a value that does not come from the driver's own key. */
 export const NO_KEY_INFO: LegacyKeyInfo = { userIds: [], metadata: {} };
@@ -111,7 +111,9 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 	const { importLegacy, upgradeImported, checkImported, packImported } = rules;
 	if (importLegacy === undefined) return { reason: `${why}. ${IMPORT_ADVICE}` };
 	if (isDamagedRecord(value)) {
-		return { reason: `${why}. If a newer Baton has not written it, put back an earlier version with restoreAt` };
+		return {
+			reason: `${why}. Unless a newer version of Baton wrote it, restore an earlier version with restoreAt`,
+		};
 	}
 	// The same tables go back to the store.
 	const info = deepClone({ userIds: key.userIds, metadata: key.metadata }) as LegacyKeyInfo;
@@ -124,7 +126,7 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 	if (!ran.ok) return { reason: `importLegacy failed on it: ${ran.message}. Correct that function` };
 	const found = ran.value;
 	if (found?.data === undefined) {
-		return { reason: "importLegacy gave nothing for it. Correct that function, or the stored value" };
+		return { reason: "importLegacy returned nothing for it. Correct that function, or the stored value" };
 	}
 	const prepared = noYield((): Imported => {
 		const data = upgradeImported?.(found.data as defined, found.isNew === true) ?? (found.data as defined);
@@ -133,12 +135,12 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 		return { ...found, data: packImported?.(data) ?? data, purchaseIds: checkedIds(found.purchaseIds) };
 	});
 	if (prepared.ok) return prepared.value;
-	return { reason: `what importLegacy made of it was refused: ${prepared.message}. Correct that function` };
+	return { reason: `the result of importLegacy was rejected: ${prepared.message}. Correct that function` };
 }
 
 /** Throws unless `ids` are a list of strings: a set would count as empty, and its purchases be granted again. */
 export function checkedIds(ids: unknown = []): ReadonlyArray<string> {
-	const wrong = "purchaseIds must give a list of strings";
+	const wrong = "purchaseIds must return a list of strings";
 	if (!typeIs(ids, "table")) error(wrong, 0);
 	for (const [index, id] of pairs(ids as Map<unknown, unknown>)) {
 		if (!typeIs(index, "number") || !typeIs(id, "string")) error(wrong, 0);

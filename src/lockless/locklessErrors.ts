@@ -5,55 +5,60 @@ import { holderOf } from "../record/write";
 /** The key is under a live session lock. */
 export function locklessLocked(store: string, key: string, lock: StoredLock): BatonError {
 	const message =
-		`Baton: the lockless profile "${key}" of store "${store}" cannot be written: server ${lock.JobId} has loaded it ` +
-		`with driver.load. Nothing was written. The updates wait until that server has released it.`;
+		`Baton: the lockless profile "${key}" of store "${store}" cannot be written: server ` +
+		`${lock.JobId} has loaded it with driver.load. Nothing was written. The updates stay queued ` +
+		"until that server releases it. Open this key only with driver.lockless.";
 	return new BatonError("lockless_locked", message, { store, key, holder: holderOf(lock) });
 }
 
 /** Transactions of other servers have kept the key for longer than any one of them may. */
 export function keptBusy(store: string, key: string): BatonError {
 	const message =
-		`Baton: other writes or transactions kept the lockless profile "${key}" of store "${store}" busy for too long. ` +
-		`Nothing was written; its updates stay queued.`;
+		`Baton: other writes or transactions kept the lockless profile "${key}" of store ` +
+		`"${store}" busy for too long. Nothing was written; its updates stay queued. If ` +
+		"this is frequent, spread the data over several keys.";
 	return new BatonError("busy", message, { store, key, retryable: true });
 }
 
 /** A transaction's token was given back before it was used. */
 export function lockGivenBack(store: string, key: string): BatonError {
 	const message =
-		`Baton: the transaction lock of "${key}" in store "${store}" was given back before the transaction could use it. ` +
-		`Nothing was written.`;
+		`Baton: the transaction lock of "${key}" in store "${store}" was released before ` +
+		"the transaction could use it. Nothing was written. Try again.";
 	return new BatonError("tx_lock_lost", message, { store, key });
 }
 
 /** Without the store's time no write can be numbered. */
 export function unknownStoreTime(store: string, key: string): BatonError {
 	const message =
-		`Baton: the lockless profile "${key}" of store "${store}" was not written: ` + `the store did not answer`;
+		`Baton: the lockless profile "${key}" of store "${store}" was not ` +
+		"written, because the store did not respond. Try again later.";
 	return new BatonError("roblox", message, { store, key, kind: "retryable", retryable: true });
 }
 
 /** The outcome of a transaction of this server is not known yet. */
 export function undecidedOutcome(store: string, key: string): BatonError {
 	const message =
-		`Baton: whether the last transaction of the lockless profile "${key}" of store "${store}" is committed ` +
-		`is not known yet. Nothing was written. The updates wait until Baton has found out.`;
+		`Baton: it is not known yet whether the last transaction of the lockless profile "${key}" of ` +
+		`store "${store}" committed. Its updates stay queued until Baton has found out.`;
 	return new BatonError("undecided", message, { store, key });
 }
 
 /** A flush was sent and not answered for as long as updates are kept for. */
 export function unansweredFlush(store: string, key: string, count: number): BatonError {
 	const message =
-		`Baton: ${count} updates of the lockless profile "${key}" of store "${store}" were sent over an hour ago, and no ` +
-		`answer came: whether they are stored is not known, and they are not sent again`;
+		`Baton: ${count} updates of the lockless profile "${key}" of store "${store}" were sent ` +
+		"over an hour ago and got no response, so they may or may not be stored. Baton does not " +
+		"send them again, because they could count twice. Check the stored data.";
 	return new BatonError("unknown_outcome", message, { store, key });
 }
 
 /** An update that the data refused which are stored by now. */
 export function droppedUpdate(store: string, key: string, cause: BatonError): BatonError {
 	const message =
-		`Baton: an update of the lockless profile "${key}" of store "${store}" was dropped, because it does not fit the data ` +
-		`that other servers have stored meanwhile: ${cause.message}`;
+		`Baton: an update of the lockless profile "${key}" of store "${store}" was dropped, ` +
+		"because it failed when it ran again on the latest stored data. Use a transaction for " +
+		`a change that depends on a condition. Cause: ${cause.message}`;
 	return new BatonError("invalid_data", message, { store, key, path: cause.path, cause });
 }
 
@@ -67,16 +72,18 @@ export function closedProfile(store: string, key: string): BatonError {
 /** The store refuses what is queued for good. */
 export function refusedUpdates(store: string, key: string, count: number): BatonError {
 	const message =
-		`Baton: the store refuses the data of the lockless profile "${key}" of store "${store}" for good. It is closed, ` +
-		`and its ${count} queued updates are lost; what was stored before is untouched.`;
+		`Baton: the store permanently rejects the data of the lockless profile "${key}" of ` +
+		`store "${store}". The profile is closed, and its ${count} queued updates are lost; the ` +
+		"stored data is unchanged. Open it again, and please report this.";
 	return new BatonError("roblox", message, { store, key, kind: "rejected", retryable: false });
 }
 
 /** A transaction writes a lockless key at least twice. */
 export function tooLargeToLock(store: string, key: string, bytes: number): BatonError {
 	const message =
-		`Baton: the lockless profile "${key}" of store "${store}" takes ${bytes} bytes. A transaction writes it twice, and a ` +
-		`key takes 4 MB of writes a minute; nothing was written. Spread the data over several keys.`;
+		`Baton: the lockless profile "${key}" of store "${store}" has ${bytes} bytes, which is too ` +
+		"large for a transaction. A transaction writes it twice, and a key accepts 4 MB of writes a " +
+		"minute; nothing was written. Spread the data over several keys.";
 	return new BatonError("invalid_data", message, { store, key });
 }
 
@@ -86,8 +93,9 @@ export const MANY_WRITERS = 50;
 /** What is warned of a key that many servers write. */
 export function crowdedKey(store: string, key: string, writers: number): string {
 	return (
-		`Baton: ${writers} servers write the lockless profile "${key}" of store "${store}". A data store key takes 4 MB ` +
-		`of writes a minute, and one commit at a time. Spread the data over several keys, or write them less often.`
+		`Baton: ${writers} servers write the lockless profile "${key}" of store ` +
+		`"${store}". A DataStore key accepts 4 MB of writes a minute, and one commit at a ` +
+		"time. Spread the data over several keys, or write less often."
 	);
 }
 
@@ -95,7 +103,7 @@ export function crowdedKey(store: string, key: string, writers: number): string 
 export function unflushed(store: string, key: string, count: number, cause: BatonError): string {
 	return (
 		`Baton: the lockless profile "${key}" of store "${store}" cannot be flushed, ` +
-		`so ${count} updates are not stored yet; ` +
-		`they stay queued, and Baton keeps trying while this server lives. ${cause.message}`
+		`so ${count} updates are not stored yet. They stay queued, and Baton keeps ` +
+		`trying while this server runs. Cause: ${cause.message}`
 	);
 }

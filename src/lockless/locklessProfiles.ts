@@ -81,8 +81,9 @@ export class LocklessProfiles<T extends object> {
 		if (left.isEmpty()) return ok(undefined);
 		const counts = left.map((profile) => `${profile.key} (${profile.countQueued()})`);
 		const message =
-			`Baton: driver "${name}" closes with ${left.size()} lockless profiles whose queued updates are not known to be ` +
-			`stored: ${counts.join(", ")}. They are lost if the server ends now.`;
+			`Baton: driver "${name}" closes with ${left.size()} lockless profiles whose queued ` +
+			`updates are not known to be stored: ${counts.join(", ")}. They are lost if the server ` +
+			"ends now. Use a transaction for changes that must not be lost.";
 		logWarning(platform, "shutdown_unflushed", message, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
 	}

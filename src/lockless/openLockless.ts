@@ -174,7 +174,12 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	/** Why no transaction can begin; undefined where one can. Throws inside an update's function. */
 	public reserveError(): BatonError | undefined {
-		if (this.isUpdating) error("Baton: a transaction was begun inside the function given to profile.update", 4);
+		if (this.isUpdating)
+			error(
+				"Baton: a transaction was started inside the function given to " +
+					"profile.update. Start it afterwards instead",
+				4,
+			);
 		if (!this.isUndecided) return this.closedError();
 		return this.closedError() ?? undecidedOutcome(this.context.store.name, this.key);
 	}

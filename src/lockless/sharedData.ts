@@ -89,7 +89,12 @@ export class SharedData<T extends object> implements CommitView {
 
 	/** Queues an update, and shows what it makes of the data, where some are known. Throws what `change` throws. */
 	protected enqueue(what: string, change: Change<T>, closedError: () => BatonError | undefined): Result<undefined> {
-		if (this.isUpdating) error(`Baton: ${what} was called inside the function given to profile.update or edit`, 4);
+		if (this.isUpdating)
+			error(
+				`Baton: ${what} was called inside the function given to ` +
+					"profile.update or edit. Call it afterwards instead",
+				4,
+			);
 		const before = this.data;
 		if (before === undefined) {
 			this.push(change);
@@ -186,7 +191,7 @@ export class SharedData<T extends object> implements CommitView {
 			changed === data ? ok(data) : gate.validate(this.key, changed, data, undefined, change),
 		);
 		if (ran.ok) return ran.value;
-		const what = ran.yielded ? "its function yielded, which it may not" : `its function threw: ${ran.message}`;
+		const what = ran.yielded ? "its function yielded, but it must not yield" : `its function threw: ${ran.message}`;
 		return err(new BatonError("invalid_data", what, { store: store.name, key: this.key }));
 	}
 

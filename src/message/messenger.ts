@@ -95,7 +95,9 @@ export class Messenger<T extends object> {
 	): Result<"applied" | "queued"> {
 		const { store, isClosing } = this.context;
 		if (isClosing) {
-			const message = `Baton: a message to "${key}" was not sent: driver "${store.name}" is closing`;
+			const message =
+				`Baton: a message to "${key}" was not sent: driver ` +
+				`"${store.name}" is closing. Send it from another server`;
 			return err(new BatonError("profile_closed", message, { store: store.name, key }));
 		}
 		const write = (sentAt: number) => ({ Id: this.idOf(sentAt, id), Name: name, Value: value });

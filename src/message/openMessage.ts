@@ -30,7 +30,7 @@ export class OpenMessage<M> implements Message<M> {
 		const envelope = this.messenger.envelope(to, this.name, message);
 		if (!envelope.success) return envelope;
 		const { platform } = this.messenger.context.store;
-		followOutside(platform, "message.send", "Send afterwards, or by ctx.send in a transaction");
+		followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction");
 		return inOwnThread(platform, () => this.messenger.send(envelope.value, options.id, options.waitSeconds ?? 0));
 	}
 }

@@ -99,8 +99,8 @@ export class Outbox<T extends object> {
 		logWarning(
 			platform,
 			"messages_unsent",
-			`Baton: store "${name}" closes while ${this.inLine} writes of messages wait for the server's request budget. ` +
-				`They are lost if the server ends now: send fewer at once.`,
+			`Baton: store "${name}" closes while ${this.inLine} writes of messages wait for the server's ` +
+				"request budget. They are lost if the server ends now. Send fewer at once.",
 			{ store: name },
 		);
 	}
@@ -149,7 +149,7 @@ export class Outbox<T extends object> {
 			const [isOk, problem] = pcall(() => this.sendAll(key, line));
 			if (isOk) continue;
 			// The line has to go on. Whoever has an answer already keeps that.
-			const cause = new BatonError("roblox", `Baton: it threw: ${problem}`);
+			const cause = new BatonError("roblox", `Baton: sending it threw: ${problem}`);
 			for (const { reply } of line) reply.resolve(err(this.unanswered(key, cause)));
 		}
 		this.lines.delete(key);
@@ -165,7 +165,9 @@ export class Outbox<T extends object> {
 		const { time } = store.platform;
 		// Asked here, in the line: whoever asked for it before would be overtaken by whoever waits for the same answer.
 		if (store.backend.hasStoreTime && !store.learnTime()) {
-			const message = `Baton: a message to "${key}" in store "${store.name}" was not sent: the store does not answer`;
+			const message =
+				`Baton: a message to "${key}" in store "${store.name}" was not sent, ` +
+				"because the store does not respond. Try again later.";
 			const unsent = err(new BatonError("roblox", message, { store: store.name, key, retryable: true }));
 			for (const { reply } of sendings) reply.resolve(unsent);
 			return;
@@ -299,7 +301,8 @@ export class Outbox<T extends object> {
 		const { name: store } = at;
 		if (decision.keep === "invalid") return err(invalidRecord(store, key, decision.reason));
 		if (decision.keep === "legacy") return err(lockedByLegacy(store, key, gate.rules, decision.holder));
-		if (decision.keep !== undefined) error(`Baton: a message cannot meet "${decision.keep}"`);
+		if (decision.keep !== undefined)
+			error(`Baton: writing a message had the unexpected result "${decision.keep}". Please report this`);
 		const outcome = decision.outcomes[place];
 		if (outcome !== "full") {
 			const { record } = decision;
@@ -307,23 +310,26 @@ export class Outbox<T extends object> {
 			return ok({ id: waiting?.Id ?? sent, outcome, record });
 		}
 		const message =
-			`Baton: a message to "${key}" in store "${store}" was not sent: its inbox is full. ` +
-			`The messages that wait there take effect when the player joins.`;
+			`Baton: a message to "${key}" in store "${store}" was not sent: its inbox is full. Sending ` +
+			"works again after the player's next visit, which applies the waiting messages.";
 		const full = new BatonError("inbox_full", message, { store, key });
 		return err(mayLand ? this.unanswered(key, full) : full);
 	}
 
 	private slow(key: string): BatonError {
 		const { name: store } = this.context.store;
-		const message = `Baton: "${key}" in store "${store}" takes no message just now: it is throttled, or other sends to it are slow`;
+		const message =
+			`Baton: "${key}" in store "${store}" cannot receive a message right now: it is ` +
+			"throttled, or other sends to it are slow. Try again later.";
 		return new BatonError("busy", message, { store, key, retryable: true });
 	}
 
 	private unanswered(key: string, cause: BatonError): BatonError {
 		const { name: store } = this.context.store;
 		const message =
-			`Baton: whether a message to "${key}" in store "${store}" was sent is not known. It was sent once or not at all. ` +
-			`With an id you can send it again, and it still counts once. ${cause.message}`;
+			`Baton: it is not known whether a message to "${key}" in store "${store}" was ` +
+			"sent. It was sent once or not at all. If it has an id, send it again with that " +
+			`id, and it still counts once. Cause: ${cause.message}`;
 		return new BatonError("unknown_outcome", message, { store, key, cause });
 	}
 }

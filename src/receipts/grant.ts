@@ -84,8 +84,9 @@ function grantReserved<T extends object>(
 	if (refused !== undefined) return err(refused);
 	if (extras.guests.size() > MAX_QUIET_GUESTS) {
 		const text =
-			`Baton: ${what} at ${gameLine(change)} edits ${extras.guests.size()} other profiles. They all join its purchase, so ` +
-			`one failing record holds up all of them. Give server-wide bonuses in the option onGranted`;
+			`Baton: ${what} at ${gameLine(change)} edits ${extras.guests.size()} other profiles. ` +
+			"They are all saved atomically with the purchase, so one failing record delays all " +
+			"of them. Give server-wide bonuses in the option onGranted";
 		warnOnce(platform, "wide_purchase", text, { store: store.name, key: profile.key }, `wide ${what}`);
 	}
 	const taken = extras.join();

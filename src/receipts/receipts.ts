@@ -99,7 +99,9 @@ function announcer<T extends object>(what: string, driver: DataDriver<T>, option
 		driver.platform.task.spawn(() => {
 			const [isOk, problem] = pcall(onGranted, player, receipt);
 			if (isOk) return;
-			const text = `Baton: onGranted threw for purchase ${receipt.PurchaseId}, which is granted all the same: ${problem}`;
+			const text =
+				`Baton: onGranted threw for purchase ${receipt.PurchaseId}, which ` +
+				`is still granted. Fix that function: ${problem}`;
 			logWarning(driver.platform, "callback_failed", text, { store: driver.name });
 		});
 	};
@@ -124,7 +126,10 @@ function isGranted<T extends object>(
 		logWarning(
 			driver.platform,
 			"purchase_deferred",
-			signed(`${what} is not granted yet, Roblox will ask again: ${why}`),
+			signed(
+				`${what} is not granted yet, Roblox will ask again at the ` +
+					`player's next join or purchase. Cause: ${why}`,
+			),
 			{ store: driver.name },
 		);
 	}
@@ -155,7 +160,7 @@ function process<T extends object>(
 ): Result<true> {
 	const id = receiptId(receipt.PurchaseId);
 	if (!typeIs(receipt.PurchaseId, "string") || receipt.PurchaseId === "" || id.size() > ID_BYTES) {
-		error(`its id is no text of 1 to ${ID_BYTES - receiptId("").size()} bytes`, 0);
+		error(`its PurchaseId is not a string of 1 to ${ID_BYTES - receiptId("").size()} bytes`, 0);
 	}
 	// No time limit: Roblox waits for the answer, and asks again only at the next join or purchase.
 	const loaded = profileOf(driver, receipt.PlayerId);
@@ -164,7 +169,8 @@ function process<T extends object>(
 	const profile = OpenProfile.commitsOf<T>(loaded.value)!;
 	const product = productOf(receipt);
 	// A purchase that is stored needs no function: its product may be gone from the game.
-	const given: ReceiptHandler<T> = handler ?? (() => error(`receipts has no function for ${product}`, 0));
+	const given: ReceiptHandler<T> =
+		handler ?? (() => error(`receipts has no function for ${product}; add one to its table`, 0));
 	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;
 	return grant(profile, id, `the function of ${product}`, standingFor(given, change), () => onStored(buyer, receipt));
 }

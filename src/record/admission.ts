@@ -178,7 +178,7 @@ function made(
 		if (format?.find !== undefined) {
 			if (elsewhere === undefined) return { keep: "elsewhere" };
 			const { value: found } = elsewhere;
-			const reason = `it is what ${format.library} has saved`;
+			const reason = `it was saved by ${format.library}`;
 			// Pass a copy, since the game's import function may change it in place and the transform may run again.
 			if (found !== undefined) return made(deepClone(found), undefined, reason, rules, {});
 		}
@@ -241,7 +241,10 @@ export function withTaken(
 	if (newest === record && countsFor(tail, owner.lock)) {
 		return {
 			record,
-			took: { ...took, refusedTail: "the record was edited under the lock, and the changes no longer fit it" },
+			took: {
+				...took,
+				refusedTail: "the record was edited while it was locked, and the changes no longer fit it",
+			},
 		};
 	}
 	const refusedTail = refusalOf(record, newest, problemOf);

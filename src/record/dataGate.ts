@@ -125,7 +125,11 @@ export class DataGate<T extends object> {
 		for (const option of ["migrateImports", "migrateShared"] as const) {
 			const name = options[option];
 			if (typeIs(name, "string") && !this.migrationNames.includes(name))
-				error(`Baton: DataDriver option "${option}": no migration is named "${name}"`, 7);
+				error(
+					`Baton: DataDriver option "${option}": no migration is ` +
+						`named "${name}"; use a name from "migrations"`,
+					7,
+				);
 		}
 		if (options.shareWith !== undefined && options.migrateShared === undefined && !this.migrationNames.isEmpty())
 			this.hints.sharedMigrations(options.shareWith);
@@ -215,7 +219,7 @@ export class DataGate<T extends object> {
 	/** Returns the `invalid_data` error for a problem. */
 	public refusal(key: string, { text, path }: Problem): Err {
 		const store = this.options.name;
-		const message = `Baton: data refused for "${key}" in store "${store}": ${text}. Nothing was changed.`;
+		const message = `Baton: invalid data for "${key}" in store "${store}": ${text}. Nothing was changed.`;
 		return err(new BatonError("invalid_data", message, { store, key, path }));
 	}
 
@@ -279,7 +283,9 @@ export class DataGate<T extends object> {
 		const { Migrations } = record.Meta;
 		const attached = this.payloads.attachedTo(payload);
 		const leftAsStored = (cause: BatonError): Err => {
-			const text = `Baton: "${key}" in store "${store}" was left as stored: ${cause.message}`;
+			const text =
+				`Baton: "${key}" in store "${store}" cannot be used, ` +
+				`and its record is unchanged: ${cause.message}`;
 			return err(new BatonError(cause.type, text, { store, key, cause }));
 		};
 		const repairedOr = (failure: Err, refused: unknown): Result<GatedData<T>> => {
@@ -305,9 +311,9 @@ export class DataGate<T extends object> {
 			if (!notes.isEmpty()) validated = this.letIn(key, whole, found);
 			if (!validated.success) return repairedOr(validated, whole);
 			const warning =
-				`Baton: "${key}" in store "${store}" holds numbers that are not finite (NaN or infinity). ` +
-				`From now on ${notes.join(", ")}. ` +
-				`All other data stay as they are.`;
+				`Baton: "${key}" in store "${store}" holds NaN or infinity, which Baton does ` +
+				`not store. From now on ${notes.join(", ")}. The other data is unchanged. ` +
+				"Check these values, and fix the code that produced them.";
 			warnOnce(this.platform, "numbers_replaced", warning, { store, key });
 		}
 		const isSameFormat = compareMigrations(Migrations, this.migrationNames) === "same";
@@ -411,7 +417,7 @@ export class DataGate<T extends object> {
 	}
 
 	private problemWith(data: unknown, root: string, before?: unknown): Problem | undefined {
-		if (data === undefined) return { text: `no ${root} were returned; is a "return" missing?`, path: root };
+		if (data === undefined) return { text: `no ${root} was returned; is a "return" missing?`, path: root };
 		if (!typeIs(data, "table")) return { text: `${root} must be a table, not ${typeOf(data)}`, path: root };
 		const validated = this.validator.validate(data, root, before);
 		if (!validated.ok) return { text: `${validated.path} ${validated.reason}`, path: validated.path };
@@ -421,7 +427,7 @@ export class DataGate<T extends object> {
 			const [passed, why] = (check as unknown as (value: unknown) => LuaTuple<[boolean, string?]>)(data);
 			return { passed, why };
 		}, this.platform.task.cancel);
-		if (!ran.ok) return { text: `the driver's check failed on it: ${ran.message}`, isUnsure: true };
+		if (!ran.ok) return { text: `the driver's check threw or yielded: ${ran.message}`, isUnsure: true };
 		if (ran.value.passed) return undefined;
 		return {
 			text: `${root} did not pass the driver's check${ran.value.why !== undefined ? `: ${ran.value.why}` : ""}`,

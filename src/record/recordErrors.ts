@@ -8,15 +8,18 @@ import { holderOf } from "./write";
 export { IMPORT_ADVICE } from "../legacy/importLegacy";
 
 function untouched(kind: ErrorType, store: string, key: string, what: string): BatonError {
-	return new BatonError(kind, `Baton: "${key}" in store "${store}" ${what}. It was left untouched.`, { store, key });
+	return new BatonError(kind, `Baton: "${key}" in store "${store}" ${what}. Baton did not change the record.`, {
+		store,
+		key,
+	});
 }
 
 /** Returns the error for a record that another server has locked. */
 export function lockedElsewhere(store: string, key: string, lock: StoredLock): BatonError {
 	if (lock.Tx === true) {
 		const busy =
-			`Baton: "${key}" in store "${store}" is locked by a transaction of server ${lock.JobId} and was left untouched. ` +
-			`Such a lock lasts for seconds: try again.`;
+			`Baton: "${key}" in store "${store}" is locked by a transaction of server ${lock.JobId} ` +
+			"and was left untouched. Such a lock lasts only seconds, so try again.";
 		return new BatonError("profile_locked", busy, { store, key, holder: holderOf(lock) });
 	}
 	const message =
@@ -27,7 +30,12 @@ export function lockedElsewhere(store: string, key: string, lock: StoredLock): B
 
 /** Returns the error for a load that gives up because server `jobId` has since begun to load the same key. */
 export function superseded(store: string, key: string, jobId: string): BatonError {
-	return untouched("profile_locked", store, key, `is wanted by a newer load, on server ${jobId}`);
+	return untouched(
+		"profile_locked",
+		store,
+		key,
+		`is being loaded by server ${jobId}, which asked for it later, so this load gives up`,
+	);
 }
 
 /** Returns the error for a record that a server with the old library has locked. */
@@ -43,8 +51,8 @@ export function lockedByLegacy(store: string, key: string, { importLegacy }: Leg
 /** Returns the error for a key without a record whose data in the old library's store could not be read. */
 export function unreadElsewhere(store: string, key: string, reason: string): BatonError {
 	const message =
-		`Baton: "${key}" has no record in store "${store}" yet, and its old data could not be read: ${reason}. ` +
-		`No record was made. Try again later.`;
+		`Baton: "${key}" has no record in store "${store}" yet, and its old data could ` +
+		`not be read: ${reason}. No record was created. Try again later.`;
 	return new BatonError("roblox", message, { store, key, retryable: true });
 }
 
@@ -56,7 +64,12 @@ export function invalidRecord(store: string, key: string, reason: string): Baton
 
 /** Returns the error for a record with an undecided trade or transaction. */
 export function unresolvedTransaction(store: string, key: string): BatonError {
-	return untouched("unresolved_transaction", store, key, "has a trade or transaction that is not finished");
+	return untouched(
+		"unresolved_transaction",
+		store,
+		key,
+		"has a trade or transaction that is not finished; load it again to finish that",
+	);
 }
 
 /** Returns the error for a record whose migrations are not a prefix of this server's. */
@@ -69,18 +82,20 @@ export function foreignFormat(
 ): BatonError {
 	if (state === "outdated" && stored.includes(SHARED))
 		return untouched(state, store, key, "is shared with ProfileStore or ProfileService; set the option shareWith");
-	const names = `its migrations: [${stored.join(", ")}]; those of this server: [${known.join(", ")}]`;
+	const names = `the record's migrations: [${stored.join(", ")}]; this server's: [${known.join(", ")}]`;
 	const cure =
 		options.hasForeignApi === true
 			? `this API cannot run migrations. Go back to the DataDriver that has them, or to the original library, which ignores them`
-			: `this server needs that version, too. To take it back, see "Revert an update" in the manual`;
+			: "the player must join a server with that version. To undo the " +
+				'update, see "Revert an update" in the manual';
 	return state === "outdated"
 		? untouched("outdated", store, key, `was written by a newer version of the game (${names}); ${cure}`)
 		: untouched(
 				"migration_mismatch",
 				store,
 				key,
-				`went through other migrations than this game has (${names}); never rename, reorder or remove one`,
+				`has had other migrations than this game lists (${names}); put back ` +
+					"the migration that was renamed, reordered or removed",
 			);
 }
 
@@ -90,32 +105,34 @@ export function foreignFormat(
  */
 export function refusedTail(store: string, key: string, reason: string, seconds: number): BatonError {
 	const what =
-		`has unsaved changes of a stopped server that this version of the game refuses (${reason}); join a server of a ` +
-		`newer version. In ${math.ceil(seconds)} s this one goes on without them`;
+		"has unsaved changes in a stopped server's write-ahead log, which this version of " +
+		`the game rejects (${reason}); join a server with a newer version. In ` +
+		`${math.ceil(seconds)} s this version loads the record without them`;
 	return untouched("outdated", store, key, what);
 }
 
 /** Returns the error for a load whose lock was released before the load finished. */
 export function givenBack(store: string, key: string): BatonError {
 	const message =
-		`Baton: the lock of "${key}" in store "${store}" was given back before the load was finished; ` +
-		`load it again`;
+		`Baton: the session lock of "${key}" in store "${store}" was ` +
+		"released before the load finished; load it again";
 	return new BatonError("roblox", message, { store, key, retryable: true });
 }
 
 /** Returns the warning for an open request of an escrow that this server does not define. */
 export function undefinedEscrow(store: string, key: string, name: string): string {
 	return (
-		`Baton: "${key}" in store "${store}" has paid for a request of "${name}", which this server does not define. ` +
-		`It waits for a server that does: keep each escrow and stock defined.`
+		`Baton: "${key}" in store "${store}" has paid for a request of "${name}", which ` +
+		"this server does not define. The request stays open until a server does. Define " +
+		"each escrow and stock in every place, before players load."
 	);
 }
 
 /** Returns the warning for a player who was loaded without the edits that they made during an unfinished commit. */
 export function droppedRedo(store: string, key: string, jobId: string): string {
 	return (
-		`Baton: server ${jobId} has ended in a stuck trade, transaction or purchase of "${key}" in store "${store}", and not ` +
-		`every record of it could be written here, so its later edits are dropped. A gift among them may be doubled or ` +
-		`gone: check the data of this player.`
+		`Baton: server ${jobId} stopped during a trade, transaction or purchase of "${key}" in store ` +
+		`"${store}". This server could not write all records of that commit, so the later edits are dropped. ` +
+		"An item that they moved between players may be duped or lost: check this player's data."
 	);
 }

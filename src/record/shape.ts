@@ -87,7 +87,7 @@ function isInbox(value: unknown): boolean {
 
 function metaProblem(meta: Fields | undefined): string | undefined {
 	if (meta === undefined) return "Meta is missing";
-	if (!isCount(meta.get("Turn"))) return "Meta.Turn is not a count";
+	if (!isCount(meta.get("Turn"))) return "Meta.Turn is not a whole number";
 	if (!isTextArray(meta.get("Migrations"))) return "Meta.Migrations is not a list of names";
 	const ids = meta.get("TransactionIds");
 	if (ids !== undefined && !isTextArray(ids)) return "Meta.TransactionIds is not a list of ids";
@@ -113,11 +113,11 @@ function lockProblem(lock: unknown, turn: unknown): string | undefined {
 	if (lock === undefined) return undefined;
 	const fields = fieldsOf(lock);
 	if (fields === undefined) return "Lock is not a table";
-	if (!isText(fields.get("JobId"))) return "Lock.JobId is not a text";
-	if (!isText(fields.get("Token"))) return "Lock.Token is not a text";
-	if (!isCount(fields.get("Turn"))) return "Lock.Turn is not a count";
+	if (!isText(fields.get("JobId"))) return "Lock.JobId is not a string";
+	if (!isText(fields.get("Token"))) return "Lock.Token is not a string";
+	if (!isCount(fields.get("Turn"))) return "Lock.Turn is not a whole number";
 	if (fields.get("Turn") !== turn) return "Lock.Turn is not Meta.Turn";
-	if (!isCount(fields.get("Seq"))) return "Lock.Seq is not a count";
+	if (!isCount(fields.get("Seq"))) return "Lock.Seq is not a whole number";
 	if (!typeIs(fields.get("Time"), "number")) return "Lock.Time is not a number";
 	if (!isFlag(fields.get("Presence"))) return "Lock.Presence is not a boolean";
 	if (!isFlag(fields.get("Tx"))) return "Lock.Tx is not a boolean";
@@ -129,10 +129,10 @@ function pendingProblem(pending: unknown): string | undefined {
 	if (pending === undefined) return undefined;
 	const fields = fieldsOf(pending);
 	if (fields === undefined) return "Pending is not a table";
-	if (!isText(fields.get("Id"))) return "Pending.Id is not a text";
+	if (!isText(fields.get("Id"))) return "Pending.Id is not a string";
 	if (fields.get("Data") === undefined) return "Pending.Data is missing";
 	if (!isTextArray(fields.get("Migrations"))) return "Pending.Migrations is not a list of names";
-	if (!isText(fields.get("JobId"))) return "Pending.JobId is not a text";
+	if (!isText(fields.get("JobId"))) return "Pending.JobId is not a string";
 	if (!isSpan(fields.get("Expires"))) return "Pending.Expires is not a number";
 	const once = fields.get("Once");
 	if (once !== undefined && !isText(once)) return "Pending.Once is not an id";

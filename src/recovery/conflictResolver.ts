@@ -311,8 +311,9 @@ export class ConflictResolver<T extends object> {
 		logWarning(
 			store.platform,
 			"commit_abandoned",
-			`Baton: the unfinished ${what} of "${this.request.key}" in store "${store.name}" is given up, as the load was told ` +
-				`to: its data stay as they are. ${cause.message}`,
+			`Baton: the unfinished ${what} of "${this.request.key}" in store "${store.name}" was abandoned, ` +
+				"as abandonTransaction requested, and this record keeps its data. Check the other participants, " +
+				`who may have their part of it. It could not be finished because: ${cause.message}`,
 			{ store: store.name, key: this.request.key },
 		);
 	}

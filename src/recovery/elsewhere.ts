@@ -36,7 +36,7 @@ export function findElsewhere<T extends object>(
 	const erased = store.read(`${ERASED_PREFIX}${userId}`, "caller");
 	if (erased.success && erased.value !== undefined) return ok({});
 	if (isOk && found !== undefined) return erased.success ? ok(found) : erased;
-	const reason = isOk ? `there was no answer within ${store.timeout("caller")} s` : tostring(found);
+	const reason = isOk ? `there was no response within ${store.timeout("caller")} s` : tostring(found);
 	const isErased = reason.find("DatastoreDeleted", 1, true)[0] !== undefined;
 	// Without API access, Studio keeps the driver's records in memory, so starting without the old data loses nothing.
 	const isOutOfReach = platform.isStudio && robloxErrorKind(reason, true) === "noAccess";

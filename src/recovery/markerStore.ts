@@ -82,8 +82,9 @@ export class MarkerStore {
 	private invalid(id: string): BatonError {
 		const { name: store } = this.store;
 		const message =
-			`Baton: the marker of transaction "${id}" in store "${store}" is neither "committed" nor "aborted"; records that ` +
-			`wait for it were left as they are. If you cannot repair it, load them with abandonTransaction: "${id}"`;
+			`Baton: the marker of transaction "${id}" in store "${store}" is neither ` +
+			'"committed" nor "aborted", so the records that depend on it were not changed. ' +
+			`Repair the marker, or load them with abandonTransaction: "${id}"`;
 		return new BatonError("tx_marker_invalid", message, { store, key: id });
 	}
 }

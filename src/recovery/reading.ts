@@ -113,7 +113,8 @@ function withHolderTail<T extends object>(
 		logWarning(
 			store.platform,
 			"peek_incomplete",
-			`Baton: the peek of "${key}" in store "${store.name}" may lack what server ${lock.JobId} has not saved: ${gap}`,
+			`Baton: the peek of "${key}" in store "${store.name}" may lack the unsaved changes of ` +
+				`server ${lock.JobId}: ${gap}. Peek again later, or with savesFirst`,
 			{ store: store.name, key },
 		);
 	}

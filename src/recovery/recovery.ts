@@ -223,7 +223,9 @@ export class Recovery {
 
 	private failure(key: string, reason: RecoveryReason): BatonError {
 		const { name: store } = this.store;
-		const message = `Baton: transaction recovery failed: ${reason} ("${key}" in store "${store}", left as it is)`;
+		const message =
+			`Baton: transaction recovery failed: ${reason} ("${key}" in store "${store}", which is ` +
+			'unchanged). If another load fails too, see "When recovery fails" in the manual';
 		return new BatonError("recovery_failed", message, { store, key });
 	}
 }

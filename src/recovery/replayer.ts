@@ -52,7 +52,12 @@ export class Replayer {
 				const [isOk, replayed] = pcall(() => this.decide(found, markers));
 				this.running.delete(id);
 				if (!isOk)
-					logWarning(this.platform, "background_error", `Baton: storing the will ${id} threw: ${replayed}`);
+					logWarning(
+						this.platform,
+						"background_error",
+						`Baton: storing the redo record ${id} from a write-ahead ` +
+							`log threw. Please report this: ${replayed}`,
+					);
 				shared.resolve(isOk ? replayed : "failing");
 			});
 		}

@@ -32,8 +32,9 @@ export function reportTakenLock<T extends object>(
 		logWarning(
 			store.platform,
 			"recovery_rejected",
-			`Baton: "${key}" in store "${store.name}" is back without what server ${lock.JobId} had not saved, ` +
-				`because no load would work with that: ${refusedTail}`,
+			`Baton: "${key}" in store "${store.name}" was recovered without the unsaved ` +
+				`changes of server ${lock.JobId}, because they could not be loaded. Fix the ` +
+				`cause, and check what this player lost. Cause: ${refusedTail}`,
 			subject,
 		);
 	}
@@ -50,10 +51,10 @@ export function reportTakenLock<T extends object>(
 	if (verdict === "orphan" || verdict === "givenUp" || lock.Tx === true) return;
 	const staleBy =
 		proof?.isOverdue === true
-			? "which has not answered, and whose heartbeats cannot be read"
+			? "which has not responded, and whose heartbeat cannot be read"
 			: `which has not written it for over ${staleAfter(lock, context)} s`;
 	const why = verdict === "stopped" ? "which has stopped" : staleBy;
-	const loss = gap !== undefined ? `. What it had not saved may be lost: ${gap}` : "";
+	const loss = gap !== undefined ? `. Its unsaved changes may be lost: ${gap}. Check this player's data` : "";
 	if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
 	if (lock.Presence !== undefined) server?.sweep.plan(lock.JobId);
 	logWarning(
@@ -75,8 +76,8 @@ export function reportLegacyLock<T extends object>(
 	logWarning(
 		store.platform,
 		"old_library_crashed",
-		`Baton: moved "${key}" in store "${store.name}" over from ${library}, whose session ${session} has ` +
-			`not written it for too long; what that session had not saved is lost`,
+		`Baton: imported "${key}" in store "${store.name}" from ${library}, whose session ${session} has not ` +
+			"saved for so long that its lock expired. Any unsaved changes of that session are lost",
 		{ store: store.name, key },
 	);
 }

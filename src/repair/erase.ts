@@ -96,7 +96,8 @@ function listKeys(store: Store, prefix: string): Result<ReadonlyArray<string>> {
 	const { backend } = store;
 	if (backend.listKeys === undefined) {
 		const what =
-			"list keys. The record is removed, but save slots and copies that crashed trades have left may stay";
+			"list keys. The record is removed, but save slots and copies left by " +
+			"crashed trades may remain; remove those in the backend";
 		return unsupported(store, prefix, what);
 	}
 	return store.within("the list of keys", prefix, "nobody", () => backend.listKeys!(prefix));

@@ -42,6 +42,8 @@ export function pastValues(store: Store, key: string): Result<ReadonlyArray<defi
 }
 
 function noVersions(store: Store): BatonError {
-	const message = `Baton: the ${store.backend.name} backend of store "${store.name}" keeps no versions`;
+	const message =
+		`Baton: the ${store.backend.name} backend of store "${store.name}" keeps ` +
+		"no versions, so it cannot read or restore earlier data";
 	return new BatonError("unsupported", message, { store: store.name });
 }

@@ -65,7 +65,9 @@ export function snapshotAt(
 
 /** The error for a moment without data. */
 export function nothingThen(store: string, key: string, unixSeconds: number): BatonError {
-	const message = `Baton: nothing was stored for "${key}" in store "${store}" at ${unixSeconds}`;
+	const message =
+		`Baton: nothing was stored for "${key}" in store "${store}" at ` +
+		`${unixSeconds}; choose another time from listVersions`;
 	return new BatonError("not_found", message, { store, key });
 }
 
@@ -138,7 +140,8 @@ function outcomeOf(reading: Reading, id: string): Result<Outcome> {
 
 function unknownOutcome({ store, key }: Reading, what: string, token: string): BatonError {
 	const message =
-		`Baton: at that moment "${key}" in store "${store.name}" was in ${what}, whose outcome is no longer stored. ` +
-		`Nothing was changed. Choose another moment, or restore the data from before it with abandonTransaction: "${token}"`;
+		`Baton: at that time "${key}" in store "${store.name}" was in ${what}, whose ` +
+		"outcome is no longer stored. Nothing was changed. Choose another time, or restore " +
+		`the data from before it with abandonTransaction: "${token}"`;
 	return new BatonError("unresolved_transaction", message, { store: store.name, key });
 }

@@ -75,6 +75,6 @@ export function warningOfFailures<T extends object>(driver: DataDriver<T>, what:
 	return warningOnce(
 		driver,
 		"display_failed",
-		(key) => `${what} cannot show the data of "${key}", so the player sees no change`,
+		(key) => `${what} cannot show the data of "${key}", so the player keeps seeing the old values`,
 	);
 }

@@ -32,7 +32,7 @@ export function leaderstats<T extends object>(
 	const tellReplaced = warningOnce(
 		driver,
 		"leaderstat_replaced",
-		(key) => `leaderstats has replaced an instance of yours for "${key}"`,
+		(key) => `leaderstats replaced one of your game's own instances for "${key}"`,
 	);
 	followProfiles(driver, complain, (player, profile) => {
 		const own = new Map<string, ShownStat>();
@@ -70,7 +70,7 @@ function namesInOrder(stats: unknown, order: ReadonlyArray<string>): Array<strin
 	}
 	for (const name of order) {
 		if (!rest.delete(name))
-			error(`Baton: leaderstats: "${name}" in option "order" is no stat, or is there twice`, 3);
+			error(`Baton: leaderstats: "${name}" in option "order" is not the name of a stat, or is listed twice`, 3);
 	}
 	return [...order, ...[...rest].sort()];
 }

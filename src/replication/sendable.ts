@@ -30,7 +30,7 @@ export class Mending {
 		if (!typeIs(value, "table"))
 			return leafBytes(value) !== undefined ? value : this.leaveOut(path, unstorable(value));
 		const known = this.done.get(value);
-		if (known === false) return this.leaveOut(path, "contains itself, or was left out at another place");
+		if (known === false) return this.leaveOut(path, "contains itself, or was already left out elsewhere");
 		if (known !== undefined) return known;
 		if (depth >= MAX_DEPTH) return this.leaveOut(path, tooDeep());
 		if (getmetatable(value) !== undefined) return this.leaveOut(path, "has a metatable; return a plain table");
@@ -54,7 +54,7 @@ export class Mending {
 			if (made !== child) (result ??= table.clone(value)).set(key, made ?? (isPlace ? false : undefined));
 		}
 		if (places === last && (places === 0 || names === 0)) return result ?? value;
-		return this.leaveOut(path, "has number keys, but is no list without gaps; use strings as keys");
+		return this.leaveOut(path, "has number keys, but is not a list without gaps; use strings as keys");
 	}
 
 	private leaveOut(path: string, reason: string): undefined {

@@ -29,8 +29,9 @@ export class ViewTraffic {
 		warnOnce(
 			platform,
 			"replication_traffic",
-			`Baton: "${name}" has sent ${this.bytes} bytes of one player in ${this.patches} events within ${WINDOW_SECONDS} s, and ` +
-				`each client gets that of every player. Pick less for everybody, and nothing that changes often`,
+			`Baton: "${name}" has sent ${this.bytes} bytes for one player in ${this.patches} ` +
+				`events within ${WINDOW_SECONDS} s, and each client receives that for every player. ` +
+				"Replicate less to everybody, and nothing that changes often",
 			{},
 			`traffic ${name}`,
 		);

@@ -205,8 +205,9 @@ export class Acquirer<T extends object> {
 					logWarning(
 						store.platform,
 						"unlock_failing",
-						`Baton: the lock of "${key}" in store "${store.name}", taken for a load that failed, cannot be given ` +
-							`back yet; Baton keeps trying. ${message}`,
+						`Baton: a failed load may have left its session lock on "${key}" in store ` +
+							`"${store.name}", and it cannot be released yet. Other servers wait for ` +
+							`it, and Baton keeps trying. Cause: ${message}`,
 						{ store: store.name, key },
 					);
 				}

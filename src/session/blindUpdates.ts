@@ -39,9 +39,10 @@ export class BlindUpdates {
 			if (sameData(value, last.get(field)) || sameData(value, this.last.get(field))) continue;
 			const place = gameLine(by);
 			const text =
-				`Baton: the update at ${place} takes no parameter, and replaced data${stepTo(field)} of "${name.key}" ` +
-				`after a purchase, trade, transaction, escrow or message. If it writes a state store's copy, their change ` +
-				`is lost. Build the new data from the function's parameter, and let the store follow onChanged`;
+				`Baton: the update at ${place} takes no parameter, and replaced data${stepTo(field)} ` +
+				`of "${name.key}" after a purchase, trade, transaction, escrow or message. If it ` +
+				"writes a state store's copy, that earlier change is lost. Build the new data from the " +
+				"function's parameter, and let the store follow onChanged";
 			warnOnce(this.platform, "update_overwrote", text, name, `overwrote ${place}`);
 			return;
 		}

@@ -34,8 +34,8 @@ export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, p
 		warnOnce(
 			platform,
 			"data_assigned",
-			`Baton: what ${gameLine()} assigns to profile.${name} is not saved. Write with profile:edit, or return the new ` +
-				`data from the function of profile:update`,
+			`Baton: the value that ${gameLine()} assigns to profile.${name} is not saved. Write with ` +
+				"profile:edit, or return the new data from the function of profile:update",
 			subject,
 			`assigned ${gameLine()}`,
 		);

@@ -53,7 +53,8 @@ export class FieldChange {
 		const old = (data as Fields).get(field);
 		let made = value;
 		if (this.what === "profile.increment") {
-			if (old !== undefined && !typeIs(old, "number")) error(`data${stepTo(field)} is no number`, 0);
+			if (old !== undefined && !typeIs(old, "number"))
+				error(`data${stepTo(field)} is not a number, so increment cannot add to it; use set or edit`, 0);
 			made = this.valueAfter(old);
 		} else if (typeIs(value, "table") && typeIs(old, "table")) made = fold(value, old, new Map());
 		if (made === old) return data;

@@ -120,8 +120,9 @@ export class KeyTraffic {
 		logWarning(
 			store.platform,
 			"large_profile",
-			`Baton: the data of "${this.key}" in store "${store.name}" take ${bytes} bytes. A data store key takes 4 MB of ` +
-				`writes a minute, so its saves, loads and trades may have to wait. Store less, or spread the data over several keys.`,
+			`Baton: the data of "${this.key}" in store "${store.name}" has reached ${bytes} bytes. ` +
+				"A DataStore key accepts 4 MB of writes a minute, so its saves, loads and trades may " +
+				"have to wait. Store less, or spread the data over several keys.",
 			{ store: store.name, key: this.key },
 		);
 	}

@@ -262,7 +262,11 @@ export class OpenDraft implements Closable {
 	/** Begins the nested call `what`. */
 	private join(what: string): void {
 		if (this.isUpdating)
-			error(`Baton: ${what} was called inside the function given to profile.update, at ${gameLine()}`, 0);
+			error(
+				`Baton: ${what} was called inside the function given to profile.update, at ` +
+					`${gameLine()}. Make that change in the data that the function returns`,
+				0,
+			);
 		this.run.hasNestedCalls = true;
 		this.hasDirectWrites ||= !sameData(this.shown(), this.tables);
 	}

@@ -36,7 +36,7 @@ import { badHandler, discardedBeforeSave, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
 
 /** The advice in the error for calling a participant's methods inside a commit's function. */
-export const PARTICIPANT_CURE = "Change the data that the function gets instead: they are saved with the commit";
+export const PARTICIPANT_CURE = "Change the data that the function gets instead, which is saved with the commit";
 
 /** What an {@link OpenProfile} needs from its session. */
 export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" | "release" | "reacquire"> {
@@ -245,7 +245,11 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void {
 		checkColon(this, OpenProfile);
 		if (!typeIs(pick, "function") || !typeIs(handler, "function"))
-			error("Baton: profile.onChangeOf takes two functions: which part of the data, and what to do", 2);
+			error(
+				"Baton: profile.onChangeOf takes two functions: one that selects " +
+					"a part of the data, and a handler for that part",
+				2,
+			);
 		const connection = this.onChanged.connect((data, previous) => {
 			const [now, before] = [pick(data), pick(previous)];
 			if (!sameData(now, before)) handler(now, before);
@@ -412,7 +416,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		for (const handler of this.releasingHandlers) {
 			const ran = noYield(() => handler(this), platform.task.cancel);
 			if (ran.ok) continue;
-			const what = ran.yielded ? "yielded, which it may not, and was ended there" : `threw: ${ran.message}`;
+			const what = ran.yielded
+				? "yielded, so the rest of it did not run. It must not yield"
+				: `threw: ${ran.message}`;
 			logWarning(
 				platform,
 				"callback_failed",

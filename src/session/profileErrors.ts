@@ -10,20 +10,19 @@ export interface ProfileName {
 }
 
 const LOST: Readonly<Record<Exclude<LostReason, "taken">, string>> = {
-	unlocked: "another server held it meanwhile and has released it",
+	unlocked: "another server has taken and released it in the meantime",
 	gone: "the record was deleted",
-	restored: "an earlier version of the record was put back from outside",
+	restored: "an earlier version of the record was restored from outside this session",
 	invalid: "another program wrote something that is not a Baton record",
 };
 
 const CHANGES: Readonly<Record<LostChanges, string>> = {
 	unsure:
-		"Its last changes were sent to the data store or to MemoryStore. If the next server has found them there, they " +
-		"are stored; if not, they are lost",
-	stored: "Nothing was written now, and nothing is lost: all its changes were stored before",
+		"Its last changes were sent to the DataStore or the write-ahead log, " +
+		"and are lost unless the next server found them there",
+	stored: "All its changes had been saved, so nothing is lost",
 	lost:
-		"Nothing was written now. The changes since its last save are lost, except what the next server has found in " +
-		"MemoryStore",
+		"The changes since its last save are lost, except those that " + "the next server found in the write-ahead log",
 };
 
 const named = ({ store, key }: ProfileName): string => `profile "${key}" of store "${store}"`;
@@ -39,9 +38,10 @@ export function lostLock(
 	const taker = holder !== undefined ? `server ${holder.jobId}` : "another server";
 	const what = why === "taken" ? `${taker} holds it now` : LOST[why];
 	const message = wasReleased
-		? `Baton: ${named(name)} cannot be taken back after its release: ${what}. What was released is stored; nothing ` +
-			`was written now.`
-		: `Baton: ${named(name)} lost its session lock: ${what}. ${CHANGES[changes]}.`;
+		? `Baton: ${named(name)} cannot be reacquired after its release: ${what}. The release ` +
+			"saved its data, and this call wrote nothing. Load it again instead."
+		: `Baton: ${named(name)} lost its session lock: ${what}. ` +
+			`${CHANGES[changes]}. This profile can no longer be changed or saved.`;
 	return new BatonError("lock_lost", message, { ...name, holder, changes });
 }
 
@@ -51,8 +51,8 @@ export function lostLock(
  */
 export function untoldRelease(name: ProfileName, holder: LockHolder | undefined): BatonError {
 	const message =
-		`Baton: the release of ${named(name)} had no answer, and other servers have had the record since. ` +
-		`Nobody can tell any more whether its last changes were stored.`;
+		`Baton: the release of ${named(name)} got no response, and another server has held the record since, ` +
+		"so it is not known whether its last changes were stored. Check the data with peek.";
 	return new BatonError("unknown_outcome", message, { ...name, holder, changes: "unsure" });
 }
 
@@ -64,13 +64,18 @@ export function leftTrade(name: ProfileName): BatonError {
 
 /** Returns the error for a write that a later write of the same session has replaced. */
 export function supersededSave(name: ProfileName): BatonError {
-	const message = `Baton: a write of ${named(name)} was replaced by a newer one, and is sent again`;
+	const message = `Baton: a write of ${named(name)} was replaced by a newer one, so Baton sends it again`;
 	return new BatonError("roblox", message, { ...name, retryable: true });
 }
 
 /** Returns the error for using a profile after its release. */
 export function releasedProfile(name: ProfileName): BatonError {
-	return new BatonError("released", `Baton: ${named(name)} was released and no longer belongs to this server`, name);
+	return new BatonError(
+		"released",
+		`Baton: ${named(name)} was released, so this server can no longer ` +
+			"change or save it. Check profile.active first",
+		name,
+	);
 }
 
 /** Returns the error for a commit that would begin just before an announced restart. */
@@ -92,24 +97,25 @@ export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonErr
 	const unsaved = kind === "touch" ? "its lock cannot be renewed" : "its last changes are not stored yet";
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
 	return signed(
-		`${named(name)} cannot be saved, so ${unsaved}; nothing is lost while this server lives and keeps the lock, ` +
-			`and ${outlook}. Cause: ${cause.message}`,
+		`${named(name)} cannot be saved, so ${unsaved}. Nothing is lost while this server runs ` +
+			`and keeps the session lock, and ${outlook}. Cause: ${cause.message}`,
 	);
 }
 
 /** Returns the warning for a lock that was released without its data, because the store rejects that data. */
 function refusedData({ store, key }: ProfileName): string {
 	return (
-		`Baton: the store refuses the data of profile "${key}" of store "${store}" for good. Its lock was given up without ` +
-		`them: the changes since its last save are lost, what was stored before is untouched.`
+		`Baton: the store permanently rejects the data of profile "${key}" of store "${store}". ` +
+		"Its session lock was released without that data: the changes since its last save are " +
+		"lost, and the stored data is unchanged. Please report this."
 	);
 }
 
 /** Returns the warning for a lock that was released while a transaction was undecided. */
 function releasedUndecided(name: ProfileName): string {
 	return (
-		`Baton: ${named(name)} was released while the outcome of its transaction is not known. Changes from before ` +
-		`the transaction were not stored: they are lost unless it is committed.`
+		`Baton: ${named(name)} was released before the outcome of its transaction was known. Its unsaved ` +
+		"changes from before the transaction are lost unless that committed. Check this player's data."
 	);
 }
 
@@ -131,17 +137,17 @@ export function endedUnsaved(name: ProfileName, state: SessionState): string | u
 	if (state.kind !== "lost" || state.why.changes === "stored") return undefined;
 	if (state.reason === "gone" || state.reason === "restored") return undefined;
 	return signed(
-		`the session of ${named(name)} is over, and its last changes are not known to be saved. ` +
-			`Check the data of this player. Cause: ${state.why.message}`,
+		`the session of ${named(name)} has ended, and its last changes are not known to ` +
+			`be saved. Check this player's data. Cause: ${state.why.message}`,
 	);
 }
 
 /** Returns the warning for a shutdown that stops waiting for a trade or transaction. */
 export function cutShort(name: ProfileName): string {
 	return (
-		`Baton: ${named(name)} is in a trade or transaction that is not through, and the server closes: its lock is given ` +
-		`up and its record left as stored. The next load finishes the trade or transaction. ` +
-		`Changes from before it that no write has stored are lost.`
+		`Baton: the server is shutting down while ${named(name)} is in an unfinished trade or ` +
+		"transaction. Baton releases its session lock without saving, and the next load commits or " +
+		"aborts the trade or transaction. Earlier changes that no write has stored are lost."
 	);
 }
 
@@ -151,8 +157,9 @@ export function cutShort(name: ProfileName): string {
  */
 export function leftToRedo(name: ProfileName): string {
 	return (
-		`Baton: the server closes in a stuck trade, transaction or purchase of ${named(name)}, and leaves its later edits to ` +
-		`the next server. They are lost if that runs Baton 0.3.0 or earlier, or cannot write every record of the commit.`
+		`Baton: the server is shutting down while a trade, transaction or purchase of ${named(name)} is ` +
+		"stuck. Its later edits are left in the write-ahead log for the next server. They are lost if that " +
+		"server runs Baton 0.3.0 or earlier, or cannot write every record of the commit."
 	);
 }
 
@@ -161,22 +168,27 @@ export function leftToRedo(name: ProfileName): string {
  */
 export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
-		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and later edits cannot be saved before it. ` +
-		`Baton keeps trying; they can be lost if this server ends first. Cause: ${cause.message}`;
+		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and ` +
+		"later edits cannot be saved before it. Baton keeps trying. Do not restart " +
+		`this server, or they can be lost. Cause: ${cause.message}`;
 	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
 }
 
 /** Returns the error for edits that were dropped because their commit cannot finish. */
 export function droppedEdits(name: ProfileName): BatonError {
 	const message =
-		`Baton: a trade, transaction or purchase of ${named(name)} cannot finish on this server, so its later edits are ` +
-		`dropped, and its session ends. A gift among them may be doubled or gone: check the data of this player.`;
+		`Baton: a trade, transaction or purchase of ${named(name)} cannot finish on this ` +
+		"server, so its later edits are dropped, and its session ends. An item that they moved " +
+		"between players may be duped or lost: check this player's data.";
 	return new BatonError("unresolved_transaction", message, { ...name, changes: "lost" });
 }
 
 /** Returns the warning for a rejoined player whose profile continues although it could not be saved yet. */
 export function goesOnUnsaved(name: ProfileName): string {
-	return `Baton: ${named(name)} goes on here, but could not be saved yet; Baton keeps trying`;
+	return (
+		`Baton: the player of ${named(name)} rejoined this server before their last save was ` +
+		"stored. They continue with the same data, and Baton keeps trying to save it"
+	);
 }
 
 /** Returns the warning for an `onReleasing` handler that failed. `what` says whether it yielded or threw. */
@@ -187,7 +199,8 @@ export function badHandler(name: ProfileName, what: string): string {
 /** The error of a save that has waited for a function whose changes were then discarded. */
 export function discardedBeforeSave({ store, key }: ProfileName): BatonError {
 	const message =
-		`Baton: "${key}" in store "${store}" was not saved: the function that was changing it at the call has failed, ` +
-		`and its change was discarded. Save after that function has succeeded`;
+		`Baton: "${key}" in store "${store}" was not saved: save was called while a ` +
+		"function was changing the profile, and that function failed, so its change " +
+		"was discarded. Save after the function has succeeded";
 	return new BatonError("aborted", message, { store, key });
 }

@@ -307,7 +307,9 @@ export class WriteQueue {
 	private endIfBroken(problem: unknown): void {
 		if (!isBroken(problem)) return;
 		reportBug(this.platform, problem);
-		this.host.onBroken(new BatonError("lock_lost", signed(`a bug has ended this session: ${problem}`)));
+		this.host.onBroken(
+			new BatonError("lock_lost", signed(`a bug in Baton ended this session. Please report it: ${problem}`)),
+		);
 	}
 
 	private ask(isRelease: boolean, patience: Patience, begin?: () => void): Result<undefined> {

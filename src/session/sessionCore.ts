@@ -174,7 +174,11 @@ export class SessionCore<T extends object>
 
 	public reserveError(): BatonError | undefined {
 		if (this.profile.isUpdating)
-			error("Baton: a trade or transaction was begun inside the function given to profile.update or edit", 5);
+			error(
+				"Baton: a trade or transaction was started inside the function given to " +
+					"profile.update or edit. Start it afterwards instead",
+				5,
+			);
 		// Allow no commit in an `onReleasing` handler or while a release waits, since the last save would have to wait
 		// for it.
 		if (this.state.kind === "parting") return releasedProfile(this.name);

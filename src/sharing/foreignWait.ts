@@ -50,8 +50,9 @@ export class ForeignWait {
 			logWarning(
 				store.platform,
 				"old_library_crashed",
-				`Baton: took "${this.key}" in store "${store.name}" from server ${JobId}, which is not on Baton and has ` +
-					`not answered for ${seconds} s; what it had not saved is lost`,
+				`Baton: took "${this.key}" in store "${store.name}" from server ` +
+					`${JobId}, which is not on Baton and has not responded for ${seconds} ` +
+					"s. Any unsaved changes of that server are lost",
 				{ store: store.name, key: this.key },
 			);
 		});

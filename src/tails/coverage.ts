@@ -9,32 +9,49 @@ import { LogStore } from "./chooseStore";
 /** After this many failed writes in a row, the log counts as down. */
 const MAX_FAILURES = 2;
 
-/** The names that metrics and warnings use for the primary log and the spill log. */
+/** The names that metrics use for the primary log and the spill log. */
 const CAUSES = { primary: "entry", spill: "spill" } as const;
 
-const UNKEPT = "what players have done since their last save cannot be kept";
-const LOSS = "so a crash may cost them";
+const UNKEPT = "the write-ahead log cannot be written";
+const LOSS = "so a crash may lose";
 const WARNINGS = {
-	entry: ["log_failing", `${UNKEPT} in MemoryStore, ${LOSS} progress. Check the experience's MemoryStore quota`],
-	spill: ["log_failing", `${UNKEPT} in the data store, ${LOSS} progress. Check the experience's data store budget`],
+	entry: [
+		"log_failing",
+		`${UNKEPT} to MemoryStore, ${LOSS} recent progress. Check ` +
+			"Roblox's status and the experience's MemoryStore quota",
+	],
+	spill: [
+		"log_failing",
+		`${UNKEPT} to the DataStore, ${LOSS} recent progress. Check ` +
+			"Roblox's status and the experience's DataStore quota",
+	],
 	copy: [
 		"outdated_copy",
-		`two copies of Baton run on this server, and one is too old to share it. In this copy's stores ${UNKEPT}, ${LOSS} up to a minute of play. Update both, or use one`,
+		"two copies of Baton run on this server, and one is outdated. For this copy's stores " +
+			`${UNKEPT}, ${LOSS} up to a minute of progress. Update both copies, or use one`,
 	],
-	error: ["background_error", `${UNKEPT}, ${LOSS} progress. Please report this`],
+	error: ["background_error", `${UNKEPT}, ${LOSS} recent progress. Please report this`],
 	size: [
 		"log_too_large",
-		"players change more than can be kept every 3 s, so a crash may cost them more play. Change less data at a time",
+		"the unsaved changes are too large to write to the write-ahead log every 3 s, " +
+			"so a crash may lose more progress. Change less data at a time",
 	],
 	trade: [
 		"commit_slow",
-		"a trade, transaction or purchase is slow, so a crash before its end costs its players their play since it began, and could tear their gifts",
+		"a trade, transaction or purchase is slow, and the write-ahead log lacks its " +
+			"players' latest data. A crash before it ends loses their progress since it " +
+			"began, and could dupe or lose items that moved between players",
 	],
 	save: [
 		"solo_save_slow",
-		"the save of a lone player is slow, so a crash just now could have cost a second more of play",
+		"the save of this server's only player is slow, so a crash just now could " +
+			"have lost one more second of progress. No action is needed",
 	],
-	slow: ["log_slow", "a save went ahead of the other players' changes, so a crash just now could have torn a gift"],
+	slow: [
+		"log_slow",
+		"a save stopped waiting for the write-ahead log, so a crash just now could have duped or lost an " +
+			"item that moved between players. If this is frequent, check the experience's quotas",
+	],
 } as const;
 
 /**
@@ -115,7 +132,7 @@ export class Coverage {
 			if (this.covered !== covered || !isUnreported || isStopped) return;
 			const { cause, detail } = covered.failure ?? {
 				cause: CAUSES[inDoubt ?? "primary"],
-				detail: "the write is not answered",
+				detail: "the write got no response",
 			};
 			this.report(cause, detail);
 		});
@@ -133,7 +150,12 @@ export class Coverage {
 	 * Warns that a save has waited `seconds` for the log write to `store`, and is now sent before the log has its data.
 	 */
 	public reportSaveAhead(store: LogStore, seconds: number): void {
-		this.report("slow", `the ${CAUSES[store]} did not take them within ${math.round(seconds * 10) / 10} s`);
+		this.report(
+			"slow",
+			"the log's write to " +
+				`${store === "primary" ? "MemoryStore" : "the DataStore"} took over ` +
+				`${math.round(seconds * 10) / 10} s`,
+		);
 	}
 
 	/**
@@ -178,7 +200,7 @@ export class Coverage {
 		logWarning(
 			platform,
 			code,
-			signed(`${text}: ${detail}${isLasting ? `. ${describeUnprotected(platform)}` : ""}`),
+			signed(`${text}. Details: ${detail}${isLasting ? `. ${describeUnprotected(platform)}` : ""}`),
 		);
 	}
 }

@@ -107,7 +107,9 @@ export class PeerTails {
 		const erased = eraseFromSpill(this.spills, jobId, profile, this.ownJobId);
 		if (!erased.success || this.changeNewest(jobId, (entry) => withoutTail(entry, profile))) return erased;
 		const { driver: store, key } = profile;
-		const message = `Baton: the unsaved changes of "${key}" in store "${store}" could not be erased from MemoryStore. Try again.`;
+		const message =
+			`Baton: the unsaved changes of "${key}" in store "${store}" could not be ` +
+			"erased from the write-ahead log in MemoryStore. Try again later.";
 		return err(new BatonError("roblox", message, { store, key, retryable: true }));
 	}
 
@@ -159,8 +161,8 @@ function inForm1(entry: PrimaryRead): Generation | undefined {
 }
 
 function combined(entry: PrimaryRead, spill: Generation | undefined): FoundTails {
-	if (entry === "failed") return { spill, gap: "its entry in MemoryStore cannot be read" };
-	if (entry === "none") return { spill, gap: spill && "MemoryStore no longer has its entry" };
+	if (entry === "failed") return { spill, gap: "its write-ahead log in MemoryStore cannot be read" };
+	if (entry === "none") return { spill, gap: spill && "MemoryStore no longer has its write-ahead log" };
 	return { entry, spill };
 }
 

@@ -123,7 +123,9 @@ export class PrimaryLog {
 		// one has stopped.
 		const isBeating = !creates || hasBeaten || context.beat();
 		const Z = value.A === undefined ? this.name + REFRESH_ROOM : this.name;
-		this.problem = isBeating ? this.send({ ...value, V: this.form, Z }, creates) : "the heartbeat fails";
+		this.problem = isBeating
+			? this.send({ ...value, V: this.form, Z }, creates)
+			: "the heartbeat cannot be written";
 		if (wasThrottled && this.isThrottled()) this.throttledUntil = now + TAILS.throttled;
 		if (this.problem !== undefined) return "failed";
 		if (!this.exists) return "lost";
@@ -168,11 +170,12 @@ export class PrimaryLog {
 		const answer = this.store.update(this.jobId, transform, lifeOf(value));
 		if (!answer.success) return answer.error.message;
 		this.hasOlderCopy ||= isFromOlderCopy();
-		if (this.hasOlderCopy) return "another copy of Baton writes the entry";
+		if (this.hasOlderCopy) return "another copy of Baton writes this server's log";
 		if (answer.value !== undefined) this.answeredG = value.G;
 		this.exists = creates || found !== undefined;
 		if (answer.value !== undefined || found?.X === undefined) return undefined;
-		if (reopens !== undefined) return "another server has closed the entry";
+		if (reopens !== undefined)
+			return "another server treated this one as crashed, and closed its log in MemoryStore";
 		this.announcesSpill = false;
 		const problem = this.send(value, creates, found.G);
 		this.context.onClosed();

@@ -30,7 +30,7 @@ export interface ClosedSpill {
  */
 export class OwnSpill {
 	/** The error of the last failed call. */
-	public problem = "the spill is not open yet";
+	public problem = "the log in the DataStore is not open yet";
 	/**
 	 * How often this server has opened its spill log, as of the last successful opening. Undefined while it is not
 	 * open.
@@ -89,7 +89,7 @@ export class OwnSpill {
 		});
 		if (isOpen === true) this.answeredG = math.max(this.answeredG, value.G);
 		if (isOpen !== false) return isOpen ? "stored" : "failed";
-		this.problem = "another server has closed the spill";
+		this.problem = "another server treated this one as crashed, and closed its log in the DataStore";
 		if (this.opening === O) this.invalidate();
 		return "closed";
 	}
@@ -192,8 +192,8 @@ export function closeSpill(
 	logWarning(
 		store.platform,
 		"log_store_polluted",
-		`Baton: "${jobId}" in store "${store.name}" holds no tails that this version can read, and is ignored. ` +
-			`Keep other data out of that store.`,
+		`Baton: "${jobId}" in store "${store.name}" is not a write-ahead log that this ` +
+			"version can read, so it is ignored. Keep your own data in another store.",
 		{ store: store.name, key: jobId },
 	);
 	return ok(undefined);

@@ -137,7 +137,8 @@ export class Sweep {
 				logWarning(
 					platform,
 					"background_error",
-					`Baton: the sweep of server ${jobId} threw, and is tried again later: ${again}`,
+					`Baton: recovering the write-ahead log of server ${jobId} threw, and is tried again ` +
+						`later. Unless the line is in your own code, please report this: ${again}`,
 				);
 			// The crashed server's records may be unlocked only in `again` seconds, so check it again then. The random
 			// delay keeps several servers from doing that at the same time.
@@ -247,8 +248,9 @@ export class Sweep {
 			logWarning(
 				this.platform,
 				"recovery_expired",
-				`Baton: what crashed server ${jobId} had not saved of ${left.join(", ")} is given up: ` +
-					`for 30 days no server could load these records`,
+				`Baton: the changes of ${left.join(", ")} that crashed server ${jobId} had ` +
+					"not saved were discarded, because for 30 days no server could load these " +
+					"records. Keep each driver and its migrations deployed",
 			);
 		}
 		// Warn about missing changes now. Once the spill log is deleted, a server that takes one of the locks cannot
@@ -257,7 +259,8 @@ export class Sweep {
 			logWarning(
 				this.platform,
 				"log_missing",
-				`Baton: what crashed server ${jobId} had not saved may be lost: ${tails.gap}`,
+				`Baton: the changes that crashed server ${jobId} had not saved may be ` +
+					`lost: ${tails.gap}. Check whether its players lost anything`,
 			);
 		// Try only once. A retry in the background could remove a spill log that its server has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));

@@ -397,7 +397,7 @@ export class Tails {
 
 	private writeGeneration(): RoundOutcome {
 		if (this.writer.primary.hasOlderCopy)
-			return { kind: "failed", cause: "copy", detail: "both write the same entry" };
+			return { kind: "failed", cause: "copy", detail: "both copies write to the same MemoryStore key" };
 		this.onCollect.fire();
 		this.context.onCollect();
 		this.slots.collect();

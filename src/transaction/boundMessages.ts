@@ -120,11 +120,16 @@ export class BoundMessages implements TwoPhaseParticipant {
 		if (stored === undefined) return cleanup.seenClean();
 		const { key, message, keeper } = stored;
 		if (keeper !== undefined && isCommitted) {
-			const what = `the message "${send.envelope.name}" to "${send.envelope.key}" waits with its sender "${key}"`;
+			const what =
+				`the message "${send.envelope.name}" to "${send.envelope.key}" cannot ` +
+				`be delivered yet, so it waits with its sender "${key}"`;
 			logWarning(
 				platform,
 				"message_held",
-				signed(`${what}, and Baton sends it on as soon as it can: ${this.refused.get(send)!.message}`),
+				signed(
+					`${what}. Baton forwards it automatically, so do not send it ` +
+						`again. Cause: ${this.refused.get(send)!.message}`,
+				),
 				{ store: this.refused.get(send)!.store, key: send.envelope.key },
 			);
 			keeper.meet(key, message);

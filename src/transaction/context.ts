@@ -147,12 +147,20 @@ export class Staging implements TransactionContext {
 
 	public send<M>(message: Message<M>, to: number | string | UserLike, value: M): void {
 		checkColon(this, Staging);
-		if (this.isOver) error("Baton: ctx.send was called after the transaction's function had returned", 2);
+		if (this.isOver)
+			error(
+				"Baton: ctx.send was called after the transaction's function had returned; call it inside that function",
+				2,
+			);
 		if (!(message instanceof OpenMessage))
-			error("Baton: ctx.send takes a message that driver.message has defined", 2);
+			error("Baton: ctx.send takes a message that was defined with driver.message", 2);
 		const { messenger, name } = message;
 		if (messenger.context.markers !== this.participants[0].context.markers) {
-			error(`Baton: ctx.send: the driver of "${name}" keeps the outcomes of transactions in another place`, 2);
+			error(
+				`Baton: ctx.send: the driver of "${name}" keeps the outcomes of transactions ` +
+					'in another place; give both drivers the same option "markers"',
+				2,
+			);
 		}
 		const envelope = messenger.envelope(to, name, value);
 		const sender = this.participants.find(({ isLockless }) => !isLockless) ?? this.participants[0];
@@ -201,12 +209,21 @@ export class Staging implements TransactionContext {
 	}
 
 	private find(profile: object, method: string): Participant {
-		if (this.isOver) error(`Baton: ctx.${method} was called after the transaction's function had returned`, 3);
+		if (this.isOver)
+			error(
+				`Baton: ctx.${method} was called after the transaction's ` +
+					"function had returned; call it inside that function",
+				3,
+			);
 		const record: object = profile instanceof LocklessHandle ? profile.shared : profile;
 		const found = this.participants.find(
 			(participant) => participant.profile === record || participant.handle === record,
 		);
-		if (found === undefined) error(`Baton: ctx.${method} takes a profile of this transaction`, 3);
+		if (found === undefined)
+			error(
+				`Baton: ctx.${method} takes a profile of this transaction; add the profile to the transaction's list`,
+				3,
+			);
 		return found;
 	}
 }

@@ -186,9 +186,8 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 		const { name: store } = this.context.store;
 		const { holder } = decision;
 		const message =
-			`Baton: the transaction's lock on "${key}" in store "${store}" had expired ` +
-			`and is not its own any more; nothing was ` +
-			`written there. Keep the function of a transaction fast, or give it a longer lockTtlSeconds.`;
+			`Baton: the transaction's lock on "${key}" in store "${store}" expired, so nothing was written ` +
+			"there. Keep the function of a transaction fast, or set a longer lockTtlSeconds.";
 		return new BatonError("tx_lock_lost", message, {
 			store,
 			key,

@@ -21,7 +21,11 @@ export function positional<T extends object>(
 	store: Store,
 ): Result<TransactionOutcome> {
 	if (!typeIs(change, "function"))
-		error("Baton: driver.transaction takes a function from all data to all next ones", 3);
+		error(
+			"Baton: driver.transaction takes a function that gets the data " +
+				"of all profiles and returns their new data",
+			3,
+		);
 	for (const profile of typeIs(profiles, "table") ? profiles : []) {
 		const side = profile instanceof LocklessHandle ? profile.shared : OpenProfile.commitsOf(profile);
 		if (side?.context.store !== store) {
@@ -36,7 +40,11 @@ export function positional<T extends object>(
 			const nexts = resultOf(change, forList(change, owners, store.platform)(all));
 			if (nexts === false) return false;
 			if (!typeIs(nexts, "table") || nexts.size() !== profiles.size()) {
-				error(`Baton: the function of driver.transaction returns ${profiles.size()} data, or false`, 0);
+				error(
+					"Baton: the function of driver.transaction must return the new data of " +
+						`all ${profiles.size()} profiles, or false to cancel`,
+					0,
+				);
 			}
 			profiles.forEach((profile, index) => ctx.set(profile, nexts[index]));
 			return true;

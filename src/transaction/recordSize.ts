@@ -30,11 +30,12 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
 		if (copies * before + after <= ROOM_BYTES) continue;
 		const { name: store } = context.store;
 		const limit = countsLock
-			? `need ${copies + 1} copies in a minute, in which a key takes ${VALUE_BYTES} bytes`
-			: `do not fit into one record of ${VALUE_BYTES} bytes`;
+			? `needs ${copies + 1} copies in one minute, but a key accepts ${VALUE_BYTES} bytes a minute`
+			: `does not fit into one record of ${VALUE_BYTES} bytes`;
 		const message =
-			`Baton: the data of "${key}" in store "${store}" from before (${before} bytes) and after the transaction ` +
-			`(${after} bytes) ${limit}; nothing was written`;
+			`Baton: the data of "${key}" in store "${store}" from before (${before} ` +
+			`bytes) and after the transaction (${after} bytes) ${limit}; nothing was ` +
+			"written. Store less, or spread the data over several keys.";
 		return new BatonError("invalid_data", message, { store, key });
 	}
 }
@@ -88,7 +89,8 @@ export function outcomeProblem(changed: ReadonlyArray<Staged>, copies: number): 
 function fullKey({ key, context }: { readonly key: string; readonly context: { readonly store: Store } }): BatonError {
 	const { name: store } = context.store;
 	const message =
-		`Baton: the saves of "${key}" in store "${store}" leave a trade or transaction too little of the 4 MB that a key ` +
-		`takes in a minute; nothing was written. Save less often, or store less.`;
+		`Baton: the saves of "${key}" in store "${store}" use so much of the 4 MB ` +
+		"that a key accepts in a minute that a trade or transaction does not fit; " +
+		"nothing was written. Save less often, or store less.";
 	return new BatonError("busy", message, { store, key, retryable: true });
 }

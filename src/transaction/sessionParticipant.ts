@@ -114,9 +114,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		if (decision.keep === "lost") return this.profile.lose(decision);
 		const { key } = this;
 		const { name: store } = this.context.store;
-		const message =
-			`Baton: the record of "${key}" in store "${store}" takes no part in ` +
-			`the transaction (${decision.keep})`;
+		const message = `Baton: the record of "${key}" in store "${store}" could not join the transaction (${decision.keep})`;
 		return new BatonError("unresolved_transaction", message, { store, key });
 	}
 }

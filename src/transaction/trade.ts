@@ -80,9 +80,14 @@ export function trade<T extends object>(
 ): Result<TransactionOutcome> {
 	const [a, b] = [asOpen(profileA, "first"), asOpen(profileB, "second")];
 	checkOptions("trade", options, { id: textUpTo(ID_BYTES) }, 2);
-	if (!typeIs(mutate, "function")) error("Baton: trade takes a function from both data to both next ones", 2);
+	if (!typeIs(mutate, "function"))
+		error(
+			"Baton: trade takes a function that gets the data of both profiles and " +
+				"returns their new data, or one wrapped in editing()",
+			2,
+		);
 	if (a.context.store !== b.context.store) {
-		error("Baton: trade takes two profiles of one driver; use transaction for profiles of several", 2);
+		error("Baton: trade takes two profiles of one driver; use transaction for profiles of several drivers", 2);
 	}
 	const id = options.id ?? a.context.store.platform.http.GenerateGUID(false);
 	if (a === b) return err(sameProfile(a));
@@ -101,7 +106,13 @@ export function trade<T extends object>(
 }
 
 function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {
-	return OpenProfile.commitsOf<T>(profile) ?? error(`Baton: trade's ${which} argument is not a profile`, 3);
+	return (
+		OpenProfile.commitsOf<T>(profile) ??
+		error(
+			`Baton: trade's ${which} argument is not a profile. Pass a loaded profile, such as the result of profileOf`,
+			3,
+		)
+	);
 }
 
 function tradeReserved<T extends object>(
@@ -124,7 +135,12 @@ function tradeReserved<T extends object>(
 		() => mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
 	if (change === false) return ok("cancelled");
-	if (!typeIs(change, "table")) error("Baton: a trade's function returns both data, or false", 0);
+	if (!typeIs(change, "table"))
+		error(
+			"Baton: a trade's function must return the new data of both profiles, or false " +
+				"to cancel. To write to drafts instead, wrap it in editing()",
+			0,
+		);
 	const { http } = context.store.platform;
 	const guid = http.GenerateGUID(false);
 	const pointer: StoredPointer = { Key: journalKey(guid), Token: http.GenerateGUID(false) };
@@ -196,8 +212,8 @@ function sizeProblem<T extends object>(
 	return tradeError(
 		"invalid_data",
 		a,
-		`the data of "${a.key}" (${bytesA} bytes) and "${b.key}" (${bytesB} bytes) together do not fit into one journal of ` +
-			`${VALUE_BYTES} bytes; nothing was written`,
+		`the data of "${a.key}" (${bytesA} bytes) and "${b.key}" (${bytesB} bytes) together does not ` +
+			`fit into one journal of ${VALUE_BYTES} bytes; nothing was written. Store less`,
 	);
 }
 

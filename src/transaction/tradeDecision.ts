@@ -66,7 +66,11 @@ function open<T extends object>(trading: Trading<T>, nextTry: () => Journal): Ba
 	if (cut === undefined) return undefined;
 	trading.commit.undo();
 	removeJournal(context.store, pointer.Key);
-	return tradeError("released", cut.profile, "the server closes; nobody's data were changed");
+	return tradeError(
+		"released",
+		cut.profile,
+		"the server is shutting down, so nobody's data changed. Try again on the next server",
+	);
 }
 
 function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Outcome> {
@@ -75,7 +79,7 @@ function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Ou
 	if (!decided.success) return decided;
 	const decision = decided.value;
 	if (decision.write === undefined && decision.keep === "missing") {
-		const gone = tradeError("roblox", participants[0].profile, "its journal is gone");
+		const gone = tradeError("roblox", participants[0].profile, "its journal is missing");
 		return hasCommitted(trading) ? ok("committed") : err(gone);
 	}
 	const { State } = decision.write ?? decision.journal;

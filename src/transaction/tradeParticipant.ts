@@ -82,7 +82,8 @@ export class TradeParticipant<T extends object> {
 		}
 		const { key } = profile;
 		const { name: store } = profile.context.store;
-		const message = `Baton: the record of "${key}" in store "${store}" takes no part in the trade (${decision.keep})`;
+		const message =
+			`Baton: the record of "${key}" in store "${store}" ` + `could not join the trade (${decision.keep})`;
 		const problem = new BatonError("unresolved_transaction", message, { store, key });
 		if (decision.keep === "superseded") return err(problem);
 		this.isDuplicate = decision.keep === "duplicate";

@@ -74,13 +74,18 @@ function participantsOf(profiles: unknown): ReadonlyArray<Participant> {
 	const participants = new Array<Participant>();
 	for (const profile of profiles as Array<unknown>) {
 		const participant = participantOf(profile);
-		if (participant === undefined) error("Baton: transaction takes profiles that a driver has opened", 3);
+		if (participant === undefined)
+			error(
+				"Baton: transaction takes profiles that a driver has opened, such " +
+					"as the results of profileOf, load or lockless",
+				3,
+			);
 		participants.push(participant);
 	}
 	const [{ context: first }] = participants;
 	for (const { context } of participants) {
 		if (context.store.platform !== first.store.platform) {
-			error("Baton: transaction takes profiles of one server, and these are of several platforms", 3);
+			error("Baton: transaction takes profiles of one server, but these have different platforms", 3);
 		}
 		if (context.markers === first.markers) continue;
 		error(

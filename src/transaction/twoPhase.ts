@@ -80,7 +80,7 @@ export function firstProblem(
 		platform,
 		steps.map((step) => () => {
 			const [isOk, found] = pcall(step);
-			problem ??= isOk ? found : new BatonError("aborted", `Baton: a step threw: ${found}`);
+			problem ??= isOk ? found : new BatonError("aborted", `Baton: a step of the commit threw: ${found}`);
 			if (problem !== undefined) commit.undo();
 		}),
 	);

@@ -1,4 +1,5 @@
 import { BatonError, ErrorType } from "../errors";
+import { abortReason } from "../util/causes";
 import { Participant } from "./participant";
 import { err, Result } from "../result";
 
@@ -11,8 +12,8 @@ export function aborted(
 	cause?: BatonError,
 	operation: "trade" | "transaction" = "transaction",
 ): BatonError {
-	const why = cause !== undefined ? cause.message : "another server has finished it as aborted";
-	return failure("aborted", operation, participants, `was aborted, and nobody's data changed: ${why}`, cause);
+	const why = cause !== undefined ? abortReason(cause) : "another server found it unfinished and aborted it";
+	return failure("aborted", operation, participants, `was aborted, and nobody's data changed. Cause: ${why}`, cause);
 }
 
 /** The error of a trade or transaction whose outcome is not known yet. */
@@ -21,8 +22,10 @@ export function undecided(
 	cause: BatonError,
 	operation: "trade" | "transaction" = "transaction",
 ): BatonError {
-	const finder = operation === "trade" ? "the next load of each" : "a retry";
-	const what = `may be committed or not; its profiles are not saved until ${finder} finds out: ${cause.message}`;
+	const finder = operation === "trade" ? "the next load of each profile" : "a retry";
+	const what =
+		`may or may not have committed. Its profiles are not saved until ${finder} resolves ` +
+		`it. Do not repeat it, except with the same id. Cause: ${cause.message}`;
 	return failure("undecided", operation, participants, what, cause);
 }
 
@@ -37,7 +40,7 @@ export function unlessReplayable<R>(
 	operation: "trade" | "transaction" = "transaction",
 ): Result<R> {
 	if (answer.success || answer.error.type !== "aborted" || !commit.mayBeReplayed()) return answer;
-	const { cause = new BatonError("lock_lost", "Baton: another server has taken it over") } = answer.error;
+	const { cause = new BatonError("lock_lost", "Baton: another server took over the commit") } = answer.error;
 	return err(undecided(participants, cause, operation));
 }
 
@@ -45,7 +48,8 @@ export function unlessReplayable<R>(
 export function busy({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =
-		`Baton: "${key}" of store "${store}" is in another trade or transaction; ` + `nothing was written, try again`;
+		`Baton: "${key}" of store "${store}" is in another trade or transaction; ` +
+		"nothing was written. Try again when that has finished";
 	return new BatonError("busy", message, { key, store });
 }
 
@@ -56,8 +60,9 @@ export function busy({ key, context }: Named): BatonError {
 export function behindStuck({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =
-		`Baton: the store does not answer an earlier trade, transaction or purchase of this server, so none of "${key}" ` +
-		`in store "${store}" begins; nothing was written, try again`;
+		"Baton: an earlier trade, transaction or purchase on this server is stuck " +
+		`because the store does not respond, so a new one for "${key}" in store ` +
+		`"${store}" cannot start; nothing was written. Try again later`;
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
@@ -76,8 +81,8 @@ export function keptProblem(sender: Named & { keptCount(): number }): BatonError
 	const { key, context } = sender;
 	const { name: store } = context.store;
 	const message =
-		`Baton: "${key}" of store "${store}" still keeps earlier messages that their recipients' records have refused. ` +
-		`It can send again once they have arrived`;
+		`Baton: "${key}" of store "${store}" still holds earlier messages that could ` +
+		"not be delivered. It can send again once they have arrived";
 	return new BatonError("inbox_full", message, { key, store });
 }
 
@@ -85,15 +90,17 @@ export function keptProblem(sender: Named & { keptCount(): number }): BatonError
 export function failedSharing({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
 	const message =
-		`Baton: it shared a commit over "${key}" of store "${store}" with other transactions, and that failed. ` +
-		`Try again, or set the option "rerun"`;
+		`Baton: this transaction shared a commit on "${key}" of store "${store}" with other ` +
+		'transactions, and that commit failed. Try again, or set the option "rerun"';
 	return new BatonError("busy", message, { key, store, retryable: true });
 }
 
 /** The error of a trade or transaction that got one profile twice. */
 export function sameProfile({ key, context }: Named): BatonError {
 	const { name: store } = context.store;
-	const message = `Baton: a trade or transaction got the profile "${key}" of store "${store}" twice; nothing was written`;
+	const message =
+		`Baton: a trade or transaction got the profile "${key}" of store ` +
+		`"${store}" twice; nothing was written. Pass each profile once`;
 	return new BatonError("same_profile", message, { key, store });
 }
 

@@ -42,7 +42,8 @@ export function takeLocks(
 	const [{ context, key }] = ordered;
 	const { name: store } = context.store;
 	const message =
-		`Baton: the locks of a transaction over "${key}" in store "${store}" and others ` + `could not be had together`;
+		`Baton: a transaction could not lock "${key}" in store "${store}" ` +
+		"and its other profiles at the same time. Try again";
 	return new BatonError("busy", message, { store, key, retryable: true });
 }
 

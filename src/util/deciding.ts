@@ -12,8 +12,9 @@ import { Waiter } from "./waiter";
 export function stayOutside(platform: Platform, what: string, cure = "Call it afterwards"): FunctionRun | false {
 	if (isUndoable()) {
 		error(
-			`Baton: ${what} was called inside the function of a purchase, trade, transaction, escrow, message or edit, at ` +
-				`${gameLine()}. That must not yield and may be undone, so nothing was written. ${cure} instead`,
+			`Baton: ${what} was called inside the function of a purchase, trade, transaction, ` +
+				`escrow, message or edit, at ${gameLine()}. That function must not yield and may ` +
+				`be rolled back, so nothing was written. ${cure} instead`,
 			0,
 		);
 	}
@@ -30,7 +31,8 @@ export function followOutside(platform: Platform, what: string, cure: string): v
 	const run = stayOutside(platform, what, cure);
 	if (findRun(run, ({ failure }) => failure === "undone") !== undefined)
 		error(
-			`Baton: ${what} at ${gameLine()} was not made: the function that spawned it is undone. ${cure} instead`,
+			`Baton: ${what} at ${gameLine()} did nothing, because the function ` +
+				`that spawned it was rolled back. ${cure} instead`,
 			0,
 		);
 	const failed = findRun(run, ({ failure }) => failure === "kept");

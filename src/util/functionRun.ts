@@ -109,9 +109,9 @@ export function failRun(run: FunctionRun, schedule = (announce: () => void): unk
 /** Warns that a failed run has edited other profiles or started a call, and that this stays in effect. */
 export function warnOfKeptEdits({ platform, by }: FunctionRun): void {
 	const text =
-		`Baton: the function at ${gameLine(by)} failed, but what it did to other profiles is kept, which can duplicate ` +
-		`or destroy items. Change them after it has succeeded, or use a transaction. With the driver option strict, ` +
-		`a failed edit undoes such changes`;
+		`Baton: the function at ${gameLine(by)} failed, but its changes to other profiles were kept, ` +
+		"which can duplicate or destroy items. Change them after it has succeeded, or use a " +
+		"transaction. With the driver option strict, a failed edit undoes such changes";
 	warnOnce(platform, "partial_edit", text);
 }
 

@@ -1,6 +1,9 @@
 /** What the names of Baton's own scripts begin with. */
 const OWN = debug.info(1, "s")[0].gsub("util.gameLine.*", "")[0];
 
+/** What {@link gameLine} returns if no function of the game is on the stack. */
+export const UNKNOWN_LINE = "an unknown line";
+
 // The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
 const authors = setmetatable(new Map<Callback, Callback | string>(), { __mode: "kv" });
 
@@ -30,7 +33,7 @@ function callSite(thread?: thread): string {
 	let place: string | undefined;
 	for (let level = 1; place === undefined; level++) {
 		const [source, line] = thread !== undefined ? debug.info(thread, level, "sl") : debug.info(level, "sl");
-		place = source !== undefined ? gamesPlace(source, line) : "an unknown line";
+		place = source !== undefined ? gamesPlace(source, line) : UNKNOWN_LINE;
 	}
 	return place;
 }

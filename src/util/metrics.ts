@@ -28,7 +28,8 @@ export function metricOf(platform: Platform, store: string, handler: MetricHandl
 		warnOnce(
 			platform,
 			"callback_failed",
-			`Baton: onMetric of store "${store}" failed. This warning comes only once. ${ran.message}\n${ran.traceback}`,
+			`Baton: onMetric of store "${store}" threw or yielded. Fix that function; Baton ` +
+				`warns of this only once. Cause: ${ran.message}\n${ran.traceback}`,
 			{ store },
 			`onMetric of ${store}`,
 		);

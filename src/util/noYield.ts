@@ -20,7 +20,8 @@ export interface NotReturned {
 
 /** The end of Luau's error for a write to a frozen table, which names no cure. */
 const READONLY = "attempt to modify a readonly table$";
-const READONLY_CURE = ". Baton's data are frozen: write to a draft of edit or editing(), within its path if it has one";
+const READONLY_CURE =
+	". Baton's data is read-only: write to the draft of edit or editing(), within its path if it has one";
 
 /** What a thread of {@link noYield} yields when its callback has returned. */
 const DONE = {};
@@ -109,7 +110,7 @@ export function noYield<T>(
 	const traceback = traceOf(thread);
 	// What the callback waits for may still resume it; a thread that cannot be closed is left alone.
 	pcall(() => (cancel !== undefined ? cancel(thread) : coroutine.close(thread)));
-	return { ok: false, yielded: true, message: "it yielded, which it may not", traceback };
+	return { ok: false, yielded: true, message: "it yielded, but it must not yield", traceback };
 }
 
 /**
@@ -118,7 +119,11 @@ export function noYield<T>(
  */
 export function valueOf<T>(ran: Returned<T> | NotReturned, what: string, level: number): T {
 	if (ran.ok) return ran.value;
-	if (ran.yielded) error(`Baton: ${what} yielded, but it must not yield\n${ran.traceback}`, level);
+	if (ran.yielded)
+		error(
+			`Baton: ${what} yielded, but it must not yield. Wait before or after the call instead\n${ran.traceback}`,
+			level,
+		);
 	error(ran.thrown, 0);
 }
 

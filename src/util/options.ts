@@ -21,7 +21,7 @@ export const seconds = (least: number): Rule =>
 export const positiveInteger: Rule = isNumber("a whole number, 1 or more", (value) => value >= 1 && value % 1 === 0);
 
 export const textUpTo = (bytes: number): Rule =>
-	mustBe(`a text of 1 to ${bytes} bytes`, (value) => isTextUpTo(bytes, value));
+	mustBe(`a string of 1 to ${bytes} bytes`, (value) => isTextUpTo(bytes, value));
 
 export const oneOf = (...choices: Array<string>): Rule =>
 	mustBe(`"${choices.join('" or "')}"`, (value) => choices.includes(value as string));

@@ -170,7 +170,8 @@ export class Scheduler implements SchedulerLike {
 			logWarning(
 				this.platform,
 				"job_late",
-				`Baton: job "${job.name}" takes longer than its ${job.periodSeconds} s; a run was left out.`,
+				`Baton: job "${job.name}" is still running after its period of ${job.periodSeconds} s, so ` +
+					"one run was skipped. This is normal while Roblox's services are slow.",
 			);
 			return;
 		}
@@ -178,7 +179,13 @@ export class Scheduler implements SchedulerLike {
 		this.platform.task.spawn(() => {
 			const [success, problem] = pcall(job.body);
 			job.running = false;
-			if (!success) logWarning(this.platform, "background_error", `Baton: job "${job.name}" threw: ${problem}`);
+			if (!success)
+				logWarning(
+					this.platform,
+					"background_error",
+					`Baton: job "${job.name}" threw, and runs again as scheduled. Unless the ` +
+						`line is in your own code, please report this: ${problem}`,
+				);
 		});
 	}
 }

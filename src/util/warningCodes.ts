@@ -61,7 +61,7 @@ const GAME_CODE = {
 	slow_edit: "warning",
 	/**
 	 * An edit produced data that cannot be stored or that `check` rejects, or it came after the session ended. The
-	 * change was discarded.
+	 * change was discarded. The warning names the line of the edit, if Baton can find it.
 	 * @fix Fix the value that the message names. For `released`, check `profile.active` first.
 	 */
 	edit_rejected: "warning",

@@ -114,7 +114,8 @@ export class HttpClient {
 			const tellsTime = this.options.recordServer === true;
 			return isOk ? readResponse(response, tellsTime) : readFailure(tostring(response));
 		});
-		if (answer?.kind !== "response") return answer ?? { kind: "unanswered", text: `no answer within ${seconds} s` };
+		if (answer?.kind !== "response")
+			return answer ?? { kind: "unanswered", text: `no response within ${seconds} s` };
 		const { status } = answer;
 		// A key is being changed, or a proxy stands in. A final refusal would abort commits, and drop the play on top.
 		const isTurnedAway = status === 401 || status === 403 || (status === 404 && method === "PUT");

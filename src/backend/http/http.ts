@@ -101,7 +101,7 @@ class HttpBackend implements Backend {
 			if (answer.kind !== "response") return withoutResponse(answer);
 			if (answer.status !== 200) return { kind: "rejected", text: `HTTP ${answer.status}` };
 			const keys = decodeKeys(this.platform.http, answer.body);
-			if (keys === undefined) return { kind: "rejected", text: "the answer is no JSON of { keys }" };
+			if (keys === undefined) return { kind: "rejected", text: "the response is not JSON of the form { keys }" };
 			return { kind: "done", value: keys };
 		});
 	}
@@ -137,16 +137,24 @@ class HttpBackend implements Backend {
 		this.hasToldTime ||= answer.updatedTime !== undefined;
 		if (this.hasStoreTime && answer.updatedTime === undefined && (answer.status === 200 || answer.status === 404)) {
 			const kind = this.hasToldTime ? "unanswered" : "rejected";
-			return { kind, text: "the option recordServer is set, but this is not Baton's record server" };
+			return {
+				kind,
+				text:
+					"the option recordServer is set, but this is not Baton's record " +
+					"server. Check the url, or remove that option",
+			};
 		}
 		if (answer.status === 404) return { kind: "done", value: { precondition: { ifNoneMatch: "*" } } };
 		if (answer.status !== 200) return { kind: "rejected", text: `HTTP ${answer.status}` };
 		if (answer.etag === undefined) {
-			return { kind: "rejected", text: "the record has no strong ETag, so no write to it could be made safe" };
+			return {
+				kind: "rejected",
+				text: "the response has no strong ETag, which Baton needs to write the record safely",
+			};
 		}
 		const record = decodeBody(this.platform.http, answer.body, answer.updatedTime);
 		if (record === undefined) {
-			return { kind: "rejected", text: "the answer is no JSON of { value, userIds, metadata }" };
+			return { kind: "rejected", text: "the response is not JSON of the form { value, userIds, metadata }" };
 		}
 		return { kind: "done", value: { record, precondition: { ifMatch: answer.etag } } };
 	}
@@ -170,7 +178,13 @@ class HttpBackend implements Backend {
 			if (taken.kind === "conflict") {
 				conflicts += 1;
 				if (conflicts >= MAX_CONFLICTS) {
-					return err(storeError(call, "retryable", `others wrote in between, ${conflicts} times in a row`));
+					return err(
+						storeError(
+							call,
+							"retryable",
+							`another server wrote the key first, ${conflicts} times in a row`,
+						),
+					);
 				}
 				this.platform.task.wait(this.platform.random() * 0.05 * conflicts);
 				continue;
@@ -191,7 +205,7 @@ class HttpBackend implements Backend {
 		const found = this.probed();
 		if (found.kind === "honoured") return undefined;
 		if (found.kind === "refused") return storeError(call, "rejected", refusal(found.text));
-		const text = `the API's preconditions could not be tried: ${found.text}`;
+		const text = `Baton could not test whether the API supports preconditions: ${found.text}`;
 		return storeError(call, found.kind === "unanswered" ? "retryable" : "rejected", text);
 	}
 
@@ -224,7 +238,10 @@ function withoutResponse<T>(answer: Exclude<HttpAnswer, { kind: "response" }>): 
 }
 
 function refusal(text: string): string {
-	return `the API does not honour preconditions and is not used: ${text}`;
+	return (
+		"the API does not enforce the preconditions If-Match and " +
+		`If-None-Match, so Baton cannot use it safely: ${text}`
+	);
 }
 
 /** The same over an API that takes DELETE and lists keys. */
@@ -247,7 +264,8 @@ class RecordServerBackend extends RemovingHttpBackend {
 			const answer = this.client.listVersions(key, limit);
 			if (answer.kind !== "response") return withoutResponse(answer);
 			const versions = answer.status === 200 ? decodeVersions(this.platform.http, answer.body) : undefined;
-			if (versions === undefined) return { kind: "rejected", text: `HTTP ${answer.status} without versions` };
+			if (versions === undefined)
+				return { kind: "rejected", text: `the HTTP ${answer.status} response has no list of versions` };
 			return { kind: "done", value: versions };
 		});
 	}

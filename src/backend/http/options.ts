@@ -48,8 +48,8 @@ const RULES: Rules<HttpOptions> = {
 		if (!typeIs(headers, "table")) return "must be a table";
 		for (const [name] of headers as Map<string, string>) {
 			if (SECRET_HEADERS.has(name.lower()))
-				return `is refused: ${name} carries a secret; name it in secretHeader instead`;
-			if (OWN_HEADERS.has(name.lower())) return `is refused: ${name} is set by the backend itself`;
+				return `must not contain ${name}, which carries a secret; use the option secretHeader instead`;
+			if (OWN_HEADERS.has(name.lower())) return `must not contain ${name}, which the backend sets itself`;
 		}
 		return undefined;
 	},

@@ -40,14 +40,14 @@ export function probe(client: HttpClient, platform: Platform): ProbeResult {
 	const missing = PROBE_PREFIX + http.GenerateGUID(false);
 	const traps: Array<Trap> = [
 		{ key: PROBE_KEY, precondition: { ifNoneMatch: "*" }, name: "If-None-Match: * on a record that exists" },
-		{ key: PROBE_KEY, precondition: { ifMatch: NO_ETAG }, name: "If-Match with another ETag than the record's" },
+		{ key: PROBE_KEY, precondition: { ifMatch: NO_ETAG }, name: "If-Match with the wrong ETag" },
 		{ key: missing, precondition: { ifMatch: NO_ETAG }, name: "If-Match where there is no record" },
 	];
 	for (const { key, precondition, name } of traps) {
 		const answer = put(key, precondition);
 		if (answer.kind !== "response") return { kind: answer.kind, text: answer.text };
 		if (answer.status === FAILED_PRECONDITION) continue;
-		const text = `it answered ${name} with HTTP ${answer.status} and not with 412`;
+		const text = `it answered ${name} with HTTP ${answer.status} instead of 412`;
 		if (answer.status >= 300) return { kind: "unexpected", text };
 		if (key === missing) client.send("DELETE", missing);
 		return { kind: "refused", text };

@@ -224,7 +224,7 @@ export class Validator {
 		if (bound > maxBytes)
 			bytes = this.sizes?.within(maxBytes, value, before) ?? (isRough ? bound : this.measured(value, bound));
 		if (bytes > maxBytes && (isRough || bytes > this.limitAfter(before))) {
-			const reason = `can take ${bytes} bytes as JSON; at most ${maxBytes} fit into a record`;
+			const reason = `can take ${bytes} bytes as JSON, but a record holds at most ${maxBytes}; store less`;
 			return { ok: false, path: root, reason, isRough };
 		}
 		if (bytes !== bound) this.sizes?.note(value, bytes);
@@ -258,7 +258,7 @@ export class Validator {
 	private visit(value: object, depth: number, walk: Walk): SizeInfo | undefined {
 		const { met } = walk;
 		const seen = (walk.pause === undefined ? this.validated.get(value) : undefined) ?? met.get(value);
-		if (seen === OPEN) return refuse(walk, "contains itself; store a key to it instead");
+		if (seen === OPEN) return refuse(walk, "contains itself; store an id instead of the reference");
 		if (seen !== undefined) {
 			if (holdsBuffers(seen)) walk.buffers += 1;
 			return depth + heightOf(seen) > MAX_DEPTH ? refuse(walk, tooDeep(), true) : seen;
@@ -279,7 +279,8 @@ export class Validator {
 			if (typeIs(key, "string")) {
 				hasNames = true;
 				const size = this.names.bytesOf(key);
-				if (size === undefined) return refuse(walk, "has a key that is not valid UTF-8");
+				if (size === undefined)
+					return refuse(walk, "has a key that is not valid UTF-8; use valid text as keys");
 				bytes += size + COLON + COMMA;
 			} else if (typeIs(key, "number")) {
 				places += 1;
@@ -306,11 +307,16 @@ export class Validator {
 			bytes += size;
 		}
 		if (hasNames && places > 0) {
-			return refuse(walk, "mixes named fields with array elements, and one kind would be lost; keep them apart");
+			return refuse(
+				walk,
+				"mixes named fields with array elements, so Roblox would drop some of them; use separate tables",
+			);
 		}
 		// A walk for the exact size also meets stored lists that have passed before.
 		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.validated.has(value)) {
-			const reason = `is an array with holes (${places} elements up to place ${last}); remove an element with table.remove, put false into an empty slot, or use strings as keys`;
+			const reason =
+				`is an array with holes (${places} elements, but the last index is ${last}); remove an ` +
+				"element with table.remove, put false into an empty slot, or use strings as keys";
 			return refuse(walk, reason);
 		}
 		const found = sizeInfo(bytes + (last - places) * GAP_BYTES, height + 1, walk.buffers > buffers);

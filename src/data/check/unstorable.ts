@@ -22,12 +22,13 @@ export function unstorable(value: unknown): string {
 			: "is infinite; store a finite number";
 	}
 	const kind = typeOf(value);
-	if (kind === "string") return "is a string that is not valid UTF-8";
-	if (kind === "nil") return "is nothing; give a value, or leave the field out";
-	if (kind === "function") return "is a function; store what is needed to make it again";
-	if (kind === "thread") return "is a thread, which cannot be stored";
-	if (kind === "Instance") return "is an Instance; store what is needed to make it again, such as its name";
-	if (CONVERTIBLE.has(kind)) return `is a ${kind}; store what toStored makes of it`;
+	if (kind === "string")
+		return "is a string that is not valid UTF-8; cut text with utf8.offset, or store binary data in a buffer";
+	if (kind === "nil") return "is nil; give a value, or leave the field out";
+	if (kind === "function") return "is a function; store plain data instead, such as a name";
+	if (kind === "thread") return "is a thread, which cannot be stored; leave it out";
+	if (kind === "Instance") return "is an Instance; store plain data instead, such as its name";
+	if (CONVERTIBLE.has(kind)) return `is a ${kind}; convert it with toStored`;
 	return `is a ${kind}; store its parts as numbers or strings`;
 }
 
@@ -40,7 +41,7 @@ export function stepTo(key: defined): string {
 }
 
 export function tooDeep(): string {
-	return `is nested deeper than ${MAX_DEPTH} tables; store it flatter`;
+	return `is nested deeper than ${MAX_DEPTH} tables; use fewer levels`;
 }
 
 export function wrongKey(key: unknown): string {

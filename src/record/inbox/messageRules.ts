@@ -203,7 +203,8 @@ export class MessageRules<T extends object> {
 		warnOnce(
 			this.platform,
 			"message_failed",
-			`Baton: ${what} cannot be applied. It waits for a version of the game that can do it: ${why}`,
+			`Baton: ${what} cannot be applied, so it stays in the inbox. Fix ` +
+				`the message's function, and publish. Cause: ${why}`,
 			{ store: this.gate.options.name, key },
 			`${what} in ${this.gate.options.name}`,
 		);

@@ -150,6 +150,6 @@ export class RedoParticipant {
 
 	private reportUnprotected(): void {
 		const { context, key } = this.host;
-		context.tails?.reportSlowCommit(`"${key}" of store "${context.store.name}" takes part in it`);
+		context.tails?.reportSlowCommit(`the commit includes "${key}" of store "${context.store.name}"`);
 	}
 }

@@ -113,7 +113,7 @@ export = () => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "loseAnswer", count: 1 });
 				const failure = failureOf(backend.update("k", increment));
 				expect(failure.retryable).to.equal(true);
-				expectText(failure.message, "may be stored all the same", '"k"', "Players");
+				expectText(failure.message, "may have been stored", '"k"', "Players");
 				expect(countOf(backend, "k")).to.equal(1);
 			});
 		});
@@ -152,7 +152,7 @@ export = () => {
 		it("a transform that decided to write, and a store that answers nothing", () => {
 			const failure = failureOf(nothingAfter(1).update("k", increment));
 			expect(failure.kind).to.equal("retryable");
-			expectText(failure.message, "may be stored all the same");
+			expectText(failure.message, "may have been stored");
 			// Where it decided to keep what is stored, nothing is the true answer.
 			expect(nothingAfter(1).update("k", look).unwrap().wrote).to.equal(false);
 		});

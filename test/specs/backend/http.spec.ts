@@ -407,13 +407,13 @@ export = () => {
 
 		it("refuses headers with secrets in plain text, and its own headers", () => {
 			expect(() => httpBackend({ url: URL, headers: { Authorization: "Bearer hush" } })).to.throw(
-				"Authorization carries a secret",
+				"Authorization, which carries a secret",
 			);
 			expect(() => httpBackend({ url: URL, headers: { "x-api-key": "hush" } })).to.throw(
-				"x-api-key carries a secret",
+				"x-api-key, which carries a secret",
 			);
 			expect(() => httpBackend({ url: URL, headers: { "If-Match": "*" } })).to.throw(
-				"If-Match is set by the backend",
+				"If-Match, which the backend sets itself",
 			);
 			expect(() => httpBackend({ url: "data.example.com" })).to.throw('"url" must begin with http');
 			expect(() => httpBackend({ url: URL, timeoutSeconds: 0 })).to.throw('"timeoutSeconds" must be above 0');

@@ -97,7 +97,7 @@ export = () => {
 					world.wait(20);
 					finish(shop, how);
 					same(state(other), `${ANN} 0`, `the data after ${effect} and a ${how}`);
-					same(shop.warned("cannot be kept in the data store"), 1, "the warnings");
+					same(shop.warned("log cannot be written to the DataStore"), 1, "the warnings");
 				});
 			}
 		}

@@ -59,7 +59,7 @@ export = () => {
 			"DateTime 1e30",
 		];
 		for (const text of [...texts, 5, {}])
-			thrownBy(() => fromStored(text as never), "fromStored takes what toStored has made");
+			thrownBy(() => fromStored(text as never), "takes a string that toStored made");
 	});
 
 	it("is stored as any text, and the refusal of a raw value names it", () => {

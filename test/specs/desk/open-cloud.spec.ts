@@ -107,7 +107,10 @@ export = () => {
 		it("writes no record if Open Cloud refuses only malformed versions", () => {
 			withOffice((office, _, world) => {
 				office.cloud.ignoresVersions = true;
-				expectText(failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).message, "does not honour");
+				expectText(
+					failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).message,
+					"does not enforce the preconditions",
+				);
 				same(world.store(STORE).info(KEY), undefined, "the record");
 			});
 		});

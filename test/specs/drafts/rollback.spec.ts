@@ -167,7 +167,7 @@ export = () => {
 			bob.onChanged.once(() => (thrown = pcall(call, fail)[1]));
 			inFailingEdit(scene, () => bob.increment("xp", 1));
 			scene.wait();
-			expectText(tostring(thrown), "is undone");
+			expectText(tostring(thrown), "was rolled back");
 			scene.expectCoins("50, 50, 50");
 
 			bob.onChanged.once(() => call(fail));

@@ -313,7 +313,7 @@ export = () => {
 					]) {
 						const cause = failureOf(answer);
 						expect(cause.type).to.equal("invalid_record");
-						expectText(cause.message, STORE, '"k"', "untouched");
+						expectText(cause.message, STORE, '"k"', "did not change the record");
 					}
 					world.wait(30);
 					untouched();

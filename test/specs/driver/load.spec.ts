@@ -292,7 +292,7 @@ export = () => {
 				world.wait(40);
 				expect(lobby.lock(KEY)).to.be.ok();
 				expect(lobby.server.warnings.size()).to.equal(2);
-				expectText(lobby.server.warnings[1], KEY, STORE, "given back");
+				expectText(lobby.server.warnings[1], KEY, STORE, "[unlock_failing]");
 				outage.remove();
 				lobby.waitUntilFree(KEY, 31);
 				expect(lobby.coins(KEY)).to.equal(-3);

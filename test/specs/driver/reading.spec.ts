@@ -376,7 +376,7 @@ export = () => {
 					for (const cause of causes) {
 						expect(cause.type).to.equal("roblox");
 						expect(cause.retryable).to.equal(true);
-						expectText(cause.message, "Own", '"k"', how === "throws" ? "is broken" : "was not answered");
+						expectText(cause.message, "Own", '"k"', how === "throws" ? "is broken" : "got no response");
 					}
 					expect(world.now() - since < 110).to.equal(true);
 					mode = "works";
@@ -385,7 +385,7 @@ export = () => {
 				}
 				mode = "forgets";
 				const since = world.now();
-				expectText(failureOf(lobby.run(() => lobby.driver.load("k"))).message, "no answer from the backend");
+				expectText(failureOf(lobby.run(() => lobby.driver.load("k"))).message, "no result from the backend");
 				expect(world.now() - since < 5).to.equal(true);
 			});
 		});

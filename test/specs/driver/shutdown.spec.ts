@@ -66,7 +66,7 @@ export = () => {
 		it("the server takes no callback for its end any more", () => {
 			playWith({ attach: false }, (lobby) => {
 				startLate(lobby, () => lobby.driver);
-				expectText(lobby.server.warnings.join("; "), "closing already");
+				expectText(lobby.server.warnings.join("; "), "[created_at_shutdown]");
 				expect(lobby.server.warnings.size()).to.equal(1);
 			});
 		});

@@ -209,10 +209,10 @@ export = () => {
 		check("in a message that has not", ["used up", "throw"], ({ send }) => send(editing((_data) => false)));
 		check("in a product that has changed the data", KEPT, ({ buy }) => buy(editing(overdraw)));
 		check("in a product that has not", ["is granted", "throw"], ({ buy }) => buy(editing(() => false)));
-		check("in a give", ['"give"', "cannot refuse"], ({ driver, ann }, nth) =>
+		check("in a give", ['"give"', "cannot decline"], ({ driver, ann }, nth) =>
 			stock(driver, `s${nth}`, { count: 1, take: () => 1, give: () => false }).run(ann),
 		);
-		check("in a refund", ['"refund"', "cannot refuse"], ({ driver, bank, ann }, nth) =>
+		check("in a refund", ['"refund"', "cannot decline"], ({ driver, bank, ann }, nth) =>
 			escrow(driver, bank, `e${nth}`, {
 				take: (data) => (data.coins -= 1),
 				decide: () => false,

@@ -96,6 +96,6 @@ export = () => {
 			data.Bar = ["dirt", "sand"];
 			rawset(data.Bar, 6, "sword");
 		};
-		expectText(warningsOf({ play }, {})[0], "Data.Bar", "not stored ([6])");
+		expectText(warningsOf({ play }, {})[0], "Data.Bar", "not stored", "Keys: [6]");
 	});
 };

@@ -437,7 +437,7 @@ export = () => {
 					holder.server.crash();
 					const [seconds] = timeJoin(loader);
 					must(seconds >= 45 && seconds <= 49, `${seconds} s`);
-					expectText(warned(loader, "took the lock")[0], "has not answered", "may be lost");
+					expectText(warned(loader, "took the lock")[0], "has not responded", "may be lost");
 				}));
 		}
 

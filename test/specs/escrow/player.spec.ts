@@ -422,7 +422,7 @@ export = () => {
 			thrownBy(() => escrow(players, counters, "Sword", { take, decide }), "is defined already");
 			thrownBy(() => stock(players, "a", { take, count: 0 }), '"count" must be a whole number');
 			thrownBy(() => stock(players, "a", { take, count: 1, shards: 501 }), "from 1 to 500");
-			thrownBy(() => stock(players, "a".rep(47), { take, count: 1 }), "over 46 bytes");
+			thrownBy(() => stock(players, "a".rep(47), { take, count: 1 }), "longer than 46 bytes");
 			const order = { tag: "d", coins: PAID };
 			const bank = shop.server.run(() => counters.load("Vault")).unwrap();
 			for (const profile of [undefined, bank, { Data: {} }])

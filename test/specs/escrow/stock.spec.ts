@@ -75,8 +75,8 @@ export = () => {
 				const other = new Shop(world, { shards: 4 });
 				same(`${other.buySword("s2")} ${other.ann.data().log.s2}`, "aborted tr", "its first request");
 				same(`${other.buySword("s3")} ${other.ann.data().log.s3}`, "invalid_data nil", "its second");
-				expectText(failureOf(left(other)).message, "begun with 2 shards", "Set shards to 2");
-				same(other.warned("begun with 2 shards") > 0, true, "whether it has warned");
+				expectText(failureOf(left(other)).message, "started with 2 shards", "Set shards to 2");
+				same(other.warned("[stock_shards_changed]") > 0, true, "whether it has warned");
 				same(soldSerials(world, 4).size(), 1, "units sold");
 			},
 			{ shards: 2 },

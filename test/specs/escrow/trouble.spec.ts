@@ -122,7 +122,7 @@ export = () => {
 		play((shop, world) => {
 			const admin = new Bazaar(world);
 			admin.server.run(() => admin.counters.load(BANK)).unwrap();
-			same(`${shop.pay()} ${shop.warned("with driver.load, so it decides no request")}`, "aborted 1", "told");
+			same(`${shop.pay()} ${shop.warned("with driver.load, so no request can be decided")}`, "aborted 1", "told");
 		}));
 
 	it("rule X20: a mock player does not change a real key", () =>

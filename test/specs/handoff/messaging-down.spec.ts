@@ -3,8 +3,8 @@ import { Fault } from "../../../kit/cloud/faults";
 import { Game } from "../game";
 import { settledPair, withoutRequestBox } from "./servers";
 
-const DEAF = "cannot hear requests";
-const MUTE = "cannot ask others for locks";
+const DEAF = "cannot receive lock requests";
+const MUTE = "cannot send lock requests";
 
 // Lock handoff: subscribe or publish failing, MessagingService hanging in SubscribeAsync.
 export = () => {

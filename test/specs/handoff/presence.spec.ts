@@ -83,7 +83,7 @@ export = () => {
 					server.heal("MemoryStore");
 					world.wait(10);
 				}
-				expectText(server.warnings[0], "presence cannot be written");
+				expectText(server.warnings[0], "[heartbeat_failing]");
 				expect(never.warnings.size()).to.equal(1);
 			});
 		});

@@ -110,7 +110,7 @@ export = () => {
 				expect(refusal.type).to.equal("lock_lost");
 				// Nothing was changed since the release, so nothing may be called lost.
 				expect(refusal.message.find("are lost", 1, true)[0]).to.equal(undefined);
-				expectText(refusal.message, KEY, "cannot be taken back", "What was released is stored");
+				expectText(refusal.message, KEY, "cannot be reacquired", "The release saved its data");
 				expect(lobby.coins(KEY)).to.equal(50);
 				expect(lobby.record(KEY)!.Lock).to.equal(undefined);
 			});

@@ -124,7 +124,7 @@ export = () => {
 			expect(isOwn).to.equal(false);
 			expect(shown.Value).to.equal(7);
 			expect(warnings.size()).to.equal(1);
-			expectText(warnings[0], "has replaced an instance of yours", 'the IntValue "Coins"');
+			expectText(warnings[0], "[leaderstat_replaced]", 'the IntValue "Coins"');
 		});
 	});
 };

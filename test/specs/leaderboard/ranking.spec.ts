@@ -161,7 +161,7 @@ export = () => {
 			leaderboard(arena.driver, "Ratio", () => 0 / 0);
 			arena.visit(1, 5);
 			expect(arena.places()).to.equal("1: 5");
-			for (const part of ['option "weakly"', 'such as "123"', "no such field", '"Ratio" gave']) {
+			for (const part of ['option "weakly"', 'such as "123"', "no such field", '"Ratio" returned']) {
 				expect(arena.warned(part)).to.equal(1);
 			}
 		});

@@ -111,7 +111,7 @@ export = () => {
 				playMoving([30], (lobby, world) => {
 					const outage = world.faults.add({ service: "DataStore", store: `${OLD}/7`, effect });
 					const { cause } = lobby.arrive();
-					expectText(cause?.message, "old data could not be read", "No record was made");
+					expectText(cause?.message, "old data could not be read", "No record was created");
 					same(lobby.record(), undefined, `the record (${effect})`);
 					same(lobby.server.kicks.size(), 1, "the kicks");
 					outage.remove();

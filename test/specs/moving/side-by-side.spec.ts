@@ -143,7 +143,7 @@ export = () => {
 					world.wait(crashedAt + oldGame.deadAfterSeconds + 65 - world.now());
 					lobby.save(profile).unwrap();
 					expect(lobby.coins(KEY)).to.equal(6);
-					expectText(lobby.server.warnings.join("\n"), "moved", oldGame.name, KEY, "lost");
+					expectText(lobby.server.warnings.join("\n"), "[old_library_crashed]", oldGame.name, KEY, "lost");
 				});
 			});
 

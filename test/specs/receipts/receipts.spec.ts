@@ -270,8 +270,8 @@ export = () => {
 				},
 				"yielded",
 			],
-			["returns what cannot be stored", () => ({ coins: 0 / 0 }), "data refused"],
-			["returns nothing", () => undefined as unknown as Coins, "data refused"],
+			["returns what cannot be stored", () => ({ coins: 0 / 0 }), "invalid data for"],
+			["returns nothing", () => undefined as unknown as Coins, "invalid data for"],
 		];
 		for (const [what, handler, why] of failing) {
 			it(`that ${what}: not granted, nothing changed or written, and the profile goes on`, () => {

@@ -45,7 +45,7 @@ export = () => {
 
 		it("refuses userdata and nothing at all", () => {
 			refused({ proxy: newproxy(true) }, "data.proxy", "userdata");
-			refused(undefined, "data", "nothing");
+			refused(undefined, "data", "is nil");
 		});
 
 		it("refuses strings and keys that are not UTF-8", () => {

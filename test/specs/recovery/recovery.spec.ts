@@ -472,7 +472,7 @@ export = () => {
 				expect(
 					lobby.server.warnings.filter((text) => text.find(KEY_A, 1, true)[0] !== undefined).size(),
 				).to.equal(1);
-				expectText(lobby.server.warnings.join("\n"), "is given up, as the load was told to");
+				expectText(lobby.server.warnings.join("\n"), "[commit_abandoned]");
 			});
 		});
 

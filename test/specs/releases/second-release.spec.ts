@@ -31,7 +31,7 @@ export = () => {
 
 		it("reach an absent user by a key that reads an absent field", () => {
 			const key = (user: Player): string => `${user.UserId}_slot${slotOf(user)}`;
-			onBoth(key, 'reads "Slot", which user 9 does not have here', (host) => {
+			onBoth(key, 'reads "Slot", which is not available for user 9', (host) => {
 				host.world.store(STORE).set("9_slot1", recordOf(5));
 				same(host.run(() => host.driver.peek(9)).unwrap()!.coins, 5, "the coins");
 				same(host.driver.erasureTemplate().keyPattern, "{UserId}_slot1", "the pattern");

@@ -302,7 +302,7 @@ export = () => {
 			refuses(() => replicate(driver, undefined as never), "needs a function");
 			refuses(() => replicate(driver, shownOf, { name: "" }), '"name"');
 			refuses(() => leaderstats(driver, { Coins: 5 as never }), "a function for each");
-			refuses(() => leaderstats(driver, {}, { order: ["Coins"] }), "is no stat");
+			refuses(() => leaderstats(driver, {}, { order: ["Coins"] }), "is not the name of a stat");
 			refuses(() => leaderstats(driver, {}, { sort: [] } as never), 'no option "sort"');
 		});
 	});

@@ -129,7 +129,7 @@ export = () => {
 					expect(again.seconds <= ONE_WRITE[profile] + 0.1).to.equal(true);
 					// One attempt, no ladder.
 					expect(world.trace.count({ service: "DataStore", key: KEY, since })).to.equal(1);
-					expectText(s1.server.warnings.join(), KEY, "goes on here, but could not be saved yet");
+					expectText(s1.server.warnings.join(), KEY, "[rejoined_unsaved]");
 					s1.set(again.profile, 8);
 					world.wait(90);
 					expect(again.profile.active).to.equal(true);

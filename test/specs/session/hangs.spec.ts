@@ -67,7 +67,7 @@ export = () => {
 			breakFlushes(hall.world, { effect: "hang" });
 			const { type: kind, message } = failureOf(hall.save(guild));
 			same(kind, "roblox", "the error");
-			expectText(message, "may have worked all the same");
+			expectText(message, "may have taken effect");
 		});
 	});
 

@@ -71,7 +71,7 @@ export = () => {
 				world.wait(80);
 				same(lobby.warned("[session_lost]"), coins > 0 ? 1 : 0, "warnings");
 				const last = lobby.server.warnings.filter((text) => holds(text, KEY)).pop();
-				if (coins > 0) expectText(last, "is over", "Check the data");
+				if (coins > 0) expectText(last, "[session_lost]", "Check this player's data");
 			});
 		});
 	}

@@ -9,7 +9,7 @@ export = () => {
 		simulate({}, (world) => {
 			const on = world.startServer();
 			on.run(() => create(on.platform).New(STORE, {}));
-			thrownBy(() => new Game(world, { on }), "replace it with the driver");
+			thrownBy(() => new Game(world, { on }), "replace that store with the driver");
 		}));
 
 	for (const library of LIBRARIES) {
@@ -30,7 +30,7 @@ export = () => {
 				world.store(STORE).set(KEY, { ...scene.record(), GlobalUpdates: [1, [message]] });
 				for (const entry of ["b", "c"]) scene.visit(baton, entry);
 				same(baton.server.warnings.size(), 1, "warnings");
-				expectText(baton.server.warnings[0], KEY, `has messages of ${library}`);
+				expectText(baton.server.warnings[0], KEY, `has messages from ${library}`);
 				same(scene.record().GlobalUpdates[1].size(), 1, "messages");
 			}));
 	}

@@ -184,7 +184,7 @@ export = () => {
 			loseMap(world);
 			const other = new Town(world, 2);
 			expect(other.wealth()).to.equal("5");
-			expect(other.warned("no longer has its entry")).to.equal(2);
+			expect(other.warned("no longer has its write-ahead log")).to.equal(2);
 			expect(other.gaps.join()).to.equal("missing, missing");
 		});
 	});
@@ -203,7 +203,7 @@ export = () => {
 			town.spillFault({ effect: "failBefore" });
 			town.build(6, 40000, [town.profiles[0]]);
 			world.wait(80);
-			expect(town.warned("cannot be kept in the data store")).to.equal(1);
+			expect(town.warned("log cannot be written to the DataStore")).to.equal(1);
 			expect(town.gaps[0]).to.equal("spill");
 			expect(town.coins("Player_1")).to.equal(6);
 		});

@@ -108,7 +108,7 @@ export = () => {
 				store(world, 2.2, [KEY, "Bank"]);
 				const [a, b] = [7, 8].map((user) => host.join(user).profile);
 				const [bank, since] = [host.bank(), world.now()];
-				expectText(failureOf(host.run(() => sell(a, b))).message, "a trade of", KEY, "do not fit");
+				expectText(failureOf(host.run(() => sell(a, b))).message, "a trade of", KEY, "does not fit");
 				expectText(failureOf(host.run(() => host.pay(b, bank))).message, '"Bank"', "4 MB");
 				expect(host.writes({ since })).to.equal(0);
 			});

@@ -251,7 +251,7 @@ export = () => {
 
 		it("whose function returns neither two data nor false", () => {
 			open((market) => {
-				thrownBy(() => market.pay(undefined, () => true as never), "returns both data, or false");
+				thrownBy(() => market.pay(undefined, () => true as never), "the new data of both profiles, or false");
 				for (const junk of [[{ coins: 1 }], [{ coins: 1 }, 7], [{ coins: 0 / 0 }, { coins: 1 }]]) {
 					const failure = failureOf(market.pay(undefined, () => junk as never));
 					expect(failure.type).to.equal("aborted");

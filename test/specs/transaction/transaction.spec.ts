@@ -479,7 +479,7 @@ export = () => {
 				);
 				hasText(
 					thrownBy(parties, () => driver.transaction([profiles[0], profiles[1]], ([first]) => [first])),
-					"returns 2",
+					"all 2 profiles",
 				);
 			});
 		});

@@ -1,0 +1,37 @@
+import { editing, receipts, trade } from "../../../src";
+import { expectText, failureOf, holds, must, same } from "../assertions";
+import { Coins, play, playWith } from "../game";
+import { PRODUCT, receiptOf } from "../receipts/shop";
+
+export = () => {
+	it("edit_rejected names the game's line", () => {
+		play((lobby) => {
+			const profile = lobby.load();
+			lobby.run(() => profile.edit((data) => (data.coins = 0 / 0)).success);
+			expectText(lobby.server.warnings.join(), "texts.spec:", "data.coins", "[edit_rejected]");
+		});
+	});
+
+	it("a warning that quotes an error of strict mode has one code and one prefix", () => {
+		playWith<Coins>({ driver: { strict: true } }, (lobby) => {
+			lobby.join();
+			lobby.run(() => receipts(lobby.driver, { [PRODUCT]: editing(() => false) as never })(receiptOf("P")));
+			const told = lobby.server.warnings.join();
+			expectText(told, "strict mode", "[purchase_deferred]");
+			same(told.gsub("%[[%l_]+%]", "")[1], 1, `the codes of ${told}`);
+			same(told.gsub("Baton: ", "")[1], 1, `the prefixes of ${told}`);
+		});
+	});
+
+	it("an aborted trade names its cause, and does not say that a write may have been stored", () => {
+		play((lobby) => {
+			const [ann, bob] = [lobby.load("a"), lobby.load("b")];
+			lobby.fault({ op: "UpdateAsync", key: "b", effect: "failBefore" });
+			const problem = failureOf(lobby.run(() => trade(ann, bob, () => [{ coins: 1 }, { coins: 2 }])));
+			same(problem.type, "aborted", "the type");
+			expectText(problem.cause?.message, "may have been stored");
+			expectText(problem.message, "nobody's data changed", 'the update of "b"');
+			must(!holds(problem.message, "may have"), problem.message);
+		});
+	});
+};
