@@ -6,6 +6,8 @@ export interface WorkerInput {
 	readonly program: string;
 	/** A folder with more Luau files than the host's own. */
 	readonly folder?: string;
+	/** The size of Luau's heap, in WebAssembly pages of 64 KB. Default: 1 GB. */
+	readonly heapPages?: number;
 	/** What the program is told, by name. */
 	readonly argument?: Readonly<Record<string, string>>;
 	/** Other sources for modules of the first place, by their path in it: each makes one more place, after the given ones. */

@@ -3,7 +3,7 @@ import { instancesOf, openEngineApi, runtimeSource } from "./built.js";
 import { withSources } from "./place.js";
 import { placeFunctions } from "./placeFunctions.js";
 import type { FromWorker, OpenedProject, Question, ToWorker, WorkerStart } from "./protocol.js";
-import { startVm, type Vm } from "./vm.js";
+import { type HostFunction, startVm, type Vm } from "./vm.js";
 
 const port = parentPort!;
 const input = workerData as WorkerStart;
@@ -36,7 +36,7 @@ async function run(): Promise<void> {
 	};
 
 	const engineApi = await openEngineApi();
-	const vm: Vm = await startVm({
+	const functions: Record<string, HostFunction> = {
 		...placeFunctions({ place: (number) => places[number - 1] ?? [], runtime, vm: () => vm }),
 		hostEmit: (text: string) => {
 			send({ type: "event", event: JSON.parse(text) });
@@ -52,7 +52,8 @@ async function run(): Promise<void> {
 		hostChunk: (source: string, chunkName: string) => vm.load(source, chunkName),
 		hostExit: () => process.exit(0),
 		hostArgument: (name: string) => input.argument?.[name] ?? "",
-	});
+	};
+	const vm: Vm = await startVm(functions, input.heapPages);
 	await vm.load(runtime("main"), "=host/main.luau")(input.program);
 	send({ type: "finished" });
 }

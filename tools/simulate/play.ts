@@ -2,6 +2,9 @@ import type { SeedReport } from "../host/protocol.ts";
 import { workOn } from "../../kit/host/workOn.js";
 import { startWorker } from "../host/startWorker.ts";
 
+/** 2 GB. A game with 4 MB records fills over 600 MB between two garbage collections, and the heap fragments. */
+const HEAP_PAGES = 32768;
+
 export interface SearchOptions {
 	readonly workers: number;
 	/** The next seed; undefined when there are no more. */
@@ -26,6 +29,7 @@ export async function search(place: string, options: SearchOptions): Promise<Rea
 		start: startWorker,
 		places: [place],
 		program: "simulate",
+		heapPages: HEAP_PAGES,
 		argument: {
 			hash: options.hash === true ? "yes" : "",
 			trace: options.trace === true ? "yes" : "",
