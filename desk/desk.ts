@@ -34,9 +34,9 @@ const LAST_SECONDS = 5;
 
 /** What somebody outside the game can do about a value that is no record. */
 const OUTSIDE_ADVICE =
-	"If another library has written it, it moves to Baton once the player has joined a server with Baton. A message for a " +
-	"handler of ProfileStore or ProfileService need not wait for that: send it with --to handler (the option sendTo). If a newer Baton has " +
-	"written it, update @rbxts/baton-server";
+	"If another library wrote it, wait until the player has joined a server that imports it. To reach a ProfileStore or " +
+	"ProfileService message handler now, send with --to handler (the option sendTo). If a newer Baton wrote it, update " +
+	"@rbxts/baton-server";
 
 /** The result of a change, without advice that is for the game's code. */
 function forOutside<T>(result: Result<T>): Result<T> {
@@ -64,7 +64,7 @@ export class Desk {
 		// All users would have the same record.
 		if (options.key !== undefined && options.key.find("{UserId}", 1, true)[0] === undefined) {
 			error(
-				`Baton: the key of a user's record has {UserId} in it, such as "User_{UserId}", not "${options.key}"`,
+				`Baton: the key pattern (--key) must contain {UserId}, as in "User_{UserId}", not "${options.key}"`,
 				0,
 			);
 		}
@@ -215,7 +215,7 @@ export class Desk {
 		if (!found.success) return found;
 		// A later write in the same hour takes a version's place. Dates have whole milliseconds.
 		if (versionAt !== undefined && math.abs(versionAt - (found.value.info.updatedTime ?? 0)) > 0.001) {
-			const message = `Baton: the version of "${key}" of ${toIso(versionAt)} has been overwritten. Nothing was changed; preview again`;
+			const message = `Baton: the previewed version of "${key}", from ${toIso(versionAt)}, has been overwritten. Nothing was changed; preview again`;
 			return err(new BatonError("not_found", message, { store: this.at.store.name, key }));
 		}
 		return ok({ snapshot: found.value, id });

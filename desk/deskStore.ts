@@ -127,7 +127,7 @@ export class DeskStore {
 		return store.retried(() => {
 			if (store.learnTime()) return ok(store.now()!);
 			const cause = store.lastError;
-			const message = `Baton: store "${store.name}" takes no write, so no record was changed. ${cause?.message ?? ""}`;
+			const message = `Baton: store "${store.name}" is not accepting writes, so no record was changed. Try again later. ${cause?.message ?? ""}`;
 			return err(new BatonError("roblox", message, { store: store.name, retryable: cause?.retryable, cause }));
 		});
 	}

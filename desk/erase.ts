@@ -70,7 +70,12 @@ export class Eraser {
 		const { desk, spills } = this;
 		const { store, keys, messenger, options } = desk;
 		if (purges && options.purge === undefined) {
-			return err(new BatonError("unsupported", "Baton: only the record server can purge. Nothing was changed"));
+			return err(
+				new BatonError(
+					"unsupported",
+					"Baton: only the record server can purge. Nothing was changed. Erase without the option purge",
+				),
+			);
 		}
 		// The journals that nobody needs any more are known by their age.
 		const time = desk.learnTime();
@@ -123,7 +128,7 @@ export class Eraser {
 		const [isOk, answer] = pcall(() => options.purge!(userId));
 		if (isOk && answer.Success) return ok(platform.http.JSONDecode(answer.Body));
 		const why = isOk ? `HTTP ${answer.StatusCode}` : tostring(answer);
-		const message = `Baton: the record of user ${userId} is erased, but the purge failed (${why}). Erase again`;
+		const message = `Baton: the record of user ${userId} is erased, but the purge failed (${why}). Erase the user again to finish it`;
 		return err(new BatonError("roblox", message, { retryable: !isOk || answer.StatusCode >= 500 }));
 	}
 }

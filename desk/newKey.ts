@@ -20,8 +20,8 @@ export function refusalOfNewKey(desk: DeskStore, key: string, create: boolean | 
 	if (create ?? (isUser || readsAsKey(desk, key))) return undefined;
 	const { name: store } = desk.store;
 	const message =
-		`Baton: nothing was sent: "${key}" has no record in store "${store}"${isUser ? "" : ", and is no user id"}. ` +
-		`To send all the same, use the option create (--create)`;
+		`Baton: nothing was sent: "${key}" has no record in store "${store}"${isUser ? "" : ", and is not a user id"}. ` +
+		`Check the id and the store. To send anyway, add --create (the option create)`;
 	return new BatonError("not_found", message, { store, key, retryable: false });
 }
 
@@ -29,7 +29,7 @@ export function refusalOfNewKey(desk: DeskStore, key: string, create: boolean | 
 export function warnOfNewKey({ keys, platform, store }: DeskStore, key: string): void {
 	if (keys.userOf(key) !== undefined) return;
 	platform.warn(
-		`Baton: "${key}" had no record in store "${store.name}", and is no user's key. The message waits until the game loads ` +
-			`that key. If that is meant, use the option create (--create)`,
+		`Baton: "${key}" had no record in store "${store.name}", and is not a user's key. The message waits until the game loads ` +
+			`that key. If you intended that, add --create (the option create) to hide this warning`,
 	);
 }

@@ -34,7 +34,7 @@ export function recordAt(desk: DeskStore, key: string, unixSeconds: number, aban
 	if (!found.success) return found;
 	if (found.value !== undefined) return ok(found.value);
 	const { name: store } = desk.store;
-	const message = `Baton: store "${store}" has no data of "${key}" from up to ${toIso(unixSeconds)}. An account that is newer starts over by an erasure`;
+	const message = `Baton: store "${store}" has no version of "${key}" at or before ${toIso(unixSeconds)}, so nothing was restored. Choose a time that baton versions lists. To reset the player instead, use baton erase`;
 	return err(new BatonError("not_found", message, { store, key }));
 }
 
@@ -81,9 +81,9 @@ function misfit(desk: DeskStore, key: string, { record }: Snapshot, stored: unkn
 		return undefined;
 	const why =
 		shape.kind === "record"
-			? "a DataDriver without shareWith has taken the record over since. Only the game can convert the version: call restoreAt there"
-			: "messages for a DataDriver wait where the record was. Run baton reopen --to handler first, or call restoreAt in the game";
-	const message = `Baton: nothing was changed: that version of "${key}" is ProfileStore's or ProfileService's own, and ${why}`;
+			? "a DataDriver without shareWith has since imported the record. Only your game can convert the version, so call restoreAt there"
+			: "the key now holds only messages for a DataDriver. Run baton reopen --to handler first, or call restoreAt in the game";
+	const message = `Baton: nothing was changed: that version of "${key}" was written by ProfileStore or ProfileService, and ${why}`;
 	return new BatonError("unsupported", message, { store: desk.store.name, key, retryable: false });
 }
 
@@ -154,7 +154,9 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 			first: first.value && withSerials(desk, first.value),
 		});
 	}
-	const landed = hasWritten ? ` The restore may be stored all the same: repeat it with the id "${id}".` : "";
-	const dropped = taken !== undefined ? ` What server ${taken.JobId} had not saved may be lost.` : "";
+	const landed = hasWritten
+		? ` The restore may still have been saved. It is safe to repeat with the id "${id}".`
+		: "";
+	const dropped = taken !== undefined ? ` The unsaved changes of server ${taken.JobId} may be lost.` : "";
 	return err(new BatonError(done.error.type, done.error.message + landed + dropped, done.error));
 }

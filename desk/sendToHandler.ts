@@ -38,12 +38,17 @@ interface Decision {
 /** Harmless when it runs again: the record then knows the id. Pure. */
 function decide(value: unknown, message: StoredMessage): Decision {
 	if (isForeign(value))
-		return { refusal: ["invalid_record", "it holds no profile of ProfileStore or ProfileService"] };
+		return {
+			refusal: [
+				"invalid_record",
+				"its value is not a ProfileStore or ProfileService record. Check --store and --key",
+			],
+		};
 	const reopened = reopenedPlaceholder(value);
 	const record = reopened ?? (value as RawRecord | undefined) ?? {};
 	const { Meta, Lock } = record;
 	if (value !== undefined && record.GlobalUpdates === undefined) {
-		const why = "only a DataDriver has had its record, and that has no handlers. Send it with --to driver";
+		const why = "the record belongs to a DataDriver, which has no message handlers. Send it with --to driver";
 		return { refusal: ["invalid_record", why] };
 	}
 	const isSame = (id: string): boolean => isAmong(id, [message.Id]);
@@ -51,7 +56,7 @@ function decide(value: unknown, message: StoredMessage): Decision {
 	if (knownAs !== undefined) return reopened !== undefined ? { write: reopened } : { knownAs };
 	// A message that was sent to a driver by mistake moves over, unless a driver may have applied it in memory.
 	if (Lock !== undefined && Meta?.Inbox?.some(({ Id }) => isSame(Id)) === true) {
-		const why = `a message of this id waits for a DataDriver, and server ${Lock.JobId} has the record. Send it again once the player has left`;
+		const why = `a message with this id is waiting for a DataDriver, and server ${Lock.JobId} holds the session lock. Send it again once the player has left`;
 		return { refusal: ["busy", why] };
 	}
 	if (updatesOf(record)[1].size() >= MAX_UPDATES || !hasRoomFor(message.Id, sentIds(record))) {
@@ -125,7 +130,7 @@ export function sendToHandler(desk: DeskStore, key: string, request: SendRequest
 	const answer = raw.retried(attempt);
 	if (!answer.success) {
 		if (!hasWritten || answer.error.retryable === false) return answer;
-		const text = `Baton: whether a message to "${key}" in store "${raw.name}" was sent is not known. With an id you can send it again, and it still counts once. ${answer.error.message}`;
+		const text = `Baton: the message to "${key}" in store "${raw.name}" may or may not have been sent. If it has an id, it is safe to send again. ${answer.error.message}`;
 		return err(new BatonError("unknown_outcome", text, { ...details, cause: answer.error }));
 	}
 	const { report } = answer.value;

@@ -43,7 +43,7 @@ type Fate = "removed" | "kept" | "young" | "gone";
 function keysOf(store: PatientStore, prefix: string): Result<ReadonlyArray<string>> {
 	const { backend, name } = store;
 	if (backend.listKeys === undefined || backend.remove === undefined) {
-		const message = `Baton: the ${backend.name} backend of store "${name}" cannot list and remove keys`;
+		const message = `Baton: the ${backend.name} backend of store "${name}" cannot list and remove keys, so nothing was swept. Use Open Cloud or the record server`;
 		return err(new BatonError("unsupported", message, { store: name }));
 	}
 	const list = () => store.within("the list of keys", prefix, "nobody", () => backend.listKeys!(prefix));

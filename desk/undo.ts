@@ -90,10 +90,13 @@ export function undoTarget(desk: DeskStore, key: string, wanted?: string): Resul
 	const current = store.readRetried(key);
 	if (!current.success) return current;
 	const ids = recordIn(current.value?.value)?.Meta.RestoreIds ?? [];
-	if (wanted === undefined && ids.isEmpty()) return missing("has not been restored");
+	if (wanted === undefined && ids.isEmpty()) return missing("has not been restored. Check the user id and the store");
 	const id = wanted ?? ids[0].gsub(`^${UNDO}`, "")[0];
 	const isUndone = ids.includes(UNDO + id);
-	if (!isUndone && !ids.includes(id)) return missing(`does not remember a restore "${id}"`);
+	if (!isUndone && !ids.includes(id))
+		return missing(
+			`does not remember a restore "${id}". Check the id, or run baton restore with a time before that restore`,
+		);
 	const found = store.readRetried(copyKey(key, id));
 	if (!found.success) return found;
 	const value = found.value?.value;
@@ -103,7 +106,7 @@ export function undoTarget(desk: DeskStore, key: string, wanted?: string): Resul
 		return ok({ snapshot: { record: recordIn(current.value!.value)!, info: current.value!.info }, id: UNDO + id });
 	if (record === undefined)
 		return missing(
-			`has no copy from before restore "${id}": that replaced no record, was made in the game, or a sweep has removed the copy`,
+			`has no copy from before restore "${id}". Either there was no record then, the game made the restore, or a sweep removed the copy. Run baton restore with a time before it`,
 		);
 	return ok({ snapshot: { record, info: found.value!.info }, id: UNDO + id });
 }

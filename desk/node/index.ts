@@ -55,7 +55,7 @@ function begin({ url, cloud, store, scope, key, perMinute }: Opening): OpenDesk 
 	const names = { store, scope, key, perMinute };
 	const platform = nodePlatform(http, threads, warn_);
 	if (url !== undefined) return recordServerDesk(platform, names, url, cloud);
-	if (cloud === undefined) error("neither a record server nor an experience is named", 0);
+	if (cloud === undefined) error("no record server or experience is set. Pass recordServer or openCloud", 0);
 	return openCloudDesk(platform, names, cloud);
 }
 
@@ -73,7 +73,7 @@ function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments)
 	if (name === "preview") return desk.preview(who, at, args);
 	if (name === "previewErase") return desk.previewErase(who as number);
 	if (name === "erase") return desk.erase(who as number, args.purge);
-	if (name !== "sweep") error(`there is no call ${name}`, 0);
+	if (name !== "sweep") error(`the call ${name} does not exist. Reinstall @rbxts/baton-server`, 0);
 	pace.perMinute = perMinute ?? math.huge;
 	const onProgress = (done: number, all: number) => host.hostTell("progress", call!, `${done}/${all}`);
 	const swept = desk.sweep({ isDry, onProgress, undoDays: args.undoDays });
@@ -95,7 +95,10 @@ function outcomeOf(event: Call, args: unknown): object {
 /** Makes a call, and tells how it has ended. Whatever throws fails this call alone. */
 function serve(event: Call, body: string): void {
 	const [isOk, text] = pcall(() => encodeJson(outcomeOf(event, decodeJson(body))));
-	const message = isOk || !isUtf8(tostring(text)) ? "the call threw" : tostring(text);
+	const message =
+		isOk || !isUtf8(tostring(text))
+			? "the call failed with an unreadable error. Check the record with baton look"
+			: tostring(text);
 	host.hostTell("answer", event.call!, isOk ? text : encodeJson({ error: { kind: "misuse", message } }));
 }
 

@@ -14,7 +14,7 @@ const DOUBTS: ReadonlyArray<readonly [RegExp, string]> = [
 	[/^\s*$/, "is empty"],
 	[/^[\s"'`]|[\s"'`]$/, "has quotes or spaces around it"],
 	[/^\$|\$\{|^%\w+%|^(undefined|null)$/, "looks like a variable that was not filled in"],
-	[/^[^/\\]*[=@]|^[^/\\]{2,}:|^:|:\/\/|:[^/\\]*@|\?/, "looks like a connection string of another form"],
+	[/^[^/\\]*[=@]|^[^/\\]{2,}:|^:|:\/\/|:[^/\\]*@|\?/, "looks like an unsupported connection string"],
 ];
 
 function refusal(problem: string): UsageError {
@@ -31,7 +31,7 @@ export function readAddress(text: string): Address {
 		const whole = text.replace("@/", "@localhost/");
 		const url = URL.canParse(whole) ? new URL(whole) : undefined;
 		if (url === undefined || [url.pathname, url.hash, ...url.searchParams.keys()].join().includes("@")) {
-			throw refusal("is no valid URL; in a password, / ? and # are written %2F, %3F and %23");
+			throw refusal("is not a valid URL. In a password, write / ? and # as %2F, %3F and %23");
 		}
 		return { kind: "postgres", shown: `postgres://${url.host}${url.pathname.replace(/[\s;&].*|%20.*/, "")}` };
 	}

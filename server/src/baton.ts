@@ -11,7 +11,7 @@ import { packageVersion } from "./version.js";
 /** After so many milliseconds without an answer, the command says that it still tries. */
 const SILENCE = 8000;
 const UNTOLD =
-	"The player's server could not be told, so it may notice only after 7 minutes. The API key needs universe-messaging-service:publish.";
+	"The player's server could not be notified, and may take 7 minutes to notice. Check that the API key has universe-messaging-service:publish.";
 
 /** Whether the user wants it: by `--yes`, or by saying so now. */
 async function isWanted({ isSure, isJson }: Request, plan: Lines): Promise<boolean> {

@@ -78,13 +78,20 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		void reply.header("cache-control", "no-store");
 		if (request.routeOptions.url === "/health") return;
 		const role = roleOf(request.headers.authorization);
-		if (role === undefined) return refuse(reply, 401, "the token is missing or not accepted");
-		if (role === "read" && request.method !== "GET") return refuse(reply, 403, "this token may only read");
+		if (role === undefined)
+			return refuse(reply, 401, "the token is missing or not accepted. Send it as Authorization: Bearer <token>");
+		if (role === "read" && request.method !== "GET")
+			return refuse(reply, 403, "this token may only read. Use the main token to write");
 		if (role === "previous") onPreviousToken();
 		// An overloaded server is when the metrics are wanted most.
 		if (request.routeOptions.url === "/metrics") return;
-		if (!isInRate()) return refuse(reply.header("retry-after", "1"), 429, "more requests than --max-rate");
-		if (request.url.includes("%00")) return refuse(reply, 400, "a name or key cannot have a NUL character");
+		if (!isInRate())
+			return refuse(
+				reply.header("retry-after", "1"),
+				429,
+				"the request rate is above --max-rate. Retry in a second, or raise the limit",
+			);
+		if (request.url.includes("%00")) return refuse(reply, 400, "a name or key contains a NUL character. Remove it");
 	});
 	app.addHook("onResponse", async ({ method, routeOptions }, reply) => {
 		const { statusCode: status } = reply;
@@ -93,7 +100,9 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		else app.log.debug(line, "answered");
 		return Promise.resolve();
 	});
-	app.setNotFoundHandler((_request, reply) => refuse(reply, 404, "no such route"));
+	app.setNotFoundHandler((_request, reply) =>
+		refuse(reply, 404, "no such route. Records are at /records/<store>/<scope>/<key>"),
+	);
 	app.setErrorHandler((error: FastifyError, { method, routeOptions }, reply) => {
 		const { code, message } = error;
 		// PostgreSQL's errors of class 22 are about the texts that it was given.
@@ -102,7 +111,11 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		if (error.statusCode === undefined || status >= 500)
 			app.log.error({ method, route: routeOptions.url, code, message }, "failed");
 		// 503 asks for the same request again: whether a write landed is for the caller to find out.
-		return refuse(reply, status, status >= 500 ? "the database failed; the server's log says why" : message);
+		return refuse(
+			reply,
+			status,
+			status >= 500 ? "the database failed. Retry the request; the server's log says why" : message,
+		);
 	});
 
 	const { onPreviousToken } = addOperations(app, records, options.keepDays);
@@ -116,7 +129,11 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 				size === undefined ||
 				(after !== undefined && typeof after !== "string")
 			) {
-				return refuse(reply, 400, "a list takes prefix=<text>, and for pages limit=<count> and after=<key>");
+				return refuse(
+					reply,
+					400,
+					"a list needs prefix=<text>. To page through it, add limit=<count> and after=<key>",
+				);
 			}
 			// A client that asks for no page does not know of pages.
 			if (limit === undefined && after === undefined)
@@ -130,12 +147,12 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		async ({ params, query: { at, versions } }, reply) => {
 			if (versions !== undefined) {
 				const limit = countIn(versions, MAX_VERSIONS);
-				if (limit === undefined) return refuse(reply, 400, "versions takes a count");
+				if (limit === undefined) return refuse(reply, 400, "versions must be a positive integer");
 				return reply.send({ versions: await records.versions(params, limit) });
 			}
 			if (at === undefined) return sendRecord(reply, await records.read(params));
 			const time = Math.round(Number(at) * 1000);
-			if (!Number.isSafeInteger(time)) return refuse(reply, 400, "at takes Unix seconds");
+			if (!Number.isSafeInteger(time)) return refuse(reply, 400, "at must be a time in Unix seconds");
 			return sendRecord(reply, await records.readAt(params, time));
 		},
 	);
@@ -147,7 +164,7 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		}
 		const record = readBody(body);
 		if (record === undefined)
-			return refuse(reply, 400, "the body has to be UTF-8 JSON of { value, userIds, metadata }");
+			return refuse(reply, 400, "the body must be UTF-8 JSON of the form { value, userIds, metadata }");
 		const written =
 			match === undefined
 				? await records.create(params, record)
@@ -165,7 +182,7 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 	app.delete<{ Params: { userId: string } }>("/users/:userId", async ({ params }, reply) => {
 		const userId = Number(params.userId);
 		if (!/^-?\d+$/.test(params.userId) || !Number.isSafeInteger(userId)) {
-			return refuse(reply, 400, "a user id is a whole number in digits");
+			return refuse(reply, 400, "the user id must be an integer");
 		}
 		return reply.send(await records.eraseUser(userId));
 	});

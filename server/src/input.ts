@@ -35,8 +35,7 @@ export function readText(path: string): string {
 	try {
 		const bytes = readBytes(path);
 		const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
-		if (text.includes("\0"))
-			throw new Error("it is no text in one encoding. Save it as UTF-8, a workbook as CSV UTF-8");
+		if (text.includes("\0")) throw new Error("it is not plain text. Save it as UTF-8, or a workbook as CSV UTF-8");
 		return text.replace(/\r\r\n|\r\n?/g, "\n");
 	} catch (error) {
 		throw new UsageError(`${path} cannot be read: ${(error as Error).message}`);

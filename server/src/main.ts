@@ -34,7 +34,10 @@ async function main(): Promise<void> {
 				app.log.info("stopped");
 			},
 			(error: unknown) => {
-				app.log.error({ message: String(error) }, "did not stop cleanly");
+				app.log.error(
+					{ message: String(error) },
+					"did not stop cleanly. Acknowledged writes are saved; check the database before restarting",
+				);
 				process.exitCode = 1;
 			},
 		);

@@ -88,7 +88,10 @@ export function addOperations(
 				if (versions > 0) app.log.info({ versions }, "pruned old versions");
 			})
 			.catch(({ code, message }: FastifyError) => {
-				app.log.error({ code, message }, "old versions were not removed; the next try is in an hour");
+				app.log.error(
+					{ code, message },
+					"old versions were not removed; the next try is in an hour. If this repeats, check the database",
+				);
 			});
 	};
 	const timer = setInterval(prune, HOUR).unref();

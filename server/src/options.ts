@@ -43,7 +43,7 @@ const LEVELS = ["silent", "fatal", "error", "warn", "info", "debug", "trace"];
 function numberIn(name: string, text: string, least: number, most: number): number {
 	const number = Number(text);
 	if (text.trim() !== "" && number >= least && number <= most) return number;
-	throw new UsageError(`--${name} takes a number from ${least} to ${most}, not "${text}"`);
+	throw new UsageError(`--${name} must be a number from ${least} to ${most}, not "${text}"`);
 }
 
 /** What the arguments and the environment ask for. Throws a `UsageError`. */
@@ -72,7 +72,9 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 		const { code, message } = error as NodeJS.ErrnoException;
 		// Node's message would repeat the argument, which may hold a password.
 		const isStray = code === "ERR_PARSE_ARGS_UNEXPECTED_POSITIONAL";
-		throw new UsageError(isStray ? "an argument belongs to no option; a database goes after --database" : message);
+		throw new UsageError(
+			isStray ? "an argument has no option before it. To name a database, use --database" : message,
+		);
 	}
 	if (values.help || values.version) return { kind: values.help ? "help" : "version" };
 	const { kind } = readAddress(values.database);
@@ -80,7 +82,7 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 		if (kind !== "sqlite") throw new UsageError("--backup copies a SQLite file. For PostgreSQL, use pg_dump");
 		return { kind: "backup", database: values.database, to: values.backup };
 	}
-	if (!LEVELS.includes(values["log-level"])) throw new UsageError(`--log-level takes one of ${LEVELS.join(", ")}`);
+	if (!LEVELS.includes(values["log-level"])) throw new UsageError(`--log-level must be one of ${LEVELS.join(", ")}`);
 	const options = {
 		database: values.database,
 		host: values.host,

@@ -98,7 +98,9 @@ export async function openPostgres(
 	});
 	// The pool opens another connection when one is needed.
 	pool.on("error", ({ message }) => {
-		warn(`lost a connection to the database: ${message}`);
+		warn(
+			`lost a connection to the database: ${message}. The server reconnects; if this is frequent, check the database and the network`,
+		);
 	});
 
 	const run = async (on: pg.Pool | pg.PoolClient, { text, values }: Statement): Promise<Rows> =>

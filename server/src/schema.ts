@@ -40,7 +40,9 @@ export const VERSION_TABLE = [
  */
 export function migration(found: number, steps: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<string> {
 	if (!(found <= SCHEMA_VERSION)) {
-		throw new Error(`it has schema ${found}, and this server knows ${SCHEMA_VERSION}. Update @rbxts/baton-server`);
+		throw new Error(
+			`it has schema ${found}, and this server supports only up to ${SCHEMA_VERSION}. Update @rbxts/baton-server`,
+		);
 	}
 	return [
 		...steps.slice(found).flat(),

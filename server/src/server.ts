@@ -12,14 +12,19 @@ import { openSqlite } from "./sqlite.js";
 export async function startServer(options: Options): Promise<FastifyInstance> {
 	const { database, host, port } = options;
 	const { kind, shown } = readAddress(database);
-	const early = kind === "memory" ? ["the records are in memory, and are lost when the server stops"] : [];
+	const early =
+		kind === "memory"
+			? ["the records are in memory, and are lost when the server stops. To keep them, pass a file to --database"]
+			: [];
 	let warn = (text: string): unknown => early.push(text);
 	let opened: Database;
 	try {
 		opened = await (kind === "postgres" ? openPostgres : openSqlite)(database, (text) => warn(text));
 	} catch (error) {
 		const { message, code } = error as NodeJS.ErrnoException;
-		throw new Error(`the database ${shown} cannot be used: ${message === "" ? String(code) : message}`);
+		throw new Error(
+			`the database ${shown} cannot be used: ${message === "" ? String(code) : message}. Check --database or BATON_DATABASE`,
+		);
 	}
 	const app = makeHttp(new Records(opened), options);
 	warn = (text) => app.log.warn(text);
@@ -31,7 +36,9 @@ export async function startServer(options: Options): Promise<FastifyInstance> {
 		await app.listen({ host, port });
 	} catch (error) {
 		await app.close();
-		throw error;
+		throw new Error(
+			`cannot listen on ${host}:${port}: ${(error as Error).message}. Choose another --host or --port`,
+		);
 	}
 	return app;
 }

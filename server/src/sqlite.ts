@@ -122,7 +122,9 @@ export function openSqlite(path: string, warn: (text: string) => void = () => {}
 		write: (...statements) => whenUnlocked(() => transact("write", () => statements.map(run))),
 		scrub: () =>
 			whenUnlocked(truncateLog).catch(({ message }: Error) => {
-				warn(`erased data stay in the write-ahead log until the next erasure or stop: ${message}`);
+				warn(
+					`erased data stay in the write-ahead log until the next erasure or stop: ${message}. Close any program that has the SQLite file open, and restart the server`,
+				);
 			}),
 		close: async () => {
 			file.close();
@@ -134,7 +136,8 @@ export function openSqlite(path: string, warn: (text: string) => void = () => {}
 /** Copies one instant of the database at `path` into the new file `to`, while servers use it. Answers the number of records. */
 export function backUpSqlite(path: string, to: string): number {
 	if (!existsSync(path)) throw new Error(`there is no database ${path}; name it with --database`);
-	if (to === "" || existsSync(to)) throw new Error(`--backup takes the name of a new file, not "${to}"`);
+	if (to === "" || existsSync(to))
+		throw new Error(`--backup needs the name of a file that does not exist yet, not "${to}"`);
 	// A backup that was broken off must not look like one.
 	const partial = `${to}.${process.pid}.partial`;
 	const file = new Sqlite(path, { timeout: BUSY_MS });

@@ -21,7 +21,7 @@ const MIN_LENGTH = 20;
 function checked(source: string, text: string): string {
 	const token = text.trim();
 	if (token.length >= MIN_LENGTH && /^[\x20-\x7E]+$/.test(token)) return token;
-	throw new UsageError(`the token in ${source} has to be one line of at least ${MIN_LENGTH} random ASCII characters`);
+	throw new UsageError(`the token in ${source} must be one line of at least ${MIN_LENGTH} random ASCII characters`);
 }
 
 function fromFile(path: string): string {
@@ -48,7 +48,7 @@ export function readTokens(files: TokenFiles, env: NodeJS.ProcessEnv): Tokens {
 	if (isNew) writeFileSync(TOKEN_FILE, `${randomBytes(32).toString("base64url")}\n`, { mode: 0o600, flag: "wx" });
 	const token = given === undefined ? fromFile(file ?? TOKEN_FILE) : checked("BATON_TOKEN", given);
 	if (readToken !== undefined && [token, previousToken].includes(readToken)) {
-		throw new UsageError("the read-only token has to differ from the tokens that write");
+		throw new UsageError("the read-only token is the same as a token that can write. Give it a different value");
 	}
 	return { token, previousToken, readToken, newTokenFile: isNew ? TOKEN_FILE : undefined };
 }

@@ -68,10 +68,10 @@ export async function checkDesk(): Promise<void> {
 
 		const before = double.requests.length;
 		const oneForAll = await baton("erase", "7", "--key", "User_", "--yes");
-		assert.match(oneForAll.output, /has \{UserId\} in it/);
+		assert.match(oneForAll.output, /must contain \{UserId\}/);
 		const tornKey = { ...env, ROBLOX_OPEN_CLOUD_API_KEY: "sec\nret" };
 		const torn = await runNode([join(folder, "baton.js"), "look", "7"], { env: tornKey });
-		assert.match(torn.output, /^baton: the API key has characters/);
+		assert.match(torn.output, /^baton: the API key is empty or has invalid characters/);
 		assert.doesNotMatch(torn.output, /sec|ret/);
 		assert.equal(double.requests.length, before);
 

@@ -68,7 +68,7 @@ export async function checkSwitched(scene: DeskScene): Promise<void> {
 	const send = ["send", "grant", "500", "--from", "list.csv", "--yes"];
 	assert.match(await said(...send), /Warning: .*--to handler/);
 	assert.match(await said(...send, "--to", "handler"), /^1 done/m);
-	assert.match(await said(...send, "--to", "handler"), /^1 repeated.\n.*put only them into a file/m);
+	assert.match(await said(...send, "--to", "handler"), /^1 repeated.\n.*put only those rows in a file/m);
 	assert.match(await said("look", "2"), /It is not locked.\n1 message is waiting for a handler:\n.*"value":500/);
 	assert.doesNotMatch(await scene.read("Player_2"), /Inbox/);
 

@@ -99,10 +99,10 @@ test("the command line takes negative numbers, fields, and only days that exist"
 		readRequest(args, () => ({ BATON_SERVER: "a", BATON_TOKEN: "b" })) as Request;
 	const { words, id } = read("send", "-1", "grant", "-500", "--id", "-2");
 	assert.deepEqual([words, id], [["send", "-1", "grant", "-500"], "-2"]);
-	assert.throws(() => read("erase", "7", "--at", "2h"), /--at is for look/);
+	assert.throws(() => read("erase", "7", "--at", "2h"), /--at works only with look/);
 	assert.deepEqual(readValue(["coins=500", "item=sword"]), { coins: 500, item: "sword" });
 	for (const torn of [["{coins: 500}"], ["'{coins:", "500}'"]]) assert.throws(() => readValue(torn), /coins=500/);
-	for (const day of ["2025-11-31T10:00Z", "2025-13-01"]) assert.throws(() => readTime(day), /no time/);
+	for (const day of ["2025-11-31T10:00Z", "2025-13-01"]) assert.throws(() => readTime(day), /not a time/);
 	process.env.TZ = "Asia/Tokyo";
 	for (const text of ["2025-12-24", "2025-12-24 00:00"])
 		assert.equal(readTime(text).toJSON(), "2025-12-23T15:00:00.000Z");

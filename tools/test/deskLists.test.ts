@@ -147,8 +147,8 @@ test("a second heading is skipped if it is the same, and refused if not", () => 
 		"user id,coins / 7,sword / note,user id,coins / late,8,bow",
 		"user id;coins / 7;sword / user id,coins,note / 8,bow,late",
 	])
-		assert.throws(() => valuesOf(lines), /row 3.*other headings than row 1/, lines);
-	assert.throws(() => whoIn("user id / 7 / name,user id / Ann,8"), /row 3.*other headings than row 1/);
+		assert.throws(() => valuesOf(lines), /row 3.*different headings from row 1/, lines);
+	assert.throws(() => whoIn("user id / 7 / name,user id / Ann,8"), /row 3.*different headings from row 1/);
 });
 
 test("a cell that may have moved is refused, also if the surplus is empty", () => {
@@ -309,7 +309,7 @@ test("a pipe is read only up to the limit", { skip: process.platform === "win32"
 		through("(yes 1234567890 | head -c 300000000 && echo all was read >&2)"),
 		" cannot be read: it has over 10 MB; split it\n",
 	);
-	assert.match(through("(yes 1234567890 | head -n 20000; echo Ann)"), /^: row 20001: "Ann" is no user id/);
+	assert.match(through("(yes 1234567890 | head -n 20000; echo Ann)"), /^: row 20001: "Ann" is not a user id/);
 });
 
 test("a preview shows the changed paths, and the first of each field", () => {

@@ -88,7 +88,7 @@ const TEST_ADDRESS = /^http:\/\/127\.0\.0\.1:\d+$/;
 
 function whole(name: string, text: string): number {
 	if (/^[1-9]\d*$/.test(text)) return Number(text);
-	throw new UsageError(`${name} takes a whole number, not "${text}"`);
+	throw new UsageError(`${name} must be a positive integer, not "${text}"`);
 }
 
 /** How the environment says that records are reached. Secrets are never shown. */
@@ -102,20 +102,25 @@ function accessOf(env: NodeJS.ProcessEnv): Pick<DeskOptions, "openCloud" | "reco
 	const [server, token] = [read("BATON_SERVER"), read("BATON_TOKEN")];
 	if (universeId !== undefined) whole("ROBLOX_UNIVERSE_ID", universeId);
 	if (url !== undefined && !TEST_ADDRESS.test(url)) {
-		throw new UsageError(`ROBLOX_OPEN_CLOUD_URL is for tests on this machine: http://127.0.0.1:<port>, not ${url}`);
+		throw new UsageError(
+			`ROBLOX_OPEN_CLOUD_URL is only for tests, and must be http://127.0.0.1:<port>, not ${url}. Unset it to use Roblox`,
+		);
 	}
 	const openCloud = apiKey !== undefined && universeId !== undefined ? { apiKey, universeId, url } : undefined;
 	if (server !== undefined) {
-		if (token === undefined) throw new UsageError("BATON_TOKEN is not set. It is the token of the record server");
+		if (token === undefined)
+			throw new UsageError(
+				"BATON_TOKEN is not set. Set it to the record server's token, from its file baton.token",
+			);
 		return { openCloud, recordServer: { url: server, token } };
 	}
 	if (openCloud !== undefined) return { openCloud };
 	const missing = [
 		...(apiKey === undefined ? ["ROBLOX_OPEN_CLOUD_API_KEY (an API key, made on the Creator Hub)"] : []),
-		...(universeId === undefined ? ["ROBLOX_UNIVERSE_ID (the id of the experience)"] : []),
+		...(universeId === undefined ? ["ROBLOX_UNIVERSE_ID (from Copy Universe ID on the Creator Hub)"] : []),
 	];
 	throw new UsageError(
-		`Nothing was sent. Set these in the environment, or in a file .env in this folder: ${missing.join(", ")}`,
+		`Nothing was sent. Set these in the environment, or in a .env file in this folder: ${missing.join(", ")}`,
 	);
 }
 
@@ -157,7 +162,10 @@ export function readRequest(
 			},
 		});
 	} catch (error) {
-		throw new UsageError((error as Error).message.replaceAll("\n", " "));
+		const problem = (error as Error).message
+			.replaceAll("\n", " ")
+			.replace(/(\. To specify a positional.*|\.)$/, "");
+		throw new UsageError(`${problem}. Run "npx baton --help" to list the options`);
 	}
 	const { values, positionals } = JSON.parse(JSON.stringify(parsed), (_, value: unknown) =>
 		typeof value === "string" ? value.replace(MASK, "") : value,
@@ -166,7 +174,7 @@ export function readRequest(
 	if (values.help || positionals.length === 0) return "help";
 	for (const [flag, commands] of Object.entries(ONLY_FOR)) {
 		if (flag in values && !commands.includes(positionals[0]!))
-			throw new UsageError(`--${flag} is for ${commands.join(", ")}`);
+			throw new UsageError(`--${flag} works only with ${commands.join(", ")}. Remove it`);
 	}
 	const env = readEnv();
 	const {
@@ -185,15 +193,16 @@ export function readRequest(
 		"as-text": textColumns,
 		"undo-days": undoDays,
 	} = values;
-	if (from === undefined && (column ?? out) !== undefined) throw new UsageError("--column and --out go with --from");
+	if (from === undefined && (column ?? out) !== undefined)
+		throw new UsageError("--column and --out need --from <file>");
 	if (from === undefined && (valueColumn ?? fieldColumns) !== undefined)
-		throw new UsageError("--value-column and --field-column go with --from");
+		throw new UsageError("--value-column and --field-column need --from <file>");
 	const sentColumns = [valueColumn ?? [], fieldColumns ?? []].flat().map(nameOf);
 	const unsent = textColumns?.find((name) => !sentColumns.includes(nameOf(name)));
 	if (unsent !== undefined)
-		throw new UsageError(`--as-text takes a heading that --value-column or --field-column names, not "${unsent}"`);
+		throw new UsageError(`--as-text needs a heading that --value-column or --field-column names, not "${unsent}"`);
 	const sendTo = checkRecipient("--to or BATON_SEND_TO", values.to ?? (env.BATON_SEND_TO || undefined));
-	if (at !== undefined && values.fresh) throw new UsageError("--at and --fresh do not go together");
+	if (at !== undefined && values.fresh) throw new UsageError("--at and --fresh cannot be combined. Remove one");
 	const requestsPerMinute = perMinute === undefined ? undefined : whole("--per-minute", perMinute);
 	const audit = {
 		auditLog: values["audit-log"] ?? (env.BATON_AUDIT_LOG || undefined),

@@ -84,15 +84,18 @@ function valuesOf({ valueColumn, fieldColumns = [] }: Request, words: Lines): [s
 	const text = common === undefined ? "" : ` ${JSON.stringify(common)}`;
 	if (valueColumn !== undefined) {
 		if (common !== undefined || fieldColumns.length > 0)
-			throw new UsageError("--value-column gives the whole value. For one field of it, use --field-column");
+			throw new UsageError(
+				"--value-column supplies the whole value, so it cannot be combined with another. To add one field, use --field-column",
+			);
 		return [` with the value in column "${valueColumn}"`, ({ values }) => values![0]];
 	}
 	if (fieldColumns.length === 0) return [text, () => common];
 	const isFields = typeof common === "object" && !Array.isArray(common);
 	if (common !== undefined && !isFields)
-		throw new UsageError(`--field-column goes with fields such as item=sword, not with${text}`);
+		throw new UsageError(`--field-column can be combined only with fields such as item=sword, not with${text}`);
 	const twice = fieldColumns.find((name) => Object.hasOwn(common ?? {}, name));
-	if (twice !== undefined) throw new UsageError(`the field ${twice} is given both as a value and by --field-column`);
+	if (twice !== undefined)
+		throw new UsageError(`the field ${twice} is given both as a value and by --field-column. Remove one`);
 	return [
 		`${text} with the fields in the columns ${fieldColumns.map((name) => `"${name}"`).join(", ")}`,
 		({ values }) => ({
@@ -109,7 +112,7 @@ function checkSendable(look: Look, toHandler: boolean): void {
 	if (sharing !== "unmoved" || toHandler) return;
 	throw new DeskError(
 		"invalid_record",
-		`${key} is ProfileStore's or ProfileService's own record. To reach a MessageHandler or GlobalUpdates, add --to handler. A message for a DataDriver has to wait until the player has joined a server with Baton`,
+		`${key} was written by ProfileStore or ProfileService. To reach a MessageHandler or GlobalUpdates, add --to handler. A message for a DataDriver has to wait until the player has joined a server with Baton`,
 	);
 }
 
@@ -146,7 +149,7 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 					: { key, lines, notes: bare };
 			}
 			const [found] = lookWords(look);
-			if (create === false) throw new DeskError("not_found", `${found!} To send all the same, add --create`);
+			if (create === false) throw new DeskError("not_found", `${found!} To send anyway, add --create`);
 			return { key, lines: [...lines, found!], notes: [...bare, "without a record"] };
 		},
 		run: async (target, id) => {
@@ -205,7 +208,7 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 	const time = readTime(text!);
 	if (from !== undefined && RELATIVE_TIME.test(text!)) {
 		throw new UsageError(
-			`${text!} would be another moment in a second run. With --from, write it as ${time.toISOString()}`,
+			`${text!} would mean a different time if you ran this again. With --from, write it as ${time.toISOString()}`,
 		);
 	}
 	return {
@@ -226,7 +229,7 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 export function undoing(desk: Desk, { from, id }: Request): Action {
 	// For a row whose restore had failed, the last restore would be some older one.
 	if (from !== undefined && id === undefined)
-		throw new UsageError("undo --from needs the --id that the restore has printed");
+		throw new UsageError("undo --from needs the --id that the restore printed");
 	return {
 		title: (whom) => `Undoes ${id === undefined ? "the last" : "a"} restore of ${whom}`,
 		againNote: FORGOTTEN,
@@ -283,13 +286,15 @@ function erasedReport(erased: Erased): Report {
 
 export function erasing(desk: Desk, { purge, access }: Request): Action {
 	if (purge && access.recordServer === undefined)
-		throw new UsageError("--purge is for the record server; Roblox keeps versions for 30 days");
+		throw new UsageError(
+			"--purge works only with the record server, because Roblox keeps versions for 30 days. Remove it",
+		);
 	return {
 		title: (whom) =>
 			`Removes ${whom}, with save slots and copies${purge ? ", and for good from all stores and versions" : ""}`,
 		againNote: "erased before, and stored again by a backup or by new play",
 		preview: async ({ who }) => {
-			if (typeof who !== "number") throw new UsageError(`baton erase takes a user id, not "${who}"`);
+			if (typeof who !== "number") throw new UsageError(`baton erase needs a user id, not "${who}"`);
 			const { now: look, records, ...effects } = await desk.previewErase(who);
 			const others = records.filter((key) => key !== look.key);
 			const lines = [

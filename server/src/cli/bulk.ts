@@ -23,7 +23,7 @@ const SHOWN_LENGTH = 200;
 const FAILURES_IN_A_ROW = 20;
 
 const AGAIN =
-	"The repeated rows were done by an earlier run with this id. To do them once more, put only them into a file, and give a new --id: that does every row of its file.";
+	"The repeated rows were done by an earlier run with this id. To apply them again, put only those rows in a file and use a new --id, which applies every row.";
 
 interface RowResult {
 	readonly status: Done["status"] | "duplicate" | "failed";
@@ -143,7 +143,7 @@ function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request)
 	lines.push(tallyWords(counts));
 	const touched = rows.flatMap(({ result }) => effectNotes(result!.value ?? {}));
 	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
-	if ("failed" in counts) lines.push("The same command tries the failed rows again, and does no row twice.");
+	if ("failed" in counts) lines.push("The same command retries the failed rows, and applies no row twice.");
 	if ("repeated" in counts && (words[0] === "send" || words[0] === "restore")) lines.push(AGAIN);
 	if (words[0] === "restore")
 		lines.push(`To undo this: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
@@ -217,7 +217,7 @@ export async function planBulk(action: Action, request: Request, from: string): 
 	const { access, out } = request;
 	const name = request.words[0]!;
 	if (out !== undefined && [from, access.auditLog || AUDIT_FILE].some((path) => resolve(path) === resolve(out))) {
-		throw new UsageError(`--out would overwrite ${out}`);
+		throw new UsageError(`--out would overwrite ${out}. Choose another file`);
 	}
 	const { players, column } = readPlayers(from, request.column, action.columns, request.textColumns);
 	const id = request.id ?? idOf(name, action, players);

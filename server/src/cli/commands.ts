@@ -17,7 +17,9 @@ function wordsOf({ words: [name, ...given], from }: Request, least: number, most
 	const usage = USAGE.split("\n")
 		.find((line) => line.startsWith(`baton ${name} `))!
 		.split(/ {2,}/)[0]!;
-	throw new UsageError(`the command is: ${from === undefined ? usage : usage.replace(/<.*?>/, "--from <file>")}`);
+	throw new UsageError(
+		`wrong number of arguments. Usage: ${from === undefined ? usage : usage.replace(/<.*?>/, "--from <file>")}`,
+	);
 }
 
 async function plan(action: Action, request: Request): Promise<Plan> {
@@ -85,6 +87,6 @@ export async function begin(desk: Desk, request: Request): Promise<Report | Plan
 			wordsOf(request, 0);
 			return planSweep(desk, request);
 		default:
-			throw new UsageError(`there is no command "${name}". "npx baton" shows them all`);
+			throw new UsageError(`there is no command "${name}". Run "npx baton --help" to list the commands`);
 	}
 }

@@ -48,7 +48,7 @@ export function isOfAmounts(heading: string): boolean {
 }
 
 export function otherHeading(row: number): string {
-	return `has other headings than row ${row}. Put each table into a file of its own`;
+	return `has different headings from row ${row}. Put each table into a file of its own`;
 }
 
 function sampleOf(text: string, delimiter: Delimiter, rows = TITLE_ROWS): ReadonlyArray<Line> {
@@ -102,7 +102,7 @@ function loneColumn(text: string): Layout {
 		.find(({ cells }) => NO_TITLE.test(cells.join(" ").replace(DATE, "date").trim()));
 	if (spoiled !== undefined) {
 		throw new Error(
-			`row ${spoiled.row}: "${spoiled.cells.join()}" is no user id, but may mean a player. Leave only the id, or write "user id" above the first one`,
+			`row ${spoiled.row}: "${spoiled.cells.join()}" is not a user id, but may refer to a player. Keep only the id, or write "user id" above the first one`,
 		);
 	}
 	const title = lines[first - 1];
@@ -139,7 +139,7 @@ export function layoutOf(text: string, column: string | undefined): Layout {
 		}),
 	).sort((a, b) => a.rank - b.rank || b.heading.cells.length - a.heading.cells.length);
 	if (best === undefined) {
-		if (column !== undefined) throw new Error(`no column has the heading "${column}"`);
+		if (column !== undefined) throw new Error(`no column has the heading "${column}". Check --column`);
 		return loneColumn(text);
 	}
 	const { heading, index, rank } = best;

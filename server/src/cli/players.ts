@@ -39,7 +39,7 @@ function whoIn({ cells }: Line, index: number, takesKeys: boolean): Player["who"
 	}
 	if (cell === "") throw new Error(`"${cells.join()}" names no player; fill in or delete the row`);
 	if (takesKeys && !cell.includes("\ufffd")) return cell;
-	throw new Error(`"${cell}" is no ${takesKeys ? "key in UTF-8" : "user id"}; correct or delete the row`);
+	throw new Error(`"${cell}" is not a ${takesKeys ? "UTF-8 key" : "user id"}; correct or delete the row`);
 }
 
 function playersIn(
@@ -64,7 +64,8 @@ function playersIn(
 		const { row, cells } = line;
 		const cell = cells[index] ?? "";
 		if (row <= (heading?.row ?? 0)) {
-			if (USER_ID.test(cell) || BEGINS_WITH_ID.test(cell)) throw new Error(`${cell} stands above the heading`);
+			if (USER_ID.test(cell) || BEGINS_WITH_ID.test(cell))
+				throw new Error(`${cell} is above the heading; move it below, or delete the row`);
 			return undefined;
 		}
 		if (table.isHeading(line)) return undefined;
@@ -74,7 +75,7 @@ function playersIn(
 		const player = { row, who, values: valueColumns.map((each) => each.read(line)) };
 		const first = firsts.get(who) ?? player;
 		if (!isDeepStrictEqual(first.values, player.values))
-			throw new Error(`${who} has another value in row ${first.row}; give each player one row`);
+			throw new Error(`${who} has a different value in row ${first.row}; give each player one row`);
 		firsts.set(who, first);
 		return player;
 	};
@@ -99,7 +100,7 @@ function playersIn(
 	});
 	if (refused > NAMED_ROWS) problems.push(`and ${counted(refused - NAMED_ROWS, "more row")}`);
 	if (problems.length > 0) throw new Error(problems.join("; "));
-	if (players.length === 0) throw new Error("it names no player");
+	if (players.length === 0) throw new Error("it names no player; add one row for each user id");
 	for (const whole of [table, ...(valueColumns ?? [])]) whole.finish();
 	return { players, column };
 }

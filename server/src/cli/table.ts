@@ -55,7 +55,7 @@ export class Table {
 		const isFixed = this.valuesAt.length === 0 && cells.slice(0, index).join("") === "" && !splitAt(index);
 		if (cells.length > headings || (line.width > width && !isFixed)) {
 			throw new Error(
-				`"${text}" has more cells than there are headings. Put a cell with a separator in quotes, or remove the surplus`,
+				`"${text}" has more cells than there are headings. Put a cell with a separator in quotes, or remove the extra cells`,
 			);
 		}
 		if (line.width < headings) this.shortRow ??= row;

@@ -52,7 +52,7 @@ export class Thousands {
 			if (at === this.playersAt || this.valuesAt.includes(at) || isOfAmounts(heading)) continue;
 			if (this.withNumber.has(at) && !this.withText.has(at)) continue;
 			throw new Error(
-				`row ${row}: "${number}" may be one number or two cells, since "${heading}" may not be meant to have a number. Write numbers as 1500. For two cells, put the second in quotes, or save the file with semicolons`,
+				`row ${row}: "${number}" may be one number or two cells, because the column "${heading}" may not be for numbers. Write numbers as 1500. For two cells, put the second in quotes, or save the file with semicolons`,
 			);
 		}
 	}

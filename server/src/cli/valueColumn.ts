@@ -32,8 +32,8 @@ function isAmountWithUnit(cell: string): boolean {
 
 function textOf(cell: string): string {
 	if (cell === "") throw new Error("is empty. Fill it, or delete the row");
-	if (cell.includes("\ufffd")) throw new Error("is not in UTF-8");
-	if (Buffer.byteLength(cell) > MAX_BYTES) throw new Error(`has over ${MAX_BYTES} bytes`);
+	if (cell.includes("\ufffd")) throw new Error("is not in UTF-8. Save the file as UTF-8");
+	if (Buffer.byteLength(cell) > MAX_BYTES) throw new Error(`has over ${MAX_BYTES} bytes. Shorten the cell`);
 	return cell;
 }
 
@@ -41,12 +41,12 @@ function valueOf(cell: string): unknown {
 	if (PLAIN_NUMBER.test(cell) && !TWO_READINGS.test(cell)) {
 		if (Math.abs(Number(cell)) <= Number.MAX_SAFE_INTEGER) return Number(cell);
 		throw new Error(
-			`has ${cell}, but a number above ${Number.MAX_SAFE_INTEGER} (16 digits) may be rounded. To send its digits as a text, use --as-text`,
+			`has ${cell}, but a number above ${Number.MAX_SAFE_INTEGER} (16 digits) may be rounded. To send its digits as a string, use --as-text`,
 		);
 	}
 	if (FORMATTED_NUMBER.test(cell))
 		throw new Error(
-			`has "${cell}", which can be misread. Write a number without separators or signs of currency, as 1500 or 1.5, or send texts with --as-text`,
+			`has "${cell}", which can be misread. Write a number without separators or currency symbols, such as 1500 or 1.5, or send strings with --as-text`,
 		);
 	if (SPREADSHEET_ERROR.test(cell))
 		throw new Error(`has "${cell}", a formula or a missing value. Write the value, or delete the row`);
@@ -54,7 +54,8 @@ function valueOf(cell: string): unknown {
 	if (/^(true|false)$/i.test(cell)) return cell.toLowerCase() === "true";
 	if (!/^[[{]/.test(cell)) return cell;
 	const value = readJson(cell);
-	if (value === undefined) throw new Error(`has ${cell}, which is no JSON`);
+	if (value === undefined)
+		throw new Error(`has ${cell}, which is not valid JSON. Correct it, or send strings with --as-text`);
 	encodeArguments({ value });
 	return value;
 }
@@ -95,7 +96,7 @@ export class ValueColumn {
 			const first = (this.first ??= { row, value });
 			if (typeof value === typeof first.value) return value;
 			throw new Error(
-				`has ${JSON.stringify(value)}, but in row ${first.row} a value of another type, ${JSON.stringify(first.value)}. Give all cells one type, or send texts with --as-text`,
+				`has ${JSON.stringify(value)}, but row ${first.row} has a value of another type, ${JSON.stringify(first.value)}. Give all cells one type, or send strings with --as-text`,
 			);
 		} catch (error) {
 			throw new Error(`column "${this.name}" ${(error as Error).message}`);
@@ -107,7 +108,7 @@ export class ValueColumn {
 		if (this.firstWithUnit === undefined || !this.hasOnlyUnits) return;
 		const { row, cell } = this.firstWithUnit;
 		throw new Error(
-			`row ${row}: column "${this.name}" has "${cell}", and only such amounts with units. Leave only the numbers, or add --as-text "${this.name}" to send texts`,
+			`row ${row}: column "${this.name}" has "${cell}", and all its amounts have units. Keep only the numbers, or add --as-text "${this.name}" to send strings`,
 		);
 	}
 }

@@ -15,7 +15,7 @@ export function readTime(text: string, now = Date.now()): Date {
 	const [, count, unit] = RELATIVE_TIME.exec(text) ?? [];
 	const time = unit !== undefined ? new Date(now - Number(count) * UNITS[unit]!) : readDate(text);
 	if (time === undefined || Number.isNaN(time.getTime())) {
-		throw new UsageError(`"${text}" is no time; write 30m, 2h, 3d, or 2026-12-17T18:00Z`);
+		throw new UsageError(`"${text}" is not a time; write 30m, 2h, 3d, or 2026-12-17T18:00Z`);
 	}
 	const utc = /^[\d-]{10}$/.test(text) ? new Date(text) : time;
 	if (utc.getTime() !== time.getTime()) {
@@ -24,7 +24,8 @@ export function readTime(text: string, now = Date.now()): Date {
 			"BatonWarning",
 		);
 	}
-	if (time.getTime() > now) throw new UsageError(`${text} is in the future`);
+	if (time.getTime() > now)
+		throw new UsageError(`${text} is in the future; give a past time, such as 2h for two hours ago`);
 	return time;
 }
 
@@ -45,7 +46,7 @@ export function readValue(words: ReadonlyArray<string>): unknown {
 		const [, name, text] = /^(\w+)=(.*)$/s.exec(word) ?? [];
 		if (text !== undefined) return [name, readJson(text) ?? text];
 		throw new UsageError(
-			`the value has to be JSON such as 500, or fields such as coins=500 item=sword, not ${words.join(" ")}. Some shells take the quotes out of JSON`,
+			`the value must be JSON such as 500, or fields such as coins=500 item=sword, not ${words.join(" ")}. Your shell may have removed the quotes from JSON`,
 		);
 	});
 	return Object.fromEntries(fields) as unknown;

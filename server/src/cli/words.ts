@@ -117,7 +117,9 @@ export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = I
 			? ""
 			: `, written ${at === undefined ? "" : `${writtenAt.toISOString()}, `}${ago(writtenAt, now)}`;
 	if (kind === "other") {
-		return [`${key}${written}: this version of Baton cannot read it, because ${problem}.`];
+		return [
+			`${key}${written}: this version of Baton cannot read it, because ${problem}. Check --store and --key, or update @rbxts/baton-server.`,
+		];
 	}
 	const title = `${key}${written}${userIds.length > 0 ? `, about user ${userIds.join(", ")}` : ""}`;
 	const lines = [title, ...capped(JSON.stringify(data ?? null, undefined, 2).split("\n"), mostLines)];

@@ -2,35 +2,38 @@ import { DeskError, type Recipient } from "./types.js";
 
 /** What `fetch` cannot use would come back in the text of its error, also a secret. So it never gets there. */
 export function checkSecret(what: string, secret: string): string {
-	if (typeof secret !== "string") throw new DeskError("misuse", `${what} is missing`);
+	if (typeof secret !== "string") throw new DeskError("misuse", `${what} is missing. Pass it as a string`);
 	if (/^[\x20-\x7E]+$/.test(secret)) return secret;
-	throw new DeskError("misuse", `${what} has characters that cannot be in one. Copy it again`);
+	throw new DeskError("misuse", `${what} is empty or has invalid characters. Copy it again`);
 }
 
 export function checkAddress(text: string): void {
 	const url = URL.canParse(text) ? new URL(text) : undefined;
 	if (url === undefined || !/^https?:$/.test(url.protocol) || url.username !== "" || url.password !== "") {
 		const example = "https://data.example.com/records";
-		throw new DeskError("misuse", `the address of the record server has to be one such as ${example}`);
+		throw new DeskError(
+			"misuse",
+			`the record server's address must be an http or https URL without a user or password, such as ${example}`,
+		);
 	}
 }
 
 export function checkRate(perMinute: number | undefined): number | undefined {
 	if (perMinute === undefined) return undefined;
 	if (perMinute > 0) return Math.min(perMinute, Number.MAX_SAFE_INTEGER);
-	throw new DeskError("misuse", `requestsPerMinute has to be above 0, not ${perMinute}`);
+	throw new DeskError("misuse", `requestsPerMinute must be above 0, not ${perMinute}`);
 }
 
 export function checkDays(days: number | undefined): number | undefined {
 	if (days === undefined || (Number.isFinite(days) && days >= 0)) return days;
-	throw new DeskError("misuse", `undoDays has to be a number of days, not ${days}`);
+	throw new DeskError("misuse", `undoDays must be a number of days, 0 or more, not ${days}`);
 }
 
 export function checkRecipient(name: string, to: string | undefined): Recipient | undefined {
 	if (to === undefined || to === "driver" || to === "handler") return to;
 	throw new DeskError(
 		"misuse",
-		`${name} is "handler" for a game with ProfileStore's or ProfileService's API, or else "driver", not "${to}"`,
+		`${name} must be "handler" for a game with ProfileStore's or ProfileService's API, or else "driver", not "${to}"`,
 	);
 }
 
@@ -38,11 +41,12 @@ export function checkRecipient(name: string, to: string | undefined): Recipient 
 export function idOrKey(who: number | string): number | string {
 	const id = typeof who === "string" && /^-?\d+$/.test(who.trim()) ? Number(who) : who;
 	if (typeof id === "string" || Number.isSafeInteger(id)) return id;
-	throw new DeskError("invalid_key", `${String(who)} is no user id`);
+	throw new DeskError("invalid_key", `${String(who)} is not a user id. Pass an integer, or a key as a string`);
 }
 
 export function seconds(time: Date): number {
-	if (!(time instanceof Date) || Number.isNaN(time.getTime())) throw new DeskError("misuse", "the time is no date");
+	if (!(time instanceof Date) || Number.isNaN(time.getTime()))
+		throw new DeskError("misuse", "the time is not a valid date. Pass a Date");
 	return time.getTime() / 1000;
 }
 
@@ -53,7 +57,7 @@ function problemOf(value: unknown, raw: unknown, isElement: boolean): string | u
 		return isElement ? "a gap in a list" : undefined;
 	}
 	if (typeof value === "string")
-		return /\p{Cs}/u.test(value) ? "a text that was cut in the middle of a character" : undefined;
+		return /\p{Cs}/u.test(value) ? "a string that was cut in the middle of a character" : undefined;
 	if (typeof value === "number") return Number.isFinite(value) ? undefined : String(value);
 	const kind = Object.prototype.toString.call(value).slice("[object ".length, -1);
 	return ["Boolean", "Array", "Object"].includes(kind) ? undefined : `of type ${kind}`;
@@ -70,7 +74,7 @@ export function encodeArguments(args: object): string {
 	} catch (error) {
 		throw new DeskError(
 			"invalid_data",
-			`nothing was sent, since a record cannot hold this: ${(error as Error).message}`,
+			`nothing was sent, because a record cannot store this value: ${(error as Error).message}. Use only strings, finite numbers, booleans, arrays and plain objects`,
 		);
 	}
 }

@@ -109,10 +109,10 @@ export class AuditLog {
 				mode: 0o600,
 			});
 		} catch (error) {
-			const problem = `the audit log cannot be written: ${(error as Error).message}`;
+			const problem = `the audit log cannot be written: ${(error as Error).message}. Choose a writable file with --audit-log (the option auditLog)`;
 			// A bot that has asked for no log must go on in a read-only folder.
 			const isRequired = this.options.auditLog !== undefined && entry.state === "begun";
-			if (isRequired) throw new DeskError("misuse", `nothing was changed, since ${problem}`);
+			if (isRequired) throw new DeskError("misuse", `nothing was changed, because ${problem}`);
 			if (!this.hasWarned) process.emitWarning(problem, "BatonWarning");
 			this.hasWarned = true;
 		}

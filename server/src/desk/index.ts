@@ -44,12 +44,13 @@ const WRITES = new Set(["send", "restore", "undo", "reopen", "erase", "sweep"]);
 const SHARED_WARNING =
 	"The record is shared with ProfileStore, and the message waits for a DataDriver that defines it. A MessageHandler or " +
 	"GlobalUpdates never gets it. If your game uses those, send it again under the same id with --to handler (the option " +
-	"sendTo). If it has a DataDriver, --to driver ends this warning.";
+	"sendTo). If it has a DataDriver, --to driver hides this warning.";
 
 type Raw = Record<string, unknown>;
 
 function checkUserId(userId: number): void {
-	if (typeof idOrKey(userId) !== "number") throw new DeskError("invalid_key", `${userId} is no user id`);
+	if (typeof idOrKey(userId) !== "number")
+		throw new DeskError("invalid_key", `${userId} is not a user id. Pass an integer`);
 }
 
 function lookOf(raw: Raw): Look {
@@ -86,7 +87,7 @@ export class Desk {
 	public constructor(options: DeskOptions) {
 		const { store, scope, key, openCloud, recordServer } = options;
 		if (openCloud === undefined && recordServer === undefined) {
-			throw new DeskError("misuse", "a desk needs openCloud or recordServer");
+			throw new DeskError("misuse", "a Desk needs the option openCloud or recordServer");
 		}
 		this.isRecordServer = recordServer !== undefined;
 		this.sendTo = checkRecipient("sendTo", options.sendTo);
@@ -233,7 +234,7 @@ export class Desk {
 		args: Raw,
 		onProgress?: SweepOptions["onProgress"],
 	): Promise<T> {
-		if (this.closed !== undefined) throw new DeskError("closed", "the desk is closed");
+		if (this.closed !== undefined) throw new DeskError("closed", "the desk is closed. Create a new Desk");
 		const who = "who" in args ? idOrKey(args.who as number | string) : undefined;
 		const text = encodeArguments({ ...args, who });
 		const run = async (): Promise<T> => {

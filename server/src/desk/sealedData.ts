@@ -88,7 +88,10 @@ function opened(text: string, opening: string, closing: string): string {
 	const [first, ...rest] = text.split(opening);
 	const parts = rest.map((part) => {
 		const end = part.indexOf('"');
-		if (!part.startsWith(closing, end)) throw new Error("sealed data were changed");
+		if (!part.startsWith(closing, end))
+			throw new Error(
+				"the record's data could not be passed on unchanged. This is a bug in Baton; please report it",
+			);
 		return Buffer.from(part.slice(0, end), "base64").toString() + part.slice(end + closing.length);
 	});
 	return first! + parts.join("");

@@ -21,9 +21,9 @@ function wordsOf(message: string, refusal: string | undefined): string {
 	if (status === undefined)
 		return message.replace(/^(Baton: )?(desk:\d+: )?(Baton: )?/, "").replaceAll(". Baton: ", ": ");
 	if (refusal === undefined)
-		return `the record server does not accept the token${status === "403" ? " for this" : ""}`;
+		return `the record server does not accept the token${status === "403" ? " for this request" : ""}. Set BATON_TOKEN (the option recordServer.token) to the server's main token`;
 	const [, text] = /"message"\s*:\s*"([^"]+)"/.exec(refusal) ?? [];
-	return `Roblox does not accept the API key for this: ${text ?? refusal}`;
+	return `Roblox does not accept the API key for this request: ${(text ?? refusal).replace(/\.$/, "")}. Check the universe id, and the key's permissions and expiry on the Creator Hub`;
 }
 
 /** One life of the thread that runs the desk's Luau. */
@@ -51,7 +51,11 @@ export class DeskThread {
 
 	/** Makes a call of `desk/node/index.ts`. `args` is JSON. */
 	public async call<T>(name: string, args: string, onProgress?: Pending["onProgress"]): Promise<T> {
-		if (!this.isAlive) throw new DeskError("closed", "the thread of the desk has ended");
+		if (!this.isAlive)
+			throw new DeskError(
+				"closed",
+				"the desk's worker thread has stopped, so this call did not run. Call it again",
+			);
 		this.calls += 1;
 		const call = this.calls;
 		// An idle desk does not keep the process from ending.
@@ -66,7 +70,7 @@ export class DeskThread {
 		} catch {
 			throw new DeskError(
 				"invalid_record",
-				`${name} has ended, but the stored data are no JSON and cannot be shown`,
+				`${name} has finished, but the stored data is not valid JSON and cannot be shown. Check the record in your DataStore or database`,
 			);
 		}
 		if (answer.error === undefined) return answer.value;
@@ -98,7 +102,7 @@ export class DeskThread {
 		this.isAlive = false;
 		const error = new DeskError(
 			"unknown_outcome",
-			`the thread of the desk ended during this call (${cause}). The next call starts a new one`,
+			`the desk's worker thread stopped during this call (${cause}), so its outcome is unknown. Repeat it with the same id`,
 		);
 		for (const { reject } of this.pending.values()) reject(error);
 		this.pending.clear();

@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { failureOf, must, same } from "../assertions";
+import { expectText, failureOf, must, same } from "../assertions";
 import { KEY, recordWith, SETTLE_SECONDS, STORE, USER } from "../game";
 import { Post } from "../message/post";
 import { Office, withOffice } from "./office";
@@ -100,7 +100,9 @@ export = () => {
 				same((office.ask((desk) => desk.dataAt(USER, then_)).unwrap() as { coins: number }).coins, 5, "then");
 				office.ask((desk) => desk.restore(USER, then_)).unwrap();
 				same(post.join().profile.data.coins, 5, "coins");
-				same(failureOf(office.ask((desk) => desk.restore(USER, 1000))).type, "not_found", "before all");
+				const tooEarly = failureOf(office.ask((desk) => desk.restore(USER, 1000)));
+				same(tooEarly.type, "not_found", "before all");
+				expectText(tooEarly.message, "Choose a time that baton versions lists");
 			});
 		});
 

@@ -72,7 +72,7 @@ export = () => {
 				const sweep = (isDry: boolean, undoDays?: number) =>
 					office.ask((desk) => desk.sweep({ isDry, undoDays })).unwrap().undoCopies;
 				same(`${sweep(false)} ${sweep(true, 2)} ${sweep(false, 2)} ${sweep(false, 2)}`, "nil 1 1 0", "copies");
-				expectText(failureOf(office.ask((desk) => desk.undo(1))).message, "a sweep has removed");
+				expectText(failureOf(office.ask((desk) => desk.undo(1))).message, "a sweep removed");
 				office.ask((desk) => desk.undo(2)).unwrap();
 				must(store.get("Player_1/CKUndo00000000") !== undefined, "a record with such a name is gone");
 			});
