@@ -103,15 +103,21 @@ export function trustedPublishingProblems(env: NodeJS.ProcessEnv, npmVersion: st
 	return problems;
 }
 
+/** The registries' tokens that are missing. GitHub passes a secret that is not set as an empty string. */
+export function tokenProblems(env: NodeJS.ProcessEnv): ReadonlyArray<string> {
+	return REGISTRIES.filter(({ token }) => (env[token] ?? "").trim() === "").map(
+		({ client, token }) => `${token} is not set: the token that \`${client}\` gets when you log in`,
+	);
+}
+
 /** What is missing for a real release, each as one sentence; empty if nothing is. */
 export async function missingForRelease(env: NodeJS.ProcessEnv): Promise<ReadonlyArray<string>> {
 	const changelog = readFileSync(fromRoot("docs", "changelog.md"), "utf8");
 	const tag = env.GITHUB_REF_TYPE === "tag" ? env.GITHUB_REF_NAME : undefined;
 	const missing = [...problemsOf(PACKAGES.map(packageIn), changelog, tag)];
 	missing.push(...trustedPublishingProblems(env, await npm(["--version"], root)));
-	for (const { client, token, address } of REGISTRIES) {
-		if (env[token] === undefined)
-			missing.push(`${token} is not set: the token that \`${client}\` gets when you log in`);
+	missing.push(...tokenProblems(env));
+	for (const { client, address } of REGISTRIES) {
 		if (!(await isInstalled(client))) missing.push(`${client} is not installed: ${address}`);
 	}
 	return missing;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { fromRoot } from "../lib/root.ts";
 import { lostDirectives } from "../release/directives.ts";
-import { problemsOf, trustedPublishingProblems } from "../release/publish.ts";
+import { problemsOf, tokenProblems, trustedPublishingProblems } from "../release/publish.ts";
 
 const repository = { url: "git+https://github.com/Some-Owner/baton.git" };
 const PACKAGES = [
@@ -41,6 +41,14 @@ void test("a workflow publishes to npm without a token, if it has the permission
 	assert.match(trustedPublishingProblems(workflow, "10.9.2\n").join(), /needs npm 11.5.1/);
 	assert.match(trustedPublishingProblems({ GITHUB_ACTIONS: "true" }, "11.5.1").join(), /id-token/);
 	assert.deepEqual(trustedPublishingProblems({}, "10.9.2"), []);
+});
+
+void test("a release is refused if a registry's token is unset or empty", () => {
+	assert.deepEqual(tokenProblems({ WALLY_TOKEN: "a", PESDE_TOKEN: "b" }), []);
+	for (const token of [undefined, "", " \n"]) {
+		assert.match(tokenProblems({ WALLY_TOKEN: token, PESDE_TOKEN: "b" }).join("\n"), /^WALLY_TOKEN is not set.*$/);
+		assert.match(tokenProblems({ WALLY_TOKEN: "a", PESDE_TOKEN: token }).join("\n"), /^PESDE_TOKEN is not set.*$/);
+	}
 });
 
 void test("a directive counts only above all code of the compiled module", (context) => {
