@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { after, test } from "node:test";
 import { findOwnRojo } from "../../kit/host/ownRojo.js";
 import { buildPlace, readSourcemap } from "../../kit/host/rojo.js";
+import { fromRoot } from "../lib/root.ts";
 
 const WITH_SHELL = { skip: process.platform === "win32" };
 const home = mkdtempSync(join(tmpdir(), "baton-rojo-"));
@@ -47,4 +48,9 @@ test("the packaged Rojo maps a project that the developer's cannot", WITH_SHELL,
 test("a build uses the developer's Rojo", WITH_SHELL, async () => {
 	process.env.PATH = install("own", 'echo Rojo 7.6.1 of my own; test "$1" = --version');
 	await assert.rejects(buildPlace("any.project.json", join(home, "any.rbxlx")), { details: /of my own/ });
+});
+
+test("the repository and a copy of the example pin a Rojo that Studio's plugin accepts", () => {
+	for (const manifest of ["aftman.toml", "example/aftman.toml"])
+		assert.match(readFileSync(fromRoot(manifest), "utf8"), /^rojo = "rojo-rbx\/rojo@7\.7\.\d+"$/m);
 });
