@@ -70,6 +70,11 @@ function withStrictDrivers(code: string): string {
 		.replace(/DataDriver\.new\(\{/g, "$& strict = true,");
 }
 
+/** A cooldown would keep most clicks from the code behind it. */
+function withoutCooldown(code: string): string {
+	return code.replace(/\bCOOLDOWN = \d+/, "COOLDOWN = 0");
+}
+
 /** The server code of both example games, with their scripts as modules that hand out the driver. */
 function exampleSources(): Record<string, string> {
 	const read = (...path: Array<string>): string => readFileSync(fromRoot("example", ...path), "utf8");
@@ -77,7 +82,8 @@ function exampleSources(): Record<string, string> {
 		.map((path) => path.replace("example/src/", ""))
 		.filter((path) => /^(server|shared)[\w/]+\.ts$/.test(path));
 	// A module has to return, so the script's last loop gets a thread.
-	const code = read("luau", "src", "Main.server.luau").replace(/^while true do.*/ms, "task.spawn(function()\n$&end)");
+	const script = read("luau", "src", "Main.server.luau");
+	const code = withoutCooldown(script).replace(/^while true do.*/ms, "task.spawn(function()\n$&end)");
 	return {
 		...Object.fromEntries(modules.map((name) => [`example/${name}`, read("src", name)])),
 		"example/server/main.ts": `${read("src", "server", "main.server.ts")}export = () => ({ playerData });\n`,
@@ -96,8 +102,8 @@ export async function checkImpatientPlayer(packed: Packed, progress: (text: stri
 			const file = `${language}/${example.name}.${language}`;
 			if (example.hasNoScene !== true) sources[file] = inScene(example);
 			if (example.exports === undefined) continue;
-			// A cooldown would keep most clicks from the code behind it, so each gets a module of its own.
-			const eager = example.code.replace(/\bCOOLDOWN = \d+/, "COOLDOWN = 0");
+			// A sample with a cooldown gets two modules, one with it and one without.
+			const eager = withoutCooldown(example.code);
 			sources[`whole/${file}`] = whole(eager, example.exports);
 			if (eager !== example.code) sources[`paced/${file}`] = whole(example.code, example.exports);
 		}

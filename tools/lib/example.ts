@@ -29,9 +29,9 @@ export async function makeExamplePlace(): Promise<string> {
  * once when this was written; whatever changes the timing of a call may make it another one.
  */
 const PITFALLS = [
-	{ module: "gifts", seed: 45, breaks: "each item is in one place" },
+	{ module: "exchange", seed: 9, breaks: "each item is in one place" },
 	{ module: "purchases", seed: 24, breaks: "no coin is made or lost" },
-	{ module: "guild", seed: 6, breaks: "no coin is made or lost" },
+	{ module: "chaos", seed: 5, breaks: "no coin is made or lost" },
 ];
 /** How many games a search may take at most: less than a minute. */
 const MOST_GAMES = 300;

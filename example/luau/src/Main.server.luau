@@ -22,14 +22,44 @@ local function addCoins(data: Data, coins: number)
 end
 local gift = playerData:message("gift", Baton.editing(addCoins))
 
+-- Each gift costs several DataStore requests.
+local COOLDOWN = 5 -- seconds
+local gaveAt: { [Player]: number } = {}
+Players.PlayerRemoving:Connect(function(player: Player)
+	gaveAt[player] = nil
+end)
+
+-- An error's message names keys and stores, so only the log gets it.
+local function explain(failure: Baton.BatonError): string
+	if failure.type == "busy" then
+		return "Your last gift is still being saved."
+	end
+	warn(failure.message)
+	if failure.type == "undecided" then
+		return "Your gift is not confirmed yet. It will either arrive or be returned."
+	end
+	return "That did not work. Please try again."
+end
+
 local function give(player: Player, friendId: number, coins: number): string
 	local profile = playerData:profileOf(player)
 	if profile == nil then
 		return "Your data is still loading."
 	end
+	if os.clock() - (gaveAt[player] or -math.huge) < COOLDOWN then
+		return "Wait a moment before your next gift."
+	end
+	gaveAt[player] = os.clock()
+	-- A message to a user who has never played would create a record that nobody loads.
+	local friend = playerData:peek(friendId)
+	if not friend.success then
+		return explain(friend.error)
+	elseif friend.value == nil then
+		return "That user has never played this game."
+	end
 	-- The coins leave one player and reach the other together, or neither.
 	local given = Baton.transaction({ profile }, function(ctx)
-		if coins <= 0 or ctx:get(profile).coins < coins then
+		if ctx:get(profile).coins < coins then
 			return false
 		end
 		ctx:edit(profile, function(data: Data)
@@ -39,7 +69,7 @@ local function give(player: Player, friendId: number, coins: number): string
 		return true
 	end)
 	if not given.success then
-		return given.error.message
+		return explain(given.error)
 	end
 	return if given.value == "committed" then `You gave {coins} coins.` else "You do not have so many coins."
 end
@@ -65,10 +95,19 @@ Baton.replicate(playerData, function(data)
 end, { name = "Colors", to = "everybody" })
 playerData:attach()
 
--- A client may send anything.
+-- A client can send any value, including NaN, 0.5 and 1e300.
+local function isInteger(value: unknown): boolean
+	return typeof(value) == "number" and value % 1 == 0 and math.abs(value) < 2 ^ 53
+end
+
 giveEvent.OnServerEvent:Connect(function(player: Player, friendId: unknown, coins: unknown)
-	if typeof(friendId) == "number" and typeof(coins) == "number" and coins % 1 == 0 then
-		giveEvent:FireClient(player, give(player, friendId, coins))
+	local answer = "Enter another user's ID and an amount."
+	if isInteger(friendId) and friendId ~= player.UserId and isInteger(coins) and (coins :: number) > 0 then
+		answer = give(player, friendId :: number, coins :: number)
+	end
+	-- A gift yields, and the player can leave meanwhile.
+	if player.Parent ~= nil then
+		giveEvent:FireClient(player, answer)
 	end
 end)
 

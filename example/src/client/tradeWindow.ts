@@ -2,7 +2,8 @@ import { fromStored, replica, replicas } from "@rbxts/baton/client";
 import { Players } from "@rbxts/services";
 import { commandRemote, offerRemote } from "../shared/remotes";
 import type { Inventory, Item, Offer } from "../shared/types";
-import { button, group, label, numberBox, window } from "./ui";
+import { button, group, label, numberBox } from "./ui";
+import { openWindow, window } from "./windows";
 
 /** Creates a button that cycles through the player's items, and returns a function that reads the selected one. */
 function itemPicker(parent: Instance): () => Item | undefined {
@@ -60,12 +61,13 @@ function offerView(parent: Instance, { id, sellerName, buyerName, item, price }:
 }
 
 export function showTradeWindow(): void {
-	const frame = window("Trade", 0.5);
+	const frame = window("Trade");
 	const form = offerForm(frame);
 	let view: Frame | undefined;
 	offerRemote.OnClientEvent.Connect((offer) => {
 		view?.Destroy();
 		view = offer && offerView(frame, offer);
 		form.Visible = offer === undefined;
+		if (offer !== undefined) openWindow(frame);
 	});
 }

@@ -1,13 +1,6 @@
-import { Players } from "@rbxts/services";
-
-const MARGIN = 8;
-const screen = new Instance("ScreenGui");
-screen.ResetOnSpawn = false;
-screen.Parent = Players.LocalPlayer.WaitForChild("PlayerGui");
-
 let lastOrder = 0;
 
-function stackChildren(frame: GuiObject): void {
+export function stackChildren(frame: GuiObject): void {
 	const layout = new Instance("UIListLayout");
 	layout.SortOrder = Enum.SortOrder.LayoutOrder;
 	layout.Padding = new UDim(0, 4);
@@ -28,38 +21,6 @@ function setText(row: TextLabel | TextButton | TextBox, text: string): void {
 	row.TextSize = 18;
 	row.TextColor3 = new Color3(1, 1, 1);
 	row.TextWrapped = true;
-}
-
-/** Creates a scrolling window at the bottom of the screen. `x` is 0 for the left, 0.5 for the middle and 1 for the right. */
-export function window(title: string, x: number): ScrollingFrame {
-	const frame = new Instance("ScrollingFrame");
-	frame.AnchorPoint = new Vector2(x, 1);
-	frame.Position = UDim2.fromScale(x, 1);
-	frame.Size = UDim2.fromScale(0.32, 0.45);
-	frame.CanvasSize = new UDim2();
-	frame.AutomaticCanvasSize = Enum.AutomaticSize.Y;
-	frame.ScrollBarThickness = MARGIN / 2;
-	frame.BackgroundColor3 = Color3.fromRGB(25, 28, 36);
-	frame.BackgroundTransparency = 0.15;
-	const padding = new Instance("UIPadding");
-	const margin = new UDim(0, MARGIN);
-	padding.PaddingLeft = padding.PaddingRight = padding.PaddingTop = padding.PaddingBottom = margin;
-	padding.Parent = frame;
-	stackChildren(frame);
-	label(frame, title).Font = Enum.Font.SourceSansBold;
-	frame.Parent = screen;
-	return frame;
-}
-
-/** Creates a line of text above the windows. */
-export function banner(): TextLabel {
-	const line = label(screen);
-	line.AnchorPoint = new Vector2(0, 1);
-	line.Position = UDim2.fromScale(0, 0.53);
-	line.TextXAlignment = Enum.TextXAlignment.Center;
-	line.TextSize = 24;
-	line.TextStrokeTransparency = 0;
-	return line;
 }
 
 export function group(parent: Instance): Frame {

@@ -1,7 +1,7 @@
 import type { Chaos } from "@rbxts/baton-kit";
-import { COIN_PACK, GUILD, PACK_COINS, START_COINS } from "../shared/settings";
+import { COIN_PACK, PACK_COINS, START_COINS } from "../shared/settings";
 import type { Inventory, Item, Offer } from "../shared/types";
-import { guilds, playerData, stalls } from "./data";
+import { playerData } from "./data";
 
 /** `npx baton-kit chaos` plays this through crashes and lost messages, and says how a rule can be broken. */
 const chaos: Chaos = {
@@ -15,23 +15,17 @@ const chaos: Chaos = {
 			if (offer !== undefined)
 				player.fire("Command", offer.buyerName === player.name ? "accept" : "cancel", offer.id);
 		},
-		donate: (player) => player.fire("Command", "donate", GUILD, player.number(1, 60)),
-		give: (player) => player.fire("Command", "give", player.friend()),
-		sell: (player) => player.fire("Command", "sell", player.number(0, 60)),
-		buy: (player) => player.fire("Command", "buy", player.friend(), 60),
 	},
 	products: [COIN_PACK],
 	rules: {
 		"no coin is made or lost": (calm) => {
 			let coins = 0;
 			for (const { data } of calm.all(playerData)) coins += data.coins;
-			for (const { data } of calm.all(guilds)) coins += data.bank;
 			return calm.same("coins", coins, START_COINS * calm.userIds.size() + PACK_COINS * calm.purchases.size());
 		},
 		"each item is in one place": (calm) => {
 			const items = new Array<Item>();
 			for (const { data } of calm.all(playerData)) for (const item of data.items) items.push(item);
-			for (const { data } of calm.all(stalls)) if (data.item !== undefined) items.push(data.item);
 			const ids = new Set(items.map(({ id }) => id));
 			const made = calm.userIds.size();
 			return calm.same("items", items.size(), made) ?? calm.same("different items", ids.size(), made);

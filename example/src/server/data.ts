@@ -1,10 +1,8 @@
-import { DataDriver, editing, toStored } from "@rbxts/baton";
+import { DataDriver, toStored } from "@rbxts/baton";
 import { HttpService } from "@rbxts/services";
 import { START_COINS } from "../shared/settings";
 import type { Inventory, Item } from "../shared/types";
 import { platform, STUDIO_JOB_ID } from "./panel/faults";
-
-export const NOT_LOADED = "Your data is not loaded";
 
 /** Creates an item in the color of its first owner. */
 export function newItem(kind: string, owner: Player): Item {
@@ -34,23 +32,3 @@ export const playerData = new DataDriver<PlayerData>({
 	platform,
 	jobId: STUDIO_JOB_ID,
 });
-
-/** Messages reach any player: on this server, on another one, or offline. */
-export const gift = playerData.message(
-	"gift",
-	editing((data, item: Item) => data.items.push(item)),
-);
-export const payment = playerData.message(
-	"payment",
-	editing((data, coins: number) => (data.coins += coins)),
-);
-
-/** What a player sells, also while the player is offline. */
-export interface Stall {
-	readonly price: number;
-	readonly item?: Item;
-}
-
-/** Without session locks: every server may change a guild or a stall. */
-export const guilds = new DataDriver({ name: "Guilds", defaults: { bank: 0 }, strict: true, platform });
-export const stalls = new DataDriver<Stall>({ name: "Stalls", defaults: { price: 0 }, strict: true, platform });

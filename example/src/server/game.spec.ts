@@ -45,9 +45,9 @@ export = () => {
 		const [, [shown]] = ann.receive("Baton_PlayerData") as [number, [Partial<PlayerData>]];
 		expect(shown.items![0].kind).to.equal("sword");
 		expect(shown.lastPlayed).to.equal(undefined);
-		expectAnswer(send(ann, "donate", "Foxes", 10), "You gave 10 coins");
+		expectAnswer(send(ann, "shop", "shield"), "You bought a shield");
 		const coins = ann.player.FindFirstChild("leaderstats")!.FindFirstChild("Coins") as NumberValue;
-		expect(coins.Value).to.equal(START - 10);
+		expect(coins.Value).to.equal(START - 20);
 	});
 
 	it("shows everybody what a player holds, and gives an item of the first version a color", () => {
@@ -82,18 +82,6 @@ export = () => {
 		expect(storedOf(2).items.size()).to.equal(2);
 	});
 
-	it("fills a guild's bank from two servers at once", () => {
-		const [ann, cid] = [first.join(1, "Ann"), second.join(3, "Cid")];
-		cloud.wait(5);
-		ann.fire("Command", "donate", "Foxes", 30);
-		cid.fire("Command", "donate", "Foxes", 30);
-		expectAnswer(ann.receive("Command")[0] as string, "You gave 30");
-		expectAnswer(cid.receive("Command")[0] as string, "You gave 30");
-		expectAnswer(send(cid, "donate", "Foxes", 1000), "You cannot pay");
-		expectAnswer(send(cid, "donate", "Foxes", 0.5), "valid amount");
-		expect((cloud.store("Guilds").get("Guild_Foxes") as { Data: { bank: number } }).Data.bank).to.equal(60);
-	});
-
 	it("grants a purchase once, on whatever server Roblox asks", () => {
 		const ann = first.join(1, "Ann");
 		cloud.wait(5);
@@ -105,31 +93,6 @@ export = () => {
 		expect(storedOf(1).coins).to.equal(START + PACK_COINS);
 	});
 
-	it("brings gifts and payments to players who are offline", () => {
-		const [bob, cid, dan] = [first.join(2, "Bob"), second.join(3, "Cid"), second.join(4, "Dan")];
-		cloud.wait(5);
-		dan.leave();
-		cloud.wait(3);
-		for (const nobody of ["x", 1e300, -1e300, 0 / 0]) expectAnswer(send(bob, "give", nobody), "valid user ID");
-		expectAnswer(send(bob, "give", 4), "You gave your item away");
-		expectAnswer(send(cid, "sell", -1), "valid price");
-		expectAnswer(send(cid, "sell", 10), "for sale");
-		expectAnswer(send(cid, "sell", 10), "no item");
-		cid.leave();
-		cloud.wait(3);
-		expectAnswer(send(bob, "buy", 3, 9), "You cannot pay");
-		expectAnswer(send(bob, "buy", 3, 10), "You bought it");
-		expectAnswer(send(bob, "buy", 3, 10), "it is gone");
-		dan.join();
-		cid.join();
-		cloud.wait(5);
-		first.close();
-		second.close();
-		expect(storedOf(2).coins).to.equal(START - 10);
-		expect(storedOf(3).coins).to.equal(START + 10);
-		expect(storedOf(4).items.size()).to.equal(2);
-	});
-
 	it("rejects invalid arguments in every command", () => {
 		const ann = first.join(1, "Ann");
 		first.join(2, "Bob");
@@ -138,12 +101,6 @@ export = () => {
 			["shop", "shield"],
 			["offer", 2, 10, sword],
 			["accept", 1],
-			["donate", "Foxes", 10],
-			["give", 2],
-			["sell", 10],
-			["buy", 2, 10],
-			["test", "stall"],
-			["pay", 1, 10],
 		];
 		for (const command of valid) {
 			for (let index = 1; index < command.size(); index++) {
@@ -160,26 +117,25 @@ export = () => {
 		expect(cloud.store("PlayerData").keys().size()).to.equal(2);
 	});
 
-	it("opens the panel only to the owner and listed testers", () => {
-		// On the emulated cloud, CreatorId is 1.
-		const ofGroup = cloud.startServer({
-			classes: { DataModel: { CreatorType: Enum.CreatorType.Group } },
-			services: { GroupService: { GetGroupInfoAsync: () => ({ Owner: { Id: 5 } }) } },
-		});
-		second.require<{ TESTERS: Array<number> }>("ReplicatedStorage/Shared/settings").TESTERS.push(4);
-		const players = [second.join(3), ofGroup.join(1)];
-		const testers = [second.join(4), ofGroup.join(5)];
+	it("tells players in its own words that a trade has failed, and logs the error", () => {
+		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
 		cloud.wait(5);
-		for (const player of players) {
-			for (const test of ["hop", "stall", "crash", "interruptTrade"])
-				expectAnswer(send(player, "test", test), "for testers");
-			expectAnswer(send(player, "pay", 3, 50), "for testers");
-			expect(player.received("Panel").size()).to.equal(0);
-		}
-		for (const tester of testers) {
-			expectAnswer(send(tester, "pay", 2, 50), "applied");
-			expectAnswer(tester.receive("Panel")[0] as string, "Session lock");
-		}
+		send(ann, "offer", 2, 10, firstItemId(ann));
+		cloud.fail("DataStore", 25);
+		const answer = send(bob, "accept", offerId(bob));
+		expect(answer).to.equal("That did not work. Please try again.");
+		expect(ann.receive("Command")[0]).to.equal(answer);
+		expect(first.output.some((line) => line.find("aborted")[0] !== undefined)).to.equal(true);
+	});
+
+	it("lets no command reach a user who is not on the server", () => {
+		const ann = first.join(1, "Ann");
+		const sword = firstItemId(ann);
+		for (const userId of [0, -5, 1, 2, 2 ** 52])
+			expectAnswer(send(ann, "offer", userId, 0, sword), "no such player");
+		first.close();
+		expect(storedOf(1).items.size()).to.equal(1);
+		expect(cloud.store("PlayerData").keys().join()).to.equal("Player_1");
 	});
 
 	it("loses no coin and no item when a server crashes in the middle of a trade", () => {

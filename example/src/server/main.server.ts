@@ -2,10 +2,7 @@ import { leaderstats, replicate } from "@rbxts/baton";
 import { MarketplaceService } from "@rbxts/services";
 import { commandRemote } from "../shared/remotes";
 import { newItem, playerData } from "./data";
-import { give } from "./gifts";
-import { donate } from "./guild";
-import { buy, sell } from "./market";
-import { pay, runTest, startPanel } from "./panel";
+import { runTest, startPanel } from "./panel";
 import { processReceipt } from "./purchases";
 import { buyFromShop, earn } from "./shop";
 import { acceptOffer, cancelOffer, offerItem } from "./trading";
@@ -14,7 +11,6 @@ import { acceptOffer, cancelOffer, offerItem } from "./trading";
 playerData.observe((player, profile) => {
 	const sword = newItem("sword", player);
 	profile.edit((data) => {
-		// Added to the list: somebody may have sent a gift before the player was ever here.
 		if (data.isNew) data.items.push(sword);
 		data.isNew = false;
 	});
@@ -37,12 +33,7 @@ const commands: Record<string, (player: Player, first: unknown, second: unknown,
 	offer: offerItem,
 	accept: acceptOffer,
 	cancel: cancelOffer,
-	donate,
-	give,
-	sell,
-	buy,
 	test: runTest,
-	pay,
 };
 commandRemote.OnServerEvent.Connect((player, name, first, second, third) => {
 	const message = typeIs(name, "string") ? commands[name]?.(player, first, second, third) : undefined;

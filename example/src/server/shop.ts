@@ -1,6 +1,7 @@
 import { Players } from "@rbxts/services";
 import { EARN_SECONDS, SHOP } from "../shared/settings";
-import { newItem, NOT_LOADED, playerData } from "./data";
+import { newItem, playerData } from "./data";
+import { explain, NOT_LOADED } from "./failures";
 
 const earnedAt = new Map<Player, number>();
 Players.PlayerRemoving.Connect((player) => earnedAt.delete(player));
@@ -11,7 +12,7 @@ export function earn(player: Player): string {
 	if (os.clock() - (earnedAt.get(player) ?? -math.huge) < EARN_SECONDS) return "You are clicking too fast";
 	earnedAt.set(player, os.clock());
 	const result = profile.increment("coins", 1);
-	return result.success ? "You earned a coin" : result.error.message;
+	return result.success ? "You earned a coin" : explain(result.error);
 }
 
 /** Does not yield, so a second click cannot run between the check and the payment. */
@@ -26,5 +27,5 @@ export function buyFromShop(player: Player, kind: unknown): string {
 		data.coins -= listing.price;
 		data.items.push(item);
 	});
-	return result.success ? `You bought a ${item.kind}` : result.error.message;
+	return result.success ? `You bought a ${item.kind}` : explain(result.error);
 }

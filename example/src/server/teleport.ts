@@ -1,5 +1,6 @@
 import { TeleportService } from "@rbxts/services";
-import { NOT_LOADED, playerData } from "./data";
+import { playerData } from "./data";
+import { NOT_LOADED } from "./failures";
 
 /** A teleport that neither completes nor reports an error counts as failed after this long. */
 const TIMEOUT_SECONDS = 60;

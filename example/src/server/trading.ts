@@ -1,9 +1,10 @@
-import { editing, Profile, Result, trade, TransactionOutcome } from "@rbxts/baton";
 import { Players } from "@rbxts/services";
 import { commandRemote, offerRemote } from "../shared/remotes";
 import type { Offer } from "../shared/types";
 import { isPrice, isUserId } from "./checks";
-import { PlayerData, playerData } from "./data";
+import { playerData } from "./data";
+import { exchange } from "./exchange";
+import { explain } from "./failures";
 
 interface OpenOffer extends Offer {
 	readonly seller: Player;
@@ -65,28 +66,7 @@ function completeOffer({ seller, buyer, item, price }: OpenOffer): string {
 	const [from, to] = [playerData.profileOf(seller), playerData.profileOf(buyer)];
 	if (from === undefined || to === undefined) return "No trade: a player's data is not loaded";
 	const result = exchange(from, to, item.id, price);
-	if (!result.success) return result.error.message;
+	if (!result.success) return explain(result.error);
 	if (result.value === "cancelled") return "No trade: the buyer cannot pay, or the item is gone";
 	return `${buyer.Name} bought the ${item.kind} for ${price} coins`;
-}
-
-/** Exchanges an item for coins. Both profiles change or neither does, even if the server crashes. Yields. */
-export function exchange(
-	from: Profile<PlayerData>,
-	to: Profile<PlayerData>,
-	itemId: string,
-	price: number,
-): Result<TransactionOutcome> {
-	return trade(
-		from,
-		to,
-		editing((seller, buyer) => {
-			// The data can have changed since the offer, so the checks belong inside the trade.
-			const index = seller.items.findIndex(({ id }) => id === itemId);
-			if (index < 0 || buyer.coins < price) return false;
-			buyer.items.push(seller.items.remove(index)!);
-			buyer.coins -= price;
-			seller.coins += price;
-		}),
-	);
 }

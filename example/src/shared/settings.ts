@@ -12,6 +12,5 @@ export const SHOP: ReadonlyArray<{ readonly kind: string; readonly price: number
 	{ kind: "shield", price: 20 },
 	{ kind: "bow", price: 50 },
 ];
-/** The most coins that one trade, sale or donation can move. */
+/** The most coins that one trade can move. */
 export const MAX_PRICE = 1_000_000;
-export const GUILD = "Foxes";

@@ -116,6 +116,8 @@ export = () => {
 				}
 				for (const id of [1, {}, "x".rep(5000)]) expect(buy(1, id, 30)).to.equal("invalid");
 				for (const sellerId of ["1", 0.5, 0 / 0]) expect(buy(sellerId, "sword1", 30)).to.equal("invalid");
+				for (const sellerId of [0, 99, 1e300]) expect(buy(sellerId, "sword1", 30)).to.equal("refused");
+				expect(crowd.cloud.store("Stalls").keys().size()).to.equal(0);
 				expect(list("sword2", 30)).to.equal("cancelled");
 				expect(list("sword1", 30)).to.equal("committed");
 				crowd.clients[0].leave();

@@ -24,49 +24,6 @@ const COMMANDS: Readonly<Record<string, Scene>> = {
 		look: belongings,
 		wanted: [20, 1, 0, 0, 0],
 	},
-	give: {
-		ann: ARMED,
-		click: ({ ann, bob }) => ann.fire("Command", "give", bob.userId),
-		mayWait: true,
-		look: belongings,
-		wanted: [0, 0, 0, 1, 0],
-	},
-	donate: {
-		ann: { coins: 100 },
-		click: ({ ann }) => ann.fire("Command", "donate", "Foxes", 60),
-		mayWait: true,
-		look: ({ ann, banked }) => [ann.coins, banked],
-		wanted: [40, 60],
-	},
-	sell: {
-		ann: ARMED,
-		click: ({ ann }) => ann.fire("Command", "sell", 30),
-		mayWait: true,
-		look: belongings,
-		wanted: [0, 0, 0, 0, 1],
-	},
-	buy: {
-		ann: { coins: 100 },
-		prepare: ({ server, bob, names }) => {
-			server.run(() => names.seller.update((data) => ({ ...data, ...ARMED })));
-			bob.fire("Command", "sell", 30);
-			// Until the stall's record shows the item as its data.
-			server.cloud.wait(40);
-		},
-		click: ({ ann, bob }) => ann.fire("Command", "buy", bob.userId, 30),
-		mayWait: true,
-		look: belongings,
-		wanted: [70, 1, 30, 0, -1],
-	},
-	pay: {
-		prepare: ({ server, ann }) =>
-			server
-				.require<{ TESTERS: Array<number> }>("ServerScriptService/Game/example/shared/settings")
-				.TESTERS.push(ann.userId),
-		click: ({ ann }) => ann.fire("Command", "pay", ann.userId, 10),
-		look: ({ ann, clicks }) => [ann.coins - 10 * clicks],
-		wanted: [0],
-	},
 	"a coin pack": coinPack,
 	"the first sword": {
 		ann: ARMED,

@@ -9,6 +9,7 @@ end)
 local Cloud = import("kitLibrary")(scheduler, 1, 2, print).api().Cloud
 
 local HOP, STALL, CRASH, INTERRUPT = "Hop to", "Stall saves", "Simulate a crash", "Interrupt a trade"
+local HANDOFF = "Hand off"
 local scenes: { { title: string, play: () -> () } } = {}
 
 local function scene(title: string, play: () -> ())
@@ -51,17 +52,46 @@ scene("the shop and the product", function()
 	ann.press("Buy 100 coins")
 	ann.client:buy(prompted)
 	ann.expect("Your coins: 101")
-	ann.press("Give 10 coins")
-	ann.expect("You gave 10 coins")
-	ann.press("List my first")
-	ann.expect("for sale")
 	local bob = join(server.cloud:startServer(), 2, "Bob")
-	bob.find("^User ID$").Text = "1"
-	bob.press("Buy that user's")
-	bob.expect("You bought it", 30)
-	bob.press("Give that user")
-	ann.expect("Your coins: 101\nYour items: bow, bow, sword$", 30)
 	assert(ann.find("Test panel") and not bob.find("Test panel"), "only the owner has the panel")
+end)
+
+scene("the windows collapse, and leave a phone's controls free", function()
+	local ann, server, cloud = begin()
+	local bob = join(server, 2, "Bob")
+	bob.press("Shop$")
+	assert(not bob.sees("Your coins") and not bob.sees("Price in coins"), "all windows are collapsed")
+	bob.press("Trade$")
+	assert(bob.sees("Price in coins") and not bob.sees("Your coins"), "one window is open")
+	bob.press("Trade$")
+	ann.find("Price in coins").Text = "1"
+	ann.press("Offer to Bob")
+	cloud:wait(1)
+	assert(bob.sees("^Accept"), "an offer opens the trade window")
+
+	-- A small phone, a large one and a tablet, in landscape.
+	for width, jumpButton in { [568] = 95, [932] = 95, [1024] = 170 } do
+		for _, element in ann.client.player.PlayerGui:FindFirstChildOfClass("ScreenGui"):GetChildren() do
+			local size: number = element.Size.X.Scale * width + element.Size.X.Offset
+			local left: number = element.Position.X.Scale * width + element.Position.X.Offset
+			assert(left >= 0.4 * width - 1, `a {element.ClassName} covers the thumbstick`)
+			assert(left + size <= width - jumpButton, `a {element.ClassName} covers the jump button`)
+		end
+	end
+end)
+
+scene("a handoff", function()
+	local ann, first, cloud = begin()
+	local bob = join(first, 2, "Bob")
+	ann.press(HANDOFF)
+	local topic = ann.expect("Handoff: loaded in .*101 before, 101 after.*Request: sent to (%S+) .*Reply: received", 20)
+	assert(topic == `CKHandoff_{first.game.JobId}`, "the request goes to the holder")
+	expectPlaying(ann)
+	expectPlaying(bob)
+	cloud:fail("Teleport", 5)
+	ann.press(HANDOFF)
+	ann.expect("running\n.*Handoff failed, so you stay")
+	expectPlaying(ann)
 end)
 
 scene("the trade window", function()
@@ -168,21 +198,21 @@ end)
 scene("Studio", function()
 	local player = join(Cloud.new():startServer({ isStudio = true }), -1, "Player1")
 	player.expect("Session lock: held by this server")
-	for _, button in { HOP, CRASH, INTERRUPT } do
+	for _, button in { HOP, HANDOFF, CRASH, INTERRUPT } do
 		player.press(button)
 		player.expect("Studio cannot teleport")
 		expectPlaying(player)
 	end
 	player.press(STALL)
 	player.expect("DataStore: failing.*Unprotected changes: [1-9]", 24)
-	player.expect("Coins: 104 in play, 104 stored", 40)
+	player.expect("Coins: 105 in play, 105 stored", 40)
 
 	local cloud = Cloud.new()
 	cloud:addFault({ service = "DataStore", effect = "failBefore", message = "You must publish this place to the web to access DataStore." })
 	join(cloud:startServer({ isStudio = true }), -1, "Player1").expect("Session lock: in memory")
 end)
 
-for button, pause in { [HOP] = 0, [STALL] = 1, [CRASH] = 7.5, [INTERRUPT] = 1 } do
+for button, pause in { [HOP] = 0, [HANDOFF] = 0, [STALL] = 1, [CRASH] = 7.5, [INTERRUPT] = 1 } do
 	scene(`a buyer accepts during {button}`, function()
 		local ann, server, cloud = begin()
 		local bob = join(server, 2, "Bob")
@@ -211,6 +241,22 @@ for row, first in BUTTONS do
 					ann.press(button)
 					cloud:wait(pause)
 				end
+				cloud:wait(50)
+				expectPlaying(ann)
+				assert(not ann.find("NOT ATOMIC"), "the trade is atomic")
+			end)
+		end
+	end
+end
+
+for _, other in { HOP, HANDOFF, STALL, CRASH, INTERRUPT } do
+	for _, order in { { HANDOFF, other }, { other, HANDOFF } } do
+		for _, pause in PAUSES do
+			scene(`{order[1]} and {order[2]}, {pause} s apart`, function()
+				local ann, _, cloud = begin()
+				ann.press(order[1])
+				cloud:wait(pause)
+				ann.press(order[2])
 				cloud:wait(50)
 				expectPlaying(ann)
 				assert(not ann.find("NOT ATOMIC"), "the trade is atomic")

@@ -37,8 +37,12 @@ world:run(function()
 	local model = servers.boot(2, first, printer("first"))
 	servers.boot(2, second, printer("second"))
 	local ann = first:join(1, "Ann")
+	local bob = second:join(2, "Bob")
+	world:wait(3)
+	second:leave(bob)
 	world:wait(30)
 	expectPrinted("first: Ann has 0 coins")
+	local earned: number = world:store("PlayerData"):get("Player_2").Data.coins
 	local give = model.find("ReplicatedStorage", "Give")
 	local function send(...)
 		local before, args = #give.Sent, table.pack(...)
@@ -51,6 +55,23 @@ world:run(function()
 		return give.Sent[#give.Sent][1]
 	end
 	assert(send(2, 10) == "You gave 10 coins.", "the gift")
+	assert(send(2, 1) == "Wait a moment before your next gift.", "the cooldown")
+	for _, invalid in { 1, 0.5, 0 / 0, math.huge, 1e300, -1e300, "2" } :: { any } do
+		assert(send(invalid, 1) == "Enter another user's ID and an amount.", `a gift to {invalid}`)
+	end
+	for _, invalid in { 0, -1, 0.5, 0 / 0, 1e300, "1" } :: { any } do
+		assert(send(2, invalid) == "Enter another user's ID and an amount.", `a gift of {invalid} coins`)
+	end
+	for _, stranger in { 0, 99 } do
+		world:wait(5)
+		assert(send(stranger, 1) == "That user has never played this game.", `a gift to user {stranger}`)
+	end
+	assert(#world:store("PlayerData"):keys() == 2, "a gift has created a key")
+	world:wait(5)
+	local outage = world.faults:add({ service = "DataStore", effect = "failBefore" })
+	assert(send(2, 1) == "That did not work. Please try again.", "a gift during an outage")
+	outage:remove()
+	world:wait(30)
 	assert(send(2, 5000) == "You do not have so many coins.", "a gift of too many coins")
 	assert(model.find("ReplicatedStorage", "BatonClient"), "the client module is not where clients see it")
 	local client = startClient(2, first, model, ann, "ServerScriptService")
@@ -83,7 +104,7 @@ world:run(function()
 	assert(other:get() ~= nil and colors:of(cid):get() == nil, "the replica of a player who has left")
 	second:join(2, "Bob")
 	world:wait(10)
-	expectPrinted("second: Bob has 10 coins")
+	expectPrinted(`second: Bob has {earned + 10} coins`)
 	first:shutdown()
 	second:shutdown()
 end)

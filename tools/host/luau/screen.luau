@@ -9,6 +9,8 @@ export type Screen = {
 	-- The kit's Client.
 	client: any,
 	-- Returns the first visible element whose text or placeholder matches a pattern, if any.
+	sees: (pattern: string) -> any,
+	-- The same, but first opens the window that has it.
 	find: (pattern: string) -> any,
 	-- Waits for such an element, and returns the pattern's captures.
 	expect: (pattern: string, seconds: number?) -> ...string,
@@ -58,13 +60,45 @@ return function(client: any): Screen
 		return visibleElements(player.PlayerGui, {})
 	end
 
-	function screen.find(pattern: string): any
+	local function click(button: any)
+		client.server:run(function()
+			tree.fire(states[button], "Activated")
+		end)
+	end
+
+	function screen.sees(pattern: string): any
 		for _, element in elements() do
 			if string.find(textOf(element), pattern) then
 				return element
 			end
 		end
 		return nil
+	end
+
+	-- Returns the tab of the window that holds a matching element.
+	local function tabFor(pattern: string): any
+		local tabs: { any }, windows: { any } = {}, {}
+		for _, child in player.PlayerGui:FindFirstChildOfClass("ScreenGui"):GetChildren() do
+			table.insert(if child:IsA("TextButton") then tabs elseif child:IsA("ScrollingFrame") then windows else {}, child)
+		end
+		for index, window in windows do
+			for _, element in visibleElements(window, {}) do
+				if string.find(textOf(element), pattern) then
+					return tabs[index]
+				end
+			end
+		end
+		return nil
+	end
+
+	function screen.find(pattern: string): any
+		local found = screen.sees(pattern)
+		local tab = found == nil and client:isPlaying() and tabFor(pattern)
+		if not tab then
+			return found
+		end
+		click(tab)
+		return screen.sees(pattern)
 	end
 
 	local function waitFor(pattern: string, seconds: number?): any
@@ -92,9 +126,7 @@ return function(client: any): Screen
 	function screen.press(pattern: string)
 		local button = waitFor(`^{pattern}`)
 		assert(button:IsA("TextButton"), `"{button.Text}" is not a button`)
-		client.server:run(function()
-			tree.fire(states[button], "Activated")
-		end)
+		click(button)
 	end
 	return screen
 end

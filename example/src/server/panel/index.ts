@@ -1,16 +1,16 @@
 import { Players, RunService } from "@rbxts/services";
-import { isPrice, isUserId } from "../checks";
-import { NOT_LOADED, payment, playerData } from "../data";
+import { playerData } from "../data";
+import { NOT_LOADED } from "../failures";
 import { isTester } from "./access";
 import { CRASHED } from "./crash";
 import { faults } from "./faults";
 import { reportJoin } from "./report";
 import { sendStatus, showResult } from "./status";
-import { crash, hop, interruptTrade, stall, Test } from "./tests";
+import { crash, handoff, hop, interruptTrade, stall, Test } from "./tests";
 
-const TESTERS_ONLY = "That is for testers";
 const TESTS = new Map<unknown, Test>([
 	["hop", hop],
+	["handoff", handoff],
 	["stall", stall],
 	["crash", crash],
 	["interruptTrade", interruptTrade],
@@ -31,7 +31,7 @@ export function startPanel(): void {
 
 /** Runs a test of the panel. The result appears in the panel, so only a rejection returns a message. */
 export function runTest(player: Player, name: unknown): string {
-	if (!isTester(player)) return TESTERS_ONLY;
+	if (!isTester(player)) return "That is for testers";
 	const test = TESTS.get(name);
 	if (test === undefined) return "There is no such test";
 	if (RunService.IsStudio() && test !== stall) return "Studio cannot teleport. Run this test in the published game.";
@@ -47,12 +47,4 @@ export function runTest(player: Player, name: unknown): string {
 		if (isExclusive) isBusy = false;
 	}
 	return "";
-}
-
-/** A support command that pays any user, online or not. */
-export function pay(player: Player, userId: unknown, coins: unknown): string {
-	if (!isTester(player)) return TESTERS_ONLY;
-	if (!isUserId(userId) || !isPrice(coins)) return "Enter a valid user ID and amount";
-	const sent = payment.send(userId, coins, { waitSeconds: 5 });
-	return sent.success ? `${coins} coins for user ${userId}: ${sent.value}` : sent.error.message;
 }

@@ -1,6 +1,7 @@
 import type { Profile, Result } from "@rbxts/baton";
 import type { Inventory } from "../../shared/types";
 import { PlayerData, playerData } from "../data";
+import { explain } from "../failures";
 
 /** What the partner charges for its item. */
 export const PARTNER_PRICE = 10;
@@ -13,7 +14,7 @@ export function loadPartner(player: Player): Result<Profile<PlayerData>> {
 /** Describes how an interrupted trade was recovered. The partner had the item and no coins before it. Yields. */
 export function tradeOutcome(player: Player, own: Inventory, itemId: string): string {
 	const partner = loadPartner(player);
-	if (!partner.success) return partner.error.message;
+	if (!partner.success) return explain(partner.error);
 	const { data } = partner.value;
 	partner.value.release();
 	const [isOwn, isPartners] = [own, data].map(({ items }) => items.some(({ id }) => id === itemId));

@@ -1,10 +1,12 @@
 import type { Profile } from "@rbxts/baton";
 import { Players } from "@rbxts/services";
 import { newItem, PlayerData, playerData } from "../data";
-import { releaseAndTeleport } from "../teleport";
-import { exchange } from "../trading";
+import { exchange } from "../exchange";
+import { explain } from "../failures";
+import { releaseAndTeleport, teleport } from "../teleport";
 import { CRASHED, crashServer } from "./crash";
 import { faults } from "./faults";
+import { onReceived } from "./messages";
 import { loadPartner, PARTNER_PRICE } from "./partner";
 import { snapshotOf } from "./report";
 import { showResult } from "./status";
@@ -13,6 +15,8 @@ import { showResult } from "./status";
 export type Test = (player: Player, profile: Profile<PlayerData>) => string;
 
 const STALL_SECONDS = 25;
+/** Roblox gives an empty server 30 s to close, and Baton needs some of them. */
+const REQUEST_SECONDS = 20;
 const COUNTDOWN_SECONDS = 8;
 /** A trade makes six DataStore writes. The crash follows any but the last. */
 const LAST_CRASH_WRITE = 5;
@@ -25,10 +29,27 @@ export const hop: Test = (player, profile) => {
 	return failure === undefined ? "Hop: done" : `Hop failed, so you stay: ${failure}`;
 };
 
+/** A player who is joining, or whose teleport has failed, needs a write to take the lock. */
+const canStall = (): boolean => Players.GetPlayers().every((each) => playerData.profileOf(each) !== undefined);
+const CANNOT_STALL = "Wait until every player's data is loaded";
+
+/** A server normally releases the lock before the player arrives. The stall keeps it here until it is requested. */
+export const handoff: Test = (player, profile) => {
+	if (!canStall()) return CANNOT_STALL;
+	profile.increment("coins", 1);
+	showResult(player, "Handoff: teleporting without releasing the lock...");
+	faults.isStalled = faults.delaysShutdown = true;
+	const stopListening = onReceived("request", profile.key, () => (faults.isStalled = false));
+	const failure = teleport([player], [snapshotOf(player, "Handoff", profile.data)]);
+	const deadline = os.clock() + REQUEST_SECONDS;
+	while (failure === undefined && faults.isStalled && os.clock() < deadline) task.wait(0.1);
+	stopListening();
+	faults.isStalled = faults.delaysShutdown = false;
+	return failure === undefined ? "Handoff: done" : `Handoff failed, so you stay: ${failure}`;
+};
+
 export const stall: Test = (player, profile) => {
-	// A player who is joining, or whose teleport has failed, needs a write to take the lock.
-	if (Players.GetPlayers().some((each) => playerData.profileOf(each) === undefined))
-		return "Wait until every player's data is loaded";
+	if (!canStall()) return CANNOT_STALL;
 	const startedAt = os.clock();
 	faults.isStalled = true;
 	profile.increment("coins", 1);
@@ -40,7 +61,7 @@ export const stall: Test = (player, profile) => {
 	if (!profile.save().success) return "Stall: ended, but your profile was closed or could not be saved";
 	const waited = os.clock() - startedAt;
 	const stored = playerData.peek(player.UserId);
-	if (!stored.success) return stored.error.message;
+	if (!stored.success) return explain(stored.error);
 	return [
 		"Stall: saved after %.1f s".format(waited),
 		`Coins: ${coins} in play, ${stored.value?.coins} stored`,
@@ -63,7 +84,7 @@ export const crash: Test = (player, profile) => {
 export const interruptTrade: Test = (player, profile) => {
 	showResult(player, `Buying a gem for ${PARTNER_PRICE} coins...`);
 	const loaded = loadPartner(player);
-	if (!loaded.success) return loaded.error.message;
+	if (!loaded.success) return explain(loaded.error);
 	const partner = loaded.value;
 	const gem = newItem("gem", player);
 	partner.update((data) => ({ ...data, coins: 0, items: [gem] }));
@@ -76,7 +97,7 @@ export const interruptTrade: Test = (player, profile) => {
 		const traded = exchange(partner, profile, gem.id, PARTNER_PRICE);
 		faults.onWrite = undefined;
 		if (traded.success && traded.value === "committed") crashServer(before);
-		result = traded.success ? `You need ${PARTNER_PRICE} coins` : traded.error.message;
+		result = traded.success ? `You need ${PARTNER_PRICE} coins` : explain(traded.error);
 	}
 	if (faults.isCrashed) return CRASHED;
 	partner.release();
