@@ -1,3 +1,4 @@
+import { addColonHints } from "../cloud/colonHints";
 import { ClientReplica } from "./clientReplica";
 // eslint-disable-next-line @typescript-eslint/consistent-type-imports -- the public classes name each other
 import type { GameServer } from "./gameServer";
@@ -76,7 +77,8 @@ export class Client {
 	 * ```
 	 */
 	public join(server = this.server): void {
-		if (this.isPlaying()) error(`${this.name} is still on ${this.server.server.name}`, 2);
+		if (this.isPlaying())
+			error(`${this.name} is still on ${this.server.server.name}. Call leave before join, or use hop.`, 3);
 		server.cloud.act(() => this.arrive(server));
 	}
 
@@ -132,7 +134,11 @@ export class Client {
 		let events = booted.received(remote, this.player);
 		while (events.size() <= taken) {
 			if (cloud.now() >= last) {
-				error(`${this.name} has received nothing from ${remote} within ${seconds} s${cloud.hint()}`, 2);
+				const advice = "Check that the server fires it for this player, or pass more seconds.";
+				error(
+					`${this.name} has received nothing from ${remote} within ${seconds} s. ${advice}${cloud.hint()}`,
+					3,
+				);
 			}
 			cloud.wait(0.1);
 			events = booted.received(remote, this.player);
@@ -168,8 +174,10 @@ export class Client {
 	): T {
 		const owner = typeIs(ownerOrSeconds, "table") ? ownerOrSeconds : this;
 		if (typeIs(ownerOrSeconds, "number")) seconds = ownerOrSeconds;
-		if (owner.server !== this.server) error(`${owner.name} is not on the server of ${this.name}`, 2);
-		if (!typeIs(name, "string")) error('replica needs the name of the driver, such as "PlayerData"', 2);
+		if (owner.server !== this.server)
+			error(`${owner.name} is not on the server of ${this.name}. Join both to the same server.`, 3);
+		if (!typeIs(name, "string"))
+			error(`replica got a ${typeOf(name)}. Pass the name of the driver, such as "PlayerData".`, 3);
 		const { cloud, server, booted, game: dataModel } = this.server;
 		const last = cloud.now() + seconds;
 		const storage = dataModel.GetService("ReplicatedStorage");
@@ -184,9 +192,9 @@ export class Client {
 			if (data !== undefined) return data as T;
 			if (cloud.now() >= last) {
 				const reason = isOffered
-					? "the profile is not loaded, or pick fails"
-					: "the game has not called replicate with a driver or an option of that name";
-				error(`${this.name} has no replica "${name}" after ${seconds} s: ${reason}${cloud.hint()}`, 2);
+					? "the profile is not loaded, or the function passed to replicate throws. Check the server's output."
+					: "the game has not called replicate for that name. Pass the driver's name, or replicate's option name.";
+				error(`${this.name} has no replica "${name}" after ${seconds} s: ${reason}${cloud.hint()}`, 3);
 			}
 			cloud.wait(0.1);
 		}
@@ -207,8 +215,11 @@ export class Client {
 	}
 
 	private enter(server: GameServer, joinData?: object): Player {
-		if (!server.isRunning()) error(`the server ${server.server.name} is gone`, 3);
+		if (!server.isRunning())
+			error(`The server ${server.server.name} is gone: it has crashed or closed. Join one that is running.`, 0);
 		if (!server.clients.includes(this)) server.clients.push(this);
 		return server.booted.join(this.userId, this.name, joinData);
 	}
 }
+
+addColonHints(Client, "client");

@@ -38,7 +38,8 @@ export class ClientReplica {
 			this.handler!(sequence, patch, from);
 		}
 		if (this.receiver instanceof Gallery) return this.receiver.of(owner).get();
-		if (owner !== this.player) error(`${this.remote} goes to its owner only: replicate lacks to = "everybody"`, 3);
+		if (owner !== this.player)
+			error(`${this.remote} is sent to its owner only. Give replicate the option to = "everybody".`, 4);
 		return this.receiver.get();
 	}
 }

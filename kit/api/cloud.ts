@@ -1,12 +1,13 @@
+import { addColonHints } from "../cloud/colonHints";
 import { Fault, FaultHandle } from "../cloud/faults";
 import { WebHandler } from "../cloud/http/web";
-import { ServiceName } from "../cloud/latency";
+import { SERVICE_NAMES, ServiceName } from "../cloud/latency";
 import { StoredKeys } from "../cloud/datastore/stored-keys";
 import { defaultSwitches } from "../cloud/switches";
 import { World, WorldOptions } from "../cloud/world";
 import { GameServer, GameServerOptions, SERVER_OPTIONS } from "./gameServer";
 import { FollowingClock, hostOfSpecs, KitHost } from "./host";
-import { warnOfUnknownOptions } from "./unknownOptions";
+import { warnOfColon, warnOfUnknownOptions, warnOfUnknownService } from "./unknownOptions";
 
 /** The options of a {@link Cloud}. An unknown option is ignored with a notice that does not fail the run. */
 export interface CloudOptions {
@@ -76,9 +77,9 @@ export class Cloud {
 	public constructor(options: CloudOptions = {}) {
 		const { seed, services = "live", switches } = options;
 		this.host = hostOfSpecs();
-		// In Luau, `new` stands between the spec and a constructor.
-		warnOfUnknownOptions("Cloud", options, CLOUD_OPTIONS, 4);
-		warnOfUnknownOptions("switches", switches, defaultSwitches, 4);
+		if (options === Cloud) warnOfColon();
+		else warnOfUnknownOptions("Cloud", options, CLOUD_OPTIONS);
+		warnOfUnknownOptions("switches", switches, defaultSwitches);
 		// Games' specs rely on handlers having run when `join` and `leave` return.
 		const world = new World({ seed, profile: services, switches: { deferredSignals: false, ...switches } });
 		this.world = world;
@@ -131,7 +132,11 @@ export class Cloud {
 	public waitUntil(condition: () => boolean, seconds = 60): void {
 		const last = this.now() + seconds;
 		while (!condition()) {
-			if (this.now() >= last) error(`it has not become true within ${seconds} s${this.hint()}`, 2);
+			if (this.now() >= last)
+				error(
+					`The condition of waitUntil is still false after ${seconds} s. Check it, or pass more seconds.${this.hint()}`,
+					3,
+				);
 			this.wait(0.1);
 		}
 	}
@@ -192,7 +197,8 @@ export class Cloud {
 	 */
 	public fail(service: ServiceName | "Teleport", seconds: number): void {
 		if (service === "Teleport") this.teleportsFailUntil = this.now() + seconds;
-		else this.addFault({ service, effect: "failBefore", until: this.now() + seconds });
+		else this.world.faults.add({ service, effect: "failBefore", until: this.now() + seconds });
+		warnOfUnknownService("fail", service, [...SERVICE_NAMES, "Teleport"]);
 	}
 
 	/**
@@ -217,6 +223,7 @@ export class Cloud {
 	 */
 	public addFault(fault: Fault): FaultHandle {
 		warnOfUnknownOptions("addFault", fault, FAULT_FIELDS);
+		warnOfUnknownService("addFault", fault.service);
 		return this.world.faults.add(fault);
 	}
 
@@ -281,3 +288,5 @@ export class Cloud {
 		return value;
 	}
 }
+
+addColonHints(Cloud, "cloud");

@@ -1,3 +1,4 @@
+import { addColonHints } from "../cloud/colonHints";
 import { ROSTER } from "../chaos/kept";
 import { ServiceName } from "../cloud/latency";
 import { Server } from "../cloud/server";
@@ -7,6 +8,7 @@ import type { Cloud } from "./cloud";
 import { ServerGlobals } from "./globals";
 import { BootedGame, Supplied } from "./host";
 import { travelFrom } from "./teleports";
+import { warnOfUnknownService } from "./unknownOptions";
 
 /** The options of `cloud.startServer`. */
 export interface GameServerOptions {
@@ -82,9 +84,14 @@ export class GameServer {
 	) {
 		const { name, project, place, placeId, isStudio, scripts = true, services = {}, classes, globals } = options;
 		for (const path of [project ?? "", place ?? ""]) {
-			if (!typeIs(path, "string")) error('project and place are paths, such as "lobby.project.json"', 0);
+			if (!typeIs(path, "string"))
+				error(
+					`startServer got a ${typeOf(path)} for project or place. Pass a path, such as "lobby.project.json".`,
+					0,
+				);
 		}
-		if (placeId !== undefined && !typeIs(placeId, "number")) error("placeId is a number", 0);
+		if (placeId !== undefined && !typeIs(placeId, "number"))
+			error(`startServer got a ${typeOf(placeId)} for placeId. Pass a number.`, 0);
 		const opened = (project ?? place) === undefined ? undefined : cloud.host.open(project, place);
 		this.options = options;
 		this.privateServerId = privateServerId;
@@ -171,6 +178,7 @@ export class GameServer {
 	 */
 	public cutOff(service?: ServiceName): void {
 		this.server.partition(service);
+		if (service !== undefined) warnOfUnknownService("cutOff", service);
 	}
 
 	/**
@@ -182,6 +190,7 @@ export class GameServer {
 	 */
 	public reconnect(service?: ServiceName): void {
 		this.server.heal(service);
+		if (service !== undefined) warnOfUnknownService("reconnect", service);
 	}
 
 	/**
@@ -232,3 +241,5 @@ export class GameServer {
 		return this.cloud.act(() => this.server.run(body));
 	}
 }
+
+addColonHints(GameServer, "server");

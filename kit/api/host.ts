@@ -100,6 +100,7 @@ declare const __BATON_KIT: KitHost | undefined;
 /** The host; throws in Studio and on Roblox, where there is none. */
 export function hostOfSpecs(): KitHost {
 	const host = __BATON_KIT;
-	if (host === undefined) error("a Cloud works only in specs that `npx baton-kit test` runs", 3);
+	if (host === undefined)
+		error("A Cloud works only in specs that `npx baton-kit test` runs. Run this spec with that command.", 3);
 	return host;
 }

@@ -39,6 +39,10 @@ export function processReceipt(dataModel: DataModel, { userId, productId, purcha
 		return decision === Enum.ReceiptDecision.Processed ? "PurchaseGranted" : "NotProcessedYet";
 	}
 	const decide = market.ProcessReceipt as unknown as ((receipt: object) => Enum.ProductPurchaseDecision) | undefined;
-	if (decide === undefined) error("no script has set MarketplaceService.ProcessReceipt or bound a handler", 0);
+	if (decide === undefined)
+		error(
+			"The game cannot process a purchase. Set MarketplaceService.ProcessReceipt or call BindReceiptHandler first.",
+			0,
+		);
 	return decide(receipt).Name;
 }

@@ -1,3 +1,4 @@
+import { SERVICE_NAMES } from "../cloud/latency";
 import { hostOfSpecs } from "./host";
 
 const warned = new Set<string>();
@@ -10,17 +11,40 @@ export function unknownOptionsText(what: string, options: object | undefined, kn
 	const names = namesOf(known);
 	const unknown = namesOf(options).filter((name) => !names.includes(name));
 	if (unknown.isEmpty()) return undefined;
-	return `${what} ignores "${unknown.join('", "')}". It knows ${names.join(", ")}.`;
+	return `${what} ignores "${unknown.join('", "')}". Check the spelling. Its options are ${names.join(", ")}.`;
 }
 
 /**
- * Prints that once, with the line of the caller's caller. It is no error and no server's warning, on which `--strict` would
- * fail: specs with such options have always passed.
+ * Prints a text once, with the line of the spec that called the kit. It is neither an error nor a server's warning, on
+ * which `--strict` would fail: specs with these mistakes have always passed.
  */
-export function warnOfUnknownOptions(what: string, options: object | undefined, known: object, level = 3): void {
-	const text = unknownOptionsText(what, options, known);
-	if (text === undefined || warned.has(text)) return;
+function warnOnce(text: string): void {
+	if (warned.has(text)) return;
 	warned.add(text);
-	const [source, line] = debug.info(level, "sl");
+	// Above this function are its caller, a public method, and that method's wrapper or `new`.
+	const [source, line] = debug.info(5, "sl");
 	hostOfSpecs().print(`⚠ ${source}:${line}: ${text}`);
+}
+
+/** Call it directly from a public method or constructor. */
+export function warnOfUnknownOptions(what: string, options: object | undefined, known: object): void {
+	const text = unknownOptionsText(what, options, known);
+	if (text !== undefined) warnOnce(text);
+}
+
+/** Call it directly from a public method. */
+export function warnOfUnknownService(
+	what: string,
+	service: unknown,
+	known: ReadonlyArray<string> = SERVICE_NAMES,
+): void {
+	if (known.includes(service as string)) return;
+	warnOnce(
+		`${what} has no effect, because "${service}" is not a service that it accepts. Use one of "${known.join('", "')}".`,
+	);
+}
+
+/** `Cloud:new(options)` passes the class as the options. Call it directly from the constructor. */
+export function warnOfColon(): void {
+	warnOnce("The cloud has the default options. Call new with a dot, not a colon: Cloud.new(…)");
 }

@@ -1,3 +1,4 @@
+import { addColonHints } from "../cloud/colonHints";
 import { World } from "../cloud/world";
 import { Calm, DataSource, Purchase, StoredData } from "./chaos";
 import { isKept } from "./kept";
@@ -42,6 +43,12 @@ export class CalmGame implements Calm {
 
 function peekAt(source: DataSource<unknown>, key: string): unknown {
 	const read = source.peek(key);
-	if (!read.success) error(`${source.name}/${key} cannot be read: ${read.error?.message}`, 0);
+	if (!read.success)
+		error(
+			`calm.all cannot read ${source.name}/${key}. Check what the game stores there. The error was: ${read.error?.message}`,
+			0,
+		);
 	return read.value;
 }
+
+addColonHints(CalmGame, "calm");

@@ -1,3 +1,4 @@
+import { addColonHints } from "../cloud/colonHints";
 import { ClientReplica } from "../api/clientReplica";
 import { Moment } from "../api/host";
 import { SeededRandom } from "../cloud/random";
@@ -126,3 +127,5 @@ export class ActingPlayer implements ChaosPlayer {
 		return met;
 	}
 }
+
+addColonHints(ActingPlayer, "player");

@@ -104,7 +104,7 @@ export class DataWatch {
 		const thread = coroutine.create(() => {
 			const data: unknown = dataOf(stay.seat.player);
 			if (data === undefined || data === false || this.hasYielded) return;
-			if (!typeIs(data, "table")) error(`it returns a ${typeOf(data)}, and no table`, 0);
+			if (!typeIs(data, "table")) error(`it returns a ${typeOf(data)}. Return the player's data as a table.`, 0);
 			if (stay.history === undefined) this.begin(stay, data, at);
 			else changes = stay.history.note(data, at);
 			stay.seenAt = at;
@@ -112,7 +112,8 @@ export class DataWatch {
 		// An error counts as no data yet: a game may well index a profile that is not there.
 		const [isFine, cause] = coroutine.resume(thread);
 		if (!isFine) this.problem = tostring(cause);
-		else if (coroutine.status(thread) !== "dead") [this.hasYielded, this.problem] = [true, "it yields"];
+		else if (coroutine.status(thread) !== "dead")
+			[this.hasYielded, this.problem] = [true, "it yields. Return nothing until the data has loaded."];
 		return changes;
 	}
 

@@ -81,14 +81,14 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 			})),
 			...open.map(({ id, user }) => ({
 				text: "every purchase is granted in the end",
-				detail: `${id} of ${user.name} is not`,
+				detail: `${id} of ${user.name} was never granted. Check that the receipt handler knows each id in "products".`,
 			})),
 			// A record that the game has not loaded again, such as another save slot, had no chance.
 			...unsettled
 				.filter(({ writer }) => writer === last)
 				.map(({ name, place }) => ({
 					text: "every escrow request is settled in the end",
-					detail: `"${name}" of ${place} is not`,
+					detail: `"${name}" of ${place} is still open. Check that every server defines this escrow, and that its functions do not throw.`,
 				})),
 		];
 	}

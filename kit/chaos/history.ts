@@ -33,7 +33,7 @@ function follow(
 	path: Array<defined>,
 	changed: (path: ReadonlyArray<defined>, before: unknown, after: unknown) => void,
 ): void {
-	if (path.size() > MOST_DEPTH) error("it returns a table that contains itself", 0);
+	if (path.size() > MOST_DEPTH) error("it returns a table that contains itself. Return only the player's data.", 0);
 	const followKey = (key: defined, old: unknown, value: unknown): void => {
 		path.push(key);
 		const [before, after] = [leafValue(old), leafValue(value)];

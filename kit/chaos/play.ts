@@ -139,7 +139,7 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 /** The module `chaos`; throws unless it has what it is for. */
 function checked(chaos: Partial<Chaos> | undefined): Chaos {
 	if (typeIs(chaos, "table") && typeIs(chaos.actions, "table") && typeIs(chaos.rules, "table")) return chaos as Chaos;
-	error('it must return a table with "actions" and "rules": in TypeScript, with "export ="', 0);
+	error('The module must return a table with "actions" and "rules". In TypeScript, export it with "export =".', 0);
 }
 
 /** Errors that ended a thread of the game before anything went wrong: later ones may have their reasons. */

@@ -78,7 +78,10 @@ export async function buildGame(file: string, savedPlace?: string): Promise<Buil
 		throw new StepFailure(error.message, `${error.details.trim() || error.message}\n\n${problems.join("\n")}`);
 	});
 	if (savedPlace === undefined) return game;
-	if (!project.isPlace) throw new StepFailure(`--place needs the project of a place, and ${file} builds a model.`);
+	if (!project.isPlace)
+		throw new StepFailure(
+			`--place needs the project of a place, but ${file} builds a model. Name a project whose root is a DataModel, or omit --place.`,
+		);
 	const saved = await readSavedPlace(savedPlace, into, cacheFileOf(process.cwd()));
 	const place = join(into, `game${SERIALIZED}`);
 	writeFileSync(place, serialize(overlay(saved, instancesOf(game.place), keptPaths(project))));

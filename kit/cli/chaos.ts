@@ -19,7 +19,7 @@ npx baton-kit chaos --strict            also fails if a script is stuck in WaitF
 npx baton-kit chaos other.project.json  uses another Rojo project
 npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both summaries`;
 
-const MISSING = `has no module named "chaos", which names what players do and what must be true. Make a file such as src/server/chaos.luau:
+const MISSING = `has no module named "chaos", which lists what players do and what must always be true. Create a file such as src/server/chaos.luau:
 
 return {
 	actions = {
@@ -46,7 +46,8 @@ const GAMES_PER_WORKER = 20;
 function numberOf(name: string, text: string | undefined): number | undefined {
 	if (text === undefined) return undefined;
 	const value = Number(text);
-	if (!Number.isInteger(value) || value < 1) throw new StepFailure(`--${name} takes a whole number, 1 or more`);
+	if (!Number.isInteger(value) || value < 1)
+		throw new StepFailure(`--${name} takes a whole number of 1 or more, not "${text}".`);
 	return value;
 }
 
@@ -127,10 +128,10 @@ export async function chaos(args: Array<string>): Promise<number> {
 	}
 	const [, second] = positionals;
 	if (second !== undefined)
-		throw new StepFailure(`Name one project. To play a second beside it, write --compare ${second}`);
+		throw new StepFailure(`Name one project. To compare it with a second one, pass --compare ${second}`);
 	const only = numberOf("seed", values.seed);
 	if (only !== undefined && (values.games ?? values.first) !== undefined)
-		throw new StepFailure(`--seed plays one game. For several, write --first ${only} with --games, and no --seed`);
+		throw new StepFailure(`--seed plays one game. For several, replace it with --first ${only} and --games.`);
 	const first = only ?? numberOf("first", values.first) ?? 1;
 	const games = only === undefined ? numberOf("games", values.games) : 1;
 	const seconds = numberOf("seconds", values.seconds) ?? 60;

@@ -56,7 +56,7 @@ export function warningsText(tally: ChaosTally): string {
 /** Why a search in which no player was loaded fails. */
 export function noDataText({ games }: ChaosTally): string {
 	return `Broken: the game loads its players
-    In ${counted(games, "game")}, no server has read or written keys by the players' user ids, so the rules had nothing to judge.
+    In ${counted(games, "game")}, no server read or wrote a key with a player's user id, so the rules had nothing to check.
     Look for a script that waits or never starts: --seed 1 --trace shows what the servers print and call.
-    If your game keeps no data by player, add loadsPlayers = false to the module "chaos".`;
+    If your game stores no data per player, add loadsPlayers = false to the module "chaos".`;
 }

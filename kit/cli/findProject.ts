@@ -11,7 +11,7 @@ function cureFor(file: string): string {
 		return 'is a saved place, not a Rojo project. To sync a project into it, name it with --place, or with the option "place" of startServer.';
 	if (/\.rbxmx?$/i.test(file))
 		return "is a model, not a Rojo project. To play your game with it, copy the game's folder, put the model into the copy's project, and name that folder.";
-	return `is no Rojo project. ${NAME_ONE}`;
+	return `is not a Rojo project. ${NAME_ONE}`;
 }
 
 /** The game's Rojo project: the one that is named, or `default.project.json` in this folder. */
@@ -30,6 +30,6 @@ export function findProject(folder: string, named?: string, command = "test"): s
 	throw new StepFailure(
 		other === undefined
 			? `There is no Rojo project in ${folder}: default.project.json is missing. Run this command in the folder of your game. If you build your game in Studio alone, read https://rojo.space/docs first.`
-			: `Which Rojo project is it? Name it: npx baton-kit ${command} ${other}`,
+			: `This folder has no default.project.json. Name the project to use: npx baton-kit ${command} ${other}`,
 	);
 }

@@ -8,7 +8,7 @@ const [command, ...args] = process.argv.slice(2);
 async function run(): Promise<number> {
 	if (command === "test") return test(args);
 	if (command === "chaos") return chaos(args);
-	throw new StepFailure(`${TEST_USAGE}\n\n${CHAOS_USAGE}`);
+	throw new StepFailure(`Run one of these commands:\n\n${TEST_USAGE}\n\n${CHAOS_USAGE}`);
 }
 
 try {

@@ -26,7 +26,7 @@ export class Notices {
 	public report(): string {
 		const list = (lines: Set<string>): Array<string> =>
 			lines.size > SHOWN ? [...[...lines].slice(0, SHOWN), `… and ${lines.size - SHOWN} more`] : [...lines];
-		const hint = "If what they wait for is only in your saved place, name that file: --place game.rbxl";
+		const hint = "If these instances exist only in your saved place, pass that file: --place game.rbxl";
 		const { wait, warning } = this.lines;
 		return [...list(warning), ...list(wait), ...(wait.size > 0 ? [hint] : [])].join("\n");
 	}

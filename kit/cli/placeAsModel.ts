@@ -27,7 +27,7 @@ function writeReferents(referents: ReadonlyArray<number>): Buffer {
 export function binaryModel(place: Buffer): Buffer {
 	const chunks = chunksOf(place);
 	const indexOf = (name: string): number => chunks.findIndex((chunk) => nameOf(chunk) === name);
-	if (indexOf("END\0") < 0) throw new Error("its end is missing");
+	if (indexOf("END\0") < 0) throw new Error("the file is truncated");
 	const links = bodyOf(chunks[indexOf("PRNT")]!);
 	const count = links.readUInt32LE(1);
 	const children = readReferents(links.subarray(5), count);
@@ -61,7 +61,7 @@ export function binaryModel(place: Buffer): Buffer {
 
 /** Throws if the file is cut short. */
 export function xmlModel(place: Buffer): Buffer {
-	if (!place.includes("</roblox>")) throw new Error("its end is missing");
+	if (!place.includes("</roblox>")) throw new Error("the file is truncated");
 	const [start, end] = [place.indexOf("<Item"), place.lastIndexOf("</Item>")];
 	return Buffer.concat([
 		place.subarray(place.indexOf("<roblox"), start),

@@ -14,14 +14,17 @@ interface Node {
 
 /** Reads a place that Studio has saved. `folder` is for scratch. */
 export async function readSavedPlace(file: string, folder: string, cacheFile?: string): Promise<Array<PlaceInstance>> {
-	if (!existsSync(file) || isFolder(file)) throw new StepFailure(`There is no place file ${file}.`);
+	if (!existsSync(file) || isFolder(file))
+		throw new StepFailure(
+			`There is no place file ${file}. Check the path, or choose File > Save to File in Studio.`,
+		);
 	const bytes = readFileSync(file);
 	const start = bytes.toString("latin1", 0, 200);
 	if (!start.includes("<roblox")) {
 		const advice = start.includes("git-lfs")
 			? "It is a Git LFS pointer. Run: git lfs pull"
 			: "In Studio, choose File > Save to File.";
-		throw new StepFailure(`${file} is no Roblox place. ${advice}`);
+		throw new StepFailure(`${file} is not a Roblox place. ${advice}`);
 	}
 	return cachedPlace(cacheFile, bytes, () => convert(file, bytes, start.startsWith("<roblox!"), folder));
 }

@@ -89,7 +89,12 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 	changes?.note(run, others.files);
 	if (run.failures[0]?.message === NO_MODULE) {
 		if (changes !== undefined) console.log("No spec depends on the change.");
-		else console.log(words.length > 0 ? `No spec file has ${words.join(" and ")} in its path.` : NO_SPECS);
+		else
+			console.log(
+				words.length > 0
+					? `No spec file has ${words.join(" and ")} in its path. Check the spelling, or omit the words to run all specs.`
+					: NO_SPECS,
+			);
 		return false;
 	}
 	if (!notices.isEmpty()) console.log(`\n${stripVTControlCharacters(notices.report())}`);

@@ -75,7 +75,9 @@ export async function typeScriptOf({ files, mounts }: Project): Promise<Array<Ty
 				/roblox-ts|@rbxts\/types/.test(readFileSync(file, "utf8")),
 			);
 			if (isOfGame)
-				throw new StepFailure(`${join(folder, "tsconfig.json")} cannot be read: ${(error as Error).message}`);
+				throw new StepFailure(
+					`${join(folder, "tsconfig.json")} cannot be read. Fix this error in it: ${(error as Error).message}`,
+				);
 		}
 	}
 	return games.filter(({ compiled }) => synced.some((path) => isWithin(path, compiled) || isWithin(compiled, path)));
@@ -164,7 +166,7 @@ async function runCompiler(game: TypeScriptGame, project: string): Promise<void>
 	const { bin } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly bin: Readonly<Record<string, string>> };
 	const compiler = join(dirname(manifest), bin.rbxtsc ?? "");
 	const { code, output } = await runNode([compiler, "--rojo", project], { cwd: game.folder });
-	if (code !== 0) throw new StepFailure("The game does not compile.", output);
+	if (code !== 0) throw new StepFailure("The game does not compile. Fix the errors that roblox-ts reports.", output);
 }
 
 /** Compiles a game with its own roblox-ts, if a source was changed, added or deleted since the last time. */

@@ -2,7 +2,7 @@ import { Platform, RestartTime, TaskLibrary } from "../../src/platform/platform"
 import { Clocks } from "./clocks";
 import { StoreWorld } from "./datastore/cloud";
 import { ServerDataStores } from "./datastore/service";
-import { ServiceName } from "./latency";
+import { SERVICE_NAMES, ServiceName } from "./latency";
 import { EmulatedMemoryStores } from "./memoryStore/service";
 import { EmulatedPlayers, KickNote } from "./players";
 import { EmulatedScript } from "./script";
@@ -44,8 +44,6 @@ export interface ShutdownOptions {
 
 /** How long a closing server waits for its callbacks. */
 export const CLOSE_SECONDS = 30;
-
-const allServices: ReadonlyArray<ServiceName> = ["DataStore", "Messaging", "MemoryStore", "Http"];
 
 /** One game server: its threads, players and clocks, and its platform over the shared cloud. */
 export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
@@ -192,8 +190,12 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			outcome = reached;
 			if (waiting) this.world.scheduler.defer(wake);
 		};
-		const died = (): void => finish({ cause: `server ${this.name} died while it ran this` });
-		if (!this.alive) error(`server ${this.name} is dead`, 2);
+		const died = (): void =>
+			finish({
+				cause: `The server ${this.name} died before this call returned. If its crash or shutdown is intended, wrap the call in pcall.`,
+			});
+		if (!this.alive)
+			error(`The server ${this.name} is dead: it has crashed or closed. Use one that is running.`, 2);
 		this.onDeath.push(died);
 		this.runner.start(() => {
 			const [success, value] = xpcall(
@@ -342,13 +344,13 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 
 	/** Cuts the server off from one service, or from all; calls fail as without a network. */
 	public partition(service?: ServiceName): void {
-		for (const name of service === undefined ? allServices : [service]) this.cutOff.add(name);
+		for (const name of service === undefined ? SERVICE_NAMES : [service]) this.cutOff.add(name);
 		this.world.trace.note(this.name, `partition ${service ?? "all"}`);
 	}
 
 	/** Ends {@link partition}. */
 	public heal(service?: ServiceName): void {
-		for (const name of service === undefined ? allServices : [service]) this.cutOff.delete(name);
+		for (const name of service === undefined ? SERVICE_NAMES : [service]) this.cutOff.delete(name);
 		this.world.trace.note(this.name, `heal ${service ?? "all"}`);
 	}
 

@@ -19,13 +19,17 @@ const TOKEN = "{UserId}";
  * server is told. Does not yield. Throws where Roblox would not take the rules.
  */
 export function eraseUser(world: World, userId: number, rules: ReadonlyArray<ErasureRule>): void {
-	if (rules.size() > MOST_RULES) error(`an experience has at most ${MOST_RULES} templates`, 2);
+	if (rules.size() > MOST_RULES)
+		error(`An experience can have at most ${MOST_RULES} erasure templates. Pass fewer.`, 2);
 	for (const rule of rules) {
 		const { kind, dataStore, keyPattern = "", scope = "global" } = rule;
 		const isStore = kind === "Standard Data Store";
 		const where = isStore ? [dataStore] : [keyPattern, scope];
 		if (!where.some((text) => text.find(TOKEN, 1, true)[0] !== undefined)) {
-			error(`no ${TOKEN} in the template for ${dataStore}`, 2);
+			error(
+				`There is no ${TOKEN} in the erasure template for ${dataStore}. Add it, with this capitalization.`,
+				2,
+			);
 		}
 		const named = (text: string): string => text.split(TOKEN).join(`${userId}`);
 		if (isStore) world.dataStores.removeStore(named(dataStore));

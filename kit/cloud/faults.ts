@@ -1,3 +1,4 @@
+import { addColonHints } from "./colonHints";
 import { ServiceName } from "./latency";
 
 /**
@@ -130,6 +131,8 @@ class ActiveFault implements FaultHandle {
 		return true;
 	}
 }
+
+addColonHints(ActiveFault, "fault", ["remove"]);
 
 /** A write on its way until others have landed. */
 interface Awaiting {

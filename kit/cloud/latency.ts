@@ -3,6 +3,8 @@ import { SeededRandom } from "./random";
 /** The services of the cloud. */
 export type ServiceName = "DataStore" | "Messaging" | "MemoryStore" | "Http";
 
+export const SERVICE_NAMES: ReadonlyArray<ServiceName> = ["DataStore", "Messaging", "MemoryStore", "Http"];
+
 /** Shortest and longest, in seconds. */
 export type LatencyRange = readonly [low: number, high: number];
 

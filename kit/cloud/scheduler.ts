@@ -81,7 +81,11 @@ export class Scheduler {
 			const action = event.action;
 			if (action !== undefined) {
 				this.stepsThisMoment = event.at > this.now ? 0 : this.stepsThisMoment + 1;
-				if (this.stepsThisMoment > MAX_EVENTS_AT_ONCE) error(`time stands still at ${this.now} s`, 0);
+				if (this.stepsThisMoment > MAX_EVENTS_AT_ONCE)
+					error(
+						`The virtual clock is stuck at ${this.now} s. Look for a loop that schedules work without any delay.`,
+						0,
+					);
 				this.now = event.at;
 				this.steps += 1;
 				action();
@@ -96,7 +100,8 @@ export class Scheduler {
 		let rounds = 0;
 		while (this.deferred.size() > 0) {
 			rounds += 1;
-			if (rounds > MAX_ROUNDS) error(`deferred calls defer each other without end, at ${this.now} s`, 0);
+			if (rounds > MAX_ROUNDS)
+				error(`Deferred calls keep deferring each other at ${this.now} s. Break the cycle with task.wait.`, 0);
 			const batch = this.deferred;
 			this.deferred = [];
 			for (const action of batch) action();

@@ -217,7 +217,7 @@ export type CallbackOutcome<T> =
 /** Yields the running thread for good. */
 export function sleepForever(): never {
 	coroutine.yield();
-	error("a thread that waits for nothing was resumed", 0);
+	error("A thread was resumed during a call that never returns. Do not resume threads that wait for a service.", 0);
 }
 
 const FRAME = 1 / 60;

@@ -122,12 +122,15 @@ export class World {
 		while (!done && this.bodyFailure === undefined) {
 			if (!this.scheduler.step()) {
 				error(
-					`the run waits for something that never comes, at ${this.now()} s\n${debug.traceback(thread)}`,
+					`At ${this.now()} s, the run waits for something that never comes. Check this call:\n${debug.traceback(thread)}`,
 					0,
 				);
 			}
 			if (this.scheduler.now > limit) {
-				error(`the run has not ended after ${this.maxSeconds} virtual seconds\n${debug.traceback(thread)}`, 0);
+				error(
+					`The run has not ended after ${this.maxSeconds} virtual seconds. Check what this call waits for:\n${debug.traceback(thread)}`,
+					0,
+				);
 			}
 		}
 		this.running.current = outer;
@@ -182,7 +185,8 @@ export class World {
 		const deadline = scheduler.now + seconds;
 		const wake = this.waker();
 		while (!condition()) {
-			if (scheduler.now >= deadline) error(`did not come true within ${seconds} s`, 2);
+			if (scheduler.now >= deadline)
+				error(`The condition did not come true within ${seconds} s. Check it, or pass more seconds.`, 2);
 			scheduler.after(0.05, wake);
 			coroutine.yield();
 		}
@@ -258,7 +262,7 @@ export class World {
 				(part) => failure.message.find(part, 1, true)[0] !== undefined,
 			);
 			if (expected) continue;
-			text += `\nerror in a thread of ${failure.server} at ${math.round(failure.at * 100) / 100} s: ${failure.message}\n${failure.traceback}`;
+			text += `\nA script on server ${failure.server} threw at ${math.round(failure.at * 100) / 100} s: ${failure.message}\n${failure.traceback}`;
 		}
 		return text;
 	}

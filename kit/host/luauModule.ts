@@ -46,7 +46,9 @@ function sectionOf(module: Uint8Array, id: number): Section {
 		if (module[start] === id) return { start, content: size.next, end };
 		start = end;
 	}
-	throw new Error(`luau-web's WebAssembly module has no section ${id}.`);
+	throw new Error(
+		`luau-web's WebAssembly module has no section ${id}. Reinstall the kit to get the version that it needs.`,
+	);
 }
 
 /** The same module with a memory of `pages`: luau-web cannot grow its memory later. */
@@ -71,7 +73,9 @@ export function withoutSleep(module: Uint8Array): Uint8Array {
 	// Asyncify puts its own functions last, and the last of them returns that variable.
 	const [get, state, last] = module.subarray(end - 3, end);
 	if (get !== GLOBAL_GET || last !== END)
-		throw new Error("luau-web was not built with Asyncify: it needs no change.");
+		throw new Error(
+			"This luau-web was not built with Asyncify. Reinstall the kit to get the version that it needs.",
+		);
 	const out = module.slice();
 	for (let at = content; at < end - 3; at++) {
 		if (out[at] !== GLOBAL_GET || out[at + 1] !== state) continue;

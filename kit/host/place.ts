@@ -61,7 +61,8 @@ function instanceOf(item: XmlItem, parent: number, indexes: ReadonlyMap<string, 
 /** Reads the instances of a place that Rojo built as `.rbxlx`. Parents come before their children. */
 export function readPlace(xml: string): Array<PlaceInstance> {
 	const document = parseXml(xml) as { roblox?: Pick<XmlItem, "Item"> };
-	if (document.roblox === undefined) throw new Error("This is no Roblox place: it has no <roblox> element.");
+	if (document.roblox === undefined)
+		throw new Error("The file is not a Roblox place: it has no <roblox> element. Build or save it again.");
 	const items: Array<{ item: XmlItem; parent: number }> = [];
 	const visit = (item: XmlItem, parent: number): void => {
 		const index = items.push({ item, parent }) - 1;

@@ -42,7 +42,7 @@ function rojoBinary(cwd = process.cwd()): string {
 export async function buildPlace(project: string, place: string): Promise<void> {
 	mkdirSync(dirname(place), { recursive: true });
 	const { code, output } = await runProgram(rojoBinary(), ["build", project, "--output", place]);
-	if (code !== 0) throw new StepFailure(`Rojo could not build ${project}`, output);
+	if (code !== 0) throw new StepFailure(`Rojo could not build ${project}. Fix the error that it reports.`, output);
 }
 
 /** Which files each instance of a Rojo project is made of. */
@@ -75,10 +75,14 @@ export async function readSourcemap(project: string): Promise<SourceNode> {
 	}
 	const { code, output, stdout } = result;
 	if (code !== 0 && needsAbsolute) {
-		const advice = `This Rojo cannot map an absolute "$path" outside the folder of ${project}. Make it relative, or use Rojo 7.6.1 or newer.`;
+		const advice = `This Rojo cannot map an absolute "$path" outside the folder of ${project}. Make it relative, or use Rojo 7.7.1 or newer.`;
 		throw new StepFailure(advice, `${advice}\n\n${output}`);
 	}
-	if (code !== 0) throw new StepFailure(`Rojo could not make the source map of ${project}`, output);
+	if (code !== 0)
+		throw new StepFailure(
+			`Rojo could not make the source map of ${project}. Fix the error that it reports.`,
+			output,
+		);
 	// The rest is Rojo's warnings.
 	process.stderr.write(output.replace(stdout, ""));
 	// A project without scripts has no map.

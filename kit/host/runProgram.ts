@@ -28,7 +28,11 @@ export function runLuauProgram<Event extends { readonly type: string }>(
 			onNext: () => "",
 			onCrash: settle,
 			onExit: () => {
-				settle(isEnded ? undefined : "the Luau VM's thread ended without a result");
+				settle(
+					isEnded
+						? undefined
+						: "The Luau VM ended without a result. If that happens again, please report it.",
+				);
 			},
 		});
 		watchdog.start(limitSeconds, () => {

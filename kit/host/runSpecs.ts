@@ -63,7 +63,8 @@ const START_SECONDS = 120;
 
 async function answerOf({ openProject }: SpecOptions, wish: ProjectWish): Promise<OpenedProject | string> {
 	try {
-		if (openProject === undefined) throw new StepFailure("Only `npx baton-kit test` builds other projects.");
+		if (openProject === undefined)
+			throw new StepFailure("This runner cannot build other projects. Run the spec with `npx baton-kit test`.");
 		return await openProject(wish);
 	} catch (error) {
 		return `No server can start from "${wish.project ?? wish.place}". ${textOf(error)}`;
@@ -130,7 +131,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 				if (isOver) return;
 				isOver = true;
 				watchdog.stop();
-				const unrun = current === undefined ? "" : "; the specs after it in this file did not run";
+				const unrun = current === undefined ? "" : "\nThe remaining specs of this file did not run.";
 				const lost = {
 					name: current?.name ?? "(starting the place)",
 					status: "failed",
@@ -142,7 +143,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 			};
 			const arm = (seconds: number): void => {
 				watchdog.start(seconds, () => {
-					lose(`it neither ended nor failed within ${seconds} s of CPU time: an endless loop?`);
+					lose(`The spec did not finish within ${seconds} s of CPU time. Look for an endless loop.`);
 				});
 			};
 			const hear = (event: SpecEvent): void => {
@@ -193,7 +194,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 							isOver = true;
 							watchdog.stop();
 							resolve();
-						} else lose("the Luau VM's thread ended without a result");
+						} else lose("The Luau VM ended without a result. If that happens again, please report it.");
 					},
 				},
 			);

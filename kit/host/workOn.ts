@@ -53,7 +53,7 @@ function workAlone<Event extends { readonly type: string }>(work: Work<Event>): 
 			onExit: () => {
 				watchdog.stop();
 				if (isEnded) resolve();
-				else fail("the Luau VM's thread ended without a result");
+				else fail("The Luau VM ended without a result. If that happens again, please report it.");
 			},
 		});
 		wind();

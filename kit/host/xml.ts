@@ -78,7 +78,7 @@ class Reader {
 	}
 
 	private found(index: number): number {
-		if (index < 0) throw new Error("This place file is cut short.");
+		if (index < 0) throw new Error("The place file is cut short. Build or save it again.");
 		return index;
 	}
 }

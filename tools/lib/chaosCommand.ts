@@ -34,7 +34,7 @@ const CASES: Readonly<Record<string, Case>> = {
 		chaos: IDLE,
 		flags: ["--keep-going"],
 		code: 1,
-		says: ['beside the actions of the module "chaos": services = { MarketplaceService = { GetProductInfo'],
+		says: ['implementation in the module "chaos": services = { MarketplaceService = { GetProductInfo'],
 	},
 	"a game that gets its answers": {
 		main: `${ASK}\n${LOAD}`,
@@ -110,7 +110,9 @@ const CASES: Readonly<Record<string, Case>> = {
 		main: LOAD,
 		chaos: "return { actions = {}, rules = {}, product = { 1 }, dataof = print }",
 		code: 0,
-		says: [/^Warned in 4 of 4 games.*\n.*"chaos" ignores "dataof", "product"\. It knows .*dataOf/],
+		says: [
+			/^Warned in 4 of 4 games.*\n.*"chaos" ignores "dataof", "product"\. Check the spelling\. Its options are .*dataOf/,
+		],
 	},
 	"a single game": {
 		main: `${LOAD}\nwarn("Baton: hello")`,

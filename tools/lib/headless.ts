@@ -8,7 +8,7 @@ import { fromRoot } from "./root.ts";
 /** What the kit says of the specs in `test/headless` that fail on purpose: the script, its line, and what to do. */
 const EXPECTED = [
 	"src/Shop.server.luau:29: attempt to perform arithmetic (sub) on number and nil",
-	"src/Shop.server.luau:37: MarketplaceService:GetProductInfo needs the real Roblox. Give the server an answer of your own",
+	"src/Shop.server.luau:37: MarketplaceService:GetProductInfo needs the real Roblox. Supply your own implementation",
 	'src/shop.spec.luau:74: Expected value "5" (number), got "20" (number) instead',
 	'the game has no RemoteEvent "Bye" on this server. It has "Buy"',
 	"5 passed, 4 failed",

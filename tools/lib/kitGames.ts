@@ -86,7 +86,7 @@ export async function checkProjects(above: string): Promise<void> {
 	});
 	writeGame(game, { "absolute.project.json": { ...PLACE, ServerScriptService: { $path: elsewhere } } });
 	await expectRun(game, ["absolute.project.json"], 1, "../elsewhere/b.spec.luau:1: far away");
-	await expectRun(game, ["--place", "base.project.json"], 1, "base.project.json is no Roblox place");
+	await expectRun(game, ["--place", "base.project.json"], 1, "base.project.json is not a Roblox place");
 	writeGame(game, { "src/main.server.luau": "\uFEFFprint(1)" });
 	await expectRun(game, [], 1, "src/main.server.luau:1: the file begins with a byte order mark");
 	writeGame(game, {

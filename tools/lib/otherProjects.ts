@@ -54,7 +54,7 @@ const SAYS = [
 	/\/next\/main\.server\.luau:2: thrown by new/,
 	/No server can start from "gone\.project\.json"\. There is no Rojo project/,
 	/No server can start from "broken\.project\.json"\.[^✖]*Map/,
-	/update\.spec\.luau:\d+: startServer ignores "projekt"\. It knows .*project.*\n(?![^]*projekt)/,
+	/update\.spec\.luau:\d+: startServer ignores "projekt"\. Check the spelling\. Its options are .*project.*\n(?![^]*projekt)/,
 	/spec\.luau:\d+: Cloud ignores "sede"[^]*switches ignores "cacheMising"[^]*addFault ignores "keys"/,
 	/No server can start from "map\.rbxlx"\. .*is a saved place.*option "place"/,
 	/3 passed, 5 failed/,

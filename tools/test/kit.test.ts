@@ -101,7 +101,7 @@ void test("a file that is no project is named as what it is", async (context) =>
 	context.after(() => rmSync(folder, { recursive: true }));
 	const compare = (name: string) => chaos([folder, "--compare", join(folder, name)]);
 	await assert.rejects(compare("x.rbxm"), /x\.rbxm is a model, not a Rojo project.*copy/s);
-	await assert.rejects(compare("x.luau"), /x\.luau is no Rojo project/);
+	await assert.rejects(compare("x.luau"), /x\.luau is not a Rojo project/);
 	await assert.rejects(compare("bare.project.json"), /bare\.project\.json has no module named "chaos"/);
 	for (const command of [chaos, runSpecs])
 		await assert.rejects(command([join(folder, "x.rbxl")]), /x\.rbxl is a saved place.*--place/);

@@ -9,7 +9,7 @@ void test("elements have their attributes, text and children", () => {
 	const xml = `<?xml version="1.0"?><a n="x &amp; y">\n <b>&lt;&#65;&#x42;</b><b/>\n <c k="1"> </c></a>`;
 	assert.deepEqual(parseXml(xml), { a: { "@n": "x & y", b: ["<AB", ""], c: { "@k": "1", "#text": " " } } });
 	assert.throws(() => parseXml("<a><string><![CDATA[text"), /cut short/);
-	assert.throws(() => readPlace("no XML"), /no Roblox place/);
+	assert.throws(() => readPlace("no XML"), /not a Roblox place/);
 });
 
 void test("a source comes out of Rojo's place as it went in", async () => {

@@ -1,3 +1,4 @@
+import { addColonHints } from "../colonHints";
 import { DataStoreCloud, Shelf, WriteExtras } from "./cloud";
 import { unpackStored } from "./json-copy";
 
@@ -40,7 +41,8 @@ export class StoredKeys {
 	public revert(key: string, version: string): void {
 		const history = this.cloud.history(this.shelf, key);
 		const old = history.readable(this.cloud.now()).find(({ id }) => id === version);
-		if (old === undefined || old.deleted) error(`${key} has no version ${version}`, 2);
+		if (old === undefined || old.deleted)
+			error(`${key} has no version ${version} to revert to. Pass a version that info returned.`, 3);
 		this.cloud.write(history, old.packed, old);
 	}
 
@@ -66,3 +68,5 @@ export class StoredKeys {
 		return this.shelf.order.filter((key) => this.shelf.keys.get(key)?.live() !== undefined);
 	}
 }
+
+addColonHints(StoredKeys, "store");

@@ -29,5 +29,7 @@ export function createSecret(text: string): HttpSecret {
 
 /** The text of a secret, or a plain text itself. */
 export function revealSecret(value: string | HttpSecret): string {
-	return typeIs(value, "string") ? value : (texts.get(value) ?? error("not a secret", 2));
+	return typeIs(value, "string")
+		? value
+		: (texts.get(value) ?? error("Expected a string or a Secret. Get a Secret from HttpService:GetSecret.", 2));
 }

@@ -59,9 +59,9 @@ function api.advice(owner: string, name: string?): string
 	local value = if name then `\{ {name} = … }` else "…"
 	local field = `{option} = \{ {owner} = {value} }`
 	if api.isChaos then
-		return `Give the servers an answer of your own, beside the actions of the module "chaos": {field}`
+		return `Supply your own implementation in the module "chaos": {field}`
 	end
-	return `Give the server an answer of your own: cloud:startServer(\{ {field} })`
+	return `Supply your own implementation: cloud:startServer(\{ {field} })`
 end
 
 -- Stands in for what the kit does not emulate. `shown` is how scripts write it.

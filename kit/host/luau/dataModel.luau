@@ -135,7 +135,7 @@ return function(options: Options)
 			end
 		end
 		if current == nil then
-			error(`{from:GetFullName()} requires "{path}", and there is no such module`, 0)
+			error(`{from:GetFullName()} requires "{path}", but there is no such module. Check the path, and that your Rojo project includes it.`, 0)
 		end
 		return current
 	end
@@ -190,7 +190,7 @@ return function(options: Options)
 		if entry == nil then
 			local under = loading[module]
 			if under and under.thread == coroutine.running() then
-				error(`Requested module {module:GetFullName()} is still loading: a require cycle`, 2)
+				error(`Requested module {module:GetFullName()} is still loading: a require cycle. Move the shared code into another module.`, 2)
 			elseif under then
 				table.insert(under.waiting, coroutine.running())
 				coroutine.yield()

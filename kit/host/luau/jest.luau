@@ -28,7 +28,7 @@ return function(model, isOfPackage: (string) -> boolean, pathOf: (any) -> string
 				return library.runCLI
 			end
 		end
-		error("the place has a jest.config, but no Jest: install @rbxts/jest, or jsdotlua/jest with Wally", 0)
+		error("The place has a jest.config, but no Jest. Install @rbxts/jest, or jsdotlua/jest with Wally.", 0)
 	end
 
 	-- Whether a module is in a folder that Jest runs.

@@ -99,13 +99,13 @@ return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 					names[index] = `"{others[index].Name}"`
 				end
 				local known = if #names > 0 then `. It has {table.concat(names, ", ")}` else ""
-				error(`the game has no {kind} "{path}" on this server{known}{waits}`, 0)
+				error(`the game has no {kind} "{path}" on this server{known}. Check the name, and that it exists by now.{waits}`, 0)
 			end
 			local paths = {}
 			for index, instance in ipairs(all) do
 				paths[index] = string.gsub(instance:GetFullName(), "%.", "/")
 			end
-			error(`several are called "{path}": name one of {table.concat(paths, ", ")}`, 0)
+			error(`Several instances are named "{path}". Pass one of these paths: {table.concat(paths, ", ")}`, 0)
 		end
 
 		local booted = { game = game, globals = model.globals }
@@ -157,7 +157,7 @@ return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 
 		function booted.start()
 			if #model.scripts == 0 then
-				server.platform.warn("The server has started no script: the project has no Script in ServerScriptService or Workspace.")
+				server.platform.warn("The server has started no script: the project has no Script in ServerScriptService or Workspace. Add one, or pass scripts = false to startServer.")
 			end
 			servers.start(model, server)
 		end

@@ -206,7 +206,7 @@ return function(options: Options)
 			return results
 		end
 		if type(loaded.value) ~= "function" then
-			fail("(loading the module)", "a spec module must export one function", "")
+			fail("(loading the module)", "A spec module must export one function. Use `return function()` in Luau, or `export = () =>` in TypeScript.", "")
 			return results
 		end
 
@@ -226,7 +226,7 @@ return function(options: Options)
 		plan:visitAllNodes(function(node)
 			names[node] = node:getFullName()
 			if node.modifier == "Focus" then
-				fail(names[node], "focused: a focused spec hides all the others", "")
+				fail(names[node], "This spec is focused, so the others are skipped. Remove the focus, and choose specs on the command line.", "")
 			end
 			local original = node.callback
 			if original == nil or node.type == "Describe" then

@@ -40,8 +40,8 @@ local function drive(scheduler, callback)
 			success = false,
 			stuck = true,
 			message = if gone
-				then "its thread was cancelled before it ended"
-				else "it yielded and was never resumed: nothing is left to run that could wake it",
+				then "The spec's thread was cancelled before it finished. Look for a task.cancel or coroutine.close of it."
+				else "The spec yielded and was never resumed. Check that the event or thread that it waits for can occur.",
 			trace = readable(debug.traceback(co)),
 		}
 	end

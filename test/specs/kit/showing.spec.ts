@@ -70,7 +70,7 @@ export = () => {
 			server.run(() => baton.replicate(driver, () => error("no luck")));
 			const ann = server.join(1, "Ann");
 			thrownBy(() => ann.replica("Other", 2), 'Ann has no replica "Other" after 2 s', "has not called replicate");
-			thrownBy(() => ann.replica("PlayerData", 2), "pick fails");
+			thrownBy(() => ann.replica("PlayerData", 2), "the function passed to replicate throws");
 		});
 	});
 

@@ -9,7 +9,7 @@ local tree = import("tree")
 type State = any
 
 local function callbackOf(state: State, name: string): (...any) -> ...any
-	return state.members[name] or error(`no script has set {name} of {tree.fullName(state)}`, 0)
+	return state.members[name] or error(`no script has set {name} of {tree.fullName(state)}. Set it before a player invokes the remote.`, 0)
 end
 
 -- A spec may put a table of its own in a player's place.

@@ -14,7 +14,7 @@ local CALL_SECONDS = 0.5
 local OUTAGE = "HTTP 500 (Internal Server Error)"
 
 local function travelOf(state: State): any
-	return state.world.travel or api.raise("TeleportService works only on a server of a Cloud")
+	return state.world.travel or api.raise("TeleportService works only on a server of a Cloud. Run this code in one that cloud:startServer() returns.")
 end
 
 local function unlessEmpty(text: string?): string?

@@ -55,7 +55,7 @@ local function readValue(id: number, read: (format: string) -> ...any): any
 		end
 		return stored.decode(if id == NUMBER_SEQUENCE then "NumberSequence" else "ColorSequence", parts)
 	end
-	error(`the place has an attribute of a type that the kit cannot read (id {id})`, 0)
+	error(`The place has an attribute of a type that the kit cannot read (id {id}). Remove it, and please report it.`, 0)
 end
 
 return function(bytes: string): { [string]: any }
