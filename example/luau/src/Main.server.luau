@@ -56,6 +56,9 @@ local function give(player: Player, friendId: number, coins: number): string
 		return explain(friend.error)
 	elseif friend.value == nil then
 		return "That user has never played this game."
+	elseif not profile.active then
+		-- peek yields, and the player can leave meanwhile.
+		return "Your data is not loaded."
 	end
 	-- The coins leave one player and reach the other together, or neither.
 	local given = Baton.transaction({ profile }, function(ctx)
