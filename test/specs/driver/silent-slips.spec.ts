@@ -124,7 +124,7 @@ export = () => {
 	});
 
 	describe("a field that is dropped, and that defaults would refill, is named", () => {
-		const ERASED = ["erased data.pets", "keep"];
+		const ERASED = ["erased data.pets", "Keep all fields"];
 		check("by update", ERASED, ({ ann }) => ann.update(withoutPets));
 		check("by an edit, at any depth", ["erased data.house.garden.trees", "starter"], ({ ann }) =>
 			ann.edit((data) => (data.house.garden = {} as never)),
@@ -259,7 +259,7 @@ export = () => {
 	});
 
 	describe("a text is named where it refuses nothing", () => {
-		const COMMITS = ["returned a text", "1 of 2", "Return false"];
+		const COMMITS = ["returned a string", "1 of 2", "Return false"];
 		const pay = (data: { coins: number }) => {
 			data.coins -= 10;
 			return "the bag is full";
