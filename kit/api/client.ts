@@ -3,6 +3,7 @@ import { ClientReplica } from "./clientReplica";
 // eslint-disable-next-line @typescript-eslint/consistent-type-imports -- the public classes name each other
 import type { GameServer } from "./gameServer";
 import { processReceipt } from "./processReceipt";
+import { checkNumber, warnUnlessNumber } from "./unknownOptions";
 
 /** The default seconds between leaving one server and joining the next. */
 const TRAVEL_SECONDS = 3;
@@ -90,6 +91,7 @@ export class Client {
 	 * ```
 	 */
 	public hop(server: GameServer, seconds = TRAVEL_SECONDS): void {
+		if ((seconds as unknown) !== false) checkNumber("hop", "seconds", seconds, "client:hop(server, 3)");
 		this.leave();
 		this.server.cloud.wait(seconds);
 		this.join(server);
@@ -128,6 +130,7 @@ export class Client {
 	 * ```
 	 */
 	public receive(remote: string, seconds = 60): Array<unknown> {
+		checkNumber("receive", "seconds", seconds, 'client:receive("BuyPet", 60)');
 		const { cloud, booted } = this.server;
 		const taken = this.taken.get(remote) ?? 0;
 		const last = cloud.now() + seconds;
@@ -178,6 +181,10 @@ export class Client {
 			error(`${owner.name} is not on the server of ${this.name}. Join both to the same server.`, 3);
 		if (!typeIs(name, "string"))
 			error(`replica got a ${typeOf(name)}. Pass the name of the driver, such as "PlayerData".`, 3);
+		const example = 'client:replica("PlayerData", 60), or pass the client whose view you want';
+		checkNumber("replica", "seconds", seconds, example);
+		if (ownerOrSeconds !== undefined && !typeIs(ownerOrSeconds, "table"))
+			warnUnlessNumber("replica", "seconds", ownerOrSeconds, example);
 		const { cloud, server, booted, game: dataModel } = this.server;
 		const last = cloud.now() + seconds;
 		const storage = dataModel.GetService("ReplicatedStorage");
@@ -211,6 +218,7 @@ export class Client {
 	public buy(productId: number, purchaseId?: string): string {
 		const { game: dataModel, cloud } = this.server;
 		const purchase = { userId: this.userId, productId, purchaseId: purchaseId ?? cloud.world.random.guid() };
+		warnUnlessNumber("buy", "productId", productId, "client:buy(1234567)");
 		return this.server.run(() => processReceipt(dataModel, purchase));
 	}
 

@@ -7,7 +7,13 @@ import { defaultSwitches } from "../cloud/switches";
 import { World, WorldOptions } from "../cloud/world";
 import { GameServer, GameServerOptions, SERVER_OPTIONS } from "./gameServer";
 import { FollowingClock, hostOfSpecs, KitHost } from "./host";
-import { warnOfColon, warnOfUnknownOptions, warnOfUnknownService } from "./unknownOptions";
+import {
+	checkNumber,
+	warnOfColon,
+	warnOfUnknownOptions,
+	warnOfUnknownService,
+	warnUnlessNumber,
+} from "./unknownOptions";
 
 /** The options of a {@link Cloud}. An unknown option is ignored with a notice that does not fail the run. */
 export interface CloudOptions {
@@ -46,6 +52,7 @@ const FAULT_FIELDS: Record<keyof Fault, true> = {
 	chance: true,
 	decides: true,
 };
+const FAULT_NUMBERS = ["nth", "count", "seconds", "times", "from", "until", "chance"] as const;
 
 /**
  * An emulated Roblox for specs, with servers that run your game, players, DataStores with their real limits, and a
@@ -80,6 +87,7 @@ export class Cloud {
 		if (options === Cloud) warnOfColon();
 		else warnOfUnknownOptions("Cloud", options, CLOUD_OPTIONS);
 		warnOfUnknownOptions("switches", switches, defaultSwitches);
+		if (seed !== undefined) warnUnlessNumber("Cloud", "seed", seed, "Cloud.new({ seed = 2 })");
 		// Games' specs rely on handlers having run when `join` and `leave` return.
 		const world = new World({ seed, profile: services, switches: { deferredSignals: false, ...switches } });
 		this.world = world;
@@ -115,11 +123,15 @@ export class Cloud {
 	 * ```
 	 */
 	public wait(seconds: number): void {
+		// Like task.wait, it takes nil or false for one frame.
+		const isOneFrame = seconds === undefined || (seconds as unknown) === false;
+		if (!isOneFrame) checkNumber("wait", "seconds", seconds, "cloud:wait(5)");
 		this.act(() => {
 			// What the spec has set off by changing an instance comes before any time passes.
 			this.world.scheduler.settle();
 			this.host.wait(seconds);
 		});
+		if (isOneFrame) warnUnlessNumber("wait", "seconds", seconds, "cloud:wait(5)");
 	}
 
 	/**
@@ -130,6 +142,7 @@ export class Cloud {
 	 * ```
 	 */
 	public waitUntil(condition: () => boolean, seconds = 60): void {
+		checkNumber("waitUntil", "seconds", seconds, "cloud:waitUntil(condition, 60)");
 		const last = this.now() + seconds;
 		while (!condition()) {
 			if (this.now() >= last)
@@ -196,6 +209,7 @@ export class Cloud {
 	 * ```
 	 */
 	public fail(service: ServiceName | "Teleport", seconds: number): void {
+		checkNumber("fail", "seconds", seconds, 'cloud:fail("DataStore", 60)');
 		if (service === "Teleport") this.teleportsFailUntil = this.now() + seconds;
 		else this.world.faults.add({ service, effect: "failBefore", until: this.now() + seconds });
 		warnOfUnknownService("fail", service, [...SERVICE_NAMES, "Teleport"]);
@@ -209,6 +223,7 @@ export class Cloud {
 	 * ```
 	 */
 	public loseMessages(seconds: number): void {
+		checkNumber("loseMessages", "seconds", seconds, "cloud:loseMessages(60)");
 		this.addFault({ service: "Messaging", op: "Deliver", effect: "drop", until: this.now() + seconds });
 	}
 
@@ -224,6 +239,9 @@ export class Cloud {
 	public addFault(fault: Fault): FaultHandle {
 		warnOfUnknownOptions("addFault", fault, FAULT_FIELDS);
 		warnOfUnknownService("addFault", fault.service);
+		for (const name of FAULT_NUMBERS) {
+			if (fault[name] !== undefined) warnUnlessNumber("addFault", name, fault[name], `${name} = 1`);
+		}
 		return this.world.faults.add(fault);
 	}
 

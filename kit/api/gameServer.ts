@@ -8,7 +8,7 @@ import type { Cloud } from "./cloud";
 import { ServerGlobals } from "./globals";
 import { BootedGame, Supplied } from "./host";
 import { travelFrom } from "./teleports";
-import { warnOfUnknownService } from "./unknownOptions";
+import { checkNumber, warnOfUnknownService, warnUnlessNumber } from "./unknownOptions";
 
 /** The options of `cloud.startServer`. */
 export interface GameServerOptions {
@@ -120,7 +120,11 @@ export class GameServer {
 	 * ```
 	 */
 	public join(userId: number, name = `Player${userId}`): Client {
-		return new Client(this, userId, name);
+		const example = 'server:join(1, "Ann")';
+		if (userId === undefined) checkNumber("join", "userId", userId, example);
+		const client = new Client(this, userId, name);
+		warnUnlessNumber("join", "userId", userId, example);
+		return client;
 	}
 
 	/**
@@ -156,7 +160,7 @@ export class GameServer {
 	 * ```
 	 */
 	public crashAtWrite(nth = 1, when: "before" | "after" = "after"): void {
-		this.cloud.addFault({
+		this.cloud.world.faults.add({
 			service: "DataStore",
 			server: this.server,
 			durableOnly: true,
@@ -165,6 +169,7 @@ export class GameServer {
 			exceptStore: ROSTER,
 			effect: when === "before" ? "crashBefore" : "crashAfter",
 		});
+		warnUnlessNumber("crashAtWrite", "nth", nth, 'server:crashAtWrite(1, "before")');
 	}
 
 	/**

@@ -48,3 +48,19 @@ export function warnOfUnknownService(
 export function warnOfColon(): void {
 	warnOnce("The cloud has the default options. Call new with a dot, not a colon: Cloud.new(…)");
 }
+
+function notANumberText(what: string, name: string, value: unknown, example: string): string {
+	const got = typeIs(value, "string") ? `the string "${value}"` : typeOf(value);
+	return `${what} needs a number for ${name}, but got ${got}. Pass one, as in ${example}.`;
+}
+
+/** Warns of a value that is not a number, where the call has never thrown. Call it directly from a public method. */
+export function warnUnlessNumber(what: string, name: string, value: unknown, example: string): void {
+	if (!typeIs(value, "number")) warnOnce(notANumberText(what, name, value, example));
+}
+
+/** Throws unless `value` works in arithmetic, as a string such as "5" does. Call it directly from a public method. */
+export function checkNumber(what: string, name: string, value: unknown, example: string): void {
+	// Above this function are a public method and its wrapper.
+	if (value === undefined || tonumber(value) === undefined) error(notANumberText(what, name, value, example), 4);
+}

@@ -102,6 +102,59 @@ export = () => {
 		});
 	});
 
+	describe("an argument that is not a number", () => {
+		const call = (object: object, method: string, first?: unknown, second?: unknown, third?: unknown): unknown =>
+			(object as Functions)[method](object, first, second, third);
+
+		it("is named at the spec's line, where the call cannot work", () => {
+			const { cloud, server } = start();
+			const ann = server.join(1);
+			const calls: Array<[object: object, method: string, args: Array<defined>]> = [
+				[cloud, "fail", ["DataStore"]],
+				[cloud, "fail", ["Teleport", "long"]],
+				[cloud, "loseMessages", []],
+				[cloud, "wait", ["5s"]],
+				[cloud, "waitUntil", [() => true, "5s"]],
+				[server, "join", []],
+				[ann, "hop", [server, "5s"]],
+				[ann, "receive", ["Buy", "sword"]],
+				[ann, "replica", ["Players", ann, "5s"]],
+			];
+			for (const [object, method, args] of calls)
+				thrownBy(() => call(object, method, ...args), "mistakes.spec:", `${method} needs a number for`);
+			expect(ann.isPlaying()).to.equal(true);
+		});
+
+		it("warns at the spec's line, where the call does not throw for it", () => {
+			const { cloud, server } = start();
+			const ann = server.join(1);
+			const lines = printedBy(() => {
+				call(server, "join", "Ann");
+				call(cloud, "wait");
+				// This game has no products and no replicas.
+				pcall(() => call(ann, "buy", "Coins"));
+				pcall(() => call(ann, "replica", "Players", "Bob", 0));
+				call(server, "crashAtWrite", "before");
+				call(cloud, "addFault", { service: "Http", effect: "hang", count: "2" });
+				pcall(() => new Cloud({ seed: "2" as never }));
+			});
+			const calls = ["join", "wait", "buy", "replica", "crashAtWrite", "addFault", "Cloud"];
+			expect(lines.size()).to.equal(calls.size());
+			calls.forEach((name, index) => expectText(lines[index], "mistakes.spec:", `${name} needs a number for`));
+			expectText(lines[0], 'userId, but got the string "Ann"', 'server:join(1, "Ann")');
+		});
+
+		it("still counts as seconds if it is a string of digits", () => {
+			const { cloud } = start();
+			const lines = printedBy(() => {
+				call(cloud, "fail", "DataStore", "5");
+				call(cloud, "wait", "5");
+			});
+			expect(lines.size()).to.equal(0);
+			expect(cloud.now()).to.be.near(5, 0.1);
+		});
+	});
+
 	it("Cloud:new warns of the colon, since it ignores the options", () => {
 		const { new: create } = Cloud as unknown as Functions;
 		const lines = printedBy(() => create(Cloud, { seed: 2 }));
