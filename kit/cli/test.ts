@@ -7,6 +7,7 @@ import { textOf as textOfError } from "../host/failure.js";
 import { NO_MODULE, runSpecs, type SpecFailure } from "../host/runSpecs.js";
 import { buildGame, type BuiltGame, forgetGames } from "./buildGame.js";
 import { findProject, SAVED_PLACE } from "./findProject.js";
+import { hintOf } from "./hints.js";
 import { linesOf, shown } from "./locate.js";
 import { Notices } from "./notices.js";
 import { OtherProjects } from "./otherProjects.js";
@@ -98,7 +99,12 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 		return false;
 	}
 	if (!notices.isEmpty()) console.log(`\n${stripVTControlCharacters(notices.report())}`);
-	for (const failure of run.failures) console.log(`\n${textOf(failure, game)}`);
+	const place = run.failures.length > 0 ? instancesOf(game.place) : [];
+	for (const failure of run.failures) {
+		console.log(`\n${textOf(failure, game)}`);
+		const hint = hintOf(failure, run.needs.get(failure.path) ?? [], place);
+		if (hint !== undefined) console.log(indent(hint));
+	}
 	const skipped = run.skipped > 0 ? `, ${run.skipped} skipped` : "";
 	const noticed = notices.isEmpty() ? "" : `, ${notices.counts()}`;
 	const seconds = ((performance.now() - began) / 1000).toFixed(1);

@@ -68,7 +68,7 @@ function sourcesOf(place: ReadonlyArray<PlaceInstance>): Map<string, string> {
 }
 
 /** Whether a module is how specs reach the kit: whoever needs it runs the whole game. */
-function isKit(name: string): boolean {
+export function isKit(name: string): boolean {
 	return name === "@baton-kit" || /@rbxts\.baton-kit\b/.test(name);
 }
 

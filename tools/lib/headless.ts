@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { StepFailure } from "./failure.ts";
-import { checkEngine, checkFrameworks, checkProjects } from "./kitGames.ts";
+import { checkEngine, checkFrameworks, checkHints, checkProjects } from "./kitGames.ts";
 import { runKit } from "./packedGame.ts";
 import { fromRoot } from "./root.ts";
 
@@ -28,5 +28,5 @@ export async function checkLuauGame(above: string): Promise<void> {
 	const misspelled = await runKit(game, "test", "--wach");
 	if (!misspelled.output.startsWith("Unknown option '--wach'") || misspelled.output.includes("    at "))
 		throw new StepFailure("an unknown option should be told without a stack", misspelled.output);
-	for (const check of [checkEngine, checkProjects, checkFrameworks]) await check(above);
+	for (const check of [checkEngine, checkProjects, checkHints, checkFrameworks]) await check(above);
 }

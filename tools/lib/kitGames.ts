@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
@@ -100,6 +101,31 @@ export async function checkProjects(above: string): Promise<void> {
 		"base.project.json begins with a byte order mark",
 		"src/main.server.luau is not UTF-8",
 	);
+}
+
+/** Mistakes in specs, and a failure that is none of them. The stub stands for Baton. */
+const MISTAKEN = {
+	"default.project.json": PLACE,
+	"src/Baton/init.luau": "return { DataDriver = require(script.driver.dataDriver) }",
+	"src/Baton/driver/dataDriver.luau": "return { new = function() return {} end }",
+	"src/Data.luau": "return require(script.Parent.Baton).DataDriver.new({})",
+	"src/outside.spec.luau": '-- No function is returned.\ndescribe("shop", function() end)',
+	"src/helper.spec.luau": `local function check() expect(1).to.equal(1) end
+return function() it("checks", function() check() end) end`,
+	"src/copy.spec.luau": `local _ = require("@baton-kit")
+return function() it("reads", function() print(require(script.Parent.Data).profile.data) end) end`,
+	"src/unit.spec.luau": `return function() it("calls", function() expect(require(script.Parent.Data).gone()) end) end`,
+};
+
+/** `run` runs `baton-kit test` in a folder. */
+export async function checkHints(above: string, run = (game: string) => runKit(game, "test")): Promise<void> {
+	const { output } = await run(writeGame(join(above, "mistaken"), MISTAKEN));
+	const failureOf = (name: string): string => output.split("✖").find((text) => text.includes(`${name}.spec`)) ?? "";
+	assert.match(failureOf("outside"), /describe exists only inside.*return function\(\)/);
+	assert.match(failureOf("helper"), /expect exists only inside/);
+	assert.match(failureOf("copy"), /own copy.*server:require\("ServerScriptService\/Data"\)/);
+	assert.match(failureOf("unit"), /attempt to call a nil value/);
+	assert.doesNotMatch(failureOf("unit"), /own copy|only inside/);
 }
 
 function copyGame(name: string, above: string): string {
