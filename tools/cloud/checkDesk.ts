@@ -8,6 +8,7 @@ import { startRecordServer, TOKEN } from "../host/recordServer.ts";
 import { type Finished, runNode } from "../lib/process.ts";
 import { fromRoot } from "../lib/root.ts";
 import { buildServer } from "../release/serverPackage.ts";
+import { checkMistakes } from "./checkMistakes.ts";
 import { checkEffects, checkRequests } from "./checkRequests.ts";
 import { checkBackup, checkReruns, checkSwitched } from "./checkReruns.ts";
 import { checkIncident, checkOddities } from "./checkSupport.ts";
@@ -82,6 +83,7 @@ export async function checkDesk(): Promise<void> {
 		);
 
 		await checkLibrary(folder);
+		await checkMistakes(folder);
 		await DeskScene.during(folder, checkOddities);
 		await DeskScene.during(folder, checkIncident);
 		await DeskScene.during(folder, checkReruns);

@@ -17,7 +17,7 @@ import { UsageError } from "../input.js";
 import type { Request } from "./access.js";
 import { changeWords } from "./changes.js";
 import type { Lines, Report } from "./terminal.js";
-import { readTime, readValue, RELATIVE_TIME } from "./values.js";
+import { readJson, readTime, readValue, RELATIVE_TIME } from "./values.js";
 import {
 	ago,
 	counted,
@@ -120,6 +120,13 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	const { valueColumn, fieldColumns, access } = request;
 	const [valueWords, valueOf] = valuesOf(request, words);
 	const columns = valueColumn === undefined ? fieldColumns : [valueColumn];
+	const hasValue = words.length > 0 || columns !== undefined;
+	if (/^\w+=/.test(message!) || (!hasValue && readJson(message!) !== undefined)) {
+		process.emitWarning(
+			`"${message!}" is read as the message's name, but looks like its value. Put the name of one of your game's messages first, as in: baton send 7 grant 500`,
+			"BatonWarning",
+		);
+	}
 	const toHandler = access.sendTo === "handler";
 	// In a list, a user without a record is more likely a wrong id than a future player.
 	const create = request.create ?? (request.from === undefined ? undefined : false);

@@ -105,7 +105,8 @@ export class Desk {
 		const perMinute = checkRate(options.requestsPerMinute);
 		const opening = encodeArguments({ store, scope, key, cloud, url: recordServer?.url, perMinute });
 		this.audit = new AuditLog(options);
-		this.startThread = () => new DeskThread({ secrets }, opening);
+		const lacksPath = recordServer !== undefined && !/\/records\/*$/.test(recordServer.url);
+		this.startThread = () => new DeskThread({ secrets }, opening, lacksPath);
 		this.thread = this.startThread();
 	}
 

@@ -14,12 +14,20 @@ interface Answer<T> {
 	readonly error?: { readonly kind: string; readonly message: string; readonly refusal?: string };
 }
 
+/** The library's advice is for a game's `httpBackend`, whose options a desk does not have. */
+const NOT_A_RECORD_SERVER = /the option recordServer is set, but .*? or remove that option/;
+const CHECK_ADDRESS =
+	"Check BATON_SERVER (the option recordServer.url), which must include the path, as in https://data.example.com/records";
+
 /** What a person should read: Baton's own words, or that a key or token is not accepted. */
 function wordsOf(message: string, refusal: string | undefined): string {
 	const [, status] = /HTTP (40[13])\b/.exec(message) ?? [];
 	// Errors over wrong options begin with their place in the code.
 	if (status === undefined)
-		return message.replace(/^(Baton: )?(desk:\d+: )?(Baton: )?/, "").replaceAll(". Baton: ", ": ");
+		return message
+			.replace(/^(Baton: )?(desk:\d+: )?(Baton: )?/, "")
+			.replaceAll(". Baton: ", ": ")
+			.replace(NOT_A_RECORD_SERVER, `the response is not from Baton's record server. ${CHECK_ADDRESS}`);
 	if (refusal === undefined)
 		return `the record server does not accept the token${status === "403" ? " for this request" : ""}. Set BATON_TOKEN (the option recordServer.token) to the server's main token`;
 	const [, text] = /"message"\s*:\s*"([^"]+)"/.exec(refusal) ?? [];
@@ -35,8 +43,12 @@ export class DeskThread {
 	private readonly pending = new Map<number, Pending>();
 	private calls = 0;
 
-	/** `opening` is the JSON of the call `open`. */
-	public constructor(start: WorkerStart, opening: string) {
+	/** `opening` is the JSON of the call `open`. `lacksPath` is true if the record server's URL does not end in /records. */
+	public constructor(
+		start: WorkerStart,
+		opening: string,
+		private readonly lacksPath: boolean,
+	) {
 		this.worker = new Worker(new URL("./worker.js", import.meta.url), {
 			workerData: start,
 			resourceLimits: { stackSizeMb: 4 },
@@ -74,7 +86,9 @@ export class DeskThread {
 			);
 		}
 		if (answer.error === undefined) return answer.value;
-		throw new DeskError(answer.error.kind, wordsOf(answer.error.message, answer.error.refusal));
+		const words = wordsOf(answer.error.message, answer.error.refusal);
+		const isWrongPath = this.lacksPath && words.includes("HTTP 404");
+		throw new DeskError(answer.error.kind, isWrongPath ? `${words.replace(/\.$/, "")}. ${CHECK_ADDRESS}` : words);
 	}
 
 	public async end(): Promise<void> {

@@ -67,13 +67,26 @@ function headersOf({ headers }: Response): Record<string, string> {
 	return all;
 }
 
+/** Says why a request got no response, and what to check. */
+function failureOf({ cause, message }: Error, isToRecordServer: boolean): string {
+	if (!(cause instanceof Error)) return message;
+	// If a host has several addresses, the cause has only a code.
+	const reason = cause.message || (cause as NodeJS.ErrnoException).code;
+	const advice = isToRecordServer
+		? "Check that the record server is running, and that BATON_SERVER (the option recordServer.url) is its address"
+		: "Check this computer's internet connection";
+	return `${message}: ${reason}. ${advice}`;
+}
+
 async function fetchFor(id: number, head: string, body: string): Promise<void> {
+	let isToRecordServer = false;
 	try {
 		const { url, method, headers } = JSON.parse(head) as {
 			url: string;
 			method: string;
 			headers: Record<string, string>;
 		};
+		isToRecordServer = Object.hasOwn(headers, "Authorization");
 		const response = await fetch(url, {
 			method,
 			headers: withSecrets(Array.isArray(headers) ? {} : headers),
@@ -86,8 +99,7 @@ async function fetchFor(id: number, head: string, body: string): Promise<void> {
 		const told = headersOf(response);
 		tell({ fetched: id, status: response.status, text: response.statusText, headers: told }, text);
 	} catch (error) {
-		const { cause, message } = error as Error;
-		tell({ fetched: id, text: cause instanceof Error ? `${message}: ${cause.message}` : message });
+		tell({ fetched: id, text: failureOf(error as Error, isToRecordServer) });
 	}
 }
 
