@@ -29,7 +29,7 @@ export interface CommitHost<T extends object> {
 	readonly profile: { readonly userIds?: ReadonlyArray<number>; readonly onSaved: Signal<[]> };
 	readonly live: LiveData<DeepReadonly<T>>;
 	readonly writes: Writer<T>;
-	readonly redo: Pick<RedoParticipant, "issueAtShutdown">;
+	readonly redo: Pick<RedoParticipant, "issue">;
 	dispatch(event: SessionEvent): void;
 	reserveError(): BatonError | undefined;
 	closedError(): BatonError | undefined;
@@ -291,7 +291,7 @@ export class CommitSide<T extends object> {
 		if (session.state.kind !== "reserved") return;
 		// If the commit's data goes to the log as a redo record, keep the lock, even if the log does not have it yet.
 		// Releasing now could leave the log with only one half of a transfer between two players.
-		const redoPart = session.redo.issueAtShutdown();
+		const redoPart = session.redo.issue();
 		if (redoPart !== undefined) return this.leaveToRedo(redoPart.data);
 		// Do not wait for the write in flight. If a write of the commit arrives before the release, the release does
 		// not overwrite its data. If it arrives afterwards, its lock is gone and it changes nothing.

@@ -67,7 +67,7 @@ export interface WriterHost<T extends object> {
 		readonly userIds?: ReadonlyArray<number>;
 		readonly onSaved: Signal<[]>;
 	};
-	readonly redo: Pick<RedoParticipant, "issue" | "isStillNeeded">;
+	readonly redo: Pick<RedoParticipant, "issue" | "onPartReplaced" | "isStillNeeded">;
 	readonly inbox: { receive(inbox: ReadonlyArray<StoredMessage> | undefined): void };
 	dispatch(event: SessionEvent): void;
 	/** Applies an event that ends the session, such as a lost lock, and notifies the driver. */
@@ -140,6 +140,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			},
 			confirm: () => {
 				this.unsaved.confirm();
+				if (!this.tail.hasLoggedRedoPart()) host.redo.onPartReplaced();
 				this.changeTimes.logged = this.changeTimes.collected;
 			},
 			player: () => host.profile.player,

@@ -151,7 +151,7 @@ export const redoRecords: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a closing server releases a lock that another commit's redo record needs",
 		rules: ["E21"],
-		scriptedOnly: "it needs two late commits, a failing log and an outage that ends late in a shutdown",
+		scriptedOnly: "it needs two late commits, a failing log and an outage that ends in a shutdown",
 		breaks: (load) => replace(participants(load), "isStillNeeded", () => () => false),
 	},
 	{

@@ -34,7 +34,7 @@ export interface RedoPart {
 
 /** What a {@link RedoParticipant} needs from its session. */
 export interface RedoHost {
-	readonly context: Pick<SessionContext<object>, "store" | "markers" | "tails">;
+	readonly context: Pick<SessionContext<object>, "store" | "markers" | "tails" | "isClosing">;
 	readonly key: string;
 	readonly live: CommitView & Pick<LiveData<object>, "lateVersions">;
 	readonly writes: { readonly tail: { touch(hasNewData: boolean): void } };
@@ -51,8 +51,8 @@ export class RedoParticipant {
 	private state: RedoState = IDLE;
 	/** The session's registration with the server's `RedoTracker`, while it is in a commit. */
 	private member?: RedoMember & { readonly commit: Commit };
-	/** True once a shutdown has left the session's data to the redo record. */
-	private isLeftOver = false;
+	/** True from {@link issue} until the log has replaced that part, which may be after `state` is idle again. */
+	private wasIssued = false;
 	private readonly tracker: RedoTracker;
 
 	public constructor(
@@ -113,24 +113,23 @@ export class RedoParticipant {
 		const { before, outcome, latest } = host.live.lateVersions();
 		const lastSeq = sequence.lastSent() + VALID_WRITES;
 		this.dispatch({ kind: "issued", lastSeq, hasEdits: latest !== outcome });
+		this.wasIssued = true;
 		if (!commit.isUndone) tracker.addIssuedOutcome(commit);
 		const ranges = sequence.rangesUpTo(lastSeq);
 		return { data: latest, bases: [before, outcome], ranges, size: plan.size, ids: commit.idsOf(host.live) };
 	}
 
-	/** Like {@link issue}, for a shutdown that stops waiting for the session's commit. */
-	public issueAtShutdown(): RedoPart | undefined {
-		const part = this.issue();
-		this.isLeftOver = part !== undefined;
-		return part;
+	/** Call this when the log has acknowledged a generation in which the session has no part of a redo record. */
+	public onPartReplaced(): void {
+		this.wasIssued = false;
 	}
 
 	/**
-	 * Returns true if a shutdown has left this session to a redo record that a late commit still depends on. Releasing
-	 * the lock would invalidate that record for all its sessions (rule E21).
+	 * Returns true if the driver is closing, and a late commit may still depend on a redo record that has this
+	 * session's part. Releasing the lock would invalidate that record for all its sessions (rule E21).
 	 */
 	public isStillNeeded(): boolean {
-		return this.isLeftOver && this.tracker.hasLateCommit();
+		return this.wasIssued && this.host.context.isClosing && this.tracker.hasLateCommit();
 	}
 
 	/**

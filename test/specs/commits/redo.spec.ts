@@ -562,6 +562,7 @@ export = () => {
 			getStuck(shop, "trade", JOURNALS);
 			shop.desert();
 			expect(`${shop.warned("[commit_left_over]")} ${shop.holds(keyOf(ANN))}`).to.equal("2 true");
+			expect(shop.warned("are left in the write-ahead log")).to.equal(2);
 			expect(state(other)).to.equal(WHOLE);
 		});
 	});

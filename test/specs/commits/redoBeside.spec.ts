@@ -4,7 +4,7 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { TAILS_NAME } from "../../../src/tails/generation";
 import { simulate } from "../../../kit/cloud/simulate";
 import { hasWarned } from "../../simulation/judge/warnings";
-import { holds, must, same } from "../assertions";
+import { must, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Lobby } from "../dropIn/lobby";
 import { AFTER, loaded, play } from "../dropIn/market";
@@ -196,8 +196,8 @@ export = () => {
 		});
 	});
 
-	/** Bob gives his new pet to Cat while each is in a stuck commit. Cat's ends late in a shutdown, with the log down. */
-	function closeWithTwoCommits(shop: PetShop, isTradeStuck: boolean): void {
+	/** Bob gives his new pet to Cat while each is in a stuck commit. Cat's ends in a shutdown, with the log down. */
+	function closeWithTwoCommits(shop: PetShop, seconds: number, isTradeStuck: boolean): void {
 		const cat = shop.of(CAT);
 		const outages = [CAT, BOB].map((user) => shop.outage({ key: keyOf(user) }));
 		shop.start(() => transaction([cat], (ctx) => ctx.edit(cat, (data) => (data.coins += 5))));
@@ -208,35 +208,37 @@ export = () => {
 		for (const service of ["DataStore", "MemoryStore"] as const) shop.outage({ service, store: TAILS_NAME });
 		shop.pay(CAT);
 		shop.start(() => {
-			while (!shop.server.warnings.some((text) => holds(text, "[commit_left_over]"))) shop.server.task.wait(0.1);
+			shop.server.task.wait(seconds);
 			outages[0].remove();
 			if (!isTradeStuck) outages[1].remove();
 		});
 		shop.desert();
 	}
 
-	it("rule E21: a commit that ends in a shutdown keeps its locks while another needs their redo record", () => {
-		playPets(
-			(shop, other) => {
-				closeWithTwoCommits(shop, true);
-				const stored = (shop.record(keyOf(CAT))!.Data as Pets).coins;
-				expect(state(other)).to.equal(WHOLE);
-				same(stored, 5, "the coins that Cat's commit has stored");
-			},
-			{ profile: "near" },
-		);
-	});
+	for (const seconds of [5, 21]) {
+		it(`rule E21: a commit that ends ${seconds} s into a shutdown keeps its locks while another needs their redo record`, () => {
+			playPets(
+				(shop, other) => {
+					closeWithTwoCommits(shop, seconds, true);
+					const stored = (shop.record(keyOf(CAT))!.Data as Pets).coins;
+					expect(state(other)).to.equal(WHOLE);
+					same(stored, 5, "the coins that Cat's commit has stored");
+				},
+				{ profile: "near" },
+			);
+		});
 
-	it("rule E21: the locks of a redo record are released once all its commits have ended", () => {
-		playPets(
-			(shop, other) => {
-				closeWithTwoCommits(shop, false);
-				for (const user of [ANN, BOB, CAT]) same(shop.record(keyOf(user))!.Lock, undefined, `lock ${user}`);
-				expect(`${state(other)} ${other.of(CAT).data.coins}`).to.equal(`${WHOLE} 6`);
-			},
-			{ profile: "near" },
-		);
-	});
+		it(`rule E21: the locks of a redo record are released if all its commits end ${seconds} s into a shutdown`, () => {
+			playPets(
+				(shop, other) => {
+					closeWithTwoCommits(shop, seconds, false);
+					for (const user of [ANN, BOB, CAT]) same(shop.record(keyOf(user))!.Lock, undefined, `lock ${user}`);
+					expect(`${state(other)} ${other.of(CAT).data.coins}`).to.equal(`${WHOLE} 6`);
+				},
+				{ profile: "near" },
+			);
+		});
+	}
 
 	it("rule E15: a redo record has the guests of a purchase, also those of a drop-in", () => {
 		playPets((shop, other, world) => {
