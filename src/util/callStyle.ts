@@ -13,14 +13,21 @@ function isOfClass(receiver: object, owner: object): boolean {
 	return found === owner;
 }
 
+/** Returns `value[name]`, or an error message if `value` cannot be indexed that way. */
+function memberOf(value: unknown, name: string): unknown {
+	return pcall(() => (value as Record<string, unknown>)[name])[1];
+}
+
 /**
  * Throws at the caller of the running method if it was called with a dot, so that `receiver` is not an instance of
- * `owner`. Subclasses and proxies pass. Omit `owner` for a method of a plain table.
+ * `owner`. Subclasses and wrappers pass. Omit `owner` for a method of a plain table.
  */
 export function checkColon(receiver: unknown, owner?: object): void {
 	if (typeIs(receiver, "table") && (owner === undefined || isOfClass(receiver, owner))) return;
-	const [method] = debug.info(2, "n");
-	error(`Baton: call ${method} with a colon instead of a dot, as in object:${method}(...)`, 3);
+	const [name, method] = debug.info(2, "nf");
+	// A game's wrapper, such as a `newproxy`, forwards the method through its own `__index`.
+	if (memberOf(receiver, name!) === method) return;
+	error(`Baton: call ${name} with a colon instead of a dot, as in object:${name}(...)`, 3);
 }
 
 /**
@@ -29,12 +36,10 @@ export function checkColon(receiver: unknown, owner?: object): void {
  */
 export function checkDot(first: unknown, call: string, level = 2): void {
 	if (!typeIs(first, "table")) return;
+	// A subclass of the driver may have a method with the function's name.
 	const metatable = getmetatable(first);
-	const isInstance = typeIs(metatable, "table") && (metatable as Indexed).__index === metatable;
-	if (isInstance) return;
+	if (typeIs(metatable, "table") && (metatable as Indexed).__index === metatable) return;
 	const [, name] = call.split(".");
-	// Use pcall, since indexing a game's table may throw.
-	const [, member] = pcall(() => (first as Record<string, unknown>)[name]);
-	if (typeIs(member, "function"))
+	if (typeIs(memberOf(first, name), "function"))
 		error(`Baton: call ${name} with a dot instead of a colon, as in ${call}(...)`, level + 1);
 }

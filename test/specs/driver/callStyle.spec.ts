@@ -6,6 +6,8 @@ import { Receiver } from "../../../src/client/receiver";
 import { must, thrownBy } from "../assertions";
 import { play } from "../game";
 
+declare function newproxy(withMetatable: boolean): unknown;
+
 type Members = Record<string, (...args: Array<unknown>) => unknown>;
 
 /** Calls each method with a dot, with several first arguments, and expects an error that names it and this file. */
@@ -118,7 +120,16 @@ export = () => {
 				const proxy = setmetatable({}, { __index: profile as never }) as typeof profile;
 				proxy.increment("coins", 1).unwrap();
 				(profile as unknown as Members).increment(profile, "coins", 1);
+				const wrapper: LuaMetatable<object> = {
+					__index: (_, name) =>
+						(wrapper as Members)[name as string] ?? (profile as unknown as Members)[name as string],
+				};
+				(setmetatable({}, wrapper) as typeof profile).save().unwrap();
 				expect(profile.data.coins).to.equal(2);
+				const session = createStore(lobby.server.platform).New("Store", { coins: 0 }).StartSessionAsync("a");
+				const hidden = newproxy(true) as typeof session;
+				(getmetatable(hidden) as { __index: object }).__index = session;
+				expect(hidden.IsActive()).to.equal(true);
 			}),
 		));
 };
