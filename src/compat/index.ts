@@ -69,13 +69,24 @@ interface DriverConstructor<T extends object> {
 export const DataDriver = VersionedDriver as unknown as DriverConstructor<object>;
 export type DataDriver<T extends object> = CoreDriver<T>;
 
-// For other profiles this overload has the wrong number of parameters, so that compile errors do not mention it.
-type Trade01 = <T extends object, P = Api01>(
-	profileA: Profile<T> & P,
-	profileB: Profile<T>,
-	mutate: Mutate<T>,
-	...rest: P extends Api01 ? [options?: TradeOptions] : [never, never]
-) => Result01<TradeResult>;
+/** For other profiles these are too many parameters, so that compile errors do not mention the overloads below. */
+type Options01<P> = [P] extends [Api01["_api"] | Api01] ? [options?: TradeOptions] : [never, never];
+
+interface Trade01 {
+	<T extends object, Version>(
+		profileA: Profile<T> & { readonly _api?: Version },
+		profileB: Profile<T>,
+		mutate: Mutate<T>,
+		...options: Options01<Version>
+	): Result01<TradeResult>;
+	// This overload serves a call that names `T`, which infers nothing.
+	<T extends object, P = Api01>(
+		profileA: Profile<T> & P,
+		profileB: Profile<T>,
+		mutate: Mutate<T>,
+		...options: Options01<P>
+	): Result01<TradeResult>;
+}
 
 export const trade = ((a: Profile<object>, b: Profile<object>, mutate: Mutate<object>, options?: TradeOptions) => {
 	checkDot(a, "Baton.trade");

@@ -270,3 +270,15 @@ test("a trade that changes its data without editing gets an error that names the
 		assert.doesNotMatch(problems.join("\n"), /Api01|overload/);
 	}
 });
+
+test("a trade has the result of api 0.1 for exactly those profiles, also in generic helpers", () => {
+	const helpers = `
+		import { Api01, trade, TradeResult, TransactionOutcome } from "./index";
+		declare const old: Profile<Data> & Api01;
+		export const plain: TradeResult = trade(old, old, (a, b) => [b, a], { id: "a" }).unwrap();
+		export const explicit: TradeResult = trade<Data>(old, old, (a, b) => [b, a]).unwrap();
+		export const swap01 = <P extends Profile<Data> & Api01>(a: P): TradeResult => trade(a, a, (x, y) => [y, x]).unwrap();
+		export const swap = <P extends Profile<Data>>(a: P): TransactionOutcome => trade(a, a, (x, y) => [y, x]).unwrap();
+		export const current: TransactionOutcome = trade<Data>(profile, profile, (a, b) => [b, a]).unwrap();`;
+	assert.deepEqual(problemsOf([withProfile(helpers)]), [[]]);
+});
