@@ -20,10 +20,10 @@ export class Hints {
 	) {}
 
 	/**
-	 * An update has added fields. In Studio, the output names those that neither `defaults` nor `check` knows: they may be
+	 * `by` has added fields. In Studio, the output names those that neither `defaults` nor `check` knows: they may be
 	 * typing slips. Does not yield.
 	 */
-	public changed(data: object, before: object): void {
+	public changed(data: object, before: object, by = "an edit"): void {
 		const { defaults } = this.options;
 		// Data without named defaults are a list or map, whose keys the game makes.
 		if (!this.platform.isStudio || next(defaults)[0] === undefined) return;
@@ -34,7 +34,7 @@ export class Hints {
 			logWarning(
 				this.platform,
 				"unknown_field",
-				`Baton: an edit in store "${this.options.name}" added the field "${field}", which neither ` +
+				`Baton: ${by} in store "${this.options.name}" added the field "${field}", which neither ` +
 					'"defaults" nor "check" knows. Fix its spelling, or add it to one of them',
 				{ store: this.options.name },
 			);

@@ -149,7 +149,6 @@ export class DataDriver<T extends object> {
 		else if (this.parts.context.isClosing)
 			error(`Baton: driver "${this.name}" is closed and cannot be attached; create a new driver`, 2);
 		this.kernel = kernel;
-		this.parts.keys.isAttached = true;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
 		// destroyed.
 		inOwnThread(this.platform, () => {
@@ -186,7 +185,7 @@ export class DataDriver<T extends object> {
 	private requestOf(key: number | string | UserLike, options: LoadOptions): Result<OpenRequest> {
 		const { userIds, waitForLock, handoffSeconds, abandonTransaction } = options;
 		const who = idOrKey(key);
-		const named = this.parts.keys.of(key);
+		const named = this.parts.keys.ofOpened(key);
 		if (!named.success) return named;
 		this.begin();
 		return ok({
@@ -209,7 +208,7 @@ export class DataDriver<T extends object> {
 	public lockless(key: string, userIds?: ReadonlyArray<number>): Result<LocklessProfile<T>> {
 		checkColon(this, DataDriver);
 		readLoadOptions("driver.lockless", { userIds });
-		const named = this.parts.keys.of(key);
+		const named = this.parts.keys.ofOpened(key);
 		if (!named.success) return named;
 		const details = { store: this.name, key };
 		this.server.bindClose();

@@ -21,8 +21,8 @@ const PLAYER_FIELDS = new Set(["Name", "DisplayName", "AccountAge", "LocaleId", 
 
 /** Tells which record is a user's, and checks keys. Nothing here yields. */
 export class Keys {
-	/** True once the driver is attached, so that its keys are known to be mostly those of players. */
-	public isAttached = false;
+	/** True once the game has opened a key that looks like a user, such as the id of a group. */
+	private hasOwnKeys = false;
 	private texts?: ReadonlyArray<string>;
 
 	public constructor(
@@ -41,7 +41,7 @@ export class Keys {
 				invalidKey(
 					name,
 					`User ${who.Id} has an id that is specific to an app, so it names ` +
-						`no record of store "${name}"; use Player.User`,
+						`no record of store "${name}"; use player.UserId`,
 				),
 			);
 		}
@@ -59,25 +59,34 @@ export class Keys {
 		return problem === undefined ? ok(key) : err(problem);
 	}
 
-	/** Like {@link of}, for a message. Warns if `to` is a user id in a string, and that user has another key. */
+	/** Like {@link of}, for a key that the game opens or shares through an escrow. */
+	public ofOpened(named: number | string | UserLike): Result<string> {
+		this.hasOwnKeys ||= typeIs(named, "string") && this.userMeantBy(named) !== undefined;
+		return this.of(named);
+	}
+
+	/** Like {@link of}, for a message. Warns if `to` is a user's id as a string or name, but not that user's key. */
 	public ofRecipient(to: number | string | UserLike): Result<string> {
-		const { name, key: keyOf } = this.options;
-		// Other drivers may well have keys such as "7", for example the ids of groups.
-		const isForPlayers = this.isAttached || keyOf !== undefined;
-		if (isForPlayers && typeIs(to, "string") && to.match("^%-?[1-9]%d*$")[0] !== undefined) {
-			const own = this.tryUser(tonumber(to)!);
-			if (own !== to && own !== "") {
-				warnOnce(
-					this.platform,
-					"message_to_numeric_key",
-					`Baton: a message at ${gameLine()} goes to the key "${to}" of store "${name}", but the data of user ` +
-						`${to} is in "${own}". To reach that user, pass the id as a number`,
-					{ store: name, key: to },
-					`numeric keys of ${name}`,
-				);
-			}
+		const { name } = this.options;
+		const userId = typeIs(to, "string") ? this.userMeantBy(to) : undefined;
+		const own = userId !== undefined ? this.tryUser(userId) : "";
+		if (own !== to && own !== "") {
+			warnOnce(
+				this.platform,
+				"message_to_wrong_key",
+				`Baton: a message at ${gameLine()} goes to the key "${to}" of store "${name}", but the data of user ` +
+					`${userId} is in "${own}". To reach that user, pass the user id as a number`,
+				{ store: name, key: to as string },
+				`recipients of ${name}`,
+			);
 		}
 		return this.of(to);
+	}
+
+	private userMeantBy(key: string): number | undefined {
+		if (this.hasOwnKeys) return undefined;
+		if (key.match("^%-?[1-9]%d*$")[0] !== undefined) return tonumber(key);
+		return this.players?.GetPlayers().find(({ Name }) => Name === key)?.UserId;
 	}
 
 	/** The user whose record has this key: one of `userIds`, or the one whose id is a part of the key. */

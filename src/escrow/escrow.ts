@@ -83,7 +83,7 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 		// A group's id, or an input whose key was left out, would be taken for a user id.
 		if (!typeIs(key, "string"))
 			error(`Baton: run of "${kind.name}" needs the shared key as a string, not ${typeOf(key)}`, 2);
-		const named = shared.keys.of(key);
+		const named = shared.keys.ofOpened(key);
 		if (!named.success) return named;
 		const { name: store } = shared.context.store;
 		if (shared.context.isClosing)

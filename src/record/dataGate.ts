@@ -122,6 +122,7 @@ export class DataGate<T extends object> {
 		const initial = options.starter !== undefined ? reconcile(options.starter, this.defaults) : undefined;
 		const unfit = initial !== undefined ? this.problemWith(initial, "starter") : undefined;
 		if (unfit !== undefined) error(`Baton: DataDriver option "starter": ${unfit.text}`, 7);
+		if (initial !== undefined) this.hints.changed(initial as object, options.defaults, 'the option "starter"');
 		for (const option of ["migrateImports", "migrateShared"] as const) {
 			const name = options[option];
 			if (typeIs(name, "string") && !this.migrationNames.includes(name))

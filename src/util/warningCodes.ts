@@ -22,13 +22,13 @@ const STUDIO = {
 	 */
 	player_or_id: "warning",
 	/**
-	 * A message went to a key such as `"7"` in a store of players, where user 7 has another key. That user does not get
-	 * it.
+	 * A message went to a key such as `"7"` or a player's name, although that user has another key and so does not get
+	 * it. A driver that has opened such a key on this server does not warn.
 	 * @fix Pass a user id as a number. A string is always a key.
 	 */
-	message_to_numeric_key: "warning",
+	message_to_wrong_key: "warning",
 	/**
-	 * An edit added a top-level field that neither `defaults` nor `check` knows. Only Studio warns of this.
+	 * An edit or `starter` added a top-level field that neither `defaults` nor `check` knows. Only Studio warns of this.
 	 * @fix Fix the spelling, or add the field to `defaults` or `check`.
 	 */
 	unknown_field: "warning",

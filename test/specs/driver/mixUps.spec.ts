@@ -18,32 +18,52 @@ export = () => {
 		for (const isInTransaction of [false, true]) {
 			simulate({}, (world) => {
 				const { lobby, tip } = open(world, false);
-				const { profile } = lobby.attach().join(8);
+				const profile = lobby.load("Player_8");
 				for (const to of ["7", "9"]) {
 					if (isInTransaction)
 						lobby.run(() => transaction([profile], (ctx) => ctx.send(tip, to, 1))).unwrap();
 					else lobby.run(() => tip.send(to, 1)).unwrap();
 				}
-				const texts = warnings(lobby, "message_to_numeric_key");
+				const texts = warnings(lobby, "message_to_wrong_key");
 				same(texts.size(), 1, "the warnings");
 				must(holds(texts[0], '"Player_7"') && holds(texts[0], "mixUps.spec"), texts[0]);
 			});
 		}
 	});
 
+	it("a message to a player's name warns", () =>
+		simulate({}, (world) => {
+			const { lobby, tip } = open(world, false);
+			const { player } = lobby.attach().join();
+			lobby.run(() => tip.send(player.Name, 1)).unwrap();
+			must(holds(warnings(lobby, "message_to_wrong_key").join(), '"Player_7"'), "the warning");
+		}));
+
+	it("Studio warns of a field of starter that the defaults lack", () => {
+		for (const [starter, count] of [
+			[{ coin: 100 }, 1],
+			[{ coins: 100 }, 0],
+		] as const) {
+			simulate({}, (world) => {
+				const { lobby } = open(world, true, { starter: starter as never });
+				same(warnings(lobby, "unknown_field").size(), count, "the warnings");
+			});
+		}
+	});
+
 	it("messages to ids, to users' own keys and to groups' numeric keys are silent", () => {
 		const key = ({ UserId }: Player) => `${UserId}`;
-		for (const [to, isAttached, options] of [
-			[USER, true, {}],
-			["Player_7", true, {}],
-			["7", true, { key }],
-			["7", false, {}],
+		for (const [to, opened, options] of [
+			[USER, "a", {}],
+			["Player_7", "a", {}],
+			["7", "a", { key }],
+			["7", "12345", {}],
 		] as const) {
 			simulate({}, (world) => {
 				const { lobby, tip } = open(world, false, options);
-				if (isAttached) lobby.attach();
+				lobby.run(() => lobby.driver.lockless(opened)).unwrap();
 				lobby.run(() => tip.send(to, 1)).unwrap();
-				same(warnings(lobby, "message_to_numeric_key").size(), 0, `the warnings for ${to}`);
+				same(warnings(lobby, "message_to_wrong_key").size(), 0, `the warnings for ${to}`);
 			});
 		}
 	});

@@ -30,7 +30,7 @@ export = () => {
 	it("a User of an OAuth app is refused", () => {
 		const user = { Id: USER, DomainType: Enum.DomainType.OAUTH };
 		play((lobby) => {
-			expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use Player.User");
+			expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use player.UserId");
 			thrownBy(() => lobby.driver.erase(user), "takes a user id");
 			expect(lobby.writes({ key: KEY })).to.equal(0);
 		});
