@@ -141,7 +141,8 @@ export class Page {
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
 		// The old holder may write a message or clear its fenced lock. Neither undoes the prepare of a replay.
 		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
-		const staysPrepared = after.Pending !== undefined && after.Pending.Id === this.replayId;
+		const staysPrepared =
+			after.Pending !== undefined && after.Pending.Id === this.replayId && sameData(after.Data, before?.Data);
 		if (after.Lock?.Seq === FENCED_SEQ) this.replayId = after.Pending?.Id;
 		if (!(staysFenced || staysPrepared) || this.taken === undefined)
 			this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;

@@ -13,6 +13,12 @@ const WARNINGS = {
 	trade: "[commit_slow]",
 };
 
+/** Two causes share a code, and only the text tells them apart. */
+const FAILING_STORES: Partial<Record<Cause, string>> = {
+	entry: "written to MemoryStore",
+	spill: "written to the DataStore",
+};
+
 /** The codes of the warnings that say that a key's changes are lost, or may be. */
 const LOSSES = [
 	"[session_lost]",
@@ -50,7 +56,7 @@ export function warnsOf(server: Server, from: number, causes: ReadonlyArray<Caus
 	return causes.some((cause) => {
 		// Presence warns once for an outage of any length.
 		const since = cause === "heartbeat" ? 0 : from - QUIET_SECONDS;
-		return hasWarned(server, since, WARNINGS[cause]);
+		return hasWarned(server, since, WARNINGS[cause], FAILING_STORES[cause] ?? "");
 	});
 }
 
