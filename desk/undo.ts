@@ -106,7 +106,7 @@ export function undoTarget(desk: DeskStore, key: string, wanted?: string): Resul
 		return ok({ snapshot: { record: recordIn(current.value!.value)!, info: current.value!.info }, id: UNDO + id });
 	if (record === undefined)
 		return missing(
-			`has no copy from before restore "${id}". Either there was no record then, the game made the restore, or a sweep removed the copy. Run baton restore with a time before it`,
+			`has no copy from before restore "${id}". Either there was no record then, the game made the restore, or a sweep removed the copy. If there was a record, run baton restore with a time before it`,
 		);
 	return ok({ snapshot: { record, info: found.value!.info }, id: UNDO + id });
 }

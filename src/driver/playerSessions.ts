@@ -1,6 +1,7 @@
 import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { reasonOf } from "../util/causes";
 import { Signal } from "../util/signal";
 import { Waiter } from "../util/waiter";
 import { isStranded } from "../session/adoption";
@@ -123,7 +124,7 @@ export class PlayerSessions<T extends object> {
 				"reacquire_failed",
 				signed(
 					`the session of ${stay.player.Name} ends, because the released profile could not ` +
-						`be opened again. The player can rejoin. Cause: ${failure.message}`,
+						`be opened again. The player can rejoin. Cause: ${reasonOf(failure)}`,
 				),
 				{ store: this.store, key: stay.key },
 			);

@@ -6,6 +6,7 @@ import { Session } from "../session/session";
 import { ForeignContext } from "../sharing/foreignWait";
 import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { sharedBackend } from "../sharing/sharedBackend";
+import { reasonOf } from "../util/causes";
 import { Signal } from "../util/signal";
 import { logWarning, warnOnce } from "../util/warnings";
 
@@ -155,10 +156,15 @@ export class SharingLink<T extends object> {
 				"MessagingService is failing, so servers on ProfileStore cannot request the session " +
 				`lock of "${slot.key}", and may take it without its unsaved changes. If Roblox has ` +
 				"no outage, check how many subscriptions your game uses";
-			logWarning(this.raw.platform, "messaging_failing", signed(`${what}. Cause: ${subscribed.error.message}`), {
-				store: this.raw.name,
-				key: slot.key,
-			});
+			logWarning(
+				this.raw.platform,
+				"messaging_failing",
+				signed(`${what}. Cause: ${reasonOf(subscribed.error)}`),
+				{
+					store: this.raw.name,
+					key: slot.key,
+				},
+			);
 		}
 		this.isDeaf = !subscribed.success;
 		return subscribed.success ? subscribed.value : undefined;

@@ -71,7 +71,7 @@ export abstract class ProfileHost {
 	public requireView(method: string): void {
 		if (this.session !== undefined)
 			error(
-				`Baton: ${method} is only for profiles that were read without a session. During a session, use Save`,
+				`Baton: ${method} is only for profiles that were read without a session. A session saves its own changes`,
 				3,
 			);
 	}

@@ -1,7 +1,7 @@
 import { BatonError, signed } from "../errors";
 import { StoredLock } from "../record/types";
 import { holderOf } from "../record/write";
-import { abortReason } from "../util/causes";
+import { abortReason, reasonOf } from "../util/causes";
 
 /** Where a request is: a player's record, or a shared key. */
 export interface Where {
@@ -76,7 +76,7 @@ export function unsettled(player: Where, name: string, step: string, why: string
 export function unresolved(player: Where, name: string, cause: BatonError): string {
 	return signed(
 		`Baton: an open request of "${name}" for ${named(player)} cannot be settled yet. Its ` +
-			`payment stays deducted, and Baton keeps trying. Cause: ${cause.message}`,
+			`payment stays deducted, and Baton keeps trying. Cause: ${reasonOf(cause)}`,
 	);
 }
 

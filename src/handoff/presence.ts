@@ -1,4 +1,5 @@
 import { isMemoryFull } from "../backend/robloxErrors";
+import { reasonOf } from "../util/causes";
 import { logWarning } from "../util/warnings";
 import { MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
@@ -150,7 +151,7 @@ export class Presence {
 					"that it is running. After a crash, its players may have to wait for their session locks " +
 					"to expire. If DataStores fail too, other servers may take the locks of players who join " +
 					"them. Check Roblox's status and the experience's MemoryStore quota";
-				logWarning(this.platform, "heartbeat_failing", signed(`${what}. Cause: ${answer.error.message}`));
+				logWarning(this.platform, "heartbeat_failing", signed(`${what}. Cause: ${reasonOf(answer.error)}`));
 			}
 			this.isFailing = true;
 			// Retry after 1 s. The next regular heartbeat would come just over 6 s after the last successful one, and

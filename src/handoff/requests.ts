@@ -1,5 +1,6 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
+import { reasonOf } from "../util/causes";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { HANDOFF } from "../util/timing";
 import { logWarning, warnOnce } from "../util/warnings";
@@ -108,7 +109,7 @@ export class Requests {
 			const what =
 				"this server cannot send lock requests or replies through MessagingService, so changing servers " +
 				"takes longer. If Roblox has no outage, check how many messages your game sends";
-			logWarning(this.platform, "messaging_failing", signed(`${what}. Cause: ${sent.error.message}`));
+			logWarning(this.platform, "messaging_failing", signed(`${what}. Cause: ${reasonOf(sent.error)}`));
 		}
 		this.isUnheard = !sent.success;
 	}
@@ -133,7 +134,7 @@ export class Requests {
 			warnOnce(
 				this.platform,
 				"messaging_failing",
-				signed(`${what}. Cause: ${subscribed.error.message}`),
+				signed(`${what}. Cause: ${reasonOf(subscribed.error)}`),
 				{},
 				`no subscription of ${this.jobId}`,
 			);

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { StoredLock } from "../record/types";
 import { holderOf } from "../record/write";
+import { reasonOf } from "../util/causes";
 
 /** The key is under a live session lock. */
 export function locklessLocked(store: string, key: string, lock: StoredLock): BatonError {
@@ -58,7 +59,7 @@ export function droppedUpdate(store: string, key: string, cause: BatonError): Ba
 	const message =
 		`Baton: an update of the lockless profile "${key}" of store "${store}" was dropped, ` +
 		"because it failed when it ran again on the latest stored data. Use a transaction for " +
-		`a change that depends on a condition. Cause: ${cause.message}`;
+		`a change that depends on a condition. Cause: ${reasonOf(cause)}`;
 	return new BatonError("invalid_data", message, { store, key, path: cause.path, cause });
 }
 
@@ -104,6 +105,6 @@ export function unflushed(store: string, key: string, count: number, cause: Bato
 	return (
 		`Baton: the lockless profile "${key}" of store "${store}" cannot be flushed, ` +
 		`so ${count} updates are not stored yet. They stay queued, and Baton keeps ` +
-		`trying while this server runs. Cause: ${cause.message}`
+		`trying while this server runs. Cause: ${reasonOf(cause)}`
 	);
 }

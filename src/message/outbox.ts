@@ -10,6 +10,7 @@ import { StoredMessage, StoredRecord } from "../record/types";
 import { claimOf, ResolverContext } from "../recovery/context";
 import { findElsewhere } from "../recovery/elsewhere";
 import { err, ok, Result } from "../result";
+import { reasonOf } from "../util/causes";
 import { Changes } from "../util/changes";
 import { Operation, retried } from "../util/operation";
 import { MESSAGES } from "../util/timing";
@@ -329,7 +330,7 @@ export class Outbox<T extends object> {
 		const message =
 			`Baton: it is not known whether a message to "${key}" in store "${store}" was ` +
 			"sent. It was sent once or not at all. If it has an id, send it again with that " +
-			`id, and it still counts once. Cause: ${cause.message}`;
+			`id, and it still counts once. Cause: ${reasonOf(cause)}`;
 		return new BatonError("unknown_outcome", message, { store, key, cause });
 	}
 }

@@ -87,7 +87,7 @@ function isInbox(value: unknown): boolean {
 
 function metaProblem(meta: Fields | undefined): string | undefined {
 	if (meta === undefined) return "Meta is missing";
-	if (!isCount(meta.get("Turn"))) return "Meta.Turn is not a whole number";
+	if (!isCount(meta.get("Turn"))) return "Meta.Turn is not a whole number, 0 or more";
 	if (!isTextArray(meta.get("Migrations"))) return "Meta.Migrations is not a list of names";
 	const ids = meta.get("TransactionIds");
 	if (ids !== undefined && !isTextArray(ids)) return "Meta.TransactionIds is not a list of ids";
@@ -115,9 +115,9 @@ function lockProblem(lock: unknown, turn: unknown): string | undefined {
 	if (fields === undefined) return "Lock is not a table";
 	if (!isText(fields.get("JobId"))) return "Lock.JobId is not a string";
 	if (!isText(fields.get("Token"))) return "Lock.Token is not a string";
-	if (!isCount(fields.get("Turn"))) return "Lock.Turn is not a whole number";
+	if (!isCount(fields.get("Turn"))) return "Lock.Turn is not a whole number, 0 or more";
 	if (fields.get("Turn") !== turn) return "Lock.Turn is not Meta.Turn";
-	if (!isCount(fields.get("Seq"))) return "Lock.Seq is not a whole number";
+	if (!isCount(fields.get("Seq"))) return "Lock.Seq is not a whole number, 0 or more";
 	if (!typeIs(fields.get("Time"), "number")) return "Lock.Time is not a number";
 	if (!isFlag(fields.get("Presence"))) return "Lock.Presence is not a boolean";
 	if (!isFlag(fields.get("Tx"))) return "Lock.Tx is not a boolean";

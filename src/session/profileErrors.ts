@@ -1,5 +1,6 @@
 import { BatonError, LockHolder, LostChanges, signed } from "../errors";
 import { LostReason } from "../record/write";
+import { reasonOf } from "../util/causes";
 import { WarningCode } from "../util/warningCodes";
 import { SessionState, WriteKind } from "./state";
 
@@ -98,7 +99,7 @@ export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonErr
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
 	return signed(
 		`${named(name)} cannot be saved, so ${unsaved}. Nothing is lost while this server runs ` +
-			`and keeps the session lock, and ${outlook}. Cause: ${cause.message}`,
+			`and keeps the session lock, and ${outlook}. Cause: ${reasonOf(cause)}`,
 	);
 }
 
@@ -138,7 +139,7 @@ export function endedUnsaved(name: ProfileName, state: SessionState): string | u
 	if (state.reason === "gone" || state.reason === "restored") return undefined;
 	return signed(
 		`the session of ${named(name)} has ended, and its last changes are not known to ` +
-			`be saved. Check this player's data. Cause: ${state.why.message}`,
+			`be saved. Check this player's data. Cause: ${reasonOf(state.why)}`,
 	);
 }
 
@@ -170,7 +171,7 @@ export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 	const message =
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and ` +
 		"later edits cannot be saved before it. Baton keeps trying. Do not restart " +
-		`this server, or they can be lost. Cause: ${cause.message}`;
+		`this server, or they can be lost. Cause: ${reasonOf(cause)}`;
 	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
 }
 

@@ -1,5 +1,5 @@
 import { BatonError, ErrorType } from "../errors";
-import { abortReason } from "../util/causes";
+import { abortReason, reasonOf } from "../util/causes";
 import { Participant } from "./participant";
 import { err, Result } from "../result";
 
@@ -25,7 +25,7 @@ export function undecided(
 	const finder = operation === "trade" ? "the next load of each profile" : "a retry";
 	const what =
 		`may or may not have committed. Its profiles are not saved until ${finder} resolves ` +
-		`it. Do not repeat it, except with the same id. Cause: ${cause.message}`;
+		`it. Do not repeat it, except with the same id. Cause: ${reasonOf(cause)}`;
 	return failure("undecided", operation, participants, what, cause);
 }
 

@@ -21,7 +21,7 @@ export interface NotReturned {
 /** The end of Luau's error for a write to a frozen table, which names no cure. */
 const READONLY = "attempt to modify a readonly table$";
 const READONLY_CURE =
-	". Baton's data is read-only: write to the draft of edit or editing(), within its path if it has one";
+	". Baton's data is read-only: write to the draft of edit, ctx.edit or editing(), within its path if it has one";
 
 /** What a thread of {@link noYield} yields when its callback has returned. */
 const DONE = {};

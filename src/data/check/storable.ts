@@ -315,8 +315,8 @@ export class Validator {
 		// A walk for the exact size also meets stored lists that have passed before.
 		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.validated.has(value)) {
 			const reason =
-				`is an array with holes (${places} elements, but the last index is ${last}); remove an ` +
-				"element with table.remove, put false into an empty slot, or use strings as keys";
+				`is an array with holes (${places} elements, but the last index is ${last}); for keys ` +
+				"such as user ids, use strings. In a list, remove with table.remove or put false into an empty slot";
 			return refuse(walk, reason);
 		}
 		const found = sizeInfo(bytes + (last - places) * GAP_BYTES, height + 1, walk.buffers > buffers);

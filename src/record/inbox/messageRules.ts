@@ -204,7 +204,7 @@ export class MessageRules<T extends object> {
 			this.platform,
 			"message_failed",
 			`Baton: ${what} cannot be applied, so it stays in the inbox. Fix ` +
-				`the message's function, and publish. Cause: ${why}`,
+				`the message's function so that it handles this value, and publish. Cause: ${why}`,
 			{ store: this.gate.options.name, key },
 			`${what} in ${this.gate.options.name}`,
 		);

@@ -23,6 +23,17 @@ export = () => {
 		});
 	});
 
+	it("an error that says not to repeat a call does not quote advice to retry it", () => {
+		play((lobby) => {
+			const [ann, bob] = [lobby.load("a"), lobby.load("b")];
+			lobby.fault({ op: "UpdateAsync", keyPrefix: "CKTxn_", nth: 2, effect: "failBefore" });
+			const problem = failureOf(lobby.run(() => trade(ann, bob, () => [{ coins: 1 }, { coins: 2 }])));
+			expectText(problem.cause?.message, "A later attempt");
+			expectText(problem.message, "Do not repeat it", "Cause: the update of");
+			must(!holds(problem.message, "A later attempt"), problem.message);
+		});
+	});
+
 	it("an aborted trade names its cause, and does not say that a write may have been stored", () => {
 		play((lobby) => {
 			const [ann, bob] = [lobby.load("a"), lobby.load("b")];

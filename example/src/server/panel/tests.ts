@@ -44,8 +44,9 @@ export const handoff: Test = (player, profile) => {
 	const deadline = os.clock() + REQUEST_SECONDS;
 	while (failure === undefined && faults.isStalled && os.clock() < deadline) task.wait(0.1);
 	stopListening();
+	const outcome = faults.isStalled ? "Handoff: no request arrived" : "Handoff: done";
 	faults.isStalled = faults.delaysShutdown = false;
-	return failure === undefined ? "Handoff: done" : `Handoff failed, so you stay: ${failure}`;
+	return failure === undefined ? outcome : `Handoff failed, so you stay: ${failure}`;
 };
 
 export const stall: Test = (player, profile) => {
