@@ -11,7 +11,7 @@ const HEAD = `<!-- npm run docs -- --write generates this page from the declarat
 
 # Reference
 
-These are the options and calls that games use. In a signature, \`T\` is the type of your data, and [Types](#types) shows the named types that games use. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
+These are the options and calls that games use. In a signature, \`T\` is the type of your data, and [Types](#types) shows the named types that games use. \`DeepReadonly<T>\` is \`T\` made read-only at any depth, \`Draft<T>\` is writable, and in \`Starter<T>\` any field is optional. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
 
 A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 

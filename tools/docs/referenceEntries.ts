@@ -29,6 +29,7 @@ export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 		["src/legacy/fromLapis#fromLapis"],
 		["src/legacy/fromDataStore2#fromDataStore2"],
 		["src/backend/http/http#httpBackend"],
+		["src/backend/memory#memoryBackend"],
 	],
 	Events: [["src/driver/monitoring#onWarning"], ["src/driver/monitoring#onMetric"]],
 	"Drop-in additions": [
@@ -64,6 +65,7 @@ export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 
 /** The types that the signatures name, as `file#name`. Each is shown whole. */
 export const TYPES: ReadonlyArray<string> = [
+	"src/backend/factory#BackendFactory",
 	"src/util/warnings#BatonWarning",
 	"src/session/editing#EditPath",
 	"src/driver/erase#ErasureTemplate",
@@ -83,6 +85,7 @@ export const TYPES: ReadonlyArray<string> = [
 	"src/receipts/receipts#ReceiptHandlers",
 	"src/backend/backend#RecordVersion",
 	"src/client/receiver#Replica",
+	"src/result#Result",
 	"src/errors#RobloxErrorKind",
 	"src/data/robloxValues#RobloxValue",
 	"src/backend/http/options#SecretHeader",
