@@ -130,7 +130,9 @@ export function signed(text: string): string {
  * and the fix.
  */
 export class BatonError {
+	/** What went wrong, as one of the strings of `ErrorType`. Branch on this. */
 	public readonly type: ErrorTypeOf<this>;
+	/** The key, the cause and the fix, for your logs. Its wording may change, so do not match it or show it to players. */
 	public readonly message: string;
 	public readonly store?: string;
 	public readonly key?: string;

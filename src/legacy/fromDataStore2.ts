@@ -9,7 +9,10 @@ const BACKUPS = 5;
 
 /** Options of `fromDataStore2`. */
 export interface DataStore2Options extends LegacyOptions {
-	/** The `MigrationDataStoreScope` of Roblox's migration module for DataStore2, 1 to 50 bytes. Default: `global`. */
+	/**
+	 * Only for `fromDataStore2`: the `MigrationDataStoreScope` of Roblox's migration module for DataStore2, 1 to 50
+	 * bytes. Default: `global`.
+	 */
 	readonly scope?: string;
 }
 

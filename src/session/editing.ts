@@ -178,8 +178,9 @@ const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
 
 /**
  * Lets the function of a trade, message, receipt or `driver.transaction` change its data in place, like `profile.edit`.
- * Pass the result directly to that call. Returning false cancels a trade or transaction, and any other return value is
- * ignored. Does not yield. Throws if an argument is invalid.
+ * Pass the result directly to that call. Returning false cancels a trade or transaction, and returning
+ * `NotProcessedYet` before any change declines a receipt. Another value that looks like a cancel causes a warning, and
+ * with `strict` it can fail the call. Does not yield. Throws if an argument is invalid.
  */
 export function editing<D, M = defined | void, R = D>(
 	change: (data: Draft<D>, second: false extends R ? NoInfer<Draft<D>> : M) => unknown,

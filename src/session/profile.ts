@@ -61,9 +61,10 @@ export interface Profile<T extends object> {
 	set<D, K extends FieldOf<D>>(this: { readonly data: D }, field: K, value: D[K]): Result<DeepReadonly<T>>;
 
 	/**
-	 * Changes the data. `change` receives a draft, a writable copy, and edits it in place. Its return value is ignored,
-	 * and later writes to the draft have no effect. For large data, pass a `path`: only the top table and the tables
-	 * along the path are then copied and writable. Does not yield. Throws and fails like {@link update}.
+	 * Changes the data. `change` receives a draft, a writable copy, and edits it in place. Its return value never
+	 * replaces the data. Returning false after a write causes a warning and keeps the write, or throws with `strict`.
+	 * Later writes to the draft have no effect. For large data, pass a `path`: only the top table and the tables along
+	 * the path are then copied and writable. Does not yield. Throws and fails like {@link update}.
 	 *
 	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `update`,
 	 * `increment` and `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the

@@ -63,8 +63,8 @@ type ReturnNewDataOrWrapInEditing<T extends object> = (
  * profiles become part of the trade. If it throws, `trade` throws the same error and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
- * trade is stored: two to three seconds, or for a whole outage if there are edits on top. It may first wait up to a
- * minute for write quota.
+ * trade is stored: usually one to three seconds, or for a whole outage if there are edits on top. It may first wait up
+ * to a minute for write quota.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.
