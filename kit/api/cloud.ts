@@ -3,8 +3,8 @@ import { Fault, FaultHandle } from "../cloud/faults";
 import { WebHandler } from "../cloud/http/web";
 import { SERVICE_NAMES, ServiceName } from "../cloud/latency";
 import { StoredKeys } from "../cloud/datastore/stored-keys";
-import { defaultSwitches } from "../cloud/switches";
-import { World, WorldOptions } from "../cloud/world";
+import { defaultSwitches, Switches } from "../cloud/switches";
+import { World } from "../cloud/world";
 import { GameServer, GameServerOptions, SERVER_OPTIONS } from "./gameServer";
 import { FollowingClock, hostOfSpecs, KitHost } from "./host";
 import {
@@ -25,7 +25,7 @@ export interface CloudOptions {
 	 */
 	readonly services?: "live" | "near" | "fast";
 	/** Overrides for the services' limits, and for behaviour that Roblox does not document. */
-	readonly switches?: WorldOptions["switches"];
+	readonly switches?: Partial<Switches>;
 }
 
 const CLOUD_OPTIONS: Record<keyof CloudOptions, true> = { seed: true, services: true, switches: true };
@@ -81,6 +81,7 @@ export class Cloud {
 	public readonly expectedWarnings = new Array<string>();
 	private readonly clock: FollowingClock;
 
+	/** Creates a cloud with no servers and no stored data. Throws outside a spec that `baton-kit test` runs. */
 	public constructor(options: CloudOptions = {}) {
 		const { seed, services = "live", switches } = options;
 		this.host = hostOfSpecs();

@@ -1,9 +1,9 @@
 /**
  * Behaviours of Roblox that are not known for sure, or that a game's settings change. One world has one set.
  *
- * Each names the source of its default: `[task]` was measured on servers and `[live]` in Studio, `[engine]` was recorded in
- * Studio, and `[docs: …]` is a page of Roblox's. The random search draws each `[guess]` both ways. On a `[harmless guess]`
- * only a wait or an error's text depends.
+ * Each one's doc comment names the source of its default: `[task]` was measured on servers and `[live]` in Studio,
+ * `[engine]` was recorded in Studio, and `[docs: …]` is a page of Roblox's. The random search draws each `[guess]` both
+ * ways. On a `[harmless guess]` only a wait or an error's text depends.
  */
 export interface Switches {
 	/** Waits end on frames of 1/60 s (true), or exactly when due. [docs: task] */

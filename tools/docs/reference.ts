@@ -3,7 +3,7 @@ import ts from "typescript";
 import { fromRoot } from "../lib/root.ts";
 import { LuauTypeWriter } from "../release/luauTypes.ts";
 import { EXAMPLES, SECTIONS, type Source, TYPES } from "./referenceEntries.ts";
-import { nameOfParameter, parametersOf, signaturesOf } from "./signatures.ts";
+import { constructorSignatures, nameOfParameter, parametersOf, signaturesOf } from "./signatures.ts";
 
 export const REFERENCE_PAGE = fromRoot("docs", "reference.md");
 
@@ -55,8 +55,17 @@ function descriptionOf(node: ts.NamedDeclaration, path: string): string | undefi
 	return markdownOf((isBare ? declarationsOf(path, node.type!.getText())[0] : undefined) ?? node);
 }
 
+function constructorEntryOf(path: string, name: string, writer: LuauTypeWriter): Array<string> {
+	const node = declarationsOf(path, name).find(ts.isClassDeclaration)?.members.find(ts.isConstructorDeclaration);
+	const description = node && markdownOf(node);
+	if (node === undefined || description === undefined) throw new Error(`${name} has no documented constructor`);
+	const heading = `### \`${name}.new(${node.parameters.map(nameOfParameter).join(", ")})\``;
+	return [heading, constructorSignatures(node, writer), description];
+}
+
 function entriesOf([declaration, prefix = ""]: Source, writer: LuauTypeWriter): Array<string> {
 	const [path, name, member] = declaration.split("#") as [string, string, string?];
+	if (member === "new") return constructorEntryOf(path, name, writer);
 	const nodes = declarationsOf(path, name)
 		.flatMap((node): ReadonlyArray<ts.NamedDeclaration> =>
 			ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [node],

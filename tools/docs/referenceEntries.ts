@@ -1,12 +1,12 @@
 /**
  * A declaration as `file#name`, or one member as `file#name#member`. Members are listed with `prefix` before their
- * names.
+ * names. The member `new` is a class's constructor.
  */
 export type Source = readonly [declaration: string, prefix?: string];
 
 export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 	"Driver options": [["src/driver/options#DriverOptions"]],
-	Driver: [["src/driver/dataDriver#DataDriver", "driver."]],
+	Driver: [["src/driver/dataDriver#DataDriver#new"], ["src/driver/dataDriver#DataDriver", "driver."]],
 	"Load and peek options": [["src/driver/options#LoadOptions"], ["src/driver/options#PeekOptions"]],
 	Profile: [["src/session/profile#Profile", "profile."]],
 	"Lockless profile": [["src/lockless/locklessProfile#LocklessProfile", "lockless."]],
@@ -18,6 +18,7 @@ export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 		["src/receipts/receipts#boundReceipts"],
 		["src/replication/replicate#replicate"],
 		["src/client/replica#replica"],
+		["src/client/replica#replicas"],
 		["src/replication/leaderstats#leaderstats"],
 		["src/leaderboard/leaderboard#leaderboard"],
 		["src/escrow/escrow#escrow"],
@@ -50,8 +51,15 @@ export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
 	"Replication options": [["src/replication/replicate#ReplicateOptions"]],
 	"Import options": [["src/legacy/legacyOptions#LegacyOptions"], ["src/legacy/fromDataStore2#DataStore2Options"]],
 	"HTTP options": [["src/backend/http/options#HttpOptions"]],
-	Errors: [["src/errors#ErrorType"], ["src/errors#ErrorDetails", "error."], ["src/errors#LostChanges"]],
+	Errors: [
+		["src/errors#ErrorType"],
+		["src/errors#BatonError#type", "error."],
+		["src/errors#BatonError#message", "error."],
+		["src/errors#ErrorDetails", "error."],
+		["src/errors#LostChanges"],
+	],
 	"Test kit": [
+		["kit/api/cloud#Cloud#new"],
 		["kit/api/cloud#Cloud", "cloud."],
 		["kit/api/gameServer#GameServer", "server."],
 		["kit/api/client#Client", "client."],
@@ -71,6 +79,9 @@ export const TYPES: ReadonlyArray<string> = [
 	"src/driver/erase#ErasureTemplate",
 	"src/escrow/types#EscrowDefinition",
 	"src/escrow/types#EscrowOutcome",
+	"kit/cloud/faults#Fault",
+	"kit/cloud/faults#FaultEffect",
+	"kit/cloud/faults#FaultHandle",
 	"src/driver/monitoring#Health",
 	"src/legacy/importLegacy#ImportLegacy",
 	"src/leaderboard/leaderboard#LeaderboardOptions",
@@ -94,10 +105,16 @@ export const TYPES: ReadonlyArray<string> = [
 	"src/driver/sessionEnd#SessionEndHandler",
 	"src/driver/sessionEnd#SessionEndReason",
 	"src/escrow/types#StockDefinition",
+	"kit/cloud/datastore/stored-keys#StoredInfo",
+	"kit/cloud/datastore/stored-keys#StoredKeys",
 	"src/driver/options#StudioMode",
+	"kit/api/host#Supplied",
+	"kit/cloud/switches#Switches",
 	"src/transaction/trade#TradeChange",
 	"src/transaction/trade#TradeOptions",
 	"src/dropIn/storeTypes#TradeProblem",
+	"src/dropIn/storeTypes#Trader",
+	"src/transaction/context#Transactable",
 	"src/transaction/options#TransactionOutcome",
 	"src/platform/user#UserLike",
 	"src/util/warnings#WarningSeverity",
@@ -105,6 +122,7 @@ export const TYPES: ReadonlyArray<string> = [
 
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
+	strict: "getting-started.md",
 	"driver.attach": "getting-started.md",
 	"driver.load": "recipes.md#save-slots",
 	"driver.lockless": "lockless.md",
@@ -124,6 +142,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 	boundReceipts: "recipes.md#bindreceipthandler",
 	replicate: "client.md",
 	replica: "getting-started.md#5-show-the-coins-and-pets",
+	replicas: "client.md#for-everybody",
 	leaderstats: "getting-started.md#5-show-the-coins-and-pets",
 	leaderboard: "leaderboards.md",
 	escrow: "escrow.md#a-guild-bank",

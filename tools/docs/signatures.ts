@@ -82,6 +82,20 @@ function argumentsOf(type: ts.TypeNode | undefined): ReadonlyArray<[name: string
 const blocks = (typeScript: string, luau: string): string =>
 	`**TypeScript**\n\n\`\`\`ts\n${typeScript}\n\`\`\`\n\n**Luau**\n\n\`\`\`luau\n${luau}\n\`\`\``;
 
+/** Returns the TypeScript and Luau signatures of a class's constructor as Markdown. */
+export function constructorSignatures(node: ts.ConstructorDeclaration, writer: LuauTypeWriter): string {
+	const { name, typeParameters } = node.parent;
+	const generics = typeParameters?.map((each) => oneLine(each.getText())).join(", ");
+	return blocks(
+		formatCall(
+			`new ${name!.text}${generics !== undefined ? `<${generics}>` : ""}`,
+			node.parameters.map((parameter) => `${nameOfParameter(parameter)}: ${typeOf(parameter)}`),
+			"",
+		),
+		luauCall(oneLine(writer.translate(node)), `${name!.text}.`, "new"),
+	);
+}
+
 /**
  * Returns the TypeScript and Luau signatures of a declaration, given with its overloads, as Markdown. A field takes one
  * line, and anything else a pair of code blocks.
@@ -102,6 +116,15 @@ export function signaturesOf(
 		const isLongUnion = luau.length > WIDTH && /= "\w+"( \| "\w+")+$/.test(luau);
 		return blocks(bare(node.getText()), isLongUnion ? luau.replace(/ (\| )?"/g, '\n\t| "') : luau);
 	}
+	if (ts.isClassDeclaration(node)) {
+		const methods = node.members.filter(ts.isMethodDeclaration);
+		return blocks(
+			methods.map((each) => typeScriptCall(each, `${name}.`)).join("\n"),
+			methods
+				.map((each) => luauCall(oneLine(writer.translate(each)), `${name}.`, each.name.getText()))
+				.join("\n"),
+		);
+	}
 	if (ts.isFunctionLike(node)) {
 		const calls = overloads.map((each) => typeScriptCall(each as ts.SignatureDeclaration, prefix));
 		return blocks(calls.join("\n"), luauCall(oneLine(writer.translate(node)), prefix, name));
@@ -116,6 +139,8 @@ export function signaturesOf(
 			formatCall(`${prefix}${name}:Connect(function`, luau, " end)"),
 		);
 	}
+	// Only `api: "0.1"` makes the two differ.
+	if (field.type?.getText() === "ErrorTypeOf<this>") return "TypeScript: `ErrorType` · Luau: `ErrorType`";
 	const optional = field.questionToken !== undefined ? ", optional" : "";
 	return `TypeScript: \`${typeOf(field)}\`${optional} · Luau: \`${oneLine(writer.translate(node))}\``;
 }

@@ -183,6 +183,11 @@ export class LuauTypeWriter {
 	public translate(node: ts.NamedDeclaration | ts.TypeNode): string {
 		const file = node.getSourceFile();
 		if (ts.isTypeNode(node)) return this.type(node, file);
+		if (ts.isConstructorDeclaration(node)) {
+			const owner = node.parent as ts.ClassDeclaration;
+			const generics = genericsOf(owner);
+			return `${generics}(${this.parameters(node.parameters, file)}) -> ${owner.name!.text}${generics}`;
+		}
 		if (ts.isFunctionDeclaration(node)) return SIGNATURES[node.name!.text] ?? this.signature(node, file);
 		if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return this.typeOf(node, file);
 		if (ts.isMethodDeclaration(node) || ts.isMethodSignature(node)) return this.signature(node, file, "any");
@@ -446,6 +451,8 @@ export class LuauTypeWriter {
 		if (name === "Map" || name === "ReadonlyMap" || name === "Record") {
 			return `{ [${this.type(types[0]!, file)}]: ${this.type(types[1]!, file)} }`;
 		}
+		// Luau has no mapped types.
+		if (name === "Partial") return "{ [string]: any }";
 		if (name === "Pick" || name === "Omit") return this.picked(name, types, file);
 		if (name.startsWith("Enum.")) return name;
 		if (name === "ErrorTypeOf")

@@ -137,6 +137,11 @@ void test("every entry of the reference starts with its TypeScript and Luau sign
 		["driver.profileOf(player)", "driver:profileOf(player: Player): Profile<T>?"],
 		["profile.onChanged", "profile.onChanged:Connect(function(data: T, previous: T) end)"],
 		["client.fire(remote, ...args)", "client:fire(remote: string, ...any)"],
+		["DataDriver.new(options)", "DataDriver.new<T>(options: DriverOptions<T>): DataDriver<T>"],
+		["Cloud.new(options?)", "new Cloud(options?: CloudOptions)"],
+		["error.message", "TypeScript: `string` · Luau: `string`"],
+		["switches", "TypeScript: `Partial<Switches>`, optional · Luau: `{ [string]: any }?`"],
+		["StoredKeys", "StoredKeys:keys(): { string }"],
 		["secretHeader", "TypeScript: `SecretHeader`, optional · Luau: `SecretHeader?`"],
 	] as const) {
 		assert.ok(entries.find((entry) => entry.startsWith(`\`${name}\``))?.includes(text), text);
