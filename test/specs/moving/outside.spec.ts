@@ -40,7 +40,7 @@ export = () => {
 					const before = textOf(world.store(STORE).get(KEY));
 					const sent = failureOf(office.ask((desk) => desk.send(USER, "grant", 20)));
 					same(sent.type, "invalid_record", "the error");
-					expectText(sent.message, "another library", "joined a server with Baton");
+					expectText(sent.message, "another library", "joined a server that imports it");
 					same(textOf(world.store(STORE).get(KEY)), before, "the record");
 				});
 			});
