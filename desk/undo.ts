@@ -90,7 +90,8 @@ export function undoTarget(desk: DeskStore, key: string, wanted?: string): Resul
 	const current = store.readRetried(key);
 	if (!current.success) return current;
 	const ids = recordIn(current.value?.value)?.Meta.RestoreIds ?? [];
-	if (wanted === undefined && ids.isEmpty()) return missing("has not been restored. Check the user id and the store");
+	if (wanted === undefined && ids.isEmpty())
+		return missing("has not been restored, and undo reverts only a restore. Check the user id and the store");
 	const id = wanted ?? ids[0].gsub(`^${UNDO}`, "")[0];
 	const isUndone = ids.includes(UNDO + id);
 	if (!isUndone && !ids.includes(id))

@@ -7,7 +7,7 @@ import { LocklessProfile } from "../lockless/locklessProfile";
 import { Platform } from "../platform/platform";
 import { robloxPlatform } from "../platform/roblox";
 import { DeepReadonly } from "../data/deepReadonly";
-import { idOrKey, UserLike } from "../platform/user";
+import { idOrKey, isPlayer, UserLike } from "../platform/user";
 import { listVersions } from "../repair/history";
 import { err, ok, Result } from "../result";
 import { forMessage } from "../session/editing";
@@ -140,6 +140,7 @@ export class DataDriver<T extends object> {
 	 */
 	public attach(kernel?: Kernel): void {
 		checkColon(this, DataDriver);
+		if (isPlayer(kernel)) error("Baton: driver.attach takes no player. Call it once, when the server starts", 2);
 		kernel ??= this.server.sharedKernel();
 		if (this.sessions !== undefined)
 			error(`Baton: driver "${this.name}" is attached already; call attach only once`, 2);

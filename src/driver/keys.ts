@@ -140,7 +140,9 @@ export class Keys {
 			return found.key;
 		}
 		if (!warns) return "";
-		const text = `Baton: the option "key" of driver "${name}" failed for user ${userId}: ${ran.message}\n${ran.traceback}`;
+		const text =
+			`Baton: the option "key" of driver "${name}" failed for user ${userId}. It gets a Player, ` +
+			`and must return a string made from its UserId. Cause: ${ran.message}\n${ran.traceback}`;
 		logWarning(platform, "key_function_failed", text, { store: name });
 		return "";
 	}

@@ -127,7 +127,7 @@ function isGranted<T extends object>(
 			driver.platform,
 			"purchase_deferred",
 			signed(
-				`${what} is not granted yet, Roblox will ask again at the ` +
+				`${what} is not granted yet. Roblox will ask again at the ` +
 					`player's next join or purchase. Cause: ${why}`,
 			),
 			{ store: driver.name },
@@ -141,7 +141,8 @@ function productOf({ ProductId }: Partial<ReceiptInfo>): string {
 }
 
 function checkHandlers(handlers: unknown): void {
-	if (!typeIs(handlers, "table")) error("Baton: receipts needs a table with a function for each product id", 3);
+	if (!typeIs(handlers, "table"))
+		error("Baton: receipts needs the driver, and then a table with a function for each product id", 3);
 	for (const [product, handler] of pairs(handlers as Map<unknown, unknown>)) {
 		if (!typeIs(product, "number")) {
 			error(`Baton: receipts needs product ids as keys; "${tostring(product)}" is not a number`, 3);

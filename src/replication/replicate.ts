@@ -60,7 +60,11 @@ export function replicate<T extends object>(
 	if (to === "everybody" && options.name === undefined)
 		error('Baton: replicate to "everybody" needs the option "name"', 2);
 	const remote = createRemote(name, to === "everybody");
-	if (remote === undefined) error(`Baton: "${name}" is replicated already; give this call another "name"`, 2);
+	if (remote === undefined)
+		error(
+			`Baton: "${name}" is replicated already. Call replicate once for all players, or give a second view its own "name"`,
+			2,
+		);
 	shareClientModule();
 	// A released game's function may have an optional second parameter of its own.
 	const view: typeof pick = options.withPlayer === true ? pick : (data) => (pick as Callback)(data);

@@ -109,7 +109,8 @@ function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSid
 	return (
 		OpenProfile.commitsOf<T>(profile) ??
 		error(
-			`Baton: trade's ${which} argument is not a profile. Pass a loaded profile, such as the result of profileOf`,
+			`Baton: trade's ${which} argument is not a profile. Pass two loaded profiles, not a list: ` +
+				"those that profileOf returns, or the value of a load's result",
 			3,
 		)
 	);

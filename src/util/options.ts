@@ -28,7 +28,10 @@ export const oneOf = (...choices: Array<string>): Rule =>
 
 /** A message for each option of the call `what` that is unknown or wrong. Pure. */
 export function optionProblems<O extends object>(what: string, options: O, rules: Rules<O>): Array<string> {
-	if (!typeIs(options, "table")) return [`Baton: ${what} takes a table of options`];
+	if (!typeIs(options, "table")) {
+		const names = [...(rules as unknown as Map<string, Rule>)].map(([name]) => name).sort();
+		return [`Baton: ${what} takes a table of options, not ${typeOf(options)}. Its options are ${names.join(", ")}`];
+	}
 	const byName = rules as unknown as ReadonlyMap<string, Rule>;
 	const problems = new Array<string>();
 	for (const [name, value] of options as unknown as ReadonlyMap<string, unknown>) {

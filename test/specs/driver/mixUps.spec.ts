@@ -2,7 +2,7 @@ import { transaction } from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { failureOf, holds, must, same } from "../assertions";
+import { failureOf, holds, must, same, thrownBy } from "../assertions";
 import { Coins, Game, USER } from "../game";
 
 const warnings = ({ server }: Game, code: string) => server.warnings.filter((text) => holds(text, `[${code}]`));
@@ -74,6 +74,20 @@ export = () => {
 			const { player } = lobby.attach().join();
 			const { type: kind, message } = failureOf(lobby.run(() => tip.send(player as never, 1)));
 			must(kind === "invalid_key" && holds(message, "pass player.UserId"), message);
+		}));
+
+	it("attach rejects a Player, and works afterwards", () =>
+		simulate({}, (world) => {
+			const { lobby } = open(world, false);
+			const player = lobby.server.join(USER);
+			thrownBy(() => lobby.driver.attach(player as never), "mixUps.spec", "Call it once");
+			same(lobby.attach().profile(player).data.coins, 0, "the coins");
+		}));
+
+	it("a value in place of options lists the options", () =>
+		simulate({}, (world) => {
+			const { tip } = open(world, false);
+			thrownBy(() => tip.send(USER, 1, "order-1" as never), "not string", "id, waitSeconds");
 		}));
 
 	it("Studio warns of a driver that has listeners for players and is never attached", () => {
