@@ -31,15 +31,15 @@ export class StudioSlips {
 
 	/** Warns if `method`, which takes a Player, got a user id. */
 	public expectPlayer(method: string, given: unknown): void {
-		if (typeIs(given, "number")) this.warn(method, `the user id ${given}`, "Pass the Player, or use get(userId)");
+		if (typeIs(given, "number")) this.report(method, `the user id ${given}`, "Pass the Player, or use get(userId)");
 	}
 
 	/** Warns if `method`, which takes a user id or a key, got a Player. */
 	public expectId(method: string, given: unknown): void {
-		if (isPlayer(given)) this.warn(method, "a Player", "Pass player.UserId, or use profileOf(player)");
+		if (isPlayer(given)) this.report(method, "a Player", "Pass player.UserId, or use profileOf(player)");
 	}
 
-	private warn(method: string, given: string, fix: string): void {
+	private report(method: string, given: string, fix: string): void {
 		const { platform, store } = this;
 		if (!platform.isStudio) return;
 		const call = `${method} of driver "${store}" at ${gameLine()}`;

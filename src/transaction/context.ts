@@ -153,7 +153,7 @@ export class Staging implements TransactionContext {
 				2,
 			);
 		if (!(message instanceof OpenMessage))
-			error("Baton: ctx.send takes a message that was defined with driver.message", 2);
+			error("Baton: ctx.send takes the object that driver.message returns, not its name", 2);
 		const { messenger, name } = message;
 		if (messenger.context.markers !== this.participants[0].context.markers) {
 			error(

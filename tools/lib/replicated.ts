@@ -12,7 +12,7 @@ const FOR_CLIENTS = [
 	...["", "/gallery", "/receiver", "/replica"].map((name) => `/client/client${name}`),
 	...["applyPatch", "bytes", "patchFormat", "probe", "robloxValues"].map((name) => `/client/data/${name}`),
 	...["instances", "ownedTasks"].map((name) => `/client/platform/${name}`),
-	...["sameData", "signal", "waiter"].map((name) => `/client/util/${name}`),
+	...["callStyle", "sameData", "signal", "waiter"].map((name) => `/client/util/${name}`),
 ];
 
 /** Sees that a roblox-ts game's place sends its players Baton's client modules, and no other one. */
