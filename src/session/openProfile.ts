@@ -177,7 +177,6 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	public increment(field: string, amount: number): Result<DeepReadonly<T>> {
-		checkColon(this, OpenProfile);
 		// Fast path for an edit of an active profile outside any other call, since games do that many times a second
 		// for each player.
 		const isUsual = typeIs(this, "table") && typeIs(field, "string") && typeIs(amount, "number");
@@ -190,6 +189,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				return ok(made);
 			}
 		}
+		// A call with a dot never takes the fast path, which this check would slow down.
+		checkColon(this, OpenProfile);
 		return this.applyToField(new FieldChange("profile.increment", field, amount));
 	}
 

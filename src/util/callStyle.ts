@@ -7,12 +7,6 @@ interface Indexed {
 	readonly __index?: unknown;
 }
 
-function isOfClass(receiver: object, owner: object): boolean {
-	let found = (receiver as Indexed).__index;
-	while (found !== owner && typeIs(found, "table")) found = (getmetatable(found) as Indexed | undefined)?.__index;
-	return found === owner;
-}
-
 /** Returns `value[name]`, or an error message if `value` cannot be indexed that way. */
 function memberOf(value: unknown, name: string): unknown {
 	return pcall(() => (value as Record<string, unknown>)[name])[1];
@@ -23,7 +17,11 @@ function memberOf(value: unknown, name: string): unknown {
  * `owner`. Subclasses and wrappers pass. Omit `owner` for a method of a plain table.
  */
 export function checkColon(receiver: unknown, owner?: object): void {
-	if (typeIs(receiver, "table") && (owner === undefined || isOfClass(receiver, owner))) return;
+	if (typeIs(receiver, "table")) {
+		let found = (receiver as Indexed).__index;
+		while (found !== owner && typeIs(found, "table")) found = (getmetatable(found) as Indexed | undefined)?.__index;
+		if (found === owner) return;
+	}
 	const [name, method] = debug.info(2, "nf");
 	// A game's wrapper, such as a `newproxy`, forwards the method through its own `__index`.
 	if (memberOf(receiver, name!) === method) return;

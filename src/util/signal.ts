@@ -86,7 +86,8 @@ export class Signal<T extends Array<unknown>> implements BatonSignal<T> {
 
 	/** Returns true if any handler is connected. Does not yield. */
 	public isHeard(): boolean {
-		checkColon(this, Signal);
+		// Every edit calls this, so run the full check only if it can fail.
+		if (!typeIs(this, "table") || (this.listeners as unknown) === undefined) checkColon(this, Signal);
 		return !this.listeners.isEmpty();
 	}
 

@@ -49,11 +49,8 @@ export = () => {
 					[Baton.onWarning, SIGNAL],
 					[other.message("tip", (data) => data), "send"],
 					[Baton.leaderboard(other, "Coins", ({ coins }) => coins), "top erasureTemplates"],
-					[Baton.escrow(other, driver, "deposit", steps as never), "run"],
-					[
-						Baton.stock(other, "sword", { count: 1, take: steps.take, give: steps.give } as never),
-						"run left",
-					],
+					[Baton.escrow(other, driver, "deposit", steps), "run"],
+					[Baton.stock(other, "sword", { count: 1, take: steps.take, give: steps.give }), "run left"],
 					[new Receiver(platform.task), "get observe observeOf"],
 					[new Gallery(platform.task), "of"],
 					[Baton.ok(1), "unwrap"],
