@@ -1,3 +1,7 @@
+/** Luau's own, typed as one value so that it can end an argument list. A spread may stop at the first nil. */
+// eslint-disable-next-line roblox-ts/no-invalid-identifier -- it declares a global of Luau
+declare function unpack(list: ReadonlyArray<unknown>, first: number, last: number): unknown;
+
 /**
  * Makes the methods of a class explain a Luau call with a dot instead of a colon. Only a call that fails anyway gets the
  * hint. `variable` names an instance in it. The wrapper adds one level to the call stack of each method.
@@ -9,8 +13,10 @@ export function addColonHints(owner: new (...args: never) => object, variable: s
 		if (!isMethod || only?.includes(name) === false) continue;
 		const call = method as (...args: Array<unknown>) => unknown;
 		members.set(name, (receiver: unknown, ...args: Array<unknown>) => {
-			if (receiver instanceof owner) return call(receiver, ...args);
-			const [success, result] = pcall(call, receiver, ...args);
+			let count = 0;
+			for (const [position] of pairs(args as Record<number, unknown>)) count = math.max(count, position);
+			if (receiver instanceof owner) return call(receiver, unpack(args, 1, count));
+			const [success, result] = pcall(() => call(receiver, unpack(args, 1, count)));
 			if (!success) error(`Call ${name} with a colon, not a dot: ${variable}:${name}(…)`, 2);
 			return result;
 		});
