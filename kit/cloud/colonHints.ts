@@ -1,5 +1,4 @@
 /** Luau's own, typed as one value so that it can end an argument list. A spread may stop at the first nil. */
-// eslint-disable-next-line roblox-ts/no-invalid-identifier -- it declares a global of Luau
 declare function unpack(list: ReadonlyArray<unknown>, first: number, last: number): unknown;
 
 /**
