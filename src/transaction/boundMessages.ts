@@ -6,6 +6,7 @@ import { Outcome } from "../record/shape";
 import { StoredMessage } from "../record/types";
 import { err, ok } from "../result";
 import { Commit } from "../session/commit";
+import { reasonOf } from "../util/causes";
 import { runAll } from "../util/parallel";
 import { logWarning } from "../util/warnings";
 import { Cleanup } from "./cleanup";
@@ -128,7 +129,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 				"message_held",
 				signed(
 					`${what}. Baton forwards it automatically, so do not send it ` +
-						`again. Cause: ${this.refused.get(send)!.message}`,
+						`again. Cause: ${reasonOf(this.refused.get(send)!)}`,
 				),
 				{ store: this.refused.get(send)!.store, key: send.envelope.key },
 			);
