@@ -1,11 +1,10 @@
 import { BatonError } from "../errors";
 import { Post } from "../message/carrier";
-import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
 import { backlogOf } from "../session/backlog";
 import { Extras } from "../session/extras";
+import { awaitStart } from "../transaction/backpressure";
 import { Coordinator } from "../transaction/coordinator";
-import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { behindStuck, busy, keptProblem } from "../transaction/txErrors";
 import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
@@ -45,8 +44,8 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 	const { platform } = context.store;
 	const extras = new Extras(platform, context.markers);
 	const commit = (): Result<FrontOutcome> => {
-		const full = awaitRoom(platform, sides, COPIES.commit);
-		if (full !== undefined) return err(full);
+		const waited = awaitStart(platform, sides);
+		if (!waited.success) return waited;
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
 		if (!change.run(extras)) return ok({ kind: "stopped" });
 		const [sender] = participants;
@@ -69,7 +68,7 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 		}
 		for (const side of sides) side.setPhase("frozen");
 		const ran = coordinator.run(() => {
-			for (const { live } of sides) live.change(live.latest);
+			for (const { live } of sides) live.assumeEdit();
 		});
 		extras.end(mayBeStored(ran));
 		return ok(ran.success ? { kind: "committed" } : { kind: "unfinished", cause: ran.error });

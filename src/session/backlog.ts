@@ -94,6 +94,11 @@ export class Backlog {
 	private readonly turns: Changes;
 	/** The batch that is waiting for a commit. A timer lets it leave the queue 5 s after it was created. */
 	private timed?: Batch;
+	/**
+	 * The last item, if it is a batch of this frame with only empty edits of running commits. Nothing depends on those,
+	 * so a new commit goes before them, and the drop-in's commits of one frame are stored in parallel.
+	 */
+	private emptyEdits?: Batch | QueuedCommit;
 	private drainAt = math.huge;
 	/** The number of edits whose `onChanged` handlers are running. */
 	private telling = 0;
@@ -132,8 +137,33 @@ export class Backlog {
 		return this.items.some((item) => "stage" in item || !this.blockersOf(item).isEmpty());
 	}
 
+	/** Returns true if a commit is waiting for an earlier one. */
+	public hasQueued(): boolean {
+		return this.items.some((item) => "stage" in item);
+	}
+
+	/** Returns true if a participant of a waiting commit has a later edit, so that a new commit would wait for it too. */
+	public hasEditOfQueued(): boolean {
+		const queued = new Set<QueuedCommit | undefined>();
+		for (const item of this.items) {
+			if ("stage" in item) queued.add(item);
+			else if (item !== this.emptyEdits && item.profiles.some((each) => queued.has(this.commits.get(each))))
+				return true;
+		}
+		return false;
+	}
+
+	/** Queues a change that leaves the data of a commit's participant as it is. Does not yield. */
+	public addEmpty(profile: Backlogged, change: Snapshot): void {
+		const { items, emptyEdits } = this;
+		const size = items.size();
+		this.add(profile, change);
+		this.emptyEdits = items.size() > size ? items[size] : emptyEdits;
+	}
+
 	/** Queues a change. Does not yield. */
 	public add(profile: Backlogged, change: Snapshot): void {
+		this.emptyEdits = undefined;
 		this.owesScan ||= this.scanner !== undefined && !profile.isScanned();
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
 		if (last === undefined || "stage" in last || last.wasParked) {
@@ -169,10 +199,12 @@ export class Backlog {
 	 * yield.
 	 */
 	public join(profile: Backlogged, commit: QueuedCommit): void {
+		const { items, emptyEdits } = this;
 		this.commits.set(profile, commit);
-		if (this.items[this.items.size() - 1] === commit) return;
+		if (items.includes(commit)) return;
 		commit.stage = "queued";
-		this.items.push(commit);
+		if (emptyEdits !== undefined && items[items.size() - 1] === emptyEdits) items.insert(items.size() - 1, commit);
+		else items.push(commit);
 	}
 
 	/**
@@ -181,6 +213,7 @@ export class Backlog {
 	 */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
+		this.emptyEdits = undefined;
 		this.commits.delete(profile);
 		this.parked.delete(profile);
 		if (parked !== undefined) this.items.unshift(this.batchOf(profile, parked, true));
@@ -217,6 +250,7 @@ export class Backlog {
 	 * running. Does not yield.
 	 */
 	public flush(force = false): void {
+		this.emptyEdits = undefined;
 		if (this.owesScan) this.scan();
 		if (!this.items.isEmpty()) this.drain(force);
 	}

@@ -7,8 +7,11 @@ import { Commit, CommitView } from "./commit";
 
 /** The callbacks from {@link LiveData} to its session. None yields. */
 export interface LiveListener<D> {
-	/** The game sees `data` from now on. Must not run game code. */
-	readonly onLive: (data: D) => void;
+	/**
+	 * The game sees `data` from now on. `replaced` is the previous data if this change may have to wait for a commit,
+	 * since the previous data can then still be stored later. Must not run game code.
+	 */
+	readonly onLive: (data: D, replaced: D | undefined) => void;
 	/**
 	 * Called when `stable` has advanced, so that more changes may be stored. `wasDelayed` means they had to wait for a
 	 * commit. Must not run game code.
@@ -75,10 +78,22 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	/** Applies an edit or a message. With `isSilent`, the caller must fire the handlers. Does not yield. */
 	public change(data: D, isSilent?: boolean): void {
 		const change: Snapshot<D> = { data, version: this.version + 1 };
-		this.setLatest(change);
-		if (this.backlog.isIdle()) this.stabilize(change, false);
+		const isIdle = this.backlog.isIdle();
+		this.setLatest(change, isIdle);
+		if (isIdle) this.stabilize(change, false);
 		else this.backlog.add(this, change);
 		if (!isSilent) this.backlog.announce(this);
+	}
+
+	/**
+	 * Records an empty edit on top of the commit that has just begun. The game changes a drop-in profile's tables in
+	 * place, so later edits cannot be ruled out, and the commit must keep retrying instead of giving up and losing them
+	 * (rule E12). Does not yield.
+	 */
+	public assumeEdit(): void {
+		this.version += 1;
+		this.backlog.addEmpty(this, { data: this.latest, version: this.version });
+		this.backlog.announce(this);
 	}
 
 	/** Undoes an edit by applying the data from `before` it as a new change. Does not yield. */
@@ -212,10 +227,10 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		this.setLatest(to);
 	}
 
-	private setLatest({ data, version }: Snapshot<D>): void {
-		const isNew = data !== this.latest;
+	private setLatest({ data, version }: Snapshot<D>, isStableAtOnce?: boolean): void {
+		const replaced = this.latest;
 		this.latest = data;
 		this.version = version;
-		if (isNew) this.listener.onLive(data);
+		if (data !== replaced) this.listener.onLive(data, isStableAtOnce ? undefined : replaced);
 	}
 }

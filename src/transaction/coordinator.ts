@@ -110,9 +110,8 @@ export class Coordinator {
 		this.extras.hand();
 		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
 		onShown?.();
-		// The game changes a drop-in profile's tables in place, so later edits cannot be ruled out. Record an empty
-		// edit, which makes the commit keep retrying instead of giving up and losing them (rule E12).
-		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.change(side.live.latest);
+		// A guest without `show` is a drop-in profile.
+		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.assumeEdit();
 		return unlessReplayable(this.commit, this.participants, this.store());
 	}
 

@@ -26,7 +26,7 @@ import { followOutside } from "../util/deciding";
 import { tradeDecision, Trading } from "./tradeDecision";
 import { outcomeTag, TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
-import { awaitRoom } from "./recordSize";
+import { awaitStart } from "./backpressure";
 import { SessionParticipant } from "./sessionParticipant";
 import { aborted, behindStuck, busy, tradeError, sameProfile, undecided, unlessReplayable } from "./txErrors";
 
@@ -64,12 +64,12 @@ type ReturnNewDataOrWrapInEditing<T extends object> = (
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
  * trade is stored: usually one to three seconds, or for a whole outage if there are edits on top. It may first wait up
- * to a minute for write quota.
+ * to a minute for write quota, or for the other commits of a busy server.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.
  * - `undecided`: the outcome is not known yet. Both players may be kicked, and their next loads then finish the trade.
- * - `busy`: a profile is in another trade or transaction, another commit is stuck, or the write quota stays used up.
+ * - `busy`: a profile is in another trade or transaction, another commit is stuck, or the wait timed out.
  * - `same_profile`, or the error of a closed profile, such as `released` or `lock_lost`.
  */
 export function trade<T extends object>(
@@ -124,8 +124,8 @@ function tradeReserved<T extends object>(
 	extras: Extras,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
-	const full = awaitRoom(a.context.store.platform, [a, b]);
-	if (full !== undefined) return err(full);
+	const waited = awaitStart(a.context.store.platform, [a, b]);
+	if (!waited.success) return waited;
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
@@ -167,8 +167,8 @@ function tradeReserved<T extends object>(
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
 	const byMarker = coordinatorOf(trading, guid, extras);
 	// A transaction marker decides a trade in two rounds of writes, and a journal in four. Other changes on the server
-	// wait for the trade, so use a marker if the backlog is already blocked by earlier commits.
-	const isHurried = backlog.isBlocked() && byMarker.sizeProblem() === undefined;
+	// wait for the trade, so use a marker if the server is busy with other commits.
+	const isHurried = (waited.value || backlog.isBlocked()) && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));

@@ -53,6 +53,15 @@ export function busy({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store });
 }
 
+/** Returns the error for a commit that did not begin, because it timed out waiting for the server's other commits. */
+export function congested({ key, context }: Named): BatonError {
+	const { name: store } = context.store;
+	const message =
+		`Baton: a trade or transaction of "${key}" in store "${store}" timed out waiting ` +
+		"for this server's other commits; nothing was written. Try again later";
+	return new BatonError("busy", message, { key, store, retryable: true });
+}
+
 /**
  * Returns the error for a commit that did not begin, because an earlier one is stuck and this one probably would be
  * too.

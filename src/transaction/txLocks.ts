@@ -3,6 +3,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { LocklessParticipant, WaitBound } from "./locklessParticipant";
 import { Participant, Tx } from "./participant";
+import { congested } from "./txErrors";
 import { COMMIT } from "../util/timing";
 
 /** The most attempts to take all locks. An attempt fails if any lock is half expired by the time all are held. */
@@ -16,29 +17,33 @@ export function waitSecondsOf({ lockTtlSeconds = COMMIT.lease }: Pick<Tx, "lockT
 /**
  * Takes the locks of all lockless participants, in parallel if they are free. If one is held, it releases those that
  * come later in the order of store and key, and waits. So a waiting transaction holds only earlier locks, and cannot
- * deadlock. `isWanted` is called after every pause. Yields. Returns undefined once all are held, or an error after
- * releasing them all.
+ * deadlock. `isWanted` is called after every pause. Once all are held, `awaitTurn` may yield until the first is half
+ * expired, and returns false if the commit cannot begin by then. Yields. Returns undefined with all locks held, or an
+ * error after releasing them all.
  */
 export function takeLocks(
 	platform: Platform,
 	tx: Tx,
 	participants: ReadonlyArray<LocklessParticipant<object>>,
 	isWanted: () => boolean,
+	awaitTurn: (deadline: number) => boolean = () => true,
 ): BatonError | undefined {
 	const ordered = inOrder(participants);
 	const ttl = tx.lockTtlSeconds ?? COMMIT.lease;
 	const deadline = platform.clock() + waitSecondsOf(tx);
 	const bound: WaitBound = { deadline, isCancelled: () => !isWanted() };
+	let isFresh = false;
 	for (let round = 1; round <= LOCK_ROUNDS; round++) {
 		const problem = takeInOrder(platform, tx, ordered, bound);
-		const since = ordered.map(({ heldSince }) => platform.clock() - heldSince);
-		const isFresh = since.every((seconds) => seconds < ttl / 2);
-		if (problem === undefined && isFresh) return undefined;
+		const freshUntil = math.min(...ordered.map(({ heldSince }) => heldSince)) + ttl / 2;
+		isFresh = platform.clock() < freshUntil;
+		if (problem === undefined && isFresh && awaitTurn(freshUntil)) return undefined;
 		// After an error, or if the first locks might expire before the commit ends, release them all.
 		giveAllBack(platform, tx, ordered);
 		if (problem !== undefined) return problem;
 		if (platform.clock() >= deadline || !isWanted()) break;
 	}
+	if (isFresh) return congested(ordered[0]);
 	const [{ context, key }] = ordered;
 	const { name: store } = context.store;
 	const message =

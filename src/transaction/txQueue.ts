@@ -3,7 +3,8 @@ import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { Extras } from "../session/extras";
 import { perPlatform } from "../util/perPlatform";
-import { POLL_SECONDS } from "../util/timing";
+import { COMMIT, POLL_SECONDS } from "../util/timing";
+import { awaitStart, backpressureOf } from "./backpressure";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
 import { awaitRoom } from "./recordSize";
@@ -33,13 +34,13 @@ class TxQueue {
 	public add(request: TxRequest): void {
 		this.platform.task.spawn(() => {
 			const copies = request.participants.size() > 1 ? COPIES.commit : COPIES.alone;
-			const problem = awaitRoom(
-				this.platform,
-				request.sessions.map(({ profile }) => profile),
-				copies,
-			);
+			const sides = request.sessions.map(({ profile }) => profile);
+			if (request.lockless.isEmpty()) {
+				const waited = awaitStart(this.platform, sides, copies);
+				return waited.success ? this.lead(request) : this.answer(request, failWith(waited.error));
+			}
+			const problem = awaitRoom(this.platform, sides, copies);
 			if (problem !== undefined) this.answer(request, failWith(problem));
-			else if (request.lockless.isEmpty()) this.lead(request);
 			else this.enqueue(request);
 		});
 	}
@@ -122,6 +123,8 @@ class TxQueue {
 	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>, extras: Extras): Replies {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
+		// Do most of the waiting before locking keys that other servers need.
+		if (!keys.isEmpty()) this.awaitTurn(leader, false, platform.clock() + COMMIT.congestion);
 		for (const key of keys) key.awaitWrites();
 		const closed = leader.closedError();
 		if (closed !== undefined) {
@@ -131,14 +134,34 @@ class TxQueue {
 			return this.refuse([leader], closed);
 		}
 		// Waiting for the locks can take a minute, during which the requests' session-locked profiles are edited and
-		// saved normally. Stop waiting once every request has left the queue or has a closed profile.
-		const isWanted = (): boolean => this.groupOf(leader).some((each) => each.closedError() === undefined);
-		const problem = takeLocks(platform, tx, keys, isWanted);
+		// saved normally. Other commits may be queued by then, so this one needs another turn.
+		const problem = keys.isEmpty()
+			? undefined
+			: takeLocks(
+					platform,
+					tx,
+					keys,
+					() => this.isWanted(leader),
+					(deadline) => this.awaitTurn(leader, true, deadline),
+				);
 		const members = this.groupOf(leader);
 		// On a timeout, fail only the request that began the wait. Later requests still have time left.
 		if (problem !== undefined) return this.refuse(problem.type === "busy" ? [leader] : members, problem);
 		for (const member of members) member.isRunning = true;
 		return new SharedCommit(platform, tx, keys, extras).run(members);
+	}
+
+	/** Returns false once every request of the commit has left the queue or has a closed profile. */
+	private isWanted(leader: TxRequest): boolean {
+		return this.groupOf(leader).some((each) => each.closedError() === undefined);
+	}
+
+	/** Yields until the backlog has room for a commit with lockless keys (rule E27). Returns false if it gave up. */
+	private awaitTurn(leader: TxRequest, holdsLocks: boolean, deadline: number): boolean {
+		// A commit without sessions never enters the backlog.
+		if (this.groupOf(leader).every(({ sessions }) => sessions.isEmpty())) return true;
+		const isCancelled = (): boolean => !this.isWanted(leader);
+		return backpressureOf(this.platform).wait({ holdsLocks, deadline, isCancelled }) !== "gaveUp";
 	}
 
 	private refuse(members: ReadonlyArray<TxRequest>, problem: BatonError): Replies {

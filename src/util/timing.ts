@@ -167,6 +167,9 @@ export const COMMIT = {
 	keyQuota: WINDOW_SECONDS + 6,
 	/** The same for the server's requests. Then it goes ahead: Baton's own have given way, so the game uses them up. */
 	budget: 30,
+	/** On a busy server, the longest pause before waiting calls start together, and their timeout (rule E27). */
+	pacing: 5,
+	congestion: 60,
 	/** A load waits so long for the markers of its messages. After that those arrive during play. */
 	markers: 3,
 };

@@ -1,0 +1,134 @@
+import { Platform } from "../platform/platform";
+import { COPIES } from "../record/traffic";
+import { err, ok, Result } from "../result";
+import { backlogOf } from "../session/backlog";
+import { CommitSide } from "../session/commitSide";
+import { perPlatform } from "../util/perPlatform";
+import { COMMIT, WINDOW_SECONDS } from "../util/timing";
+import { Waiter } from "../util/waiter";
+import { awaitRoom } from "./recordSize";
+import { congested } from "./txErrors";
+import { firstClosed } from "./whileReserved";
+
+/**
+ * The commits a minute at which waiting calls are started. A trade takes three writes, and each player adds 20 a minute
+ * to the experience's quota. Without this pacing, commits would use up the request budget that a shutdown needs.
+ */
+const RATE = { perPlayer: 5, least: 120 };
+/** Seconds between two checks of the waiting calls. */
+const CHECK_SECONDS = 0.05;
+/** Seconds of CPU time after which a frame starts no more waiting calls. Each one scans all drop-in profiles. */
+const FRAME_SECONDS = 0.1;
+
+/** A call whose commit is ready to begin. */
+interface Call {
+	/** True if it holds locks of lockless keys. Those expire and other servers need them, so it skips the pacing. */
+	readonly holdsLocks: boolean;
+	/** When it gives up, on the platform's clock. */
+	readonly deadline: number;
+	readonly isCancelled: () => boolean;
+}
+
+/** How a wait ended. After `immediate` or `waited`, the caller must begin its commit without yielding. */
+type Turn = "immediate" | "waited" | "gaveUp";
+
+interface WaitingCall extends Call {
+	readonly since: number;
+	readonly turn: Waiter<Turn>;
+}
+
+/**
+ * Makes trades and transactions wait before their functions run, so that the server's backlog stays short. An edit of a
+ * participant between two commits makes them run in series, and a long series would make them all late (rule E7).
+ * Waiting calls start together instead, with no edit between them, and are stored in parallel.
+ *
+ * Invariant (rule E27): a call waits only if a commit is queued behind another, or earlier calls are still waiting.
+ */
+export class Backpressure {
+	private waiting: ReadonlyArray<WaitingCall> = [];
+	private isRunning = false;
+	/** True for the rest of a frame in which a call found no commit queued. That frame's calls form one group. */
+	private isGroupOpen = false;
+
+	public constructor(private readonly platform: Platform) {}
+
+	/** Yields until `call` may begin its commit, is cancelled, or reaches its deadline. */
+	public wait(call: Call): Turn {
+		const { platform } = this;
+		const isFirst = !this.waiting.some((earlier) => earlier.holdsLocks || !call.holdsLocks);
+		if (isFirst && this.joinGroup()) return "immediate";
+		const turn = new Waiter<Turn>(platform);
+		this.waiting = [...this.waiting, { ...call, since: platform.clock(), turn }];
+		if (!this.isRunning) platform.task.spawn(() => this.run());
+		return turn.wait()!;
+	}
+
+	/** Returns true if a commit that begins now waits for no commits other than those that are already writing. */
+	private joinGroup(): boolean {
+		const backlog = backlogOf(this.platform);
+		if (this.isGroupOpen) return !backlog.hasEditOfQueued();
+		if (backlog.hasQueued()) return false;
+		this.isGroupOpen = true;
+		this.platform.task.delay(0, () => (this.isGroupOpen = false));
+		return true;
+	}
+
+	private run(): void {
+		const { clock, task: taskLibrary } = this.platform;
+		this.isRunning = true;
+		while (!this.waiting.isEmpty()) {
+			taskLibrary.wait(CHECK_SECONDS);
+			for (const call of this.waiting)
+				if (clock() >= call.deadline || call.isCancelled()) this.resume(call, "gaveUp");
+			const frameEnd = clock() + FRAME_SECONDS;
+			for (const call of this.due()) {
+				if (clock() >= frameEnd || !this.joinGroup()) break;
+				this.resume(call, "waited");
+			}
+		}
+		this.isRunning = false;
+	}
+
+	/** Returns the calls with locks, followed by the others once the oldest has waited for their share of `RATE`. */
+	private due(): ReadonlyArray<WaitingCall> {
+		const { platform, waiting } = this;
+		const urgent = waiting.filter((call) => call.holdsLocks);
+		const paced = waiting.filter((call) => !call.holdsLocks);
+		const rate = math.max(RATE.least, RATE.perPlayer * platform.players.GetPlayers().size());
+		const pause = math.min((WINDOW_SECONDS * paced.size()) / rate, COMMIT.pacing);
+		return paced.some(({ since }) => platform.clock() >= since + pause) ? [...urgent, ...paced] : urgent;
+	}
+
+	private resume(call: WaitingCall, turn: Turn): void {
+		this.waiting = this.waiting.filter((other) => other !== call);
+		call.turn.resolve(turn);
+	}
+}
+
+/** Returns the server's only {@link Backpressure}. */
+export const backpressureOf = perPlatform((platform) => new Backpressure(platform));
+
+/**
+ * Yields until a commit of these reserved sessions may run its function: their keys have write quota for `copies`
+ * copies of the record, and the backlog is short. Returns whether it waited for the backlog.
+ *
+ * Errors: `busy` after a minute, or the error of a session that has closed.
+ */
+export function awaitStart<T extends object>(
+	platform: Platform,
+	profiles: ReadonlyArray<CommitSide<T>>,
+	copies: number = COPIES.commit,
+): Result<boolean> {
+	const deadline = platform.clock() + COMMIT.congestion;
+	const isCancelled = (): boolean => firstClosed(profiles) !== undefined;
+	for (;;) {
+		const full = awaitRoom(platform, profiles, copies);
+		if (full !== undefined) return err(full);
+		const turn = backpressureOf(platform).wait({ holdsLocks: false, deadline, isCancelled });
+		if (turn === "immediate") return ok(false);
+		const problem = firstClosed(profiles) ?? (turn === "gaveUp" ? congested(profiles[0]) : undefined);
+		if (problem !== undefined) return err(problem);
+		// Saves may have used up a key's quota during the wait.
+		if (profiles.every((profile) => profile.secondsUntilRoom(copies) <= 0)) return ok(true);
+	}
+}
