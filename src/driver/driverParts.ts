@@ -191,8 +191,7 @@ export class DriverParts<T extends object> {
 	/** See `MonitoredDriver`. Does not yield. */
 	public unprotectedSince(): number {
 		let since = math.huge;
-		for (const { writes } of this.slots.sessions())
-			since = math.min(since, writes.changeTimes.unprotectedSince(writes.lastStored()));
+		for (const { writes } of this.slots.sessions()) since = math.min(since, writes.unprotectedSince());
 		for (const profile of this.lockless.all) since = math.min(since, profile.unsavedSince());
 		return since;
 	}

@@ -9,6 +9,7 @@ import { Acquirer } from "../session/acquirer";
 import { backlogOf } from "../session/backlog";
 import { earlierChangesOf } from "../session/earlierChanges";
 import { KeySlots } from "../session/keySlots";
+import { dataStoreLogUsersOf } from "../tails/logStore";
 import { HEARTBEAT } from "../util/timing";
 import { MessageLink } from "./messageLink";
 import { DriverSettings } from "./options";
@@ -42,7 +43,8 @@ export class HandoffLink<T extends object> {
 
 	/** The driver is its store's on this server, so the server's sweeps and redo records go through it. Does not yield. */
 	public enter(): void {
-		const { context } = this.parts;
+		const { context, settings } = this.parts;
+		if (settings.logStore === "dataStore") dataStoreLogUsersOf(context.store.platform).add("DataDriver");
 		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
 		if (!context.store.traits.isShared) return;
 		const { peers, sweep } = internalsOf(context.observer!);

@@ -8,8 +8,8 @@ import { BatonWarning, warningSignalOf } from "../util/warnings";
 
 /**
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed
- * out, until one succeeds. Without further requests, that expires after ten minutes for DataStores, and after one for
- * the other services.
+ * out, or if the write-ahead log cannot be written to it. It is `"ok"` again 60 s after that has ended. Without further
+ * requests, `"failing"` expires after ten minutes for DataStores, and after one for the other services.
  */
 export type ServiceStatus = "ok" | "failing";
 

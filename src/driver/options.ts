@@ -7,6 +7,7 @@ import { Codec, SHARED_CODEC } from "../record/payload";
 import { MARKER_STORE } from "../recovery/markerStore";
 import { Migration } from "../data/migrations";
 import { Draft } from "../session/editing";
+import { isLogStore } from "../tails/logStore";
 import { MetricHandler } from "../util/metrics";
 import { checkOptions, isA, mustBe, oneOf, positiveInteger, Rule, Rules, seconds } from "../util/options";
 import { DEFAULT_RETRY, Retry } from "../util/retry";
@@ -141,6 +142,12 @@ export interface DriverOptions<T extends object> {
 	 * true.
 	 */
 	readonly tails?: boolean;
+	/**
+	 * Where the write-ahead log is kept. `"dataStore"` leaves the MemoryStore quota to your game while DataStores work,
+	 * and costs about 20 DataStore writes a minute. If one driver sets it, it applies to the whole server. Default:
+	 * `"memoryStore"`.
+	 */
+	readonly logStore?: "memoryStore" | "dataStore";
 	/** A name for this server to use instead of `game.JobId`. Setting it disables handoff. */
 	readonly jobId?: string;
 	/** Called instead of kicking a player whose session has ended. */
@@ -246,6 +253,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	handoff: mustBe("a boolean or a Handoff", (value) => typeIs(value, "boolean") || value instanceof Handoff),
 	jobId: mustBe("a string that is not empty", (value) => typeIs(value, "string") && value !== ""),
 	tails: isA("boolean"),
+	logStore: isLogStore,
 	onSessionEnd: isA("function"),
 	onMetric: isA("function"),
 	platform: isA("table"),

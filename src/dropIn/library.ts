@@ -1,6 +1,8 @@
 import {
 	Changes,
 	CLOCK_KEY,
+	dataStoreLogUsersOf,
+	isLogStore,
 	logWarning,
 	MARKER_STORE,
 	onServerClosing,
@@ -79,7 +81,14 @@ export class Library {
 		else this.access = "Access";
 	}
 
-	public setConstant(name: ProfileConstant, value: number): void {
+	public setConstant(name: ProfileConstant | "LOG_STORE", value: unknown): void {
+		if (name === "LOG_STORE") {
+			const problem = isLogStore(value);
+			if (problem !== undefined) error(`Baton: LOG_STORE ${problem}`, 3);
+			if (value === "dataStore") dataStoreLogUsersOf(this.platform).add(this.name);
+			else dataStoreLogUsersOf(this.platform).delete(this.name);
+			return;
+		}
 		if (!(name in this.constants)) error(`Baton: ${this.name} has no constant "${name}"`, 3);
 		if (!typeIs(value, "number") || !(value >= 0)) error(`Baton: ${name} must be a number, 0 or more`, 3);
 		this.constants[name] = name === "AUTO_SAVE_PERIOD" ? math.max(1, value) : value;

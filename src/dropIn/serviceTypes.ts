@@ -164,5 +164,6 @@ export interface ProfileServiceModule {
 	/** Returns true if DataStores are accessible. May yield in Studio. */
 	readonly IsLive: () => boolean;
 	/** See `ProfileStore.SetConstant`. The original library has no such function. */
-	readonly SetConstant: (name: ProfileConstant, value: number) => void;
+	readonly SetConstant: ((name: "LOG_STORE", value: "memoryStore" | "dataStore") => void) &
+		((name: ProfileConstant, value: number) => void);
 }

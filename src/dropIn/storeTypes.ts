@@ -3,7 +3,7 @@ import { ProfileSignal } from "./emitter";
 export type LastSaveReason = "Manual" | "External" | "Shutdown";
 export type DataStoreState = "NotReady" | "NoInternet" | "NoAccess" | "Access";
 
-/** The names for `SetConstant`: those of ProfileStore, and three of Baton's own. Times are in seconds. */
+/** The numeric constants of `SetConstant`: those of ProfileStore, and three of Baton's own. Times are in seconds. */
 export type ProfileConstant =
 	| "AUTO_SAVE_PERIOD"
 	| "LOAD_REPEAT_PERIOD"
@@ -149,5 +149,7 @@ export interface ProfileStoreModule {
 		storeName: string,
 		template?: T,
 	) => StoreOfProfiles<T, Metadata>;
-	readonly SetConstant: (name: ProfileConstant, value: number) => void;
+	/** Sets a constant for all stores of this server. `LOG_STORE` works like the driver option `logStore`. */
+	readonly SetConstant: ((name: "LOG_STORE", value: "memoryStore" | "dataStore") => void) &
+		((name: ProfileConstant, value: number) => void);
 }

@@ -39,6 +39,7 @@ export {
 	withTemplate,
 	withWholeLists,
 } from "../sharing/rawRecord";
+export { dataStoreLogUsersOf, isLogStore } from "../tails/logStore";
 export { NESTED_CURE } from "../transaction/whileReserved";
 export { checkColon, checkDot } from "../util/callStyle";
 export { Changes } from "../util/changes";

@@ -1,14 +1,20 @@
+/** A session's data in one write of the write-ahead log: that of its tail, and of its part of a redo record. */
+interface Logged {
+	readonly data?: object;
+	readonly redone?: object;
+}
+
 /**
  * Tracks the age of a session's oldest change that neither the record nor the log has, for `health()` and warnings. No
  * method yields.
  *
- * Invariant: for each version of the data that went to the record or the log, `replacedAt` gets the time of the next
- * change. Other changes do not read the clock, which keeps edits cheap.
+ * Invariant: for each version of the data that went to the record or the log, or may go there after a commit,
+ * `replacedAt` gets the time of the next change. Other changes do not read the clock, which keeps edits cheap.
  */
 export class ChangeTimes {
 	/** The session's data in the newest write of the write-ahead log. `logged` is that of the last acknowledged one. */
-	public collected?: object;
-	public logged?: object;
+	private collected: Logged = {};
+	private logged: Logged = {};
 	/**
 	 * The session's latest data once it has been sent to the DataStore or the log, and false before that. The change
 	 * that replaces it is the first unsaved one, so it must call {@link record} to store its time.
@@ -16,7 +22,6 @@ export class ChangeTimes {
 	public watched: object | false;
 	private readonly replacedAt = new WeakMap<object, number>();
 	private firstChangeAt = math.huge;
-	private recordedAt = math.huge;
 
 	public constructor(
 		private readonly clock: () => number,
@@ -28,25 +33,34 @@ export class ChangeTimes {
 	/** Call this when `data` goes to the record or the log. */
 	public watch(data: object): void {
 		if (data === this.live.latest) this.watched = data;
-		// `data` waited for a commit, and a later change has already replaced it at an unknown time. Use the last
-		// recorded time, which can only overstate the age of the unsaved changes.
-		else if (!this.replacedAt.has(data)) this.replacedAt.set(data, this.recordedAt);
 	}
 
-	/** Records that a change has just replaced the `watched` data. */
-	public record(watched: object): void {
-		this.recordedAt = this.clock();
-		this.firstChangeAt = math.min(this.firstChangeAt, this.recordedAt);
-		this.replacedAt.set(watched, this.recordedAt);
+	/** Call this when the log collects the session's `data`, and `redone` for a redo record. */
+	public collect(data: object, redone: object | undefined): void {
+		this.collected = { data, redone };
+		this.watch(redone ?? data);
+	}
+
+	/** Call this when the log has acknowledged what it last collected. */
+	public confirm(): void {
+		this.logged = this.collected;
+	}
+
+	/** Records that a change has just replaced `data`. */
+	public record(data: object): void {
+		const now = this.clock();
+		this.firstChangeAt = math.min(this.firstChangeAt, now);
+		this.replacedAt.set(data, now);
 		this.watched = false;
 	}
 
 	/**
 	 * Returns the time of the oldest change that is neither in the `saved` data nor in the log. Infinite if there is
-	 * none.
+	 * none. The log's redo record counts only with `isRedoValid`.
 	 */
-	public unprotectedSince(saved: object): number {
-		return math.max(this.outdatedAt(saved), this.outdatedAt(this.logged ?? saved));
+	public unprotectedSince(saved: object, isRedoValid: boolean): number {
+		const { data = saved, redone = data } = this.logged;
+		return math.max(this.outdatedAt(saved), this.outdatedAt(isRedoValid ? redone : data));
 	}
 
 	private outdatedAt(data: object): number {

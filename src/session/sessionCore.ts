@@ -70,10 +70,11 @@ export class SessionCore<T extends object>
 		this.name = { store: name, key };
 		this.redo = new RedoParticipant(this, sequence);
 		this.live = new LiveData(platform, data, {
-			onLive: (latest) => {
+			onLive: (latest, replaced) => {
 				this.profile.shown.data = context.gate.forGame(latest);
 				const { changeTimes } = this.writes;
-				if (changeTimes.watched !== false) changeTimes.record(changeTimes.watched);
+				const watched = replaced ?? changeTimes.watched;
+				if (watched !== false) changeTimes.record(watched);
 			},
 			onStable: (hasNewData, wasDelayed) => {
 				this.redo.onDataStable(hasNewData);

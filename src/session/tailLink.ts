@@ -54,6 +54,11 @@ export class TailLink {
 		return this.joined?.slot.confirmed?.tail.N !== undefined;
 	}
 
+	/** Like {@link hasLoggedRedoPart}, but false once any session's write may have invalidated the redo record. */
+	public hasValidRedoPart(): boolean {
+		return this.hasLoggedRedoPart() && this.joined!.tails.isRedoValid();
+	}
+
 	/** Like {@link hasLoggedRedoPart}, but also true while an unacknowledged write of the log may have that part. */
 	public mayHaveRedoPart(): boolean {
 		return this.hasLoggedRedoPart() || this.joined?.tails.isInDoubt() === true;
@@ -80,8 +85,8 @@ export class TailLink {
 	}
 
 	/**
-	 * Retries a failing write-ahead log at once. Call this when a write of the record succeeds after failures, since
-	 * the record may now have newer data than the log has for the other profiles.
+	 * Retries a failing write-ahead log at once. Call this when a write of the record succeeds, since the record may now
+	 * have newer data than the log has for the other profiles.
 	 */
 	public retryAfterOutage(): void {
 		this.joined?.tails.retryAfterOutage();

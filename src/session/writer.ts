@@ -33,7 +33,8 @@ const REDO_POLL_SECONDS = 0.05;
 export interface SessionWrites extends Autosaved {
 	readonly queue: Pick<WriteQueue, "keepUp" | "hurry" | "retryIn" | "renewNow" | "close" | "isWorking">;
 	readonly finalScan: Pick<FinalScan, "plan" | "isPending">;
-	readonly changeTimes: Pick<ChangeTimes, "unprotectedSince">;
+	/** Returns the time of the oldest change that a crash would lose, or infinity if there is none. */
+	unprotectedSince(): number;
 	/** Adds the session to the server's write-ahead log. Call this if the driver got its log only after the load. */
 	joinTails(): void;
 	/** Returns true if the record may lack the latest data. */
@@ -102,8 +103,6 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	 */
 	public handedOn?: object;
 	private isUrged = false;
-	/** True if the last try failed. */
-	private hasFailed = false;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
@@ -132,8 +131,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 				this.traffic.warnIfLarge(live.stable);
 				const tail = this.unsaved.collect(host.state, this.partOf(live.stable));
 				const redoPart = host.redo.issue();
-				this.changeTimes.collected = redoPart?.data ?? live.stable;
-				this.changeTimes.watch(this.changeTimes.collected);
+				this.changeTimes.collect(live.stable, redoPart?.data);
 				return redoPart !== undefined
 					? this.unsaved.withRedoPart(tail, redoPart, context.gate.migrationNames)
 					: tail;
@@ -141,8 +139,9 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			confirm: () => {
 				this.unsaved.confirm();
 				if (!this.tail.hasLoggedRedoPart()) host.redo.onPartReplaced();
-				this.changeTimes.logged = this.changeTimes.collected;
+				this.changeTimes.confirm();
 			},
+			lastSent: () => sequence.lastSent(),
 			player: () => host.profile.player,
 			canSave: () => host.state.kind === "open" && !this.queue.isWorking(),
 			save: () => this.queue.keepUp(),
@@ -199,6 +198,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public hasChanges(): boolean {
 		return !this.live.isStable() || this.hasUnsaved();
+	}
+
+	public unprotectedSince(): number {
+		return this.changeTimes.unprotectedSince(this.lastStored(), this.tail.hasValidRedoPart());
 	}
 
 	public lastStored(): object {
@@ -302,8 +305,6 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			"nobody",
 		);
 		if (hasEnded(this.host.state)) return { kind: "over" };
-		if (answer.success && this.hasFailed) this.tail.retryAfterOutage();
-		this.hasFailed = !answer.success;
 		if (!answer.success) return { kind: "failed", error: answer.error };
 		if (answer.value.write === undefined && answer.value.keep !== "mine") return this.kept(answer.value, releases);
 		// This write repeated an earlier failed save, with that save's old data. The store works again, so save the
@@ -381,6 +382,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	}
 
 	private onStored(part: DataPart | undefined, written: StoredRecord | undefined): void {
+		this.tail.retryAfterOutage();
 		this.mailbox.acknowledge(part?.messages);
 		if (written !== undefined) {
 			this.host.inbox.receive(written.Meta.Inbox);

@@ -131,9 +131,9 @@ export class WriteBudget {
 	}
 
 	/** Saves the profiles with the most unsaved changes, as far as the budget allows, to shrink a log of `bytes`. */
-	public relieve(slots: ReadonlyArray<TailSlot>, bytes: number, players: number, isFailingOver = false): void {
-		// While MemoryStore fails, there is no point in saving profiles just to make the log fit into MemoryStore.
-		const fitting = isFailingOver ? TARGET_SPILL_BYTES : roomFor(players, false) * FULL_SHARE;
+	public relieve(slots: ReadonlyArray<TailSlot>, bytes: number, players: number, staysInSpill = false): void {
+		// While the log avoids MemoryStore, there is no point in saving profiles just to make it fit there.
+		const fitting = staysInSpill ? TARGET_SPILL_BYTES : roomFor(players, false) * FULL_SHARE;
 		const isBehind = bytes > BEHIND_BYTES;
 		if (bytes <= fitting || (players === 1 && !isBehind && this.loneDelay() > 0)) return;
 		const used = this.recent().size();

@@ -1,5 +1,6 @@
 import { signed } from "../errors";
 import { Platform } from "../platform/platform";
+import { healthMonitorOf } from "../util/healthMonitor";
 import { Metric } from "../util/metrics";
 import { HEARTBEAT, TAILS } from "../util/timing";
 import { describeUnprotected, unprotectedReminderOf } from "../util/unprotected";
@@ -190,6 +191,8 @@ export class Coverage {
 		const now = platform.clock();
 		this.metric("tails.uncovered", 1, { cause });
 		if (cause === "heartbeat") return;
+		if (cause === "spill") healthMonitorOf(platform).dataStores.markFailing();
+		if (cause === "entry") healthMonitorOf(platform).memoryStore.markFailing();
 		// Only ongoing causes need repeated warnings. `save` and `slow` are single events, and `copy` (a second copy of
 		// Baton) never changes.
 		const isLasting = cause !== "save" && cause !== "slow" && cause !== "copy";

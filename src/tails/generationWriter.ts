@@ -6,7 +6,8 @@ import { chooseStore, LogStore, planSpill, SpillPlan } from "./chooseStore";
 import { Coverage, Failure } from "./coverage";
 import { PrimaryContext, PrimaryLog, TailStore } from "./primaryLog";
 import { PLAIN_FORM, SPILL_FORM } from "./generation";
-import { Batch, TailSlot, TailSlots } from "./slots";
+import { dataStoreLogUsersOf } from "./logStore";
+import { Batch, ENVELOPE_BYTES, TailSlot, TailSlots } from "./slots";
 import { OwnSpill } from "./spill";
 import { DirectSave } from "./directSave";
 
@@ -116,6 +117,11 @@ export class GenerationWriter {
 		return this.canFailOver() && round.at < this.avoidedUntil.primary;
 	}
 
+	/** Returns true if the game wants only an empty log in MemoryStore while DataStores work (rule T5.14). */
+	public prefersSpill(): boolean {
+		return !dataStoreLogUsersOf(this.platform).isEmpty();
+	}
+
 	/** Call this when a write to `store` has failed. For the next 30 s, log writes prefer the other store. */
 	public avoid(store: LogStore): void {
 		this.avoidedUntil[store] = this.platform.clock() + TAILS.avoid;
@@ -135,7 +141,7 @@ export class GenerationWriter {
 		const isOverdue = this.directSave.takeOverdue();
 		const isSpillDown = !this.spill.isOpen() || round.at < this.avoidedUntil.spill;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();
-		const room = roomFor(players, isSpillDown);
+		const room = this.prefersSpill() && !isSpillDown ? ENVELOPE_BYTES : roomFor(players, isSpillDown);
 		const isPrimaryDue = this.confirmed.store === "primary" && primary.isDue(room);
 		if (!slots.isChanged && !isPrimaryDue) return { kind: "unchanged" };
 		slots.isChanged = false;

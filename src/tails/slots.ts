@@ -3,7 +3,7 @@ import { StoredTail } from "../record/tail";
 import { ServerTails, TailKey } from "./generation";
 
 /** The JSON bytes of an empty log. `DRIVER_BYTES` is the punctuation around each store's name. */
-const ENVELOPE_BYTES = 40;
+export const ENVELOPE_BYTES = 40;
 const DRIVER_BYTES = 6;
 /** The log's size limit in MemoryStore grows with the number of players, but no further than at this many. */
 const CROWD = 50;
@@ -16,6 +16,8 @@ export interface TailSource {
 	readonly collect: () => StoredTail | undefined;
 	/** Called once the log is known to hold what `collect` last returned. */
 	readonly confirm: () => void;
+	/** Returns the sequence number of the session's latest write. */
+	readonly lastSent: () => number;
 	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
 	/** Returns true if a save could start now: no write is running, and the profile is in no commit. */
@@ -202,6 +204,20 @@ export class TailSlots {
 		}
 		this.unconfirmed.clear();
 		if (isShorter) this.listed = this.listed.filter(({ isListed }) => isListed);
+	}
+
+	/**
+	 * Returns true if another server could replay the redo record of the last acknowledged generation: none of its
+	 * sessions has ended, or sent a write beyond the sequence numbers of its part (rule E17).
+	 */
+	public isRedoValid(): boolean {
+		const parts = this.listed.mapFiltered(({ confirmed, source }) => {
+			const part = confirmed?.tail.N;
+			if (part === undefined) return undefined;
+			const [[, , lastValid]] = part.L;
+			return source.lastSent() <= lastValid ? part : undefined;
+		});
+		return parts.size() === parts[0]?.Of;
 	}
 
 	/** Returns the content for the next log write: the last collected changes of all sessions. */

@@ -9,10 +9,10 @@ import { logWarning } from "../util/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
 /**
- * The most calls on the spill log that may hang at once. Hanging calls block Roblox's request queue, which saves use
- * too.
+ * The most calls on the spill log that may hang at once. A few slow calls must not stop the log. But while the request
+ * budget is empty they wait in Roblox's queue, which drops the game's own writes once it is full.
  */
-const MAX_HANGING = 2;
+const MAX_HANGING = { usual: 8, queued: 2 };
 
 /** A spill log that another server has closed, so that its owner can no longer change it. */
 export interface ClosedSpill {
@@ -50,6 +50,11 @@ export class OwnSpill {
 
 	public isOpen(): boolean {
 		return this.opening !== undefined;
+	}
+
+	/** Returns true if the server's request budget is empty, so that a write would wait in Roblox's queue. */
+	public wouldQueue(): boolean {
+		return this.store.budget?.isEmpty() === true;
 	}
 
 	/** Returns the current timeout for a write of the spill log, in seconds. */
@@ -132,7 +137,7 @@ export class OwnSpill {
 		const { store, jobId } = this;
 		const call = { at: store.platform.clock() };
 		this.calls = this.calls.filter(({ at }) => call.at - at < timeoutOf("nobody"));
-		if (this.calls.size() >= MAX_HANGING) return undefined;
+		if (this.calls.size() >= (this.wouldQueue() ? MAX_HANGING.queued : MAX_HANGING.usual)) return undefined;
 		this.calls.push(call);
 		// Do not use `store.update`: it would queue behind an earlier call, which may hang for longer than a heartbeat
 		// period.

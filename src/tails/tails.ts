@@ -30,6 +30,12 @@ const MAX_PAUSE_SECONDS = 0.5;
 /** Seconds by which a log write may be delayed, so that its patches are computed over several frames. */
 const PREPARE_SECONDS = 0.15;
 
+/**
+ * How often a failing log is retried, and the seconds between tries, once a record has accepted a write. If 95 % of
+ * calls fail, one of 80 tries succeeds in 98 % of cases.
+ */
+const QUICK_RETRY = { tries: 80, seconds: 0.1 };
+
 /** What {@link Tails} needs from its server. */
 export interface TailsContext extends WriterContext {
 	readonly roster: Roster;
@@ -82,6 +88,8 @@ export class Tails {
 	private readonly releaseBytes = new Map<TailSlot, number>();
 	/** The number of drivers that are closing. While there are any, saves wait less long for a slow log. */
 	private hurried = 0;
+	/** The tries that are left of `QUICK_RETRY`. Undefined until a record accepts a write while the log is down. */
+	private quickTries?: number;
 	private isStopped = false;
 
 	public constructor(
@@ -245,14 +253,13 @@ export class Tails {
 	}
 
 	/**
-	 * Retries a failing log at once. Call this when a save succeeds after an outage: that record may now be newer than
-	 * the other players' logged changes, so a crash could keep half of a transfer. Does not yield.
+	 * Retries a failing log at once, and then in quick succession. Call this when a record accepts a write: it may now
+	 * be newer than the other players' logged changes, so a crash could keep half of a transfer. Does not yield.
 	 */
 	public retryAfterOutage(): void {
 		if (!this.coverage.isDown()) return;
-		this.writer.budget.refund(this.writer.built.bytes);
-		this.next.isAwaited = true;
-		this.schedule(0);
+		this.quickTries ??= QUICK_RETRY.tries;
+		this.retryIn(0);
 	}
 
 	/**
@@ -266,6 +273,11 @@ export class Tails {
 	/** Returns true if a generation was sent after the last acknowledged one, and may be stored. Does not yield. */
 	public isInDoubt(): boolean {
 		return this.writer.isInDoubt;
+	}
+
+	/** See `TailSlots.isRedoValid`. Does not yield. */
+	public isRedoValid(): boolean {
+		return this.slots.isRedoValid();
 	}
 
 	/** Returns true if the last write of the primary log failed. Does not yield. */
@@ -378,6 +390,13 @@ export class Tails {
 		this.schedule(round.at + pause - platform.clock());
 	}
 
+	/** Schedules a log write that skips the spill log's rate limits, which failed writes have used up. */
+	private retryIn(seconds: number): void {
+		this.writer.budget.refund(this.writer.built.bytes);
+		this.next.isAwaited = true;
+		this.schedule(seconds);
+	}
+
 	private schedule(seconds: number): void {
 		if (this.platform.clock() + seconds < this.next.at) this.arm(seconds);
 	}
@@ -414,6 +433,7 @@ export class Tails {
 		if (outcome.kind === "stored") writer.confirmed = outcome;
 		if (outcome.kind === "stored" || outcome.kind === "unchanged") {
 			this.confirmedRound = round.number;
+			this.quickTries = undefined;
 			writer.isInDoubt = false;
 			coverage.onCovered(round.at, true);
 			slots.confirm();
@@ -431,6 +451,11 @@ export class Tails {
 			this.schedule(outcome.seconds);
 		} else if (outcome.kind === "failed") {
 			if (coverage.failures === 0 && built.store === "spill") this.schedule(RETRY_SECONDS);
+			const { quickTries = 0 } = this;
+			if (quickTries > 0 && outcome.cause === "spill" && !writer.spill.wouldQueue()) {
+				this.quickTries = quickTries - 1;
+				this.retryIn(QUICK_RETRY.seconds);
+			}
 			coverage.onFailed(outcome);
 		}
 		this.changes.tell();
@@ -440,7 +465,7 @@ export class Tails {
 				slots.listed,
 				built.bytes,
 				built.players,
-				built.store === "spill" && writer.isFailingOver(round),
+				built.store === "spill" && (writer.isFailingOver(round) || writer.prefersSpill()),
 			);
 	}
 }

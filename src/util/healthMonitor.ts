@@ -8,6 +8,8 @@ const FAILURES_IN_A_ROW = 2;
  * between DataStore requests, and a shorter time would report the end of an outage that is still going on.
  */
 const EXPIRY_SECONDS = { dataStores: 600, other: 60 };
+/** Seconds for which a service must work before it is `"ok"` again. In a partial outage, single requests succeed. */
+const RECOVERY_SECONDS = 60;
 
 /** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
 export class ServiceMonitor {
@@ -15,6 +17,7 @@ export class ServiceMonitor {
 	/** Counted apart, because reads can keep succeeding while every write fails. */
 	private failedWrites = 0;
 	private failedAt = -math.huge;
+	private recoveredAt = -math.huge;
 
 	public constructor(
 		private readonly clock: () => number,
@@ -23,14 +26,24 @@ export class ServiceMonitor {
 
 	/** A request has ended. A timeout counts as a failure. */
 	public record(isSuccess: boolean, isWrite = false): void {
+		if (this.hasFailedInARow()) this.markFailing();
 		if (isWrite) this.failedWrites = isSuccess ? 0 : this.failedWrites + 1;
 		this.failures = isSuccess ? 0 : this.failures + 1;
 		if (!isSuccess) this.failedAt = this.clock();
 	}
 
+	/** Makes the status `"failing"` for the next minute, even if other requests succeed. */
+	public markFailing(): void {
+		this.recoveredAt = this.clock() + RECOVERY_SECONDS;
+	}
+
 	public status(): "ok" | "failing" {
+		return this.hasFailedInARow() || this.clock() < this.recoveredAt ? "failing" : "ok";
+	}
+
+	private hasFailedInARow(): boolean {
 		const failures = math.max(this.failures, this.failedWrites);
-		return failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < this.expirySeconds ? "failing" : "ok";
+		return failures >= FAILURES_IN_A_ROW && this.clock() - this.failedAt < this.expirySeconds;
 	}
 }
 

@@ -1,4 +1,4 @@
-import { health, trade } from "../../../src";
+import { health, receipts, trade } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { Game, play, playWith } from "../game";
 
@@ -65,12 +65,14 @@ export = () => {
 			expect(during.unprotectedSeconds >= 20).to.equal(true);
 			world.faults.clear();
 			world.wait(40);
+			expect(healthOf(lobby).unprotectedSeconds).to.equal(0);
+			world.wait(60);
 			const after = healthOf(lobby);
 			expect(`${after.dataStores} ${after.memoryStore} ${after.unprotectedSeconds}`).to.equal("ok ok 0");
 		});
 	});
 
-	it("reports DataStores until a request succeeds, although none is made for minutes", () => {
+	it("reports DataStores until a minute after a request succeeds, although none is made for minutes", () => {
 		play((lobby, world) => {
 			lobby.join();
 			world.wait(10);
@@ -81,9 +83,74 @@ export = () => {
 				world.wait(30);
 			}
 			world.faults.clear();
-			world.wait(40);
+			world.wait(100);
 			expect(healthOf(lobby).dataStores).to.equal("ok");
 		});
+	});
+
+	it("reports DataStores without a gap while 70 % of calls fail, and for 60 s afterwards", () => {
+		play((lobby, world) => {
+			const statuses = ["ok"];
+			const watch = (seconds: number): void => {
+				for (const _ of $range(1, seconds)) {
+					lobby.start(() => lobby.driver.peek("Nobody"));
+					world.wait(1);
+					const { dataStores } = healthOf(lobby);
+					if (dataStores !== statuses[statuses.size() - 1]) statuses.push(dataStores);
+				}
+			};
+			const brownout = world.faults.add({ service: "DataStore", effect: "failBefore", chance: 0.7 });
+			watch(120);
+			brownout.remove();
+			watch(50);
+			expect(statuses.join()).to.equal("ok, failing");
+			watch(12);
+			expect(statuses.join()).to.equal("ok, failing, ok");
+		});
+	});
+
+	it("stops trusting a redo record once one of its players is saved ahead of the log", () => {
+		play((lobby, world) => {
+			const buyers = [lobby.join(1), lobby.join(2)];
+			const process = lobby.run(() => receipts(lobby.driver, { 1: ({ coins }) => ({ coins: coins + 1000 }) }));
+			const [first] = buyers.map(({ profile: { key } }) => lobby.fault({ key, effect: "failBefore" }));
+			const began = world.now();
+			for (const { player, profile } of buyers) {
+				lobby.start(() => process({ PlayerId: player.UserId, ProductId: 1, PurchaseId: "a" } as ReceiptInfo));
+				lobby.start(() => {
+					while (profile.increment("coins", 1).success) world.wait(1);
+				});
+			}
+			world.wait(200);
+			expect(healthOf(lobby).unprotectedSeconds < 5).to.equal(true);
+			for (const service of ["DataStore", "MemoryStore"] as const)
+				world.faults.add({ service, store: "CKTails", effect: "failBefore" });
+			world.wait(10);
+			expect(healthOf(lobby).unprotectedSeconds < 15).to.equal(true);
+			first.remove();
+			world.wait(15);
+			lobby.save(buyers[0].profile).unwrap();
+			expect(healthOf(lobby).unprotectedSeconds).to.be.near(world.now() - began, 1);
+			lobby.server.crash();
+			world.faults.clear();
+			expect(new Game(world).attach().joinUntilIn(2).profile.data.coins).to.equal(0);
+		});
+	});
+
+	it("counts a drop-in's change within 4 s while both stores hang", () => {
+		for (const delay of $range(0, 12)) {
+			play((lobby, world) => {
+				const store = lobby.run(() => create(lobby.server.platform).New("Pets", { pets: 0 }));
+				const profile = lobby.run(() => store.StartSessionAsync("Player_7"));
+				world.wait(21);
+				for (const service of ["DataStore", "MemoryStore"] as const)
+					world.faults.add({ service, effect: "hang" });
+				world.wait(delay);
+				profile.Data.pets += 1;
+				world.wait(20);
+				expect(healthOf(lobby).unprotectedSeconds).to.be.near(20, 4);
+			});
+		}
 	});
 
 	it("reports MessagingService for a minute after its last failure", () => {

@@ -145,10 +145,12 @@ export = () => {
 			lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
 			lobby.earn(profile, 1);
 			lobby.save(profile);
+			world.wait(70);
 			lobby.run(() => lobby.driver.peek(8)).unwrap();
 			same(health(lobby.server.platform).dataStores, "failing", "the status");
 			world.faults.clear();
 			lobby.save(profile).unwrap();
+			world.wait(60.1);
 			same(health(lobby.server.platform).dataStores, "ok", "the status");
 		});
 	});

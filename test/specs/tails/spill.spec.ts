@@ -86,12 +86,12 @@ export = () => {
 		});
 	});
 
-	it("rule T5.3: no third call starts while two hang, and the spill is used again afterwards", () => {
+	it("rule T5.3: no ninth call starts while eight hang, and the spill is used again afterwards", () => {
 		withSpill((town, world) => {
 			const hangs = town.spillFault({ effect: "hang" });
 			town.build(6);
-			world.wait(25);
-			expect(hangs.hits).to.equal(2);
+			world.wait(30);
+			expect(hangs.hits).to.equal(8);
 			hangs.remove();
 			town.build(7);
 			world.wait(15);
