@@ -19,9 +19,10 @@ interface Owner {
 export class PetGame {
 	/** The ids of the pets that must exist exactly once. */
 	public readonly lockedPets = new Array<string>();
-	public readonly grantedPurchases = new Array<string>();
-	/** The seconds played so far, which is also each player's number of coins. */
-	public coins = 0;
+	public readonly purchases = new Array<{ readonly id: string; readonly at: number; grantedAt?: number }>();
+	/** The coins of each user, who earns one for each second of play. */
+	public readonly coins = new Map<number, number>();
+	private seconds = 0;
 	private readonly owners = new Array<Owner>();
 	private readonly random: SeededRandom;
 	private isPlaying = true;
@@ -44,6 +45,18 @@ export class PetGame {
 				this.owners.push({ player, profile });
 			});
 		}
+		server.platform.players.PlayerRemoving.Connect((player) => {
+			const index = this.owners.findIndex((owner) => owner.player === player);
+			if (index !== -1) this.owners.remove(index);
+		});
+	}
+
+	/** Lets a new player without pets take part, once the profile is loaded. Does not yield. */
+	public admit(player: Player): void {
+		this.server.spawn(() => {
+			const profile = this.store.load(player);
+			if (profile !== undefined && player.Parent !== undefined) this.owners.push({ player, profile });
+		});
 	}
 
 	/** Plays until {@link stop}. Does not yield. */
@@ -53,8 +66,10 @@ export class PetGame {
 			() => this.playSecond(HATCH_SECONDS[pace]),
 		);
 		this.atRandom(RATES.purchases, ({ profile }) => {
-			const id = this.newId();
-			if (profile.buy(id)) this.grantedPurchases.push(id);
+			const { world } = this.server;
+			const purchase: PetGame["purchases"][number] = { id: this.newId(), at: world.now() };
+			this.purchases.push(purchase);
+			if (profile.buy(purchase.id)) purchase.grantedAt = world.now();
 		});
 		if (this.owners.size() < 2) return;
 		this.atRandom(RATES.trades, (a, b) =>
@@ -80,10 +95,11 @@ export class PetGame {
 	}
 
 	private playSecond(hatchSeconds: number): void {
-		this.coins += 1;
+		this.seconds += 1;
 		for (const { player, profile } of this.owners) {
-			const second = this.coins + 7 * player.UserId;
+			const second = this.seconds + 7 * player.UserId;
 			profile.earn();
+			this.coins.set(player.UserId, (this.coins.get(player.UserId) ?? 0) + 1);
 			if (second % hatchSeconds === 0) profile.edit((data) => this.addPet(data, false));
 			if (second % 60 === 0) profile.edit((data) => this.deleteSurplus(data));
 		}

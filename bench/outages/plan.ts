@@ -36,6 +36,8 @@ export interface OutageResult {
 	lostSeconds: number;
 	/** The difference between the newest and the oldest data that came back. */
 	apartSeconds: number;
+	/** The progress lost, minus the `unprotectedSeconds` of this build's `health()` at the event. */
+	understatedSeconds: number;
 	duplicated: number;
 	destroyed: number;
 	lostPurchases: number;

@@ -1,15 +1,17 @@
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
+import { health } from "../../src";
 import { TAILS_NAME } from "../../src/tails/generation";
 import { fillMemory } from "../strain";
+import { writeRate } from "../writeRate";
 import { PetGame } from "./petGame";
 import { OutageCase, OutageEvent, OutageResult, Trouble } from "./plan";
 import { OpenPetStore, PetProfile, PetStore } from "./stores";
 
-const REJOIN_SECONDS = 3;
+export const REJOIN_SECONDS = 3;
 const LINGER_SECONDS = 60;
 /** DataStores return this long after the event, since nobody can join without them. */
-const OUTAGE_END_SECONDS = 40;
+export const OUTAGE_END_SECONDS = 40;
 /** Players give up after this: a little more than the longest expiry of a lock. */
 const PATIENCE_SECONDS = 660;
 
@@ -27,7 +29,8 @@ export interface OutageSetup {
 }
 
 /** One player's return. */
-interface Return {
+export interface Return {
+	readonly user: number;
 	kicks: number;
 	at?: number;
 	data?: ReturnType<PetProfile["data"]>;
@@ -52,7 +55,8 @@ function begin(trouble: Trouble, server: Server): void {
 	else if (trouble === "MessagingService down") faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
 }
 
-function cause(event: OutageEvent, server: Server): void {
+/** Starts the event. Does not yield. */
+export function cause(event: OutageEvent, server: Server): void {
 	const { world } = server;
 	if (event === "crash") server.crash();
 	else if (event === "shutdown") coroutine.wrap(() => server.shutdown())();
@@ -61,7 +65,7 @@ function cause(event: OutageEvent, server: Server): void {
 }
 
 /** Has a user join after 3 s, and again after every kick. Does not yield. */
-function rejoin(server: Server, store: PetStore, user: number, state: Return = { kicks: 0 }): Return {
+export function rejoin(server: Server, store: PetStore, user: number, state: Return = { user, kicks: 0 }): Return {
 	const { world } = server;
 	world.after(REJOIN_SECONDS, () => {
 		const player = server.join(user);
@@ -79,17 +83,27 @@ function rejoin(server: Server, store: PetStore, user: number, state: Return = {
 	return state;
 }
 
+/** Yields until all players are back, or have given up. Their patience counts from `since`. */
+export function awaitReturns(world: World, returns: ReadonlyArray<Return>, since: number): void {
+	while (returns.some(({ at }) => at === undefined) && world.now() < since + PATIENCE_SECONDS) world.wait(1);
+}
+
 /** Compares the data that came back with what was played. */
-function audit(pets: PetGame, returns: ReadonlyArray<Return>): Omit<OutageResult, "waitSeconds" | "writes"> {
+export function audit(
+	pets: PetGame,
+	returns: ReadonlyArray<Return>,
+): Omit<OutageResult, "waitSeconds" | "writes" | "understatedSeconds"> {
 	const loaded = returns.mapFiltered(({ data }) => data);
 	const lockedOut = returns.size() - loaded.size();
-	const coins = loaded.map((data) => data.coins);
+	const losses = returns.mapFiltered(({ user, data }) => data && (pets.coins.get(user) ?? 0) - data.coins);
 	const copies = pets.lockedPets.map((id) => loaded.filter((data) => data.pets.has(id)).size());
-	const missing = pets.grantedPurchases.filter((id) => !loaded.some(({ purchases }) => purchases.includes(id)));
-	const oldest = math.min(pets.coins, ...coins);
+	const missing = pets.purchases.filter(
+		({ id, grantedAt }) => grantedAt !== undefined && !loaded.some(({ purchases }) => purchases.includes(id)),
+	);
+	const lostSeconds = math.max(0, ...losses);
 	return {
-		lostSeconds: pets.coins - oldest,
-		apartSeconds: math.max(oldest, ...coins) - oldest,
+		lostSeconds,
+		apartSeconds: lostSeconds - math.min(lostSeconds, ...losses),
 		duplicated: copies.filter((count) => count > 1).size(),
 		// A player who is still locked out may have what seems to be missing.
 		destroyed: lockedOut > 0 ? 0 : copies.filter((count) => count === 0).size(),
@@ -114,16 +128,11 @@ export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): 
 	pets.start(pace);
 	world.wait(setup.healthySeconds);
 
-	// A cached call never leaves the server.
-	const countWrites = (): number =>
-		world.trace
-			.select({ service: "DataStore", op: "UpdateAsync", server: first })
-			.filter(({ outcome }) => outcome !== "cached")
-			.size();
-	const writesBefore = countWrites();
+	const troubleAt = world.now();
 	begin(trouble, first);
 	world.wait(troubleSeconds);
-	const writes = (countWrites() - writesBefore) / players / (troubleSeconds / 60);
+	const writes = writeRate(first, players, troubleAt);
+	const { unprotectedSeconds } = health(first.platform);
 
 	pets.stop();
 	cause(event, first);
@@ -134,7 +143,8 @@ export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): 
 	if (isOutage) world.after(outageEndSeconds, () => world.faults.clear());
 	const since = world.now() + (isOutage ? outageEndSeconds : REJOIN_SECONDS);
 	const returns = new Array<number>(players, 0).map((_, index) => rejoin(second, secondStore, index + 1));
-	while (returns.some(({ at }) => at === undefined) && world.now() < since + PATIENCE_SECONDS) world.wait(1);
+	awaitReturns(world, returns, since);
 	const waitSeconds = math.max(...returns.map(({ at }) => at ?? world.now())) - since;
-	return { ...audit(pets, returns), waitSeconds, writes };
+	const audited = audit(pets, returns);
+	return { ...audited, waitSeconds, writes, understatedSeconds: audited.lostSeconds - unprotectedSeconds };
 }

@@ -26,7 +26,7 @@ export interface PetStore {
 }
 
 /** Call it on that server. */
-export type OpenPetStore = (server: Server) => PetStore;
+export type OpenPetStore = (server: Server, logStore?: "memoryStore" | "dataStore") => PetStore;
 
 const STORE = "PlayerData";
 const PRODUCT = 1;
@@ -35,8 +35,8 @@ const defaults = (): PetData => ({ coins: 0, pets: new Map(), purchases: [] });
 
 /** The game on a `DataDriver` of this build of Baton. */
 export function onDriver({ DataDriver, editing, receipts, trade }: typeof Baton): OpenPetStore {
-	return ({ platform }) => {
-		const driver = new DataDriver<PetData>({ name: STORE, defaults: defaults(), platform });
+	return ({ platform }, logStore) => {
+		const driver = new DataDriver<PetData>({ name: STORE, defaults: defaults(), logStore, platform });
 		driver.attach();
 		const process = receipts(driver, {
 			[PRODUCT]: (data, { PurchaseId }) => ({ ...data, purchases: [...data.purchases, PurchaseId] }),
@@ -62,8 +62,9 @@ export function onDriver({ DataDriver, editing, receipts, trade }: typeof Baton)
 
 /** The game on ProfileStore's API. The original has no `TradeAsync`, so its trades are two plain changes. */
 export function onProfileStore(libraryOf: (server: Server) => Baton.ProfileStoreModule): OpenPetStore {
-	return (server) => {
+	return (server, logStore) => {
 		const library = libraryOf(server);
+		if (logStore !== undefined) library.SetConstant("LOG_STORE", logStore);
 		const store = library.New<PetData>(STORE, defaults());
 		const profiles = new Map<Player, Baton.StoreProfile<PetData>>();
 		server.platform.players.PlayerRemoving.Connect((player) => profiles.get(player)?.EndSession());

@@ -3,7 +3,14 @@ import { OutageCase, OutageResult } from "./plan";
 /** The highest allowed value of each figure that has a target. */
 export type Targets = Partial<OutageResult>;
 
-const CONSISTENT: Targets = { apartSeconds: 0, duplicated: 0, destroyed: 0, lostPurchases: 0, lockedOut: 0 };
+const CONSISTENT: Targets = {
+	apartSeconds: 0,
+	understatedSeconds: 4,
+	duplicated: 0,
+	destroyed: 0,
+	lostPurchases: 0,
+	lockedOut: 0,
+};
 /**
  * Without a heartbeat, a driver's lock expires after 240 s, and the join that finds it expired takes up to 20 s more. A
  * throttled server may still have been beating, and then its locks last 600 s. The drop-in waits as long as ProfileStore.

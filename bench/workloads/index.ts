@@ -1,5 +1,7 @@
 import { decodeJson } from "../../kit/cloud/json";
 import { baton } from "../baton";
+import { measureLoadJob } from "../load";
+import { LoadJob } from "../load/plan";
 import { measureOutageJob } from "../outages";
 import { OutageJob } from "../outages/plan";
 import { dropIns, peers, profileService } from "../peers";
@@ -18,6 +20,7 @@ type Job =
 	| EndPlan
 	| OutagePlan
 	| OutageJob
+	| LoadJob
 	| EconomyPlan
 	| { readonly scanned: string; readonly crashes: number; readonly seed: number }
 	| (Omit<CrashPlan, "sessions"> & { readonly library: string; readonly crashes: number })
@@ -26,6 +29,7 @@ type Job =
 /** Plays a job of `tools/bench`, given as JSON. Returns it with its figures and the goals that it missed. */
 export function playJob(text: string, boot: Boot): object {
 	const job = decodeJson(text) as Job;
+	if ("load" in job) return { ...job, ...measureLoadJob(job) };
 	if ("trouble" in job) return { ...job, ...measureOutageJob(job, boot) };
 	if ("by" in job) {
 		const figures = measureEconomy(job);

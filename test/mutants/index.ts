@@ -3,6 +3,7 @@ import { dropIn } from "./dropIn";
 import { edits } from "./edits";
 import { escrow } from "./escrow";
 import { leaving } from "./leaving";
+import { underLoad } from "./load";
 import { locks } from "./locks";
 import { messages } from "./messages";
 import { Load, RuleMutant } from "./mutant";
@@ -30,6 +31,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...tails,
 	...room,
 	...outages,
+	...underLoad,
 	...builds,
 	...messages,
 	...sharing,

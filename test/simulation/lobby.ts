@@ -151,6 +151,10 @@ export class Lobby {
 				...shared,
 				handoff: handoff ? undefined : false,
 				...(hasTails ? {} : { tails: false }),
+				logStore:
+					rules.isRich && rules.random.fork(`log of ${this.server.name}`).chance(0.2)
+						? "dataStore"
+						: undefined,
 				onSessionEnd: (player, reason, message) => {
 					this.judgeEnd(player, reason);
 					player.Kick(message);

@@ -9,6 +9,7 @@ import { heal } from "./healing";
 import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
 import { Game, Lobby } from "./lobby";
+import { playLoadSeed } from "./load/loadSeed";
 import { playMixed } from "./mixed/mixedSeed";
 import { playOutageSeed } from "./outage/outageSeed";
 import { playStrained } from "./strained";
@@ -54,6 +55,7 @@ const SIDE_GAMES = [
 	{ name: "mixed", every: 1, play: playMixed, isSearchOnly: true },
 	{ name: "drill", every: 1, play: playDrill, isSearchOnly: true },
 	{ name: "outage", every: 2, play: playOutageSeed, isSearchOnly: true },
+	{ name: "load", every: 7, play: playLoadSeed, isSearchOnly: true },
 ];
 
 /** How a seed is to be played. */

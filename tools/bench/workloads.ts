@@ -62,7 +62,7 @@ export function crashJobs(filter: Filter): Array<CrashJob> {
 }
 
 /** Plays the jobs on so many threads, and hands over each result as it comes. */
-export async function playJobs<R extends Judged = Result>(
+export async function playJobs<R extends object = Result>(
 	place: string,
 	jobs: ReadonlyArray<NoInfer<Partial<R>>>,
 	workers: number,

@@ -3,6 +3,7 @@ import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { writeTableTo } from "./document.ts";
 import { benchEconomy } from "./economy.ts";
+import { benchLoad } from "./load.ts";
 import { benchOutages } from "./outages.ts";
 import { benchScans } from "./scans.ts";
 import { churnTable, headlineTable, matrixTable, titleOf } from "./showWorkloads.ts";
@@ -14,6 +15,7 @@ export const WORKLOADS_USAGE = `npm run bench -- --workloads   crashes servers o
 npm run bench -- --churn 2000  runs so many servers in a row, and fails if what they leave behind grows
 npm run bench -- --trades  plays only the busy servers with trades, and fails if Baton misses a goal; takes --json, --write, --seed, --workers
 npm run bench -- --economy plays only the guild banks and limited drops, by escrow and by transaction; takes the same
+npm run bench -- --load    plays crowded markets, partial outages and both values of logStore; takes the same
 npm run bench -- --scans   crashes large servers on the drop-in, whose scans take time; takes the same, and --crashes
 npm run bench -- --outages plays a pet game while one service is down, beside ProfileStore, and fails if Baton misses a target;
     takes the same as --scans, with --crashes as the runs of each case (2)`;
@@ -24,6 +26,7 @@ export const WORKLOADS_OPTIONS = {
 	economy: { type: "boolean" },
 	scans: { type: "boolean" },
 	outages: { type: "boolean" },
+	load: { type: "boolean" },
 	workload: { type: "string" },
 	players: { type: "string" },
 	library: { type: "string" },
@@ -32,7 +35,7 @@ export const WORKLOADS_OPTIONS = {
 	churn: { type: "string" },
 } as const;
 
-type Part = "workloads" | "trades" | "economy" | "scans" | "outages";
+type Part = "workloads" | "trades" | "economy" | "scans" | "outages" | "load";
 
 type Arguments = Partial<
 	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, Part> | "crashes", string> & Record<Part | "json" | "write", boolean>
@@ -52,7 +55,7 @@ function names(flag: string, text: string | undefined, known: ReadonlyArray<stri
 	return text?.split(",");
 }
 
-/** Runs `--workloads`, `--churn`, `--trades`, `--economy`, `--scans` and `--outages`. Returns whether every goal was met. */
+/** Runs the benchmarks of {@link WORKLOADS_USAGE}. Returns whether every goal was met. */
 export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const seed = whole("seed", given.seed ?? "1");
 	const workers = whole("workers", given.workers ?? String(Math.min(2, availableParallelism())));
@@ -63,6 +66,11 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		crashes: given.crashes === undefined ? undefined : whole("crashes", given.crashes),
 	};
 	const isWhole = Object.values(filter).every((value) => value === undefined);
+	if (given.load === true) {
+		if (!Object.keys(given).every((flag) => ["load", "json", "write", "seed", "workers"].includes(flag)))
+			throw new UsageError("--load takes only --json, --write, --seed and --workers");
+		return benchLoad(await makeTestPlace(), { ...given, seed, workers });
+	}
 	if (given.outages === true) {
 		const { workload, library, players, workloads, trades, churn, economy, scans } = given;
 		if ((workload ?? library ?? players ?? workloads ?? trades ?? churn ?? economy ?? scans) !== undefined)

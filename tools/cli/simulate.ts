@@ -14,7 +14,18 @@ import { failureText, failureTextOf, neverReached, searchText } from "../simulat
 import { orderFailureText, ordersText } from "../simulate/showOrders.ts";
 import { generateSearchPage, SEARCH_PAGE } from "../simulate/tables.ts";
 
-const DEFAULT_GAMES = ["main", "impatient", "crash", "strained", "everyday", "economy", "mixed", "drill", "outage"];
+const DEFAULT_GAMES = [
+	"main",
+	"impatient",
+	"crash",
+	"strained",
+	"everyday",
+	"economy",
+	"mixed",
+	"drill",
+	"outage",
+	"load",
+];
 const GAMES = [...DEFAULT_GAMES, "differential"];
 /** The seeds of `--compare`. Half of them play the larger main game, which begins at seed 1000000. */
 const COMPARED = { first: 999_900, count: 200 };

@@ -1,0 +1,16 @@
+import { simulate } from "../../kit/cloud/simulate";
+import { playBrownout } from "./brownout";
+import { playCrowd } from "./crowd";
+import { LoadJob } from "./plan";
+import { measureQuotas } from "./quotas";
+
+/** Plays one run of the benchmark, and returns its figures. */
+export function measureLoadJob({ load, speed, seed }: LoadJob): object {
+	let result!: object;
+	simulate({ seed, profile: speed }, (world) => {
+		if ("crowd" in load) result = playCrowd(world, load);
+		else if ("brownout" in load) result = playBrownout(world, load, { pets: 200, pace: "busy" });
+		else result = measureQuotas(world, load);
+	});
+	return result;
+}

@@ -1,0 +1,230 @@
+import { playCrowd } from "../../../bench/load/crowd";
+import { withScanCost } from "../../../bench/scanClock";
+import { simulate } from "../../../kit/cloud/simulate";
+import { Profile, receipts, Result, trade, transaction } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { expectText, failureOf } from "../assertions";
+import { Coins, Game, playWith, Started } from "../game";
+
+/** A server whose pairs of players trade. Pair 0 is users 1 and 2. */
+class Square {
+	public readonly profiles = new Array<Profile<Coins>>();
+	/** When the function of each pair's trade ran. */
+	public readonly ranAt = new Map<number, number>();
+
+	public constructor(public readonly lobby: Game) {
+		for (const user of $range(1, 24)) this.profiles.push(lobby.join(user).profile);
+		lobby.world.wait(20);
+	}
+
+	/** Yields. */
+	public trade(pair: number): Result<string> {
+		return trade(this.profiles[2 * pair], this.profiles[2 * pair + 1], (mine, yours) => {
+			this.ranAt.set(pair, this.lobby.world.now());
+			return [{ coins: mine.coins - 1 }, { coins: yours.coins + 1 }];
+		});
+	}
+
+	/** Starts a trade, edits one of its players, and lets a frame pass. */
+	public start(pair: number): Started<Result<string>> {
+		const started = this.lobby.start(() => this.trade(pair));
+		this.lobby.earn(this.profiles[2 * pair], 10).unwrap();
+		this.lobby.world.wait(0.04);
+		return started;
+	}
+
+	/** Leaves pair 1's trade queued behind that of pair 0. */
+	public congest(): void {
+		for (const pair of [0, 1]) this.start(pair);
+	}
+
+	/** Lets three players buy without a pause, each with an edit on top, so that some commit is always queued. */
+	public buyForever(): void {
+		const { lobby } = this;
+		const { task: taskLibrary, http } = lobby.server.platform;
+		const process = lobby.run(() => receipts(lobby.driver, { 1: ({ coins }) => ({ coins: coins + 1 }) }));
+		for (const PlayerId of [22, 23, 24]) {
+			lobby.start(() => {
+				for (;;) {
+					taskLibrary.defer(() => this.profiles[PlayerId - 1].increment("coins", 1));
+					process({ PlayerId, ProductId: 1, PurchaseId: http.GenerateGUID(false) } as ReceiptInfo);
+				}
+			});
+			lobby.world.wait(0.04);
+		}
+	}
+}
+
+const onSquare = (body: (square: Square, lobby: Game) => void) =>
+	playWith({ profile: "live" }, (lobby: Game) => body(new Square(lobby), lobby));
+
+export = () => {
+	it("without a queue, a trade runs in its caller's frame and uses its journal, and cancels take no time", () => {
+		onSquare((square, lobby) => {
+			const [[a, b], began] = [square.profiles, lobby.world.now()];
+			lobby.run(() => {
+				for (const _ of $range(1, 300)) trade(a, b, () => false).unwrap();
+			});
+			square.start(0);
+			expect(square.ranAt.get(0)).to.equal(began);
+			expect(square.start(1).begunAt).to.equal(square.ranAt.get(1));
+			lobby.world.waitUntil(() => lobby.record("Player_1")!.Meta.PendingTransaction !== undefined, 3);
+		});
+	});
+
+	it("rule E27: behind a queued commit, calls wait, and then run together on the latest data", () => {
+		onSquare((square, lobby) => {
+			square.congest();
+			const calls = [2, 3, 4, 5].map((pair) => square.start(pair));
+			expect(square.ranAt.size()).to.equal(2);
+			lobby.world.wait(7);
+			for (const { answer } of calls) expect(answer!.unwrap()).to.equal("committed");
+			expect(square.ranAt.get(5)).to.equal(square.ranAt.get(2));
+			expect(square.profiles[4].data.coins).to.equal(9);
+		});
+	});
+
+	it("a loop of calls in one frame is not split", () => {
+		onSquare((square, lobby) => {
+			square.start(0);
+			lobby.run(() => {
+				for (const pair of $range(1, 8)) lobby.server.task.spawn(() => square.trade(pair));
+			});
+			expect(square.ranAt.size()).to.equal(9);
+		});
+	});
+
+	it("rule E27: if listeners edit each commit's players, commits go one at a time and none is late", () => {
+		onSquare(({ profiles }, lobby) => {
+			const calls = profiles.map((profile, index) =>
+				lobby.start(() => {
+					const guild = lobby.driver.lockless(`Guild_${index}`).unwrap();
+					profile.onChanged.once(() => profile.increment("coins", 10));
+					return transaction(index % 4 === 0 ? [profile, guild] : [profile], (ctx) => {
+						ctx.set(profile, { coins: -1 });
+						if (index % 4 === 0) ctx.set(guild, { coins: 1 });
+					});
+				}),
+			);
+			lobby.world.wait(40);
+			for (const { answer } of calls) expect(answer!.unwrap()).to.equal("committed");
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("a player who leaves while the call waits gets released, and the partner is free again", () => {
+		onSquare((square, lobby) => {
+			square.congest();
+			const call = square.start(2);
+			lobby.server.leave(square.profiles[4].player!);
+			lobby.world.wait(0.2);
+			expect(failureOf(call.answer!).type).to.equal("released");
+			expect(square.ranAt.has(2)).to.equal(false);
+			expect(lobby.run(() => trade(square.profiles[5], square.profiles[6], () => false)).success).to.equal(true);
+			lobby.waitUntilFree("Player_5");
+			expect(lobby.coins("Player_5")).to.equal(10);
+		});
+	});
+
+	it("a shutdown starts no waiting call", () => {
+		onSquare((square, lobby) => {
+			square.congest();
+			const call = square.start(2);
+			lobby.server.shutdown();
+			expect(failureOf(call.answer!).type).to.equal("released");
+			expect(`${lobby.coins("Player_3")} ${lobby.coins("Player_5")}`).to.equal("9 10");
+		});
+	});
+
+	it("purchases never wait, and a trade that gets no turn in a minute returns busy", () => {
+		onSquare((square, lobby) => {
+			square.buyForever();
+			const problem = failureOf(lobby.run(() => square.trade(0)));
+			expect(problem.type).to.equal("busy");
+			expectText(problem.message, '"Player_1"', "other commits", "Try again");
+			expect(square.ranAt.size()).to.equal(0);
+			expect(square.profiles[23].data.coins > 40).to.equal(true);
+		});
+	});
+
+	it("a waiting transaction leaves its lockless key unlocked, and later ones on that key keep their order", () => {
+		onSquare((square, lobby) => {
+			const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
+			square.congest();
+			lobby.start(() => transaction([square.profiles[4], guild], (ctx) => ctx.set(guild, { coins: 1 })));
+			lobby.start(() => transaction([guild], (ctx) => ctx.set(guild, { coins: 10 * ctx.get(guild).coins })));
+			lobby.world.wait(0.8);
+			expect(lobby.updates({ key: "Guild" }).size()).to.equal(0);
+			lobby.world.wait(10);
+			expect(lobby.run(() => guild.fetch()).unwrap().coins).to.equal(10);
+		});
+	});
+
+	it("waiting calls that use much CPU time start in different frames", () => {
+		simulate({ profile: "live" }, (world) => {
+			const on = world.startServer();
+			const { platform, clock } = withScanCost(on.platform);
+			const square = new Square(new Game(world, { on, driver: { platform } }).attach());
+			square.congest();
+			const frames = new Set<number>();
+			for (const index of [4, 5, 6]) {
+				on.spawn(() =>
+					transaction([square.profiles[index]], () => {
+						frames.add(world.now());
+						clock.charge(0.2);
+					}),
+				);
+			}
+			world.wait(10);
+			expect(frames.size()).to.equal(3);
+		});
+	});
+
+	for (const isDependent of [false, true]) {
+		const order = isDependent ? "after the first, if it uses a coin from that one" : "in parallel with the first";
+		it(`rule E12: a frame's second TradeAsync is stored ${order}`, () => {
+			simulate({}, (world) => {
+				const server = world.startServer();
+				const store = server.run(() => create(server.platform).New("Wallets", { coins: 0 }));
+				const [a, b, c, d] = ["A", "B", "C", "D"].map((key) => server.run(() => store.StartSessionAsync(key)));
+				const move = (from: typeof a, to: typeof a): void => {
+					from.Data.coins -= 1;
+					to.Data.coins += 1;
+				};
+				world.faults.add({ service: "DataStore", key: "A", effect: "delay", seconds: 3, count: 1 });
+				const began = world.now();
+				server.run(() => {
+					server.task.spawn(() => store.TradeAsync([a, b], () => move(a, b)));
+					if (isDependent) move(b, c);
+					expect(store.TradeAsync([c, d], () => move(c, d))[0]).to.equal(true);
+				});
+				expect(world.now() - began > 3).to.equal(isDependent);
+			});
+		});
+	}
+
+	for (const crowd of ["market", "drop-in market"] as const) {
+		it(`rule E27: a crash of a crowded ${crowd} splits no transfer [long]`, () => {
+			simulate({ profile: "live" }, (world) => {
+				const result = playCrowd(world, { crowd, players: 30, pairCount: 13, seconds: 30, event: "crash" });
+				expect(result.slowWarnings + result.failedCalls).to.equal(0);
+				expect(result.splitsTransfer || result.splitsCommit).to.equal(false);
+			});
+		});
+	}
+
+	it("a full plaza stays within its players' write quota, and a shutdown saves everybody [long]", () => {
+		simulate({ profile: "near" }, (world) => {
+			const result = playCrowd(world, {
+				crowd: "plaza",
+				players: 50,
+				pairCount: 23,
+				seconds: 60,
+				event: "shutdown",
+			});
+			expect(result.commitsPerMinute >= 200 && result.writes <= 20).to.equal(true);
+			expect(result.unprotectedSeconds < 7 && result.closingSeconds < 10).to.equal(true);
+			expect(result.lostSeconds).to.equal(0);
+		});
+	});
+};
