@@ -18,6 +18,7 @@ import {
 	Waiter,
 	withWholeLists,
 } from "../frontEnd";
+import { Cooldown } from "./cooldown";
 import { Emitter } from "./emitter";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
@@ -108,6 +109,7 @@ export class Session implements Scanned {
 	/** The record as of the load, with the game's writable tables as `Data`. */
 	public readonly loaded: Stored;
 	public readonly core: FrontSession;
+	public readonly cooldown: Cooldown;
 	private phase: Phase = "active";
 	private readonly scanner: Scanner;
 	private readonly snapshots: Snapshots;
@@ -129,6 +131,7 @@ export class Session implements Scanned {
 		// Omit `Data`, which comes from the snapshots.
 		const record = withWholeLists({ ...watch.stored!.record, Data: undefined });
 		this.core = core;
+		this.cooldown = new Cooldown(platform);
 		this.closed = new Waiter(platform);
 		this.scanner = scannerOf(platform);
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
@@ -365,11 +368,15 @@ export class Session implements Scanned {
 	/**
 	 * Records the current state of the game's tables. `changed` returns the tables that have changed since, and
 	 * `restore` rolls them back. Both also cover assigning a new table to `Data` or another field of the profile.
+	 * It is faster if `snapshot` is up to date.
 	 */
-	public checkpoint(): { readonly changed: () => ReadonlyArray<object>; readonly restore: () => void } {
+	public checkpoint(snapshot = this.snapshots.data): {
+		readonly changed: () => ReadonlyArray<object>;
+		readonly restore: () => void;
+	} {
 		const { host } = this;
 		const [data, fields] = [host.data(), host.fields()];
-		const tables = new Checkpoint([{ data, fields }]);
+		const tables = new Checkpoint([{ data, fields }], false, [{ data: snapshot }]);
 		const restoreWatch = this.overwrites.checkpoint();
 		return {
 			// If the game has assigned a new `Data` or changed another field, report `host` as the changed table.

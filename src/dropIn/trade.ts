@@ -11,6 +11,7 @@ import {
 	tradeTables,
 	valueOf,
 } from "../frontEnd";
+import { Cooldown } from "./cooldown";
 import { Library } from "./library";
 import { Mail } from "./mail";
 import { Author, COMMIT_CURE } from "./overwrites";
@@ -37,6 +38,8 @@ function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost>
 	return hosts;
 }
 
+const cooldownsOf = (hosts: ReadonlyArray<ProfileHost>) => hosts.map(({ session }) => session!.cooldown);
+
 /**
  * Runs the function of one `TradeAsync` call on the game's tables, and stages the result.
  *
@@ -57,7 +60,11 @@ class Trade implements TableChange {
 	public readonly run = (extras: Extras): boolean => {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
+		const cooldowns = cooldownsOf(hosts);
+		// Check again, since many calls may have passed the cooldown together and then waited for an `OnSave` listener.
+		if (cooldowns.some((each) => each.delays(cooldowns))) return this.stop("busy");
 		if (!hosts.every(({ session }) => session!.joinTrade())) return this.stop("busy");
+		const beganAt = platform.clock();
 		// Scan all profiles first, so that both halves of any earlier transfer between players are stored together, and
 		// before this trade.
 		scannerOf(platform).runNow();
@@ -68,6 +75,7 @@ class Trade implements TableChange {
 		this.restore = () => {
 			extras.undoAll();
 			for (const each of checkpoints) each.restore();
+			for (const each of cooldowns) each.charge(cooldowns, beganAt);
 		};
 		const author: Author = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
 		const ran = extras.decide(
@@ -143,7 +151,10 @@ function runTrade(
 	hosts: ReadonlyArray<ProfileHost>,
 	change: () => unknown,
 ): TradeProblem | undefined {
-	if (!hosts.every((host) => host.isActive())) return "ended";
+	const isActive = (): boolean => hosts.every((host) => host.isActive());
+	// Wait before the profiles are reserved, so that a partner stays free for other trades.
+	if (isActive() && !Cooldown.wait(cooldownsOf(hosts))) return "busy";
+	if (!isActive()) return "ended";
 	for (const { session } of hosts) session!.completeData();
 	const mail = new Mail(library.platform);
 	const tables = new Trade(library, hosts, change, mail);

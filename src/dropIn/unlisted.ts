@@ -57,12 +57,10 @@ export function watchUnlisted(
 	const open = all.filter((session) => session.isActive());
 	const others = all
 		.filter((session) => !listed.includes(session.core.commits()))
-		.map((session) => ({
-			session,
-			snapshot: session.isActive() ? session.currentSnapshot() : undefined,
-			losses: session.losses(),
-			before: session.checkpoint(),
-		}));
+		.map((session) => {
+			const snapshot = session.isActive() ? session.currentSnapshot() : undefined;
+			return { session, snapshot, losses: session.losses(), before: session.checkpoint(snapshot) };
+		});
 	return () => {
 		for (const { session, snapshot, losses, before } of others) {
 			const changed = before.changed();

@@ -1,35 +1,86 @@
 //!native
 //!optimize 2
+import { Collection, collectionOf, isIntact } from "./collection";
+
 type Table = Map<unknown, unknown>;
 
 const isFrozen = (value: object): boolean => table.isfrozen(value);
 
+/** A step pays for about 1 KB. */
+const CLONES_PER_GC_STEP = 4;
+
+/** Returns a shallow copy without the metatable, which may be protected or have `__iter`. */
+function rawCopy(source: Table): Table {
+	if (getmetatable(source) === undefined) return table.clone(source);
+	const copy: Table = new Map();
+	for (const [key, child] of pairs(source)) copy.set(key, child);
+	return copy;
+}
+
 function differs(source: Table, copy: Table): boolean {
-	for (const [key] of pairs(source)) if (!copy.has(key)) return true;
-	for (const [key, child] of copy) {
-		const now = rawget(source, key);
+	let count = 0;
+	for (const [key, now] of getmetatable(source) === undefined ? source : rawCopy(source)) {
+		const was = copy.get(key);
 		// NaN differs from itself.
-		if (!rawequal(now, child) && (now === now || child === child)) return true;
+		if (!rawequal(now, was) && (rawequal(now, now) || rawequal(was, was))) return true;
+		count += 1;
 	}
-	return false;
+	return count !== copy.size();
 }
 
 /** Takes tables back to an earlier state in place, so that every alias of the game stays valid. Nothing here yields. */
 export class Checkpoint {
 	private readonly tables = new Map<Table, Table>();
 	private readonly buffers = new Map<buffer, string>();
+	private readonly collections = new Map<Table, Collection>();
 
-	/** Notes all tables and buffers that can be reached from `roots`. With `skipsFrozen`, it enters no frozen table. */
-	public constructor(roots: ReadonlyArray<object>, skipsFrozen = false) {
+	/**
+	 * Notes all tables and buffers that can be reached from `roots`. With `skipsFrozen`, it enters no frozen table.
+	 *
+	 * `snapshots` are immutable copies of the roots, without metatables. They are compared first, so an outdated one
+	 * only costs time. Only {@link changed} and {@link restore} cover a {@link Collection} that matches.
+	 */
+	public constructor(roots: ReadonlyArray<object>, skipsFrozen = false, snapshots?: ReadonlyArray<object>) {
+		const { tables } = this;
+		// Two stacks of the same height: the tables to visit, and the value at the same path in the snapshot.
 		const open = [...roots] as Array<Table>;
-		for (let source = open.pop(); source !== undefined; source = open.pop()) {
-			if (this.tables.has(source) || (skipsFrozen && isFrozen(source))) continue;
-			const copy: Table = new Map();
-			this.tables.set(source, copy);
-			for (const [key, child] of pairs(source)) {
-				copy.set(key, child);
-				if (typeIs(child, "table")) open.push(child as Table);
-				else if (typeIs(child, "buffer")) this.buffers.set(child, buffer.tostring(child));
+		const earlier: Array<unknown> = [...(snapshots ?? [])];
+		let height = open.size();
+		let clones = 0;
+		while (height > 0) {
+			const source = open[height - 1];
+			const was = earlier[height - 1];
+			height -= 1;
+			if (tables.has(source) || (skipsFrozen && isFrozen(source))) continue;
+			const copy = rawCopy(source);
+			// `table.clone` never steps the garbage collector. A new table does.
+			if (clones++ % CLONES_PER_GC_STEP === 0) table.create(0);
+			const snapshot = type(was) === "table" ? (was as Table) : undefined;
+			const collection = snapshot && collectionOf(copy, snapshot);
+			if (collection !== undefined) {
+				this.collections.set(source, collection);
+				continue;
+			}
+			tables.set(source, copy);
+			for (const [key, child] of copy) {
+				const kind = type(child);
+				if (kind === "table") {
+					open[height] = child as Table;
+					earlier[height] = snapshot?.get(key);
+					height += 1;
+				} else if (kind === "buffer") this.buffers.set(child as buffer, buffer.tostring(child as buffer));
+			}
+		}
+	}
+
+	/** Notes each changed collection and its changed items, whose snapshots serve as their copies. */
+	private noteChangedItems(): void {
+		for (const [source, collection] of this.collections) {
+			if (isIntact(source, collection)) continue;
+			this.tables.set(source, collection.items);
+			for (const [key, item] of collection.items) {
+				const was = collection.snapshot.get(key)!;
+				if (differs(item, was)) this.tables.set(item, was);
 			}
 		}
 	}
@@ -45,6 +96,7 @@ export class Checkpoint {
 
 	/** The noted tables and buffers whose own contents differ now. */
 	public changed(): Array<object> {
+		this.noteChangedItems();
 		const changed = new Array<object>();
 		for (const [source, copy] of this.tables) if (differs(source, copy)) changed.push(source);
 		for (const [bytes, text] of this.buffers) if (buffer.tostring(bytes) !== text) changed.push(bytes);
@@ -77,6 +129,7 @@ export class Checkpoint {
 	}
 
 	public restore(): void {
+		this.noteChangedItems();
 		for (const [source, copy] of this.tables) {
 			if (isFrozen(source)) continue;
 			for (const [key] of pairs(source)) if (!copy.has(key)) rawset(source, key, undefined);

@@ -1,0 +1,97 @@
+import { CostlyTrades } from "../../../bench/workloads/cancels";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { must, same } from "../assertions";
+
+/** Trades between the players in `seats`. Returns the problem, and whether the function ran in the caller's frame. */
+type Trade = (seats: ReadonlyArray<number>, commits?: boolean) => string;
+
+function play(tradeSeconds: number, body: (trades: CostlyTrades, trade: Trade, world: World) => void): void {
+	simulate({}, (world) => {
+		const trades = new CostlyTrades(world, 6, tradeSeconds);
+		const trade: Trade = (seats, commits = false) =>
+			trades.server.run(() => {
+				const began = world.now();
+				let when = "never";
+				const listed = seats.map((seat) => trades.profiles[seat]);
+				const [, problem] = trades.store.TradeAsync(listed, () => {
+					when = world.now() === began ? "at once" : "later";
+					return commits;
+				});
+				return `${problem ?? "stored"} ${when}`;
+			});
+		body(trades, trade, world);
+	});
+}
+
+const isLimited = (share: number) => must(share > 0.05 && share <= 0.2, `a share of ${share}`);
+
+export = () => {
+	describe("a player who spams TradeAsync takes at most a fifth of the time", () => {
+		for (const partners of [0, 1, 2, 5]) {
+			it(`with ${partners} partners, and only one call waits`, () =>
+				play(0.1, (trades) => {
+					isLimited(trades.spam(10, partners));
+					same(trades.waiting, 1, "waiting calls");
+				}));
+		}
+
+		it("if the function throws", () => play(0.1, (trades) => isLimited(trades.spam(10, 1, () => error("no")))));
+
+		it("if the outcome is rejected", () =>
+			play(0.1, (trades) => {
+				const spoil = () => {
+					rawset(trades.profiles[0].Data, "callback", print);
+				};
+				isLimited(trades.spam(10, 1, spoil));
+			}));
+
+		it("if the calls gather behind an OnSave listener", () =>
+			play(0.1, (trades) => {
+				trades.profiles[0].OnSave.Connect(() => trades.server.task.wait(1));
+				isLimited(trades.spam(10, 1));
+			}));
+	});
+
+	it("does not delay the other trades of a spammer's partner, even after a cancel", () =>
+		play(0.1, (trades, trade) => {
+			trades.spam(5, 1);
+			same(trade([1, 2]), "cancelled at once", "the first trade");
+			same(trade([1]), "cancelled at once", "the second");
+			same(trade([1, 3], true), "stored at once", "the third");
+		}));
+
+	for (const [calls, tradeSeconds] of [
+		[300, 0],
+		[50, 0.001],
+		[3, 0.5],
+	]) {
+		it(`does not delay ${calls} cancels of ${tradeSeconds} s each`, () =>
+			play(tradeSeconds, (_trades, trade) => {
+				for (const call of $range(1, calls)) same(trade([0, 1]), "cancelled at once", `call ${call}`);
+			}));
+	}
+
+	it("does not charge for stored trades", () =>
+		play(0.5, (_trades, trade) => {
+			for (const call of $range(1, 5)) same(trade([0, 1], true), "stored at once", `call ${call}`);
+		}));
+
+	it("lets a call wait once the game has cancelled the thread of the waiting one", () =>
+		play(0.1, ({ server, store, profiles }, trade) => {
+			for (const _ of $range(1, 3)) trade([0, 1]);
+			const thread = server.run(() =>
+				server.task.spawn(() => store.TradeAsync([profiles[0], profiles[1]], error)),
+			);
+			same(trade([0, 1]), "busy never", "the second call");
+			server.run(() => server.task.cancel(thread));
+			same(trade([0, 1], true), "stored later", "the third");
+		}));
+
+	it("does not run the function if a session has ended during the wait", () =>
+		play(0.1, ({ server, profiles }, trade) => {
+			for (const _ of $range(1, 3)) trade([0, 1]);
+			server.run(() => server.task.delay(0.2, () => profiles[1].EndSession()));
+			same(trade([0, 1], true), "ended never", "the answer");
+		}));
+};
