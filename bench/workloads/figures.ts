@@ -82,6 +82,17 @@ export interface ScanFigures extends Pick<CrashFigures, "lostSeconds"> {
 	frameSeconds: number;
 }
 
+/** The CPU time of `TradeAsync` on a full server. */
+export interface CommitCostFigures {
+	/** A plain scan of all profiles. */
+	scanSeconds: number;
+	/** The frame in which a trade's function runs, in such scans. */
+	committedScans: number;
+	cancelledScans: number;
+	/** The share of a core that one player takes by spamming cancelled trades. */
+	spamShare: number;
+}
+
 /** How the payments to a guild bank, or the buyers of a limited item, have fared. Seconds are virtual. */
 export interface EconomyFigures {
 	p95Seconds: number;

@@ -1,6 +1,8 @@
+import { CommitCostPlan } from "./commitCost";
 import { CrashPlan } from "./crashes";
 import {
 	ChurnFigures,
+	CommitCostFigures,
 	CrashFigures,
 	EconomyFigures,
 	EconomyPlan,
@@ -108,6 +110,16 @@ export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures):
 		["seconds lost", figures.lostSeconds, 4],
 		["crashes with a torn gift", figures.tornCrashes, isOrdinary ? 0 : math.huge],
 		["seconds of scanning in a frame", figures.frameSeconds, isOrdinary ? 0.025 : math.huge],
+	]);
+}
+
+export function commitCostMisses({ isPlaying }: CommitCostPlan, figures: CommitCostFigures): Array<string> {
+	// A commit counts the fields of each changed inventory again.
+	const scans = isPlaying ? 2.8 : 2.6;
+	return missed([
+		["scans for a stored trade", figures.committedScans, scans],
+		["scans for a cancelled trade", figures.cancelledScans, scans],
+		["share of a core for a spammer", figures.spamShare, 0.2],
 	]);
 }
 

@@ -1,5 +1,6 @@
 import { decodeJson } from "../../kit/cloud/json";
 import { baton } from "../baton";
+import { CpuClock } from "../cpu";
 import { measureLoadJob } from "../load";
 import { LoadJob } from "../load/plan";
 import { measureOutageJob } from "../outages";
@@ -7,10 +8,20 @@ import { OutageJob } from "../outages/plan";
 import { dropIns, peers, profileService } from "../peers";
 import { Boot } from "../peers/openPeer";
 import { measureChurn } from "./churn";
+import { CommitCostPlan, measureCommitCost } from "./commitCost";
 import { CrashPlan, LONG_SECONDS, measureWorkload, sessionsOf } from "./crashes";
 import { measureEconomy } from "./economy";
 import { EconomyPlan } from "./figures";
-import { churnMisses, crashMisses, economyMisses, endMisses, outageMisses, scanMisses, tradeMisses } from "./goals";
+import {
+	churnMisses,
+	commitCostMisses,
+	crashMisses,
+	economyMisses,
+	endMisses,
+	outageMisses,
+	scanMisses,
+	tradeMisses,
+} from "./goals";
 import { measureOutage, OutagePlan } from "./outage";
 import { measureScans, SCANNED_SERVERS } from "./scans";
 import { EndPlan, measureEnds, measureTrades, TradePlan } from "./trades";
@@ -22,12 +33,13 @@ type Job =
 	| OutageJob
 	| LoadJob
 	| EconomyPlan
+	| CommitCostPlan
 	| { readonly scanned: string; readonly crashes: number; readonly seed: number }
 	| (Omit<CrashPlan, "sessions"> & { readonly library: string; readonly crashes: number })
 	| { readonly servers: number; readonly seed: number };
 
 /** Plays a job of `tools/bench`, given as JSON. Returns it with its figures and the goals that it missed. */
-export function playJob(text: string, boot: Boot): object {
+export function playJob(text: string, boot: Boot, cpuClock: CpuClock): object {
 	const job = decodeJson(text) as Job;
 	if ("load" in job) return { ...job, ...measureLoadJob(job) };
 	if ("trouble" in job) return { ...job, ...measureOutageJob(job, boot) };
@@ -53,6 +65,10 @@ export function playJob(text: string, boot: Boot): object {
 		)!;
 		const figures = measureScans({ ...server, ...job });
 		return { ...job, ...figures, misses: scanMisses(server, figures) };
+	}
+	if ("beside" in job) {
+		const figures = measureCommitCost(job, cpuClock);
+		return { ...job, ...figures, misses: commitCostMisses(job, figures) };
 	}
 	if ("minutes" in job) {
 		const figures = measureOutage(job);

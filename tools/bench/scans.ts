@@ -1,4 +1,4 @@
-import type { ScanFigures } from "../../bench/workloads/figures.js";
+import type { CommitCostFigures, ScanFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
 import { writeTableTo } from "./document.ts";
 import { markdownTable } from "./show.ts";
@@ -10,7 +10,36 @@ const SERVERS = ["50 of pets", "30 of pets and rpg", "12 of tycoon", "50 of tyco
 
 type Result = { readonly scanned: string; readonly crashes: number; readonly seed: number } & ScanFigures & Judged;
 
-/** Crashes large servers on the drop-in, and prints the table. Returns whether every goal was met. */
+type Cost = { readonly beside: string; readonly isPlaying: boolean; readonly seed: number } & CommitCostFigures &
+	Judged;
+
+/** Times trades on full servers. It uses one worker, since a second would disturb the timing. */
+async function timeCommits(place: string, seed: number): Promise<{ costs: Array<Cost>; costTable: string }> {
+	const costs: Array<Cost> = [];
+	const jobs = ["pets", "tycoon"].flatMap((beside) =>
+		[false, true].map((isPlaying) => ({ beside, isPlaying, seed })),
+	);
+	await step("time trades on the drop-in", (progress) =>
+		playJobs<Cost>(place, jobs, 1, (cost) => {
+			costs.push(cost);
+			progress(cost.beside);
+			for (const miss of cost.misses) note(`missed by trades of ${cost.beside}: ${miss}`);
+		}),
+	);
+	const costTable = markdownTable([
+		["Players", "Scan, ms", "Stored trade, scans", "Cancelled trade, scans", "A spammer's share of a core"],
+		...costs.map(({ beside, isPlaying, scanSeconds, committedScans, cancelledScans, spamShare }) => [
+			`50 of ${beside}, ${isPlaying ? "playing" : "idle"}`,
+			(1000 * scanSeconds).toFixed(0),
+			committedScans.toFixed(2),
+			cancelledScans.toFixed(2),
+			`${(100 * spamShare).toFixed(0)} %`,
+		]),
+	]);
+	return { costs, costTable };
+}
+
+/** Crashes large drop-in servers, times their trades, and prints the tables. Returns whether every goal was met. */
 export async function benchScans(place: string, options: TradesOptions, crashes: number): Promise<boolean> {
 	const { seed, workers, write, json } = options;
 	const results: Array<Result> = [];
@@ -32,6 +61,9 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 		]),
 	]);
 	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the servers of --scans", table);
-	print(json === true ? JSON.stringify(results) : `${table}\n`);
-	return results.every(({ misses }) => misses.length === 0);
+	const { costs, costTable } = await timeCommits(place, seed);
+	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the trades of --scans", costTable);
+	const all = [...results, ...costs];
+	print(json === true ? JSON.stringify(all) : `${table}\n\n${costTable}\n`);
+	return all.every(({ misses }) => misses.length === 0);
 }

@@ -59,7 +59,7 @@ local options = {
 if options.part == "workloads" then
 	local job: string = hostNext()
 	while job ~= "" do
-		emit({ type = "workload", result = load("bench", "workloads").playJob(job, options.boot) })
+		emit({ type = "workload", result = load("bench", "workloads").playJob(job, options.boot, cpuClock) })
 		job = hostNext()
 	end
 else
