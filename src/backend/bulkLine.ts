@@ -3,16 +3,16 @@ import { POLL_SECONDS, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { Worker } from "../util/worker";
 
-/** The turns a minute that a line has whatever others use: a base, and so many for each player. */
+/** Requests a minute that a queue may make even without spare budget: `base`, plus `each` per player. */
 const SHARE = { base: 20, each: 5 };
 
-/** Requests of one kind that can come by the hundred, and must not fail for that. They wait here, not in Roblox's queue. */
+/** A queue for requests that can come by the hundred. They wait here, because Roblox's queue would overflow. */
 export class BulkLine {
 	private waiting = new Array<{ readonly turn: Waiter<true>; readonly isUrgent?: () => boolean }>();
 	private lastAt = -math.huge;
 	private readonly worker: Worker;
 
-	/** @param hasSpare Whether the server has a request that nobody else needs. */
+	/** @param hasSpare Returns true if the server has request budget to spare. */
 	public constructor(
 		private readonly platform: Platform,
 		private readonly hasSpare: () => boolean,
@@ -20,7 +20,10 @@ export class BulkLine {
 		this.worker = new Worker(platform, () => this.poll());
 	}
 
-	/** Yields until it is the caller's turn, or it `isUrgent`. Make the request at once, so that the next one sees it. */
+	/**
+	 * Yields until the caller's turn, or until `isUrgent` returns true. Make the request immediately afterwards, so
+	 * that the next budget check counts it.
+	 */
 	public wait(isUrgent?: () => boolean): void {
 		if ((this.waiting.isEmpty() && this.takeTurn()) || isUrgent?.() === true) return;
 		const turn = new Waiter<true>(this.platform);

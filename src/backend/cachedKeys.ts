@@ -4,37 +4,37 @@ import { DEFAULT_SCOPE } from "./limits";
 
 /** How long Roblox keeps a server's copy of a key after a call, in seconds ("Caching" of data stores). */
 const CACHE_SECONDS = 4;
-/** A call that ends sooner has not left the server: the quickest measured read took twice as long. */
+/** A faster call was served from the cache: the fastest measured network read took twice as long. */
 const LOCAL_SECONDS = 0.01;
 /** Seconds for which a key is remembered after its last call: longer than a session goes without a write. */
 const KEPT_SECONDS = 900;
 
 /** What this server knows of one key. */
 interface Known {
-	/** How many calls are under way, and how many have begun. */
+	/** The number of requests in flight. `count` is the number ever started. */
 	open: number;
 	count: number;
-	/** When the last one ended, on the platform's clock. */
+	/** When the last request ended, on the platform's clock. */
 	endedAt: number;
 	/** `UpdatedTime` of the newest version that the server has seen. */
 	newest: number;
-	/** That version, unless the server has seen two of that millisecond. Nothing tells their order. */
+	/** The id of the newest version. Undefined if two versions share that millisecond, since their order is unknown. */
 	version?: string;
-	/** Whether it has seen one since it last knew the key to be missing. */
+	/** True if this server has seen a version since it last found the key missing. */
 	exists?: boolean;
 	/** The last version that a read has shown to be replaced. */
 	outdated?: string;
 }
 
 /**
- * Ends a request. It gets the version that the request has found or written, if any, and tells whether that may be an
- * outdated copy. `busySeconds` of its time were spent in a transform.
+ * Ends a request, given the version that it read or wrote. Returns true if the response may be a stale cached value.
+ * `busySeconds` is the time spent in a transform, which does not count as latency.
  */
 export type EndRequest = (version?: KeyInfo, busySeconds?: number) => boolean;
 
 /**
- * Knows which keys of one data store Roblox may have cached on this server. `UpdateAsync` starts from that copy, and if its
- * transform cancels, nobody checks it.
+ * Tracks which keys of a DataStore Roblox may have cached on this server. `UpdateAsync` starts from the cached value,
+ * and never checks it against the stored one if the transform cancels.
  */
 export class CachedKeys {
 	private readonly keys = new Map<string, Known>();
@@ -42,7 +42,7 @@ export class CachedKeys {
 
 	public constructor(private readonly clock: () => number) {}
 
-	/** Call this before each request for a key, and its result after that request, also a failed one. Neither yields. */
+	/** Call this before each request, and the returned function afterwards, even on failure. Neither yields. */
 	public begin(key: string): EndRequest {
 		const began = this.clock();
 		this.tidy(began);
@@ -63,12 +63,12 @@ export class CachedKeys {
 			known.endedAt = this.clock();
 			known.newest = math.max(known.newest, time);
 			if (followsAnother || known.count > count) return true;
-			// Others' calls on this server fill the cache too. Only the answer can give that away.
+			// Other scripts' requests fill the cache too. Only a very fast or outdated response reveals that.
 			return known.endedAt - began - busySeconds < LOCAL_SECONDS || isOlder;
 		};
 	}
 
-	/** A read has just found another version than this one. */
+	/** Records that `version` is stale, because an uncached read has found a different one. */
 	public noteOutdated(key: string, version: string | undefined): void {
 		this.keys.get(key)!.outdated = version;
 	}

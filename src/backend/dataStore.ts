@@ -20,9 +20,11 @@ import { withoutTestPlayers } from "./userIds";
 
 /** Largest page that Roblox gives (`ListVersionsAsync`, `ListKeysAsync`). */
 const PAGE_SIZE = 100;
-/** How often one update starts again because it has met an outdated copy. More would take other servers' writes each time. */
+/** How often an update restarts on a stale cached value. Each further restart needs a new write by another server. */
 const MAX_RESTARTS = 3;
-/** After so many seconds it leaves that to its caller, whose next update of the key would soon overtake it. */
+/**
+ * Seconds after which `update` stops retrying stale cached values. A later retry could race the caller's next write.
+ */
 const RESTART_SECONDS = 3;
 
 function recordInfo(info: KeyInfo | undefined): RecordInfo | undefined {
@@ -30,46 +32,45 @@ function recordInfo(info: KeyInfo | undefined): RecordInfo | undefined {
 	return { updatedTime: info.UpdatedTime / 1000, userIds: info.GetUserIds(), metadata: info.GetMetadata() };
 }
 
-/** A value with its `KeyInfo`, as the data store hands them over. */
 export interface KeyValue {
 	readonly value?: unknown;
 	readonly info?: KeyInfo;
 }
 
-/** What the last run of an answered update has found, and what it has stored, if anything. */
+/** What a successful update read in its transform's last run, and what it wrote, if anything. */
 export interface UpdateAnswer {
 	readonly found: KeyValue;
 	readonly written?: KeyValue;
 }
 
-/** For an owner that has to know more than a `Backend` tells. Only `open` may yield. */
+/** Hooks for callers that need more detail than `Backend` returns. Only `open` may yield. */
 export interface DataStoreHooks {
-	/** Gives the data store, at its first use. Default: `GetDataStore`. */
+	/** Returns the DataStore on first use. Default: `GetDataStore`. */
 	readonly open?: () => Store;
-	/** An update was answered. Its caller hears of it next. */
+	/** Called after a successful `UpdateAsync`, just before `update` returns. */
 	readonly onUpdated?: (key: string, answer: UpdateAnswer) => void;
-	/** A request has failed with Roblox's own `text`. */
+	/** Called with Roblox's error message when a request fails. */
 	readonly onFailed?: (key: string, text: string) => void;
 }
 
 /** One run of a transform. */
 interface Run<R> {
 	readonly found: KeyValue;
-	/** What it decided; undefined where it threw. */
+	/** The transform's result, or undefined if it threw. */
 	readonly change?: Change<R>;
-	/** What it threw: a bug. Nothing is written. */
+	/** The transform's error, which indicates a bug. Nothing is written. */
 	readonly thrown?: string;
 }
 
 /** One `UpdateAsync`. Roblox may run its transform several times, and only the last run counts. */
 interface Sent<R> {
 	readonly last?: Run<R>;
-	/** Whether an earlier run wanted to write. Roblox may have written that, and have run the transform again. */
+	/** True if an earlier run returned a write. Roblox may have stored it and still run the transform again. */
 	readonly mayHaveWritten: boolean;
 	/** Whether the last run has cancelled on what may be the server's cached copy. */
 	readonly isUnchecked: boolean;
 	readonly written?: KeyValue;
-	/** Roblox's text, if the call has failed. */
+	/** Roblox's error message, if the call failed. */
 	readonly failure?: string;
 }
 
@@ -95,7 +96,7 @@ class DataStoreBackend implements Backend {
 		this.cached = cachedKeysOf(context.platform, context.store, context.scope);
 	}
 
-	/** A write is checked by the store. An update that cancels is checked here, by a read, if it may have met the cache. */
+	/** Roblox detects a stale cached value only on a write, so a doubtful cancel is verified with an uncached read. */
 	public update<R>(key: string, transform: Transform<R>): Result<Answer<R>> {
 		const call = this.call("the update", key);
 		const began = this.platform.clock();
@@ -178,9 +179,9 @@ class DataStoreBackend implements Backend {
 		return read;
 	}
 
-	/** Calls `UpdateAsync` once. The transform does not get a version first that is known to be outdated. */
+	/** Calls `UpdateAsync` once. Skips the transform's first run if the cached version is known to be stale. */
 	private send<R>(key: string, transform: Transform<R>): Sent<R> {
-		// A mock store is not Roblox's: it has no cache, and keeps all ids.
+		// A mock store has no cache, and accepts the user ids of Studio's test players.
 		const isMock = this.traits?.isShared === false;
 		let last: Run<R> | undefined;
 		let [runs, busySeconds] = [0, 0];
@@ -191,7 +192,7 @@ class DataStoreBackend implements Backend {
 			if (isAnswered) return $tuple(undefined);
 			runs += 1;
 			if (runs === 1 && storedInfo !== undefined && this.cached.isOutdated(key, storedInfo)) {
-				// Writing it back is bound to lose the race, and Roblox then hands over what is stored.
+				// Writing the stale value back always conflicts, so Roblox retries with the stored one.
 				return $tuple(stored, storedInfo.GetUserIds(), storedInfo.GetMetadata());
 			}
 			if (last?.change?.write !== undefined) mayHaveWritten = true;
@@ -218,7 +219,7 @@ class DataStoreBackend implements Backend {
 			last,
 			mayHaveWritten,
 			isUnchecked: answered && (mayBeCached || isFinal) && last !== undefined && change?.write === undefined,
-			// Roblox may answer a cancel with its copy.
+			// After a cancel, `UpdateAsync` may return its cached value, which was not written.
 			written: last !== undefined && change?.write === undefined ? undefined : returned,
 			failure: answered ? undefined : tostring(value),
 		};

@@ -1,14 +1,14 @@
 import { RecordInfo } from "./backend";
 
 /**
- * What the run of a transform has decided whose write is stored, for when its answer gets lost. That is the last one which
- * wanted to write, but for the runs of later tries on an outdated copy.
+ * Remembers which run of a transform may have been stored, in case the response is lost. That is the last run that
+ * returned a write, ignoring retries that ran on a stale cached value.
  */
 export class LandedRun<D> {
 	public decided?: D;
 	private foundAt = -math.huge;
 
-	/** A run wants to write over the version `found`. Does not yield. */
+	/** Records a run that returned a write over the version `found`. Does not yield. */
 	public note(decided: D, found: RecordInfo | undefined): void {
 		const foundAt = found?.updatedTime;
 		if (foundAt !== undefined && foundAt < this.foundAt) return;

@@ -4,28 +4,28 @@ import { isUtf8 } from "../util/utf8";
 export const NAME_BYTES = 50;
 /** Roblox's own name for the scope of a store that has none. */
 export const DEFAULT_SCOPE = "global";
-/** Longest scope of a store, in bytes (the same source). */
+/** Roblox's limit on the length of a scope. */
 export const SCOPE_BYTES = 50;
-/** Longest key, in bytes (the same source). */
+/** Roblox's limit on the length of a key. */
 export const KEY_BYTES = 50;
-/** Largest value of one key, in bytes of its JSON text (the same source). */
+/** Roblox's limit on the size of a value, as JSON. */
 export const VALUE_BYTES = 4_194_304;
-/** What Baton keeps of a value for its own part of the record: lock, migrations, ids, lanes, waiting messages. */
+/** The space reserved for Baton's own fields in a record, such as the lock, migrations, ids and inbox. */
 export const ENVELOPE_BYTES = 65_536;
 /** Largest game data of one record, in bytes of its JSON text. */
 export const DATA_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
 /** The limit of the first release. It applies to a record for as long as its data exceed {@link DATA_BYTES}. */
 export const FORMER_DATA_BYTES = VALUE_BYTES - 32_768;
 
-/** Keys that begin so hold the decision records of trades. */
+/** The key prefix of trade journals. */
 export const RESERVED_PREFIX = "CKTxn_";
-/** Keys that begin so are written to find out whether a web server honours preconditions. */
+/** The prefix of the keys that test whether an HTTP API enforces preconditions. */
 export const PROBE_PREFIX = "CKProbe_";
 /** The one key that version 0.1 writes to learn the store's time. */
 export const CLOCK_KEY = "CKClock";
-/** Under a prefix that every version reserves. */
+/** Clock keys start with `PROBE_PREFIX`, because every version of Baton reserves it. */
 const CLOCK_PREFIX = `${PROBE_PREFIX}clock`;
-/** A key takes 4,096 small writes a minute, and all servers of a game may start in the same one. */
+/** Clock writes are spread out, because a key allows 4,096 small writes a minute and all servers may start at once. */
 const CLOCK_KEYS = 32;
 
 /** The key that a server writes to learn the store's time. Pure. */
@@ -44,17 +44,14 @@ function checkText(what: string, value: unknown, bytes: number): string | undefi
 }
 
 /**
- * What is wrong with the name or scope of a store, as a sentence, or undefined where nothing is. `what` names it in
- * the sentence, as in `the store name`. Does not yield.
+ * Returns an error message if `value` is not a valid store name or scope. `what` is the message's subject, such as
+ * `the store name`. Does not yield.
  */
 export function checkName(what: string, value: unknown): string | undefined {
 	return checkText(what, value, NAME_BYTES);
 }
 
-/**
- * What is wrong with `key` as the key of a profile in `store`, as a sentence, or undefined where nothing is: its
- * length, its text, or that Baton keeps it for itself. Does not yield.
- */
+/** Returns an error message if `key` is not a valid DataStore key, or is reserved for Baton. Does not yield. */
 export function checkKey(store: string, key: unknown): string | undefined {
 	const problem = checkText(`the key for store "${store}"`, key, KEY_BYTES);
 	if (problem !== undefined || !typeIs(key, "string")) return problem;

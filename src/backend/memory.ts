@@ -57,7 +57,7 @@ class MemoryBackend implements Backend {
 		return this.context.platform.time();
 	}
 
-	/** Names and keys may hold any character, so their lengths keep them apart. */
+	/** Names and keys may contain any character, so length prefixes keep the id unambiguous. */
 	private id(key: string): string {
 		const { store, scope = DEFAULT_SCOPE } = this.context;
 		return `${store.size()}:${store}/${scope.size()}:${scope}/${key}`;

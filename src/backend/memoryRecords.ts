@@ -6,12 +6,12 @@ const KEPT_VERSIONS = 48;
 /** Writes within one such span of time share one version, as in Roblox's data stores. */
 const VERSION_SECONDS = 3600;
 
-/** A version with its value; no value is a removal. */
+/** A version with its record, which is undefined for a deletion. */
 export interface KeptVersion extends RecordVersion {
 	readonly record?: ReadRecord;
 }
 
-/** A deep copy of plain data, as a store gives one: whoever has it can do nothing to what is stored. */
+/** Deep-copies plain data, including buffers, so that callers cannot change what is stored. */
 function copyOf<T>(value: T): T {
 	if (typeIs(value, "buffer")) return buffer.fromstring(buffer.tostring(value)) as unknown as T;
 	if (!typeIs(value, "table")) return value;

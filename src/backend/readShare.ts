@@ -6,19 +6,19 @@ import { jsonBytes, READ_BYTES } from "./throughput";
 /** A token bucket for each key. Its burst and a minute's refill make a quarter of the key's read quota. */
 const BYTES_A_SECOND = READ_BYTES / 6 / WINDOW_SECONDS;
 const BURST_SECONDS = WINDOW_SECONDS / 2;
-/** So many reads of a key may be under way before its size is known. */
+/** The limit on concurrent reads of a key whose size is not known yet. */
 const MAX_UNMEASURED = 4;
 
 interface KeyReads {
 	bytes?: number;
-	/** When the reads began that wait for the size to be known, and how many reads are under way. */
+	/** The start times of the reads that will be charged once `bytes` is known. `open` counts unfinished reads. */
 	readonly uncharged: Array<number>;
 	open: number;
 	/** When the bucket is full again, on the platform's clock. */
 	fullAt: number;
 }
 
-/** Seconds in which a key's share makes up for one read of so many bytes. Pure. */
+/** Returns the seconds that a key's token bucket needs to refill after a read of `bytes`. Pure. */
 export function shareSeconds(bytes: number): number {
 	return bytes / BYTES_A_SECOND;
 }
@@ -33,7 +33,10 @@ export class ReadShare {
 		this.ended = new Changes(platform);
 	}
 
-	/** Runs `call` once the key's share allows; it reports the value that it finds. Undefined if that takes over `seconds`. */
+	/**
+	 * Yields until the key's token bucket allows a read, and runs `call`, which must pass the value to `onValue` to be
+	 * measured. Returns undefined if the wait would exceed `seconds`.
+	 */
 	public run<R>(key: string, seconds: number, call: (onValue: (value: unknown) => void) => R): R | undefined {
 		const { clock, http, task: taskLibrary } = this.platform;
 		const deadline = clock() + seconds;
@@ -42,7 +45,7 @@ export class ReadShare {
 			return undefined;
 		const startAt = reads.fullAt - BURST_SECONDS;
 		if (startAt > deadline) return undefined;
-		// More than these were calls that failed.
+		// Failed reads are never measured, so drop the oldest to bound the list.
 		if (reads.uncharged.push(clock()) > MAX_UNMEASURED + 1) reads.uncharged.shift();
 		reads.open += 1;
 		this.charge(reads);

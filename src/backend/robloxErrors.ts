@@ -1,6 +1,6 @@
 import { RobloxErrorKind } from "../errors";
 
-/** By the code that older texts begin with ("Data store error codes" in Roblox's documentation). */
+/** Error kinds by the code at the start of older messages ("Data store error codes" in Roblox's documentation). */
 const BY_CODE = new Map<number, RobloxErrorKind>([
 	[101, "rejected"],
 	[102, "rejected"],
@@ -19,7 +19,7 @@ const BY_CODE = new Map<number, RobloxErrorKind>([
 	[517, "rejected"],
 ]);
 
-/** By the name that newer texts give, as in `DataStoreService: KeyThrottled: …`. */
+/** Error kinds by the name in newer messages, as in `DataStoreService: KeyThrottled: …`. */
 const BY_NAME = new Map<string, RobloxErrorKind>([
 	["KeyNameEmpty", "rejected"],
 	["KeyNameLimit", "rejected"],
@@ -46,7 +46,7 @@ const BY_NAME = new Map<string, RobloxErrorKind>([
 	["UnpublishedPlace", "noAccess"],
 ]);
 
-/** By words in lower case, for texts with neither, and for names within older texts; the first that is found counts. */
+/** Error kinds by lowercase phrase, for messages that neither table above matches. The first match wins. */
 const BY_WORDS: ReadonlyArray<[words: string, kind: RobloxErrorKind]> = [
 	["studioaccesstoapisnotallowed", "noAccess"],
 	["studio access to apis", "noAccess"],
@@ -70,8 +70,8 @@ const BY_WORDS: ReadonlyArray<[words: string, kind: RobloxErrorKind]> = [
 ];
 
 /**
- * Words in lower case that say in Studio that API access is off, or that Roblox knows no universe for this place. On a
- * live server the same words come with failures of the moment.
+ * Lowercase phrases that mean, in Studio, that API access is off or the place has no universe. On a live server they
+ * indicate transient failures.
  */
 const NO_ACCESS_IN_STUDIO: ReadonlyArray<string> = [
 	"http 403",
@@ -90,15 +90,15 @@ export function isMemoryFull(reason: string): boolean {
 	return holds(reason, "MemoryOverLimit");
 }
 
-/** What the store is called and what was asked of it must not be taken for words of the error. */
+/** Strips the API and store names from the end of a message, so that they cannot match an error phrase. */
 function withoutTail(text: string): string {
 	const [tail] = text.find(" API: ", 1, true);
 	return tail === undefined ? text : text.sub(1, tail - 1);
 }
 
 /**
- * Reads a data store's error text, in its older form with a code, its newer one with a name, or neither. Whatever is
- * not known is `retryable`. With `isStudio`, more texts mean `noAccess`. Does not yield.
+ * Classifies a DataStore error message by its name, code or wording. Unknown errors are `retryable`. In Studio, more
+ * messages mean `noAccess`. Does not yield.
  */
 export function robloxErrorKind(message: string, isStudio: boolean): RobloxErrorKind {
 	const text = withoutTail(message);

@@ -21,34 +21,33 @@ import { traitsOf } from "./traits";
 /** A removal that has failed is tried again in the background. */
 const REMOVALS = quickFor(300);
 
-/** To whom a request gives way: a `step` of a commit to nobody, a `lookup` of the game to all, any `other` to commits. */
+/** A request's priority for the budget: a commit's `step` is highest, then `other`, then the game's `lookup`. */
 export type Rank = "step" | "other" | "lookup";
 
-/** All of a server's data stores are one service. */
+/** All DataStores use one service, so they share one latency estimate. */
 const dataStorePaceOf = perPlatform(() => new Pace());
 
 /**
- * One store of records, with a time limit on every call. Roblox promises no limit, and a call that hangs must not hang
- * whoever waits for it.
+ * Wraps a backend with a timeout on every call, because Roblox's requests can hang indefinitely.
  *
- * A call without an answer counts as failed, and so does one in which a game's own backend throws. What it asked for
- * may have been done all the same, or may be done later.
+ * A timeout, or an exception from a custom backend, is returned as an error. The request may still have taken effect,
+ * or may do so later.
  */
 export class Store {
-	/** Tells this store from every other one, on this server and in messages between servers. */
+	/** The store's name and scope, which identify it on this server and in messages between servers. */
 	public readonly place: string;
 	public readonly traits: BackendTraits;
-	/** Hears that a write of a key has ended. One that is not answered may land yet. Must not yield. */
+	/** Called when an update ends or times out. Unless `isAnswered`, it may still be stored. Must not yield. */
 	public onWrite?: (key: string, isAnswered: boolean) => void;
 	/** The server's budget, if the backend draws on it. */
 	public readonly budget?: RequestBudget;
 	private readonly reads?: ReadShare;
-	/** The update of each key that is at the store. */
+	/** The update in flight for each key. */
 	private readonly sending = new Map<string, { readonly at: number; ended?: Waiter<true> }>();
 
-	/** Of the answered updates of its service. */
+	/** The latency of recent successful updates. */
 	private readonly pace: Pace;
-	/** Resolved when the write is answered that tells the time. */
+	/** Set while `learnTime` probes the store's clock, so that concurrent callers share one write. */
 	private learning?: Waiter<true>;
 
 	public constructor(
@@ -67,12 +66,11 @@ export class Store {
 	}
 
 	/**
-	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Counts as failed after the timeout for
-	 * who is `waiting`, or once somebody resolves `ended`. It may still land then, since a slow store needs late writes. But
-	 * its transform no longer runs once its `operation` is over.
+	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Fails after the timeout for
+	 * `waiting`, or once the caller resolves `ended`. The write may still be stored after that, so that a slow store
+	 * makes progress, but the transform no longer runs once `operation` is over.
 	 *
-	 * This server sends one update of a key at a time, whichever part of the code asks for it. The next one waits for the
-	 * answer, but only as long as for a save.
+	 * Updates of one key are serialized: each waits for the previous one, for at most the timeout of a save.
 	 */
 	public update<R>(
 		key: string,
@@ -92,12 +90,13 @@ export class Store {
 		if (ended?.resolved === true) return this.unanswered("the update", key, began);
 		const mine: { readonly at: number; ended?: Waiter<true> } = { at: platform.clock() };
 		sending.set(key, mine);
-		// A read may check a cancel (rule 0.4). It takes about as long as it took to get there, or as the last answer.
+		// The backend may verify a cancel with a read (rule 0.4), so extend the timeout by that read's likely duration.
+		// Estimate it from this update's time so far and the last update's latency.
 		let checkSeconds: number | undefined;
 		const seconds = this.timeout(waiting, operation);
 		const least = math.min(this.pace.lastLimit(), seconds);
 		const armed: Transform<R> = (value, info) => {
-			// Nobody hears what a late run reports.
+			// The caller has already returned if the operation is over, so the report is unused.
 			const change = operation?.isOver === true ? { report: undefined as R } : transform(value, info);
 			if (change.write === undefined) checkSeconds ??= math.clamp(platform.clock() - mine.at, least, seconds);
 			return change;
@@ -119,12 +118,12 @@ export class Store {
 		return this.unanswered("the update", key, began);
 	}
 
-	/** The record as it is stored now, past every cache. Yields as long as {@link update}; does not throw. */
+	/** Reads the record, bypassing the cache. Yields, with the same timeout as {@link update}. Does not throw. */
 	public read(key: string, waiting: Waiting): Result<ReadRecord | undefined> {
 		return this.within("the read", key, waiting, () => this.backend.read(key, true));
 	}
 
-	/** As {@link read}, for the reads that players can ask for at will: see {@link sparing}. */
+	/** Like {@link read}, but rate-limited by {@link sparing}. For reads that players can trigger at will. */
 	public readSparing(key: string, waiting: Waiting, rank: Rank = "other"): Result<ReadRecord | undefined> {
 		return this.sparing(key, waiting, rank, (onValue) => {
 			const found = this.read(key, waiting);
@@ -134,8 +133,9 @@ export class Store {
 	}
 
 	/**
-	 * Makes a call so that commits keep their part of the key's reads, and that it gives way as its `rank` says.
-	 * `call` reports the value that it finds. Yields; counts as throttled if it would have to wait beyond its timeout.
+	 * Rate-limits `call`, so that commits keep their share of the key's read quota and higher ranks get the request
+	 * budget first. `call` must pass the value that it reads to `onValue`. Yields. Returns a throttling error if the
+	 * wait would exceed the timeout.
 	 */
 	public sparing<R>(
 		key: string,
@@ -156,7 +156,7 @@ export class Store {
 		);
 	}
 
-	/** The error of a request that was held back for the sake of others. */
+	/** Returns the error for a request that Baton held back to leave quota for more important ones. */
 	public throttled(key: string): Err {
 		const { name: store } = this;
 		const message =
@@ -167,8 +167,8 @@ export class Store {
 	}
 
 	/**
-	 * Removes a record that nobody can need, where the backend can. Makes one try; where that fails, more follow in the
-	 * background. A removal that lands late or twice finds nothing. Yields for the first.
+	 * Deletes a record that is no longer needed, if the backend can delete. Yields for the first attempt, and retries
+	 * in the background. A late or repeated deletion is harmless.
 	 */
 	public remove(key: string, waiting: Waiting): void {
 		const { platform, backend } = this;
@@ -179,7 +179,7 @@ export class Store {
 		platform.task.spawn(() => retried(platform, REMOVALS, attempt));
 	}
 
-	/** Any other call of the backend; `what` names it in errors, as in `the read`. Yields until its timeout at most. */
+	/** Runs a backend call with a timeout. `what` names it in errors, as in `the read`. Yields. */
 	public within<R>(what: string, key: string, waiting: Waiting, call: () => Result<R>): Result<R> {
 		const began = this.platform.clock();
 		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
@@ -193,8 +193,8 @@ export class Store {
 	}
 
 	/**
-	 * Makes a small write where the store's time is not known yet: only an answered write tells it. Returns whether the
-	 * time is known now. Yields.
+	 * Learns the store's time, if it is unknown, from the timestamp of a small write. Returns true if the time is now
+	 * known. Yields.
 	 */
 	public learnTime(): boolean {
 		if (this.now() !== undefined) return true;
@@ -213,13 +213,16 @@ export class Store {
 		return this.now() !== undefined;
 	}
 
-	/** An update is answered that was sent at `sentAt` on the platform's clock. Call it before anything else can yield. */
+	/**
+	 * Records a successful update's timestamp and latency. `sentAt` is on the platform's clock. Call this before
+	 * yielding.
+	 */
 	public noteAnswer({ updatedTime }: Answer<unknown>, sentAt: number): void {
 		this.clock.observe(updatedTime);
 		this.pace.note(this.platform.clock() - sentAt);
 	}
 
-	/** Seconds after which a request counts as unanswered now: more while the store is steadily slow. Does not yield. */
+	/** Returns a request's timeout in seconds, which grows while the store is consistently slow. Does not yield. */
 	public timeout(waiting: Waiting, tries?: Tries): number {
 		const { pace } = this;
 		// After a timeout, one slow answer is enough to tell that the store is slow.
@@ -232,7 +235,7 @@ export class Store {
 		if (this.traits.isDataStore) healthMonitorOf(this.platform).dataStores.record(isSuccess, isWrite);
 	}
 
-	/** Makes a call of the backend. A game's own may throw, although it must not. */
+	/** Turns an exception or a missing result into an error, since a custom backend may break its contract. */
 	private caught<R>(what: string, key: string, call: () => Result<R>): Result<R> {
 		const [isOk, answer] = pcall(call);
 		if (isOk && answer !== undefined) return answer;
@@ -257,9 +260,8 @@ function placeOf(name: string, scope = DEFAULT_SCOPE): string {
 }
 
 /**
- * The store's time as this server can know it: that of the last answered write, plus the server's own monotonic time
- * since. A write is stamped before its answer comes back, so the figure is never ahead of the store, and a lock's age
- * by it is never too high. One for each backend.
+ * Estimates a backend's time: the last successful write's timestamp, plus the monotonic time since its response. A
+ * write is stamped before the response arrives, so the estimate is never ahead and never overstates a lock's age.
  */
 export class StoreClock {
 	private latest?: { readonly storeTime: number; readonly at: number };
@@ -267,7 +269,7 @@ export class StoreClock {
 	/** @param clock The server's monotonic clock in seconds, `platform.clock`. */
 	public constructor(private readonly clock: () => number) {}
 
-	/** Takes note of an answered write; call it before anything else can yield. Undefined changes nothing. */
+	/** Records the timestamp of a successful write. Call this before yielding. */
 	public observe(updatedTime: number | undefined): void {
 		if (updatedTime !== undefined) this.latest = { storeTime: updatedTime, at: this.clock() };
 	}

@@ -1,7 +1,6 @@
 import { BatonError, RobloxErrorKind } from "../errors";
 import { MAY_BE_STORED } from "../util/causes";
 
-/** What is to be said after each kind of failure. */
 const ADVICE: Record<RobloxErrorKind, string> = {
 	retryable: "A later attempt may succeed",
 	rejected: "A retry would fail too, so fix that cause first. The stored data is unchanged",
@@ -17,11 +16,11 @@ export interface StoreCall {
 	readonly backend: string;
 	readonly store: string;
 	readonly key: string;
-	/** As in `the update`. */
+	/** The operation's name, such as `the update`. */
 	readonly what: string;
 }
 
-/** The error of a call that failed: which call, what the service said, what it means. */
+/** Builds the error for a failed backend call from the service's message, `text`. */
 export function storeError(call: StoreCall, kind: RobloxErrorKind, text: string): BatonError {
 	const { backend, store, key, what } = call;
 	const landed = kind === "retryable" && what === "the update" ? MAY_BE_STORED : "";

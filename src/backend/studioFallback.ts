@@ -9,8 +9,8 @@ import { CLOCK_KEY } from "./limits";
 import { traitsOf } from "./traits";
 
 /**
- * Whether this play test reaches the data stores: all of them or none, since one setting and one place decide for all.
- * Undefined until the first of them has answered.
+ * Whether this Studio session can reach DataStores. One setting covers all stores, so they share the result. Undefined
+ * until the first response.
  */
 const access = perPlatform((): { isThere?: boolean } => ({}));
 
@@ -39,7 +39,7 @@ export function studioFallback(primary: Backend, memory: Backend, { platform }: 
 		const { error: problem } = answer;
 		if (problem.kind !== "noAccess") return answer;
 		if (reached.isThere === true) {
-			// Profiles are open, and memory has no records of them. What worked before may work again.
+			// Too late to fall back: memory lacks the records of open profiles. Access may return, so retry.
 			return err(new BatonError("roblox", problem.message, { ...problem, kind: "retryable", retryable: true }));
 		}
 		if (reached.isThere === undefined) {

@@ -1,14 +1,14 @@
 /**
- * Who waits for a request of a store. That alone decides when the request counts as unanswered:
+ * Who is waiting for a request, which determines its timeout:
  *
- * - `tails`: a generation, and so every save of the server.
- * - `player`: a player who joins. Another try commonly helps more than waiting on.
- * - `patient`: a load or save of a game that is used to waiting for any answer, however slow.
- * - `save`: somebody who waits for a save. The next try overtakes it, and counts if either lands.
- * - `closing`: the same on a server that closes, and has no time to see whether the store is still slow.
- * - `caller`: a call of the game, or a step of one.
- * - `nobody`: it runs in the background, or is not repeated.
- * - `forever`: somebody who can neither repeat it nor call it failed.
+ * - `tails`: a write to the write-ahead log, which blocks every save on the server.
+ * - `player`: a joining player. A retry usually helps more than a longer wait.
+ * - `patient`: a load or save in a game that expects to wait for a response, however slow.
+ * - `save`: a save. A retry runs alongside the slow request, and either can complete the save.
+ * - `closing`: a save at shutdown. There is no time to allow for recent latency.
+ * - `caller`: a call by the game, or one of its steps.
+ * - `nobody`: a background request, or one that is not retried.
+ * - `forever`: a caller that can neither retry nor report a failure.
  */
 export type Waiting = "tails" | "player" | "patient" | "save" | "closing" | "caller" | "nobody" | "forever";
 
@@ -25,15 +25,15 @@ const TIMEOUTS: Record<Waiting, { readonly least: number; readonly max: number; 
 	forever: { least: math.huge, max: math.huge },
 };
 
-/** What is known of the tries before, as an `Operation` has it. */
+/** The part of an `Operation` that affects its next timeout. */
 export interface Tries {
-	/** How many have timed out. */
+	/** The number of attempts that have timed out. */
 	readonly timeouts: number;
-	/** Seconds until their deadline. */
+	/** Returns the seconds until the operation's deadline. */
 	left?(): number;
 }
 
-/** The timeout of a request in seconds, if its service has needed `latency` of late. Pure. */
+/** Returns a request's timeout in seconds, given the service's recent `latency`. Pure. */
 export function timeoutOf(waiting: Waiting, latency = 0, tries?: Tries): number {
 	const { least, max, growth = 1 } = TIMEOUTS[waiting];
 	const grown = tries !== undefined ? math.min(least * growth ** tries.timeouts, tries.left?.() ?? math.huge) : 0;

@@ -5,6 +5,6 @@ export function isTestPlayer(userId: number): boolean {
 
 /** The ids that a data store's key may be tagged with. Roblox may refuse a write that names a test player. Pure. */
 export function withoutTestPlayers(userIds: ReadonlyArray<number>): Array<number> {
-	// The store is to refuse what is no number, in its own words.
+	// Keep values that are not numbers, so that the DataStore rejects them with its own error.
 	return userIds.filter((userId) => !typeIs(userId, "number") || !isTestPlayer(userId));
 }

@@ -1,13 +1,13 @@
 import { Platform } from "../platform/platform";
 import { Waiter } from "./waiter";
 
-/** Lets any number of threads wait until something that changes is as they want it. */
+/** A condition variable: threads wait on it, and recheck their condition after each `tell`. */
 export class Changes {
 	private told?: Waiter<true>;
 
 	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {}
 
-	/** Something has changed: everybody who waits looks again. Does not yield. */
+	/** Wakes all waiting threads. Does not yield. */
 	public tell(): void {
 		const { told } = this;
 		this.told = undefined;
@@ -20,14 +20,14 @@ export class Changes {
 		return this.told.wait(seconds) === true;
 	}
 
-	/** Yields until `isMet` says yes, or until `deadline` on the platform's clock. Returns what it says then. */
+	/** Yields until `isMet` returns true. Returns false if `deadline`, on the platform's clock, passes first. */
 	public until(isMet: () => boolean, deadline = math.huge): boolean {
 		const { clock, task: taskLibrary } = this.platform;
 		while (!isMet()) {
 			const left = deadline - clock();
 			if (left <= 0) return false;
 			const isTold = this.wait(left < math.huge ? left : undefined);
-			// Giving up must not run inside the teller, which may be between a commit's function and its outcome (rule E2).
+			// Do not time out inside `tell`, whose caller may be between a commit's function and its outcome (rule E2).
 			if (isTold && clock() >= deadline && !isMet()) taskLibrary.wait(0);
 		}
 		return true;

@@ -26,7 +26,10 @@ export function stayOutside(platform: Platform, what: string, cure = "Call it af
 	return run;
 }
 
-/** As {@link stayOutside}, for a call that moves goods. It also throws if the function that has started its thread is undone. */
+/**
+ * Like {@link stayOutside}, for a call that moves goods. Also throws if the function that spawned the calling thread
+ * was rolled back.
+ */
 export function followOutside(platform: Platform, what: string, cure: string): void {
 	const run = stayOutside(platform, what, cure);
 	if (findRun(run, ({ failure }) => failure === "undone") !== undefined)

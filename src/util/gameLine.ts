@@ -1,4 +1,4 @@
-/** What the names of Baton's own scripts begin with. */
+/** The common prefix of the names of Baton's scripts. */
 const OWN = debug.info(1, "s")[0].gsub("util.gameLine.*", "")[0];
 
 /** What {@link gameLine} returns if no function of the game is on the stack. */
@@ -7,7 +7,7 @@ export const UNKNOWN_LINE = "an unknown line";
 // The values are weak too: Luau has no ephemerons, and a function may capture its own wrapper.
 const authors = setmetatable(new Map<Callback, Callback | string>(), { __mode: "kv" });
 
-/** Has warnings about `wrapper` name the game's function behind it, or a place of {@link gameLine}. Returns `wrapper`. */
+/** Makes warnings about `wrapper` point to `author`, a game's function or a {@link gameLine}. Returns `wrapper`. */
 export function standingFor<F extends Callback>(author: Callback | string, wrapper: F): F {
 	if (!typeIs(author, "string")) noteCallSite(author);
 	authors.set(wrapper, author);
@@ -18,7 +18,7 @@ function gamesPlace(source: string, line: number): string | undefined {
 	return line >= 0 && source.sub(1, OWN.size()) !== OWN ? `${source}:${line}` : undefined;
 }
 
-/** `script:line` of a function of the game. Without one, that of the game's call in this thread. Does not yield. */
+/** Returns `script:line` of the function `of`, or else of the game's innermost call in this thread. Does not yield. */
 export function gameLine(of?: Callback): string {
 	if (of !== undefined) {
 		const [source, line] = debug.info(of, "sl");

@@ -10,13 +10,13 @@ import { warnOnce } from "./warnings";
  */
 export type MetricHandler = (name: string, value: number, tags: Readonly<Record<string, string>>) => void;
 
-/** Reports one figure. Does not yield. */
+/** Reports one measurement. Does not yield. */
 export type Metric = (name: string, value: number, tags?: Readonly<Record<string, string>>) => void;
 
 /** Fires for each metric of a server. */
 export const metricSignalOf = perPlatform(({ task }) => new Signal<Parameters<MetricHandler>>(task));
 
-/** Hands what a driver measures to the game, which cannot break it; the store is added to the tags. */
+/** Returns a driver's metric reporter, which adds the `store` tag and catches errors and yields in `handler`. */
 export function metricOf(platform: Platform, store: string, handler: MetricHandler | undefined): Metric {
 	const signal = metricSignalOf(platform);
 	return (name, value, tags = {}) => {

@@ -7,7 +7,7 @@ export interface Mistake {
 	readonly code: WarningCode;
 	/** What the function did, and where. Each problem warns once per server. */
 	readonly problem: string;
-	/** What follows from it unless the call throws. */
+	/** The mistake's consequence, which the warning states if the call does not throw. */
 	readonly effect: string;
 	readonly fix: string;
 	readonly subject?: Subject;

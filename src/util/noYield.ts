@@ -10,7 +10,7 @@ export interface Returned<T> {
 export interface NotReturned {
 	readonly ok: false;
 	readonly yielded: boolean;
-	/** What was thrown, as text; or that it yielded. */
+	/** The error as text, or a message saying that the callback yielded. */
 	readonly message: string;
 	/** The thrown value itself; undefined where it yielded. */
 	readonly thrown?: unknown;
@@ -18,16 +18,16 @@ export interface NotReturned {
 	readonly traceback: string;
 }
 
-/** The end of Luau's error for a write to a frozen table, which names no cure. */
+/** Matches Luau's error for a write to a frozen table, so that advice can be appended. */
 const READONLY = "attempt to modify a readonly table$";
 const READONLY_CURE =
 	". Baton's data is read-only: write to the draft of edit, ctx.edit or editing(), within its path if it has one";
 
 /** What a thread of {@link noYield} yields when its callback has returned. */
 const DONE = {};
-/** The answer for all callbacks that return nothing. */
+/** The shared result for callbacks that return nothing, which saves an allocation. */
 const NOTHING: Returned<unknown> = table.freeze({ ok: true, value: undefined });
-/** Threads whose callbacks have returned, for the next ones: a new thread for every update would be most of its memory. */
+/** A pool of idle threads. A new thread for each update would account for most of its allocations. */
 const idle = new Array<thread>();
 /** The callback that a thread is about to run. */
 let wanted: (() => unknown) | undefined;
@@ -54,7 +54,7 @@ export interface Closable {
 	close(): void;
 }
 
-/** What the running callbacks have open, the innermost last. */
+/** The drafts that running callbacks have open, innermost last. */
 export const opened: Array<Closable> = [];
 
 /** Closes all of {@link opened} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
@@ -74,11 +74,11 @@ function takeWanted(): () => unknown {
 }
 
 /**
- * Runs a callback of the game that may not yield, and tells when it throws or yields. One that yields is ended at
- * that point and does not go on later. Does not yield, does not throw.
+ * Runs a game's callback that must not yield, and returns its value or its failure. A callback that yields is cancelled
+ * at that point. Does not yield or throw.
  *
- * @param cancel How to end a thread that yielded: `platform.task.cancel`, where a platform is at hand.
- * @param canUndo As {@link isUndoable}.
+ * @param cancel Ends a thread that yielded. Pass `platform.task.cancel` if a platform is available.
+ * @param canUndo What {@link isUndoable} returns inside the callback.
  */
 export function noYield<T>(
 	callback: () => T,
@@ -92,7 +92,7 @@ export function noYield<T>(
 	undoable = canUndo ? thread : undefined;
 	let [isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	if (wanted !== undefined) {
-		// The game has resumed the idle thread meanwhile, and ended it by that. So the callback was not called.
+		// The callback did not run: the game had resumed the pooled thread, which killed it. Use a new one.
 		thread = coroutine.create(runEach);
 		undoable = canUndo ? thread : undefined;
 		[isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
@@ -108,14 +108,14 @@ export function noYield<T>(
 		return value === undefined ? (NOTHING as Returned<T>) : { ok: true, value: value as T };
 	}
 	const traceback = traceOf(thread);
-	// What the callback waits for may still resume it; a thread that cannot be closed is left alone.
+	// Cancel the thread so that nothing resumes the callback later. If that fails, leave it alone.
 	pcall(() => (cancel !== undefined ? cancel(thread) : coroutine.close(thread)));
 	return { ok: false, yielded: true, message: "it yielded, but it must not yield", traceback };
 }
 
 /**
- * The value of a callback that returned. Throws on what it threw, or that it yielded; `what` names the callback, as in
- * `the function given to profile.update`, and `level` is as `error` counts from here.
+ * Returns a callback's value, rethrows its error, or throws if it yielded. `what` names the callback, as in
+ * `the function given to profile.update`. `level` is passed to `error`.
  */
 export function valueOf<T>(ran: Returned<T> | NotReturned, what: string, level: number): T {
 	if (ran.ok) return ran.value;

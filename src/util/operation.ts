@@ -7,25 +7,25 @@ import { MOMENT_SECONDS } from "./timing";
 
 /** What ends an {@link Operation} early. */
 export interface Terms {
-	/** On the platform's clock: no try begins after it. */
+	/** No retry starts after this time, on the platform's clock. */
 	readonly deadline?: number;
-	/** Whether nobody wants it any more. Must not yield. */
+	/** Must not yield. */
 	readonly isCancelled?: () => boolean;
-	/** Tells when `isCancelled` may have changed, which ends a pause at once. */
+	/** Signals that `isCancelled` may have changed, so that cancelling interrupts a pause. */
 	readonly changes?: Changes;
-	/** A try has failed, and another follows. Must not yield. */
+	/** Called after a failed attempt that will be retried. Must not yield. */
 	readonly onRetry?: (cause: BatonError) => void;
 }
 
 type Host = Pick<Platform, "task" | "clock">;
 
-/** One call of several steps: its deadline, its cancellation and its pauses. */
+/** The deadline, cancellation and retry delays that the steps of one call share. */
 export class Operation {
 	/** As in {@link Terms}. Its owner may move it. */
 	public deadline: number;
-	/** How many of its requests have got no answer in time. The store gives the next one longer. */
+	/** The number of requests that have timed out. `Store` lengthens the next timeout accordingly. */
 	public timeouts = 0;
-	/** Its caller has its answer, so the store runs no late transform of it. */
+	/** True once `run` has returned. `Store` then skips any late run of the operation's transforms. */
 	public isOver = false;
 	private isWoken = false;
 	private changes?: Changes;
@@ -38,7 +38,7 @@ export class Operation {
 		this.changes = terms.changes;
 	}
 
-	/** Runs `body`, after which the operation is over. Yields as that does. */
+	/** Runs `body`, which may yield, and then marks the operation as over. */
 	public run<R>(body: (operation: Operation) => R): R {
 		const result = body(this);
 		this.isOver = true;
@@ -68,17 +68,17 @@ export class Operation {
 		return false;
 	}
 
-	/** Ends its pause, or the next one: the news may be newer than what a try under way has seen. Does not yield. */
+	/** Ends the current pause, or else the next one, since an attempt in flight may miss the event. Does not yield. */
 	public wake(): void {
 		this.isWoken = true;
 		this.changes?.tell();
 	}
 
 	/**
-	 * Repeats a call that can recognize its own earlier try, until that is answered or no further try is due. Yields.
+	 * Retries an idempotent call until it succeeds, is cancelled, or runs out of attempts or time. Yields.
 	 *
-	 * An error that is not `retryable` says that this try has not landed. An earlier try may still land, so its error is
-	 * returned then.
+	 * An error that is not `retryable` also ends it, but proves only that this attempt had no effect. An earlier
+	 * attempt may still be stored, so the earlier error is returned if there is one.
 	 */
 	public retry<T>(retry: Retry, call: (operation: Operation) => Result<T>): Result<T> {
 		const { clock } = this.platform;

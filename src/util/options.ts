@@ -44,7 +44,7 @@ export function optionProblems<O extends object>(what: string, options: O, rules
 	return problems;
 }
 
-/** Throws the first of these messages. `level` is the game's line, as the caller would give it to `error`. */
+/** Throws if an option is unknown or invalid. `level` is the stack level to blame, counted from the caller. */
 export function checkOptions<O extends object>(what: string, options: O, rules: Rules<O>, level: number): void {
 	const [problem] = optionProblems(what, options, rules);
 	if (problem !== undefined) error(problem, level + 1);

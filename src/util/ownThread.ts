@@ -2,8 +2,8 @@ import { Platform } from "../platform/platform";
 import { Waiter } from "./waiter";
 
 /**
- * Runs `body` in a thread of its own. If the game cancels the thread that called, `body` still comes to its end: a lock
- * or a reservation that it has taken would otherwise stay for good. Yields. Throws what `body` throws.
+ * Runs `body` in a new thread, so that it finishes even if the game cancels the calling thread. Otherwise a lock or
+ * reservation could leak. Yields. Rethrows errors from `body`.
  */
 export function inOwnThread<R>(platform: Pick<Platform, "task">, body: () => R): R {
 	const ended = new Waiter<() => R>(platform);

@@ -1,17 +1,20 @@
 import { USUAL_SECONDS } from "./timing";
 
-/** So many answers are remembered. */
+/** The number of latency samples to keep. */
 const ANSWERS = 8;
-/** A slow service gets so many times as long as it has lately needed. */
+/** The ratio of a timeout to the measured latency. */
 const MARGIN = 1.5;
-/** The times of handoff stretch by no more seconds than this. */
+/** The most that a slow service extends handoff's timeouts. */
 const MAX_LAG_SECONDS = 4;
 
-/** How long a service has lately taken to answer, also where nobody waited any more. Slow is not dead. No yields. */
+/**
+ * Tracks a service's recent latency, including responses that came after a timeout, so that a slow service is not
+ * mistaken for a failed one. No method yields.
+ */
 export class Pace {
 	private readonly answers = [0, 0];
 
-	/** A call was answered after so many seconds. */
+	/** Records the latency of one response. */
 	public note(seconds: number): void {
 		if (this.answers.push(seconds) > ANSWERS) this.answers.shift();
 	}
@@ -32,13 +35,13 @@ export class Pace {
 		return MARGIN * math.max(...this.answers);
 	}
 
-	/** By how many seconds the slowest remembered answer was later than usual. 0 in good weather. */
+	/** Returns the seconds by which the slowest recent response exceeded the usual latency. Normally 0. */
 	public lag(): number {
 		return math.clamp(math.max(...this.answers) - USUAL_SECONDS, 0, MAX_LAG_SECONDS);
 	}
 }
 
-/** The earliest moment at which a call from `began` until `ended` counts as answered by the service. Pure. */
+/** Estimates the earliest time at which the service handled a call, assuming the usual delay for its response. Pure. */
 export function servedAt(began: number, ended: number): number {
 	return math.max(began, ended - USUAL_SECONDS);
 }

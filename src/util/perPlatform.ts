@@ -1,8 +1,8 @@
 import { Platform } from "../platform/platform";
 
 /**
- * Something that a server has one of, made at first use. It hangs off the platform, so that servers which share a VM
- * share nothing else, and ends with it.
+ * Returns a getter for a value that is created once per server, on first use. The value is stored on the platform, so
+ * emulated servers in one VM do not share it, and it is collected with the platform.
  */
 export function perPlatform<T extends object>(create: (platform: Platform) => T): (platform: Platform) => T {
 	return (platform) => {

@@ -1,15 +1,15 @@
 import { SHUTDOWN } from "./timing";
 
-/** When a call that has failed is tried again. */
+/** A retry policy with exponential backoff. */
 export interface Retry {
-	/** Tries in all, 1 or more. */
+	/** The total number of attempts, at least 1. */
 	readonly attempts: number;
 	/** The pause in seconds after the first try. It doubles with every further one, up to `longest`. */
 	readonly base: number;
 	readonly longest?: number;
-	/** No try begins later than so many seconds after the first. */
+	/** No retry starts more than this many seconds after the first attempt. */
 	readonly seconds?: number;
-	/** For a write that has to land: the pause once its `attempts` are used up. Default: 30. */
+	/** For a write that is retried indefinitely, the delay in seconds once `attempts` are used up. Default: 30. */
 	readonly backgroundSeconds?: number;
 }
 
@@ -19,17 +19,17 @@ export const DEFAULT_RETRY: Retry = { attempts: 5, base: 1 };
 /** For callers that make their own pauses between tries. */
 export const ONE_TRY: Retry = { attempts: 1, base: 0 };
 
-/** Tries without end. */
+/** Returns a policy with unlimited attempts. */
 export function doubling(base: number, longest?: number): Retry {
 	return { attempts: math.huge, base, longest };
 }
 
-/** Quick tries for so many seconds: for steps that others wait for. */
+/** Returns a policy that retries quickly for `seconds`, for steps that block other work. */
 export function quickFor(seconds: number): Retry {
 	return { ...doubling(0.25, 2), seconds };
 }
 
-/** The pause in seconds after so many failures in a row. Pure. */
+/** Returns the delay in seconds after `failures` consecutive failures. Pure. */
 export function pauseAfter({ base, longest = math.huge }: Pick<Retry, "base" | "longest">, failures: number): number {
 	return math.min(base * 2 ** (failures - 1), longest);
 }
@@ -48,7 +48,6 @@ export class BackOff {
 		return this.failures >= attempts;
 	}
 
-	/** The quick tries begin anew. */
 	public reset(): void {
 		this.failures = 0;
 	}
@@ -61,13 +60,13 @@ export class BackOff {
 		return math.min(pause, this.longest);
 	}
 
-	/** Counts a try that may be repeated, and returns the pause after it. */
+	/** Counts a retryable failure, and returns the seconds until the next attempt. */
 	public next(): number {
 		this.failed(true);
 		return this.seconds();
 	}
 
-	/** From now on no pause is longer than a closing server can afford. */
+	/** Caps all later delays, for shutdown. */
 	public close(): void {
 		this.longest = SHUTDOWN.pause;
 	}

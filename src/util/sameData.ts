@@ -1,6 +1,6 @@
 //!native
 //!optimize 2
-/** Whether two values of plain data are the same all the way down. Does not yield. */
+/** Returns true if two plain values are deeply equal. Does not yield. */
 export function sameData(a: unknown, b: unknown): boolean {
 	if (a === b) return true;
 	if (typeIs(a, "buffer") && typeIs(b, "buffer")) return buffer.tostring(a) === buffer.tostring(b);

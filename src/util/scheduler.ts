@@ -150,7 +150,7 @@ export class Scheduler implements SchedulerLike {
 	private runDue(): void {
 		const began = this.platform.clock();
 		const ready = this.jobs.filter((job) => job.due <= began + ROUNDING_SECONDS);
-		// A sort of its own for equal ranks: Luau's is not stable.
+		// Use a bucket sort to keep the order within a rank, because `table.sort` is not stable.
 		const byRank: Array<Array<PlannedJob>> = [[], [], []];
 		for (const job of ready) byRank[job.rank].push(job);
 		for (const jobs of byRank) {

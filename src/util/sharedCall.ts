@@ -3,8 +3,8 @@ import { Waiter } from "./waiter";
 import { Worker } from "./worker";
 
 /**
- * A call that yields, made for everybody who asks. Whoever asks while it runs gets the answer of one more run, which
- * all who ask meanwhile share: the run that is under way may have begun before what they ask about.
+ * Coalesces concurrent calls of a yielding function. Callers that arrive during a run share the next run, because the
+ * current one may have started too early to see their changes.
  */
 export class SharedCall<R extends defined> {
 	private next?: Waiter<() => R>;
@@ -17,7 +17,7 @@ export class SharedCall<R extends defined> {
 		this.worker = new Worker(platform, () => this.turn());
 	}
 
-	/** Yields until a run has ended that began after this call. Throws what that throws. */
+	/** Yields for the result of a run that starts after this call. Rethrows its error. */
 	public ask(): R {
 		const asked = this.next ?? new Waiter<() => R>(this.platform);
 		this.next = asked;

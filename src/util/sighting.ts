@@ -1,12 +1,12 @@
 import { Platform } from "../platform/platform";
 
-/** How long this server has met the same thing on a record: by its own clock, so that no two clocks are compared. */
+/** Measures how long a value, such as a lock, has stayed the same. Uses only this server's clock, to avoid skew. */
 export class Sighting {
 	private seen?: { readonly id: string | number; readonly at: number };
 
 	public constructor(private readonly platform: Pick<Platform, "clock">) {}
 
-	/** Seconds since `id` was first met, with nothing else met in between; 0 the first time. Does not yield. */
+	/** Returns the seconds since `id` last changed, or 0 for a new `id`. Does not yield. */
 	public secondsOf(id: string | number): number {
 		const now = this.platform.clock();
 		if (this.seen?.id !== id) this.seen = { id, at: now };

@@ -2,9 +2,9 @@ import { Platform } from "../platform/platform";
 import { Waiter } from "./waiter";
 
 /**
- * Runs `call`, which may not throw, in a thread of its own, and gives its value. Returns undefined if it has not returned
- * after `seconds`, and then the `extra` ones, or if somebody resolves `ended` before. Then it goes on, and what it returns is
- * dropped. Yields.
+ * Runs `call`, which must not throw, in a new thread and yields for its result. Returns undefined after `seconds` plus
+ * any `extra` seconds, or if `ended` is resolved that way first. `call` then keeps running, and its result is
+ * discarded.
  */
 export function answerWithin<T extends defined>(
 	platform: Pick<Platform, "task">,
@@ -21,7 +21,7 @@ export function answerWithin<T extends defined>(
 	return answer;
 }
 
-/** The same for a call that may throw. Throws what it throws in time. */
+/** Like `answerWithin`, but rethrows an error that `call` throws before the timeout. */
 export function withinSeconds<T extends defined>(
 	platform: Pick<Platform, "task">,
 	seconds: number,

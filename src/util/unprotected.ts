@@ -4,7 +4,7 @@ import { perPlatform } from "./perPlatform";
 import { MOMENT_SECONDS } from "./timing";
 import { logWarning } from "./warnings";
 
-/** The age of the first reminder, and the longest pause between two. */
+/** The age of unprotected changes that triggers the first reminder, and the longest interval between reminders. */
 const FIRST_SECONDS = 30;
 const MAX_PAUSE_SECONDS = 300;
 /** The longest time between two checks, so that the reminders of a later outage start anew. */
@@ -17,8 +17,8 @@ export function describeUnprotected(platform: Platform): string {
 }
 
 /**
- * Warns again and again while changes that a failure has left unprotected get older. It runs only after a failure, because
- * without a log, as for lockless profiles, changes normally wait for the next save. Nothing here yields.
+ * Repeats a warning while changes that are neither saved nor logged get older. It runs only after a failure, because
+ * without a write-ahead log, as for lockless profiles, such changes are normal. No method yields.
  */
 class UnprotectedReminder {
 	private failedAt = -math.huge;

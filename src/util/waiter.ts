@@ -9,10 +9,7 @@ export class Waiter<T> {
 
 	public constructor(private readonly platform: Pick<Platform, "task">) {}
 
-	/**
-	 * The value, or undefined when `timeoutSeconds` pass first. Yields until then; at once when already resolved.
-	 * Without a limit it waits for ever.
-	 */
+	/** Yields until `resolve` has been called and returns its value, or returns undefined after `timeoutSeconds`. */
 	public wait(timeoutSeconds?: number): T | undefined {
 		if (this.resolved) return this.value;
 		if (timeoutSeconds !== undefined && timeoutSeconds <= 0) return undefined;

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { reportBug } from "./invariant";
 
-/** Calls `turn` until that returns false. If it throws, a warning says so, and it is called again a second later. Yields. */
+/** Calls `turn` until it returns false. An error is reported as a bug, and the loop resumes after 1 s. Yields. */
 export function keepWorking(platform: Platform, turn: () => boolean): void {
 	for (;;) {
 		const [isOk, hasMore] = pcall(turn);
@@ -12,7 +12,7 @@ export function keepWorking(platform: Platform, turn: () => boolean): void {
 	}
 }
 
-/** One thread at most that works as {@link keepWorking} does. */
+/** Runs {@link keepWorking} in at most one thread at a time. */
 export class Worker {
 	public isRunning = false;
 

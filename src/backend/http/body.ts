@@ -19,32 +19,31 @@ function isUserIds(value: unknown): value is Array<number> {
 	return true;
 }
 
-/** The fields of a JSON text; none where it is no object. */
+/** Decodes a JSON object. Returns an empty table if `body` is not one. */
 function decodeFields(http: HttpsService, body: string): Record<string, unknown> {
 	const [isOk, decoded] = pcall(() => http.JSONDecode(body));
 	return isOk && typeIs(decoded, "table") ? (decoded as Record<string, unknown>) : {};
 }
 
-/** `list`, or undefined where that is no list of such elements. */
 function asList<T extends defined>(list: unknown, isElement: (each: unknown) => boolean): ReadonlyArray<T> | undefined {
 	if (!typeIs(list, "table")) return undefined;
 	return (list as Array<T>).every((each) => isElement(each)) ? (list as Array<T>) : undefined;
 }
 
-/** Keys, and where the next page begins if there is one. */
+/** One page of keys. `cursor` is set if there are more pages. */
 export interface ListedKeys {
 	readonly keys: ReadonlyArray<string>;
 	readonly cursor?: string;
 }
 
-/** The keys in a JSON text, or undefined where it is no list of them. */
+/** Decodes a page of keys. Returns undefined if `body` is malformed. */
 export function decodeKeys(http: HttpsService, body: string): ListedKeys | undefined {
 	const fields = decodeFields(http, body);
 	const keys = asList<string>(fields.keys, (key) => typeIs(key, "string"));
 	return keys && { keys, cursor: typeIs(fields.next, "string") ? fields.next : undefined };
 }
 
-/** The versions in a JSON text, or undefined where it is no list of them. */
+/** Decodes a list of versions. Returns undefined if `body` is malformed. */
 export function decodeVersions(http: HttpsService, body: string): ReadonlyArray<RecordVersion> | undefined {
 	return asList(decodeFields(http, body).versions, (each) => {
 		if (!typeIs(each, "table")) return false;
@@ -53,7 +52,7 @@ export function decodeVersions(http: HttpsService, body: string): ReadonlyArray<
 	});
 }
 
-/** The record in a JSON text, or undefined where it is none. */
+/** Decodes a record. Returns undefined if `body` is malformed. */
 export function decodeBody(http: HttpsService, body: string, updatedTime?: number): ReadRecord | undefined {
 	const [isOk, decoded] = pcall(() => http.JSONDecode(body));
 	if (!isOk || !typeIs(decoded, "table")) return undefined;

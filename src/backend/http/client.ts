@@ -6,24 +6,25 @@ import { DEFAULT_SCOPE } from "../limits";
 import { HttpOptions } from "./options";
 
 const DEFAULT_TIMEOUT_SECONDS = 15;
-/** After a 429, a request waits for so many seconds of `Retry-After` at most. With more left it fails, unsent. */
+/**
+ * After a 429, a request waits up to this long for `Retry-After`. If more time remains, it fails without being sent.
+ */
 const LONGEST_WAIT_SECONDS = 5;
-/** The most seconds of `Retry-After` that count: a wrong header must not stop a server's saves. */
+/** The cap on `Retry-After`, in seconds, so that a wrong header cannot stop a server's saves. */
 const LONGEST_RETRY_AFTER = 60;
-/** Keys asked of the record server at a time. */
+/** The page size for listing keys on the record server. */
 const KEY_PAGE = 5000;
 
-/** What came of one request. */
 export type HttpAnswer =
 	| {
 			readonly kind: "response";
 			readonly status: number;
 			readonly etag?: string;
-			/** Unix seconds of the record's last write, 0 where there is no record; only Baton's record server tells. */
+			/** The last write's time in Unix seconds, or 0 without a record. Only Baton's record server sends it. */
 			readonly updatedTime?: number;
 			readonly body: string;
 	  }
-	/** Failed at the server or on the way; what it asked for may have been done. */
+	/** A server error, network error or timeout. The request may still have taken effect. */
 	| { readonly kind: "unanswered"; readonly text: string }
 	/** Could not be sent at all, and will not be until the game's settings change. */
 	| { readonly kind: "unsendable"; readonly text: string };
@@ -31,7 +32,7 @@ export type HttpAnswer =
 /** What a write is conditional on: the record as it was read, or that there is none. */
 export type Precondition = { readonly ifMatch: string } | { readonly ifNoneMatch: "*" };
 
-/** Statuses by which a server asks for the same request again later. */
+/** The 4xx statuses that are retryable. */
 const LATER = new Set([408, 425, 429]);
 
 const TIME_HEADER = "baton-time";
@@ -47,13 +48,13 @@ export function retryAfterOf(response: HttpResponse): number | undefined {
 	return seconds !== undefined && seconds >= 0 ? seconds : undefined;
 }
 
-/** An ETag that a write can be made conditional on: a strong one. Weak ones do not tell two values apart. */
+/** Returns the response's ETag if it is strong. Different values can share a weak one, which makes writes unsafe. */
 function strongEtag(response: HttpResponse): string | undefined {
 	const etag = headerOf(response, "etag");
 	return etag !== undefined && etag.match('^".*"$')[0] !== undefined ? etag : undefined;
 }
 
-/** The APIs that have passed a probe of this server, in any store. */
+/** The APIs that have passed `probe` on this server, for any store. */
 const workingOf = perPlatform(() => new Set<HttpOptions>());
 
 /** Sends single requests about records to the API. */
@@ -70,12 +71,12 @@ export class HttpClient {
 		this.prefix = `${base}/${platform.http.UrlEncode(store)}/${platform.http.UrlEncode(scope)}/`;
 	}
 
-	/** Asks about the record of a key. Yields until that is answered, or the time limit has passed. Does not throw. */
+	/** Sends one request for the record of `key`. Yields until the response or the timeout. Does not throw. */
 	public send(method: HttpRequest["Method"], key: string, body?: string, precondition?: Precondition): HttpAnswer {
 		return this.ask(method, this.context.platform.http.UrlEncode(key), body, precondition);
 	}
 
-	/** Asks for the keys that begin with `prefix`; the record server gives the page `after` a cursor. As {@link send}. */
+	/** Like {@link send}, but lists the keys with `prefix`. `after` is the record server's page cursor. */
 	public list(prefix: string, after?: string): HttpAnswer {
 		const { http } = this.context.platform;
 		const limit = this.options.recordServer === true ? `&limit=${KEY_PAGE}` : "";
@@ -83,17 +84,17 @@ export class HttpClient {
 		return this.ask("GET", `?prefix=${http.UrlEncode(prefix)}${limit}${cursor}`);
 	}
 
-	/** Asks for the record of a key as it was at a moment. As {@link send}. */
+	/** Like {@link send}, but reads the record as it was at `unixSeconds`. */
 	public sendAt(key: string, unixSeconds: number): HttpAnswer {
 		return this.ask("GET", `${this.context.platform.http.UrlEncode(key)}?at=${unixSeconds}`);
 	}
 
-	/** Asks for the versions of a key. As {@link send}. */
+	/** Like {@link send}, but lists the versions of `key`. */
 	public listVersions(key: string, limit: number): HttpAnswer {
 		return this.ask("GET", `${this.context.platform.http.UrlEncode(key)}?versions=${limit}`);
 	}
 
-	/** The API has passed its probe, so address and key are right. Does not yield. */
+	/** Records that the API has passed `probe`, which proves the URL and the credentials correct. Does not yield. */
 	public noteWorking(): void {
 		workingOf(this.context.platform).add(this.options);
 	}
@@ -117,7 +118,8 @@ export class HttpClient {
 		if (answer?.kind !== "response")
 			return answer ?? { kind: "unanswered", text: `no response within ${seconds} s` };
 		const { status } = answer;
-		// A key is being changed, or a proxy stands in. A final refusal would abort commits, and drop the play on top.
+		// If the API has worked before, these statuses suggest a credential rotation or a proxy, so they are retryable.
+		// A permanent error would abort commits and discard the edits made on top of them.
 		const isTurnedAway = status === 401 || status === 403 || (status === 404 && method === "PUT");
 		return isTurnedAway && workingOf(platform).has(this.options)
 			? { kind: "unanswered", text: `HTTP ${status}` }

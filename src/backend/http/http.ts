@@ -14,23 +14,23 @@ import { ProbeResult, probe } from "./probe";
 
 const DEFAULT_RETRIES = 2;
 const DEFAULT_RETRY_SECONDS = 0.5;
-/** How often a write starts over because another server's came between, before it gives up for now. */
+/** The number of write conflicts after which a call returns a retryable error. */
 const MAX_CONFLICTS = 12;
 
-/** One step of a call: done, or to be done again since others wrote in between or the server failed, or no use. */
+/** The result of one attempt. `conflict` and `unanswered` are retried, and the others end the call. */
 type Step<T> =
 	| { readonly kind: "done"; readonly value: T }
 	| { readonly kind: "conflict" }
 	| { readonly kind: "unanswered" | "rejected"; readonly text: string }
 	| { readonly kind: "failed"; readonly error: BatonError };
 
-/** A record as the API gave it, and what a write of it is conditional on. */
+/** A record as it was read, and the precondition for overwriting it. */
 interface Base {
 	readonly record?: ReadRecord;
 	readonly precondition: Precondition;
 }
 
-/** Whether the API may be trusted with writes. */
+/** Whether the API is known to enforce conditional writes. */
 type Trust = "unknown" | "honoured" | { readonly refused: string };
 
 /** Records kept by a web API. */
@@ -40,7 +40,7 @@ class HttpBackend implements Backend {
 	protected readonly client: HttpClient;
 	protected readonly platform: Platform;
 	private trust: Trust = "unknown";
-	/** Then it is the record server, and an answer without the time is a proxy's. */
+	/** True once a response has had the record server's time header. A later one without it comes from a proxy. */
 	private hasToldTime = false;
 	private probing?: Waiter<ProbeResult>;
 
@@ -67,7 +67,7 @@ class HttpBackend implements Backend {
 		});
 	}
 
-	/** Conditional like a write, so that it takes nothing away but the record as it is now. */
+	/** Deletes conditionally, so that a delayed request cannot remove a newer version of the record. */
 	protected delete(key: string): Result<undefined> {
 		const call = this.call("the removal", key);
 		const step = (): Step<undefined> => {
@@ -131,7 +131,7 @@ class HttpBackend implements Backend {
 		return this.base(this.client.send("GET", key));
 	}
 
-	/** What the answer to the GET of a record tells. */
+	/** Parses the response to a record's GET. */
 	protected base(answer: HttpAnswer): Step<Base> {
 		if (answer.kind !== "response") return withoutResponse(answer);
 		this.hasToldTime ||= answer.updatedTime !== undefined;
@@ -160,8 +160,8 @@ class HttpBackend implements Backend {
 	}
 
 	/**
-	 * Takes steps until one is done, or it is no use. Before a write, which has `sent`, makes sure of the preconditions: a
-	 * read needs none, and must not write.
+	 * Retries `step` until it succeeds, fails permanently or runs out of retries. Writes pass `sent`, and probe the API
+	 * first. Reads skip the probe, because it writes.
 	 */
 	protected persist<T>(call: StoreCall, step: () => Step<T>, sent?: { readonly isUnanswered: boolean }): Result<T> {
 		const distrust = this.ready(call, sent !== undefined);
@@ -197,7 +197,7 @@ class HttpBackend implements Backend {
 		}
 	}
 
-	/** Why the API must not be used, or undefined where it may. Probes it before the first write; yields then. */
+	/** Returns an error if the API must not be used. Yields to probe it before the first write. */
 	private ready(call: StoreCall, writes: boolean): BatonError | undefined {
 		if (this.trust === "honoured") return undefined;
 		if (this.trust !== "unknown") return storeError(call, "rejected", this.trust.refused);
@@ -209,7 +209,7 @@ class HttpBackend implements Backend {
 		return storeError(call, found.kind === "unanswered" ? "retryable" : "rejected", text);
 	}
 
-	/** The running probe's result, or that of a new one; it has a thread of its own, so no caller can break it off. */
+	/** Starts or joins the probe, and yields for its result. It has its own thread, so no caller can cancel it. */
 	private probed(): ProbeResult {
 		const running = this.probing ?? new Waiter<ProbeResult>(this.platform);
 		if (this.probing === undefined) {
@@ -232,7 +232,6 @@ class HttpBackend implements Backend {
 	}
 }
 
-/** What to do about a request that got no response. */
 function withoutResponse<T>(answer: Exclude<HttpAnswer, { kind: "response" }>): Step<T> {
 	return { kind: answer.kind === "unanswered" ? "unanswered" : "rejected", text: answer.text };
 }
@@ -244,7 +243,7 @@ function refusal(text: string): string {
 	);
 }
 
-/** The same over an API that takes DELETE and lists keys. */
+/** The backend for an API that can also delete records and list keys. */
 class RemovingHttpBackend extends HttpBackend {
 	public remove(key: string): Result<undefined> {
 		return this.delete(key);
@@ -255,7 +254,7 @@ class RemovingHttpBackend extends HttpBackend {
 	}
 }
 
-/** The same over Baton's own record server, which also keeps versions and tells its time. */
+/** The backend for Baton's record server, which also keeps versions and reports write times. */
 class RecordServerBackend extends RemovingHttpBackend {
 	public override readonly hasStoreTime = true;
 

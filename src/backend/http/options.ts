@@ -64,7 +64,7 @@ const RULES: Rules<HttpOptions> = {
 	recordServer: () => undefined,
 };
 
-/** Throws when the options are not fit for use: that is a mistake in the game's code. */
+/** Throws at the caller of `httpBackend` if an option is invalid. */
 export function checkHttpOptions(options: HttpOptions): void {
 	checkOptions("httpBackend", options, RULES, 3);
 	if (options.url === undefined) error('Baton: httpBackend needs the option "url"', 3);

@@ -12,7 +12,7 @@ export const NO_ETAG = '"baton-no-such-etag"';
 /** What a probe found: preconditions are honoured, or not and why, or the API could not be asked. */
 export type ProbeResult =
 	| { readonly kind: "honoured" }
-	/** It took a write that it had to refuse. Only this is final: a 401 or a proxy's 404 may pass. */
+	/** The API accepted a write that it must reject. Only this failure is permanent: a 401 or 404 may be temporary. */
 	| { readonly kind: "refused"; readonly text: string }
 	| { readonly kind: "unanswered" | "unsendable" | "unexpected"; readonly text: string };
 
@@ -24,9 +24,8 @@ interface Trap {
 }
 
 /**
- * Finds out whether the API enforces both preconditions, by writes that it has to refuse with 412: one that wants no
- * record where there is one, one that wants an ETag which the record does not have, one that wants an ETag where there
- * is no record. Without them two servers would write over each other unnoticed. Yields.
+ * Tests that the API enforces `If-Match` and `If-None-Match`, with three writes that it must reject with 412. Without
+ * these preconditions, two servers could silently overwrite each other. Yields.
  */
 export function probe(client: HttpClient, platform: Platform): ProbeResult {
 	const { http } = platform;
