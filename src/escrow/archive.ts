@@ -3,18 +3,21 @@ import { ok, Result } from "../result";
 import { runAll } from "../util/parallel";
 
 export const ARCHIVE_STORE = "CKAnswers";
-/** How many answers are written side by side. */
+/** The number of parallel archive writes. */
 const LANES = 5;
 
 interface Archived {
 	readonly Answer: defined;
 }
 
-/** Keeps old grants for good, each under its request's id, for a player who has not come back yet. */
+/** Permanently stores the answers of old granted requests by request id, for players who have not returned yet. */
 export class Archive {
 	public constructor(private readonly store: Store) {}
 
-	/** Yields. Returns the ids that their key may forget now: those that were stored, and the fences. */
+	/**
+	 * Archives `answers`. Returns the ids that the shared key may now delete: those that were stored, and fences
+	 * (`false`), which need no archiving. Yields.
+	 */
 	public keep(answers: ReadonlyMap<string, defined>): Array<string> {
 		const { store } = this;
 		const left = [...answers];
@@ -29,7 +32,7 @@ export class Archive {
 		return kept;
 	}
 
-	/** A request's answer, past any cache; undefined if it has none. Yields. Errors: `roblox`. */
+	/** Reads a request's archived answer, if any, bypassing the cache. Yields. Errors: `roblox`. */
 	public find(id: string): Result<defined | undefined> {
 		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
@@ -39,7 +42,7 @@ export class Archive {
 
 	private put(id: string, write: Archived): boolean {
 		const { store } = this;
-		// The next sweep takes what is left.
+		// When the budget is low, leave the answer for the next sweep.
 		if (store.budget?.hasPlenty() === false) return false;
 		return store.update(id, "caller", () => ({ write, userIds: [], metadata: {}, report: undefined })).success;
 	}

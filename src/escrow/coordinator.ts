@@ -25,17 +25,17 @@ import { EscrowOutcome } from "./types";
 import { workOf } from "./work";
 
 const MAX_OPEN = 50;
-/** Seconds after the payment: until when the origin decides, and when `run` answers at the latest. */
+/** Seconds after the payment at which an undecided request is withdrawn, and at which `run` returns at the latest. */
 const DECIDE_SECONDS = 60;
 const ANSWER_SECONDS = 90;
-/** A settlement is saved within so many seconds, together with those that follow it. */
+/** How long a settlement waits before it forces a save, so that later settlements share that save. */
 const SETTLE_SECONDS = 5;
-/** Seconds until a save that has not stored what is waited for is asked for again. */
+/** Seconds after which `saveUntil` requests another save. */
 const RESAVE_SECONDS = 15;
 
 type Outcome = Result<EscrowOutcome<defined>>;
 
-/** One request of one session. */
+/** An open request, and the session that handles it. */
 interface Open {
 	readonly kind: Kind;
 	readonly payer: Payer;
@@ -43,17 +43,20 @@ interface Open {
 	readonly request: StoredRequest;
 }
 
-/** Takes the payments of one store's players, and settles their requests, also those that earlier sessions have left. */
+/**
+ * Takes payments from one store's players, and *settles* their requests by giving the goods or a refund. The session
+ * that made a request is its *origin*. A later session that finds it still open is a *successor*.
+ */
 export class EscrowCoordinator {
 	private readonly kinds = new Map<string, Kind>();
-	/** The requests that a thread looks after. */
+	/** The ids of the requests that a thread is already handling, by session. */
 	private readonly served = new WeakMap<Session<object>, Set<string>>();
 
 	public constructor(public readonly payers: Payers) {
 		payers.parts.onRequests = (session) => this.inherit(session);
 	}
 
-	/** Adds an escrow or a stock; false if there is one of this name. Does not yield. */
+	/** Registers an escrow or a stock. Returns false if its name is taken. Does not yield. */
 	public define(kind: Kind): boolean {
 		if (this.kinds.has(kind.name)) return false;
 		this.kinds.set(kind.name, kind);
@@ -81,7 +84,7 @@ export class EscrowCoordinator {
 		return outcome;
 	}
 
-	/** The payment and its request, in one change. Undefined if `take` declines. Does not yield. */
+	/** Takes the payment and adds its request atomically. Returns undefined if `take` declines. Does not yield. */
 	private take(
 		kind: Kind,
 		payer: Payer,
@@ -126,7 +129,7 @@ export class EscrowCoordinator {
 		if (found === undefined) return;
 		const { verdict, key } = found;
 		const outcome = this.outcomeOf(open, verdict);
-		// The next load settles it, unless the player comes back to this session.
+		// The player is leaving, so return now. The next load settles the request, unless this session resumes.
 		if (payer.closedError() !== undefined) told.resolve(outcome);
 		const isSettled = this.settle(open, verdict);
 		told.resolve(outcome);
@@ -139,12 +142,12 @@ export class EscrowCoordinator {
 		if (verdict.kind === "refused") return ok({ status: "refused" });
 		const { cause } = verdict;
 		const aborted = abortedRequest(this.whereOf(payer), kind.name, cause);
-		// Few games look at the answer. Failing services have their own warnings, and players do leave.
+		// Warn, because few games check the result. Service failures have their own warnings, and leaving is normal.
 		const isTold = cause !== undefined && cause.type !== "roblox" && cause.type !== "released";
 		return err(isTold ? this.payers.parts.context.gate.refusals.report(aborted) : aborted);
 	}
 
-	/** Settles what earlier sessions have left; only that of one kind, if it is given. Does not yield. */
+	/** Starts settling the requests that earlier sessions left open, optionally of `only` one kind. Does not yield. */
 	private inherit(session: Session<object>, only?: Kind): void {
 		const { store } = this.payers.parts.context;
 		const payer = this.payers.ofSession(session);
@@ -168,7 +171,7 @@ export class EscrowCoordinator {
 		}
 	}
 
-	/** A successor never decides: the origin may still live. Yields. */
+	/** Settles an earlier session's request. Never runs `decide`, because that session may still do so. Yields. */
 	private resolve(open: Open): void {
 		const { kind, payer, id, request } = open;
 		const { platform } = this.payers.parts.context.store;
@@ -228,7 +231,7 @@ export class EscrowCoordinator {
 		return this.saveUntil(payer, isStored, math.huge);
 	}
 
-	/** Has the player saved until `isStored`, the session's end, or `deadline`. Yields. Returns `isStored`. */
+	/** Requests saves until `isStored`, the session's end or `deadline`. Yields. Returns the result of `isStored`. */
 	private saveUntil(payer: Payer, isStored: () => boolean, deadline: number): boolean {
 		const { session } = payer;
 		const { clock } = this.payers.parts.context.store.platform;
@@ -240,7 +243,7 @@ export class EscrowCoordinator {
 		return isStored();
 	}
 
-	/** Runs `body` in a thread of its own, unless another looks after that request of the session. Does not yield. */
+	/** Runs `body` in a new thread, unless one is already handling this request for the session. Does not yield. */
 	private serve({ payer, id }: Open, body: () => void): void {
 		const served = this.served.get(payer.session) ?? new Set<string>();
 		if (served.has(id)) return;

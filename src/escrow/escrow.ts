@@ -30,7 +30,7 @@ const SHARDS = isNumber(
 
 const coordinatorsOf = perDriver((): { coordinator?: EscrowCoordinator } => ({}));
 
-/** Checks what both kinds of definitions have. Throws at the caller of the public function `what`. */
+/** Validates the arguments common to `escrow` and `stock`. Throws at the caller of the public function `what`. */
 function checked(what: string, players: unknown, name: string, definition: object, needs: Array<string>): Payers {
 	const payers = payersOf(players);
 	if (payers === undefined)
@@ -56,7 +56,7 @@ function realmOf({ context, settings }: DriverParts<object>): Realm {
 	return { store, realm: platform.isStudio && settings.studio === "separate" ? "Studio's own" : "live" };
 }
 
-/** Throws at the caller of `run`. */
+/** Throws at the caller of `run` if `profile` is not from the players' store. */
 function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown): Payer {
 	const { store } = payers.parts.context;
 	return (
@@ -80,7 +80,7 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 		checkColon(this, OpenEscrow);
 		const { coordinator, kind, shared } = this;
 		const payer = payerOf(coordinator, kind, profile);
-		// A group's id, or an input whose key was left out, would be taken for a user id.
+		// A number would be treated as a user id, but is more likely a group id, or the input of a call without a key.
 		if (!typeIs(key, "string"))
 			error(`Baton: run of "${kind.name}" needs the shared key as a string, not ${typeOf(key)}`, 2);
 		const named = shared.keys.ofOpened(key);
@@ -111,7 +111,7 @@ class OpenStock implements Stock<object, unknown> {
 		const payer = payerOf(coordinator, kind, profile);
 		if (shards.mismatch !== undefined) return err(shards.mismatch);
 		if (shards.open().isEmpty()) return ok({ status: "refused" });
-		// While the payment is saved.
+		// Check the shard count in parallel with saving the payment.
 		kind.keys.context.store.platform.task.defer(() => shards.check());
 		const target = { Key: name, Shards: size.shards, Count: size.count };
 		return coordinator.run(kind, payer, target, input) as Result<EscrowOutcome<number>>;
@@ -147,7 +147,7 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	const decide = definition.decide as (shared: object, order: unknown) => unknown;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
 	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
-	// A successor would ask another key than the origin has.
+	// With mixed storage, a later session would look for the answer in a different store and miss it.
 	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
 	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
 	const coordinator = define(payers, kind);

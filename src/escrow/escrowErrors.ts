@@ -9,7 +9,7 @@ export interface Where {
 	readonly key: string;
 }
 
-/** Which servers have the records of a store. */
+/** The kind of storage behind a store, which determines the servers that can see its records. */
 export interface Realm {
 	readonly store: string;
 	readonly realm: "live" | "Studio's own" | "in memory";
@@ -64,7 +64,7 @@ export function failedDecide(at: Where, name: string, why: string): BatonError {
 	return new BatonError("invalid_data", message, at);
 }
 
-/** What is warned of a `give` or `refund` that has failed. */
+/** The warning for a failed `give` or `refund`. */
 export function unsettled(player: Where, name: string, step: string, why: string): string {
 	return signed(
 		`Baton: "${step}" of "${name}" failed for ${named(player)}. The request stays ` +
@@ -72,7 +72,7 @@ export function unsettled(player: Where, name: string, step: string, why: string
 	);
 }
 
-/** What is warned of a request that an earlier session has left, while its key cannot tell. */
+/** The warning for an earlier session's request whose answer cannot be read yet. */
 export function unresolved(player: Where, name: string, cause: BatonError): string {
 	return signed(
 		`Baton: an open request of "${name}" for ${named(player)} cannot be settled yet. Its ` +
@@ -100,7 +100,7 @@ export function crowdedOut(at: Where): BatonError {
 	);
 }
 
-/** Without a cause, the player's next session has come first. */
+/** `cause` is undefined if the player's next session cancelled the request before it was decided. */
 export function abortedRequest(player: Where, name: string, cause: BatonError | undefined): BatonError {
 	const why = cause !== undefined ? abortReason(cause) : "the player's next session cancelled it.";
 	const message = `Baton: the request of "${name}" for ${named(player)} is refunded. Cause: ${why}`;
@@ -121,7 +121,7 @@ export function otherShards(at: Where, name: string, stored: unknown, given: num
 	return new BatonError("invalid_data", message, at);
 }
 
-/** What is warned of a key at which servers wait for long. `shards` is how many keys would do in its place. */
+/** The warning for an overloaded key. `shards` is the recommended number of keys. */
 export function overloaded(at: Where, seconds: number, shards: number): string {
 	return (
 		`Baton: ${named(at)} is overloaded: a server waits ${math.ceil(seconds)} s or more ` +

@@ -7,7 +7,10 @@ import { warnOnce } from "../util/warnings";
 import { ignoredResult, missingRefund } from "./escrowErrors";
 import { Steps } from "./kind";
 
-/** A throw keeps the request open, so the player gets what is due once the function is mended. */
+/**
+ * Wraps `give` or `refund` to detect mistakes. Throwing keeps the request open, so that the player is paid once the
+ * function is fixed.
+ */
 function settling<Args extends Array<unknown>>(
 	platform: Platform,
 	[name, what]: readonly [name: string, what: "give" | "refund"],
@@ -19,7 +22,7 @@ function settling<Args extends Array<unknown>>(
 		const isUnchanged = before.isUnchanged();
 		const returned = resultOf(step, answer, !isUnchanged);
 		if (looksLikeNewData(returned, data) && isUnchanged) error(ignoredResult(), 0);
-		// An empty refund keeps a fee.
+		// An empty `refund` is a valid way to keep a fee, so only an explicit false is suspect.
 		const refuses = what === "give" ? seemsToRefuse(step, returned) : returned === false;
 		if (!refuses || !isUnchanged) return;
 		const place = gameLine(step);
@@ -35,7 +38,7 @@ function settling<Args extends Array<unknown>>(
 	});
 }
 
-/** A `take` or `decide` has changed its draft and returned nothing. Does not yield. */
+/** Warns that `take` or `decide` changed its draft but returned nothing. Does not yield. */
 export function warnOfBareDecline(platform: Platform, name: string, what: "take" | "decide", step: Callback): void {
 	const place = gameLine(step);
 	warnOnce(
@@ -48,7 +51,7 @@ export function warnOfBareDecline(platform: Platform, name: string, what: "take"
 	);
 }
 
-/** The game's steps, which now throw or warn at the slips that would lose a payment or give goods for free. */
+/** Wraps the game's steps so that they throw or warn on mistakes that would lose a payment or give goods for free. */
 export function guardedSteps(platform: Platform, name: string, { take, give, refund }: Steps): Steps {
 	return {
 		take: standingFor(take, (data: object, input: unknown) => {
@@ -56,7 +59,7 @@ export function guardedSteps(platform: Platform, name: string, { take, give, ref
 			const order = resultOf(take, take(data, input));
 			if (order === undefined && !before.isUnchanged()) warnOfBareDecline(platform, name, "take", take);
 			if (order === undefined || order === false) return order;
-			// An order may have the fields of small data by chance, so that is no error.
+			// Only warn: a valid order can happen to have the same fields as the player's data.
 			if (before.isUnchanged()) warnOfIgnoredData(platform, take, order, data);
 			else if (refund === undefined) error(missingRefund(name), 0);
 			return order;

@@ -14,14 +14,14 @@ import { Operation } from "../util/operation";
 import { loadedKey } from "./escrowErrors";
 import { Ask, Turn, turn, TurnRequest, turnWithoutRecord } from "./turn";
 
-/** An ask that notes which runs have granted it. */
+/** An `Ask` whose `grantedOn` is updated by each transform run that grants it. */
 export interface TrackedAsk extends Ask {
 	grantedOn?: number;
 }
 
-/** What one call carries. */
+/** The requests and deletions of one update. */
 export interface Batch<A extends TrackedAsk> extends Pick<TurnRequest<A>, "asks" | "settled" | "archived"> {
-	/** After so many runs that want to write it cancels: each is a lost race, and slows the others. */
+	/** The update cancels after this many write conflicts, since each retry slows the other servers. */
 	readonly maxRuns: number;
 }
 
@@ -32,13 +32,15 @@ export interface CallParts<A extends TrackedAsk> {
 	/** Whether this server loads the key, or has it open. */
 	readonly isLoadedHere: () => boolean;
 	readonly nextBatch: () => Batch<A>;
-	/** A call was answered. `isDone`: what `done` tells counts; otherwise it has lost its races, or found no room. */
+	/**
+	 * Called with an update's result. If `isDone` is false, conflicts or the quota cancelled it: ignore its verdicts.
+	 */
 	readonly onAnswer: (batch: Batch<A>, done: Turn<A>, isDone: boolean) => void;
-	/** The key's quota has no room for a write within so many seconds. */
+	/** Called with the seconds until the key's quota allows the write. */
 	readonly onNoRoom: (seconds: number) => void;
 }
 
-/** Why requests are left. `isFinal`: no later turn would decide them. */
+/** Why an update left requests undecided. `isFinal` is true if retrying cannot help. */
 export interface Setback {
 	readonly cause: BatonError;
 	readonly isFinal: boolean;
@@ -49,11 +51,11 @@ interface Run<A extends Ask> {
 	readonly done?: Turn<A>;
 	readonly admission?: Admitted | Obstacle;
 	readonly isCancelled?: boolean;
-	/** Of a cancelled run: until the key's quota has room for its write. */
+	/** For a cancelled run, the seconds until the key's quota allows its write. */
 	readonly seconds?: number;
 }
 
-/** Makes one server's calls of one shared key, and clears out of their way what a flush would. */
+/** Sends this server's updates of one shared key. Resolves locks and pending transactions as a flush does. */
 export class KeyCall<A extends TrackedAsk> {
 	private readonly memory: KeyMemory;
 
@@ -61,7 +63,7 @@ export class KeyCall<A extends TrackedAsk> {
 		this.memory = new KeyMemory(parts.context);
 	}
 
-	/** Takes one turn. Yields. */
+	/** Sends the next batch, and returns the failure, if any. Yields. */
 	public run(): Setback | undefined {
 		const { context, key } = this.parts;
 		let setback = undefined as Setback | undefined;
@@ -107,7 +109,8 @@ export class KeyCall<A extends TrackedAsk> {
 			for (const ask of done!.granted) ask.grantedOn = math.max(ask.grantedOn ?? 0, done!.found.Seq);
 			return change;
 		};
-		// In a late run its requests may be settled and forgotten, and would be granted again.
+		// The operation blocks late runs of the transform. By then, a request may be settled and its answer deleted, so
+		// it would be granted twice.
 		const answer = new Operation(store.platform).run((operation) =>
 			store.update(key, "caller", transform, operation),
 		);
@@ -124,7 +127,9 @@ export class KeyCall<A extends TrackedAsk> {
 		return ok(admission?.keep !== undefined && isBlocked ? { obstacle: admission } : { through: true });
 	}
 
-	/** Whatever is in the way of the key's data, answers can be read, fenced and forgotten. Pure. */
+	/**
+	 * The update's transform. Answers can be read, fenced and deleted even while the key's data is unavailable. Pure.
+	 */
 	private decide(
 		value: unknown,
 		heldTime: number | undefined,

@@ -12,7 +12,7 @@ import { validateValue, Kind, Steps } from "./kind";
 import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./turn";
 
-/** An escrow: the game's function decides each request on the key that it names. */
+/** Creates the `Kind` for `Baton.escrow`, which runs the game's `decide` on the key that each request names. */
 export function keyKind(
 	keys: SharedKeys,
 	name: string,

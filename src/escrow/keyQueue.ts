@@ -12,34 +12,37 @@ import { workOf } from "./work";
 
 /** How long a turn waits for requests whose payment is being saved, in seconds. */
 const GATHER_SECONDS = 0.5;
-/** Removals join the next write, or go alone after once to twice so many seconds. */
+/** Deletions of answers join the next write. Without one, they are sent after one to two times this delay. */
 const REMOVAL_SECONDS = 60;
-/** How often removals alone are tried. Then they are left to the sweep. */
+/** The attempts for a write that only deletes answers. After that, the archive sweep removes them. */
 const REMOVAL_TRIES = 5;
-/** A call cancels after so many runs, and is more stubborn for a request that has waited so long. */
+/** The write conflicts allowed per update: `max`, or `stubborn` once a request has waited `afterSeconds`. */
 const RUNS = { max: 3, stubborn: 10, afterSeconds: 20 };
-/** The longest pause after a turn that has left requests: it doubles from the first to the last. Successors have the slow one. */
+/**
+ * The backoff in seconds after a turn that leaves requests undecided. It doubles from `first` to `last`, or to `slow`
+ * if only old requests remain.
+ */
 const PAUSE = { first: 1, last: 4, slow: 60 };
 
 /** One request to one key. */
 export interface Question extends Pick<Ask, "id" | "decide" | "needsFence"> {
-	/** Of the origin: when it stops deciding, on the platform's clock. */
+	/** When to stop trying to decide the request, on the platform's clock. Only the session that made it sets this. */
 	readonly deadline?: number;
 	/** Whether anybody still waits for the verdict. */
 	readonly isWanted: () => boolean;
-	/** Hears each failure. Must not yield. */
+	/** Called after each failure. Must not yield. */
 	readonly onSetback?: (cause: BatonError) => void;
 }
 
-/** A verdict that needs no further look. */
+/** A verdict that needs no lookup in the archive. */
 export type FinalVerdict = Exclude<Verdict, { readonly kind: "refused" | "forgotten" }> | { readonly kind: "refused" };
 
 interface Asked extends TrackedAsk, Omit<Question, "decide"> {
 	decide?: Ask["decide"];
 	readonly since: number;
-	/** Undefined from it: nobody wants it any more. */
+	/** Resolves to undefined if the verdict is no longer wanted. */
 	readonly verdict: Waiter<Verdict | undefined>;
-	/** The last failure, and why the origin has given up. */
+	/** The last failure, which is reported if the request is withdrawn. */
 	cause?: BatonError;
 }
 
@@ -50,23 +53,23 @@ export interface QueueParts {
 	readonly isLoadedHere: (key: string) => boolean;
 	/** Yields while payments are being saved, until `deadline` at most. */
 	readonly awaitPayments: (deadline: number) => void;
-	/** A server has to wait about so many seconds for a turn at this key. */
+	/** Called with the estimated wait for a turn at `key`. */
 	readonly onWait: (key: string, seconds: number) => void;
 	/** The queue has nothing left to do, and must not be used again. */
 	readonly onIdle: (key: string) => void;
 }
 
-/** All that this server has for one shared key. It makes one call at a time, which carries everything. */
+/** Batches this server's requests for one shared key. It sends one update, called a *turn*, at a time. */
 export class KeyQueue {
 	private asks: ReadonlyArray<Asked> = [];
 	private readonly settled = new Set<string>();
 	private readonly archived = new Set<string>();
-	/** On the platform's clock: when removals go alone, and when this server's booked turn comes. */
+	/** When to send deletions on their own, and when this server's reserved turn begins, on the platform's clock. */
 	private removalAt = math.huge;
 	private turnAt = 0;
-	/** When a turn follows one that has left something. */
+	/** When to retry after a turn that left work undone. */
 	private retryAt = 0;
-	/** Turns in a row that have left something. */
+	/** The number of consecutive turns that left work undone. */
 	private losses = 0;
 	/** The key's `Seq`, and the time, when this server began to wait for a write. */
 	private waitingFrom?: { readonly seq: number; readonly at: number };
@@ -90,18 +93,18 @@ export class KeyQueue {
 			onAnswer: (batch, done, isDone) => this.onAnswer(batch, done, isDone),
 			onNoRoom: (seconds) => {
 				const { clock, random } = context.store.platform;
-				// All servers that wait find the same moment.
+				// Add jitter, because all waiting servers compute the same time.
 				this.turnAt = clock() + math.min(seconds, PAUSE.slow) + PAUSE.last * random();
 			},
 		});
 	}
 
-	/** Yields until the verdict is final. Undefined once it is no longer wanted. */
+	/** Queues a request and yields until its verdict is final. Returns undefined if that is no longer wanted. */
 	public ask(question: Question): FinalVerdict | undefined {
 		const { platform } = this.parts.context.store;
 		const asked: Asked = { ...question, since: platform.clock(), verdict: new Waiter(platform) };
 		this.asks = [...this.asks, asked];
-		// The slow pause of an old request must not hold up a new one.
+		// An old request's long backoff must not delay a new one.
 		if (this.retryAt > platform.clock() + PAUSE.last)
 			this.retryAt = platform.clock() + PAUSE.first * platform.random();
 		this.wake();
@@ -114,7 +117,10 @@ export class KeyQueue {
 		return verdict?.kind === "forgotten" ? this.lookUp(asked) : (verdict as FinalVerdict | undefined);
 	}
 
-	/** The origin has stored a request's settlement, so the key need not keep its answer. Does not yield. */
+	/**
+	 * Schedules the deletion of an answer, once the session that made the request has saved its settlement. Does not
+	 * yield.
+	 */
 	public forget(id: string): void {
 		const { clock, random } = this.parts.context.store.platform;
 		this.settled.add(id);
@@ -123,7 +129,7 @@ export class KeyQueue {
 		this.wake();
 	}
 
-	/** The origin stops deciding. Unless a run has granted the request, the key need not be asked. Does not yield. */
+	/** Stops trying to decide a request. Closes it at once, unless a grant may have been stored. Does not yield. */
 	private withdraw(asked: Asked): void {
 		if (asked.verdict.resolved || asked.decide === undefined) return;
 		asked.decide = undefined;
@@ -131,7 +137,9 @@ export class KeyQueue {
 		if (asked.grantedOn === undefined) this.answer(asked, { kind: "closed" });
 	}
 
-	/** Yields. The key has been read before, so an answer that it has lost is in the archive by now. */
+	/**
+	 * Looks up an answer that the key no longer has. Answers are archived before deletion, so none is missed. Yields.
+	 */
 	private lookUp(asked: Asked): FinalVerdict | undefined {
 		const { context, archive } = this.parts;
 		const closed: FinalVerdict = { kind: "closed", cause: asked.cause };
@@ -148,7 +156,7 @@ export class KeyQueue {
 
 	private answer(asked: Asked, verdict: Verdict | undefined): void {
 		this.asks = this.asks.filter((other) => other !== asked);
-		// Deferred, since the asker may come back to this queue.
+		// Deferred, because the resumed caller may reenter this queue.
 		this.parts.context.store.platform.task.defer(() => asked.verdict.resolve(verdict));
 	}
 
@@ -172,7 +180,7 @@ export class KeyQueue {
 		const hasWork = hasRemovals || !this.asks.isEmpty();
 		if (dueAt > platform.clock() && (hasWork || !work.isClosing)) this.changes.wait(dueAt - platform.clock());
 		else if (hasWork) {
-			// Requests that are saved in this frame come along.
+			// Wait a frame, so that other requests saved in this frame join the batch.
 			platform.task.wait();
 			awaitPayments(platform.clock() + GATHER_SECONDS);
 			this.takeTurn();
@@ -229,7 +237,10 @@ export class KeyQueue {
 		if (done.claimed !== undefined && !this.isArchiving) this.archive(done.claimed);
 	}
 
-	/** Servers that lose every race book no turn. They can tell the crowd only by the writes that pass them. */
+	/**
+	 * Estimates the wait at this key. Servers whose writes always conflict reserve no turn, so also count how long
+	 * other servers' writes have been overtaking this one's.
+	 */
 	private noteLoad({ found, answerBytes }: Turn<Asked>, isDone: boolean): void {
 		const { store } = this.parts.context;
 		const now = store.platform.clock();

@@ -20,7 +20,7 @@ export interface Steps {
 	readonly refund?: (data: object, order: unknown) => unknown;
 }
 
-/** Who asks for one request. */
+/** The id and callbacks of a request that waits for its verdict. */
 export type Asker = Pick<Question, "id" | "isWanted" | "onSetback">;
 
 /** A verdict, and the key that has given it. */
@@ -34,20 +34,27 @@ export interface Kind {
 	readonly name: string;
 	readonly steps: Steps;
 	readonly keys: SharedKeys;
-	/** Why this server must neither begin nor settle its requests. */
+	/** Set if this server must neither start nor settle requests of this kind. */
 	readonly obstacle?: BatonError;
-	/** Whether a stored request is of its form. */
+	/** Returns false if a stored request is a stock's while this is an escrow, or the reverse. */
 	readonly fits: (request: StoredRequest) => boolean;
-	/** For the origin, which decides until `deadline` on the platform's clock. Yields. Undefined once it is not wanted. */
+	/**
+	 * Decides a new request, trying until `deadline` on the platform's clock. Yields. Returns undefined if the verdict
+	 * is no longer wanted.
+	 */
 	readonly decide: (request: StoredRequest, asker: Asker, deadline: number) => Found | undefined;
-	/** For a successor: takes the answer, or makes sure that none comes. Yields. Undefined once it is not wanted. */
+	/**
+	 * Reads the answer to an earlier session's request, or fences the request so that it can never be granted. Yields.
+	 * Returns undefined if the verdict is no longer wanted.
+	 */
 	readonly resolve: (request: StoredRequest, asker: Asker) => FinalVerdict | undefined;
 }
 
 const validatorOf = perPlatform(({ http }) => new Validator(VALUE_BYTES, (value) => storedSize(http, value)));
 
 /**
- * A frozen copy of what `take` or `decide` has returned; undefined if that declines. Errors: `invalid_data`. Does not yield.
+ * Validates the result of `take` or `decide`. Returns a frozen copy, or undefined if the function declined. Errors:
+ * `invalid_data`. Does not yield.
  */
 export function validateValue(
 	platform: Platform,

@@ -9,19 +9,19 @@ import { releasedProfile } from "../session/profileErrors";
 import { Session } from "../session/session";
 import { Role } from "../util/functionRun";
 
-/** Changes a player's data in place, and returns the open requests that go with them; undefined changes nothing. */
+/** Edits a player's data in place and returns the new open requests, or undefined to discard the edit. */
 export type PayerChange = (data: object) => OpenRequests | undefined;
 
 /** A player's session as an escrow sees it, whichever API the game uses. Nothing here yields. */
 export interface Payer {
 	readonly session: Session<object>;
-	/** Those that go with the data that the game sees. */
+	/** Returns the open requests of the current data, saved or not. */
 	readonly requests: () => OpenRequests;
-	/** Why it takes no change now; undefined if it does. */
+	/** Returns an error if the session cannot be edited now. */
 	readonly closedError: () => BatonError | undefined;
 	/**
-	 * One change of the data and the requests, unless it is closed. `by` is the game's function in it. Throws what `change`
-	 * throws. Returns why it failed.
+	 * Changes the data and the open requests atomically, or returns an error. The session must be open. `by` is the
+	 * game's function, for warnings. Rethrows errors from `change`.
 	 */
 	readonly change: (what: string, role: Role, change: PayerChange, by?: Callback) => BatonError | undefined;
 	readonly startSave: () => void;
@@ -30,9 +30,9 @@ export interface Payer {
 /** The players of a driver or of a drop-in's store. */
 export interface Payers {
 	readonly parts: DriverParts<object>;
-	/** Of one of their profiles, open or not. Undefined for any other value. */
+	/** Returns the payer for a profile of this store, even a released one, and undefined for any other value. */
 	readonly ofProfile: (profile: unknown) => Payer | undefined;
-	/** Undefined if the game does not have that session. */
+	/** Returns undefined if the game has no profile for `session`. */
 	readonly ofSession: (session: Session<object>) => Payer | undefined;
 }
 
@@ -51,7 +51,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 					const owner = OpenProfile.ownerOf(session.profile) || undefined;
 					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, { owner });
 					if (CKEscrow === undefined) return data;
-					// An older version of the game may have made the order or the answer.
+					// Fill in missing fields, since an older version of the game may have made the order or the answer.
 					const filled = gate.filled(after);
 					return filled.success ? (filled.value as object) : error(filled.error.message, 0);
 				},

@@ -11,7 +11,10 @@ import { logWarning } from "../util/warnings";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
 
-/** A server's counts read one shard a second, or one for so many players. Each may save up for so many seconds. */
+/**
+ * `Stock.left` may read one shard a second, or one per `players` players if that is more. Unused reads accumulate for
+ * up to `seconds`.
+ */
 const READS = { players: 6, seconds: 60 };
 
 /** When each stock of a server was last counted, on the platform's clock. */
@@ -23,7 +26,6 @@ export interface ShardData {
 	readonly Shards?: number;
 }
 
-/** How a stock is cut up. */
 export interface StockSize {
 	readonly count: number;
 	readonly shards: number;
@@ -34,18 +36,18 @@ export function shardKey(name: string, shard: number): string {
 	return `${name}/${shard}`;
 }
 
-/** The next serial of a shard that has sold so many; undefined if it has none left. Pure. */
+/** Returns a shard's next serial number after `sold` sales, or undefined if it is sold out. Pure. */
 export function nextSerial({ count, shards }: StockSize, shard: number, sold: number): number | undefined {
 	const serial = shard + sold * shards;
 	return serial <= count ? serial : undefined;
 }
 
-/** What this server knows of the shards of one stock. Units never return, so nothing that it has seen is outdated. */
+/** Caches the sales of a stock's shards. Units are never returned, so each cached count stays a valid lower bound. */
 export class Shards {
-	/** Set once the first shard has told another number of shards. */
+	/** Set if the shard count stored in the first shard differs from this server's. */
 	public mismatch?: BatonError;
 	private isChecked = false;
-	/** By shard: how many it has sold at least. */
+	/** A lower bound on each shard's sales. */
 	private readonly sold = new Map<number, number>();
 	/** By shard: when it was last read, on the platform's clock. */
 	private readonly readAt = new Map<number, number>();
@@ -53,7 +55,7 @@ export class Shards {
 	private readonly reading: SharedCall<Result<undefined>>;
 	private readonly counting: SharedCall<Result<undefined>>;
 	private readonly firstCounting: SharedCall<Result<undefined>>;
-	/** The reads of `left` count as paid until then, on the platform's clock. Undefined until one has worked. */
+	/** When the rate limit lets `left` read again, on the platform's clock. Undefined until its first success. */
 	private paidUntil?: number;
 
 	public constructor(
@@ -68,7 +70,7 @@ export class Shards {
 		this.firstCounting = new SharedCall(platform, () => this.countFirst());
 	}
 
-	/** Those that are not known to be empty. Does not yield. */
+	/** Returns the shards that are not known to be sold out. Does not yield. */
 	public open(): Array<number> {
 		const open = new Array<number>();
 		for (const shard of $range(1, this.size.shards)) if (this.leftIn(shard) > 0) open.push(shard);
@@ -80,12 +82,11 @@ export class Shards {
 		return math.max(0, (count - shard).idiv(shards) + 1 - (this.sold.get(shard) ?? 0));
 	}
 
-	/** A shard has sold at least so many. Does not yield. */
 	public note(shard: number, sold: number): void {
 		this.sold.set(shard, math.max(this.sold.get(shard) ?? 0, sold));
 	}
 
-	/** Makes sure that all servers cut the stock up alike. Yields. Errors: `invalid_data`, `invalid_record`, `roblox`. */
+	/** Checks that all servers use one shard count. Yields. Errors: `invalid_data`, `invalid_record`, `roblox`. */
 	public check(): Result<undefined> {
 		if (this.mismatch !== undefined) return err(this.mismatch);
 		return this.isChecked ? ok(undefined) : this.checking.ask();
@@ -105,7 +106,7 @@ export class Shards {
 		countedOf(platform).set(this, now);
 		if (isFirst || (paidUntil <= now && budget?.isShortForLookups() !== true)) {
 			const from = math.max(paidUntil, now - READS.seconds);
-			// Before the reads, since many may ask in one frame. A first answer needs them in any case.
+			// Charge the rate limit before yielding, since many calls may come in one frame. The first count is exempt.
 			if (!isFirst) this.paidUntil = from + this.open().size() * this.secondsPerRead();
 			const read = (isFirst ? this.firstCounting : this.counting).ask();
 			if (!read.success && (isFirst || !isKeyThrottled(read.error))) return read;
@@ -115,7 +116,7 @@ export class Shards {
 		return ok(this.open().reduce((sum, shard) => sum + this.leftIn(shard), 0));
 	}
 
-	/** The stocks that are being counted share the server's pace evenly (rule X21). */
+	/** The stocks that are being counted share the server's read rate evenly (rule X21). */
 	private secondsPerRead(): number {
 		const { platform } = this.keys.context.store;
 		const counted = countedOf(platform);
@@ -141,7 +142,7 @@ export class Shards {
 		return this.mismatch !== undefined ? err(this.mismatch) : seen;
 	}
 
-	/** Waits for the reads however many they are. Those that have worked are not repeated after a failure. */
+	/** Reads each shard that has not been read yet, and waits for request budget as long as necessary. */
 	private countFirst(): Result<undefined> {
 		const unread = this.open().filter((shard) => !this.readAt.has(shard));
 		return this.readAll(unread, () => {
@@ -150,7 +151,7 @@ export class Shards {
 		});
 	}
 
-	/** Reads as many as the server can spare now. The stalest go first, or the last shards would never be read. */
+	/** Rereads as many shards as the budget allows. The stalest go first, or the last ones would never be read. */
 	private countAgain(): Result<undefined> {
 		const stalestFirst = this.open().sort((a, b) => this.readAt.get(a)! < this.readAt.get(b)!);
 		return this.readAll(stalestFirst, () => this.keys.context.store.budget?.isShortForLookups() !== true);
@@ -173,7 +174,7 @@ export class Shards {
 		return result;
 	}
 
-	/** Learns from what a shard holds. Errors: `invalid_record`. */
+	/** Updates the cache from a shard's stored value, and checks its shard count. Errors: `invalid_record`. */
 	private see(shard: number, value: unknown): Result<undefined> {
 		const { store } = this.keys.context;
 		const key = shardKey(this.name, shard);

@@ -17,7 +17,7 @@ const OVERLOAD_SECONDS = 30;
 
 /** The keys of one store that decide requests. Nothing here yields unless it says so. */
 export class SharedKeys {
-	/** For the shards of a stock: how many share its load. */
+	/** Maps each shard's key to its stock's number of shards. */
 	public readonly shardCounts = new Map<string, number>();
 	private readonly queues = new Map<string, KeyQueue>();
 	/** How many payments are being saved whose requests go to this store. */
@@ -34,7 +34,7 @@ export class SharedKeys {
 		this.saved = new Changes(context.store.platform);
 	}
 
-	/** Use it at once: an idle queue is replaced. */
+	/** Returns the queue for `key`. Do not keep it across a yield, because an idle queue is discarded. */
 	public queueOf(key: string): KeyQueue {
 		const known = this.queues.get(key);
 		if (known !== undefined) return known;
@@ -53,7 +53,7 @@ export class SharedKeys {
 		return queue;
 	}
 
-	/** Turns wait a little for the request whose payment `save` stores. Yields as that does. */
+	/** Runs `save`, which stores a payment and yields. Meanwhile, turns wait briefly so that its request can join. */
 	public whileSaving<R>(save: () => R): R {
 		this.saving += 1;
 		const result = save();
@@ -79,7 +79,7 @@ export class SharedKeys {
 
 type Parts = DriverParts<object>;
 
-/** Something that a driver has one of, made at first use. */
+/** Returns a getter for a value that is created once per driver, on first use. */
 export function perDriver<R extends object>(make: (parts: Parts) => R): (parts: Parts) => R {
 	return (parts) => {
 		if (!parts.made.has(make)) parts.made.set(make, make(parts));
@@ -91,12 +91,11 @@ const archiveOf = perDriver(
 	({ settings, context }) => new Archive(storeBeside(settings, context.store, ARCHIVE_STORE)),
 );
 
-/** The keys of a driver. */
 export const keysOf = perDriver(
 	(parts) => new SharedKeys(parts.context, archiveOf(parts), (key) => parts.slots.get(key) !== undefined),
 );
 
-/** The shards of the stocks that a driver's players buy from. They are records, which nobody else has to open. */
+/** Returns the store of stock shards for a players' driver. Shards are records, but need no driver of their own. */
 export const shardsBeside = perDriver((parts) => {
 	const store = storeBeside(parts.settings, parts.context.store, STOCK_STORE);
 	const { platform } = store;

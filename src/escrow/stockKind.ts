@@ -9,7 +9,10 @@ import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";
 import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./turn";
 
-/** A stock: each of its shards sells its own serials, and a request goes from shard to shard until one has any. */
+/**
+ * The `Kind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a
+ * unit left.
+ */
 export class StockKind implements Kind {
 	public readonly shards: Shards;
 	/** The shard that this server buys from. */
@@ -33,7 +36,7 @@ export class StockKind implements Kind {
 		const { platform } = keys.context.store;
 		const checked = retried(platform, quickFor(deadline - platform.clock()), () => {
 			const result = shards.check();
-			// Another try would tell the same.
+			// Wrap permanent errors in `ok`, so that they are not retried.
 			return result.success || result.error.type === "roblox" ? result : ok(result.error);
 		});
 		const cause = checked.success ? checked.value : checked.error;
@@ -52,12 +55,12 @@ export class StockKind implements Kind {
 
 	public readonly resolve = ({ Shards: shards, Count }: StoredRequest, asker: Asker): FinalVerdict | undefined => {
 		const size: StockSize = { count: Count!, shards: shards! };
-		// Most often one shard has the answer, and the others need no write.
+		// Look without fencing first: usually one shard has the answer, so the others need no write.
 		const firstRound = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
 		return firstRound?.kind === "granted" ? firstRound : this.askAll(size, asker, true);
 	};
 
-	/** The shard to ask next; undefined once all were seen empty. Yields when the last one has become empty. */
+	/** Returns the shard to buy from, or undefined if all are sold out. May yield when the current shard runs out. */
 	private pick(): number | undefined {
 		const { shards } = this;
 		// A read that fails only costs a turn at an empty shard.
@@ -74,7 +77,10 @@ export class StockKind implements Kind {
 		return ok(serial !== undefined ? { data: { ...data, Sold: Sold + 1 }, answer: serial } : undefined);
 	}
 
-	/** Asks every shard for a request's answer. An empty one can grant it no more, and needs no fence. Yields. */
+	/**
+	 * Looks for a request's answer in every shard. With `fences`, also blocks a later grant in each shard that has
+	 * units left. Yields.
+	 */
 	private askAll(size: StockSize, asker: Asker, fences: boolean): FinalVerdict | undefined {
 		let granted: FinalVerdict | undefined;
 		let isWhole = true;

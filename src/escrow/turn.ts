@@ -5,43 +5,52 @@ import { StoredEscrow, StoredRecord } from "../record/types";
 import { Result } from "../result";
 import { timeOf } from "./requestId";
 
-/** New requests wait while a key's answers take so many bytes. */
+/** New requests wait while a key's stored answers take at least this many bytes. */
 export const ANSWER_BYTES = 32 * 1024;
-/** What an answer takes beside its value, in bytes. */
+/** The JSON overhead of one answer, including its id. */
 const FRAME_BYTES = 22;
-/** About what a record takes beside its data and answers. */
+/** The approximate size of a record without its data and answers. */
 const META_BYTES = 1000;
-/** Answers are archived at this age, by one server in so many seconds, and so many at once. */
+/** Answers older than `ageSeconds` are archived. One server every `periodSeconds` claims up to `max` of them. */
 const SWEEP = { ageSeconds: 180, periodSeconds: 10, max: 50 };
-/** A turn lasts `seconds`, or as long as the key's quota needs for the record. None is booked further ahead. */
+/**
+ * Each write reserves its server's next turn, at most `aheadSeconds` ahead. Turns are `seconds` apart, or more if the
+ * key's write quota requires it.
+ */
 const PACE = { seconds: 0.3, bytesPerSecond: 55_000, aheadSeconds: 45 };
 
 const UNUSED: StoredEscrow = { Seq: 0, Floor: 0, Answers: {} };
 
-/** What `decide` has made of the key's data. */
+/** The result of a `decide` that grants a request: the key's new data, and the answer. */
 export interface Grant {
 	readonly data: object;
 	readonly answer: defined;
 }
 
-/** One request, as one key gets it. With neither function it only looks for the answer. */
+/** A request to a shared key. Without `decide` or `needsFence`, it only looks up the stored answer. */
 export interface Ask {
 	readonly id: string;
-	/** Of the origin, until it gives up. Undefined from it is a refusal. */
+	/** Set by the session that made the request, until its deadline. Returns undefined to decline. */
 	readonly decide?: (data: object) => Result<Grant | undefined>;
-	/** Of a successor: whether the origin could still be granted on these data. */
+	/**
+	 * Set by a later session. Returns true if the request could still be granted on `data`. A *fence*, the answer
+	 * `false`, is then stored to prevent that.
+	 */
 	readonly needsFence?: (data: unknown) => boolean;
-	/** The highest `Seq` on which a run has granted it. That run may yet land. */
+	/** The highest `Seq` at which a transform run has granted the request. That write may still be stored. */
 	readonly grantedOn?: number;
 }
 
-/** `closed`: it is not granted, and not for `decide`'s sake. `forgotten`: the archive has to tell. */
+/**
+ * A request's result. `refused` means that `decide` declined, and `closed` that it failed for another reason.
+ * `forgotten` means that the key no longer keeps such old answers, so the archive must be read.
+ */
 export type Verdict =
 	| { readonly kind: "granted"; readonly answer: defined }
 	| { readonly kind: "refused" | "forgotten" }
 	| { readonly kind: "closed"; readonly cause?: BatonError };
 
-/** All that one server has for one key. */
+/** The input of `turn`: one server's batch for one key. */
 export interface TurnRequest<A extends Ask> {
 	readonly asks: ReadonlyArray<A>;
 	/** Ids whose settlement is stored, and ids whose answers are in the archive. */
@@ -49,7 +58,7 @@ export interface TurnRequest<A extends Ask> {
 	readonly archived: ReadonlyArray<string>;
 	/** Unix seconds on the store's clock. */
 	readonly now: number;
-	/** The key's data with its waiting messages, migrated and checked. Left out while something is in the way. */
+	/** Returns the key's migrated, validated data with its inbox applied. Undefined while the record is blocked. */
 	readonly open?: () => Result<Delivered>;
 	readonly migrations: ReadonlyArray<string>;
 	/** Whether the record has to be written in any case. */
@@ -59,9 +68,9 @@ export interface TurnRequest<A extends Ask> {
 
 export interface Turn<A extends Ask> {
 	readonly write?: StoredRecord;
-	/** They count once the call is answered. An ask without one waits. */
+	/** Valid only once the update succeeds. A request without a verdict stays queued. */
 	readonly verdicts: ReadonlyMap<A, Verdict>;
-	/** Those that this very write grants, and the state that it rests on. */
+	/** The requests that this write grants. `found` is the key's escrow state before the write. */
 	readonly granted: ReadonlyArray<A>;
 	readonly found: StoredEscrow;
 	readonly answerBytes: number;
@@ -100,7 +109,7 @@ class Draft<A extends Ask> {
 		if (timeOf(ask.id) <= this.floor) return { kind: "forgotten" };
 		if (ask.needsFence?.(this.record.Data) === true) this.store(ask.id, false);
 		const verdict: Verdict | undefined = ask.decide !== undefined ? this.decided(ask) : { kind: "closed" };
-		// Only a write ends the earlier run's chance to land.
+		// An earlier grant may still be in flight. Force a write, so that it conflicts and cannot be stored later.
 		if (verdict !== undefined && (ask.grantedOn ?? -1) >= this.found.Seq) this.writes = true;
 		return verdict;
 	}
@@ -147,8 +156,8 @@ function oldAnswers(answers: ReadonlyMap<string, defined>, now: number): Map<str
 }
 
 /**
- * The turn at a key whose value is no record, so that its answers are gone. A young request waits: its origin could still be
- * granted, should the key be repaired. Pure.
+ * Handles a key whose value is not a record, so that its answers are lost. Recent requests wait, because they could
+ * still be granted if the key is repaired. Pure.
  */
 export function turnWithoutRecord<A extends Ask>(asks: ReadonlyArray<A>, now: number): Turn<A> {
 	const verdicts = new Map<A, Verdict>();
@@ -157,10 +166,11 @@ export function turnWithoutRecord<A extends Ask>(asks: ReadonlyArray<A>, now: nu
 }
 
 /**
- * One server's turn at a shared key: forgets what may be forgotten, answers its requests, and books its next turn.
+ * Computes one server's update of a shared key: deletes settled and archived answers, decides requests, and reserves
+ * the server's next turn.
  *
- * Harmless when it runs again: a grant is stored with its answer, which is then repeated. Its caller must not let it run after
- * the call has returned, since the answer may be forgotten by then. Pure, if the functions of `request` are.
+ * Idempotent, because a grant is stored with its answer, which a rerun returns. It must not run after the update has
+ * returned, since the answer may be deleted by then. Pure if the functions of `request` are.
  */
 export function turn<A extends Ask>(record: StoredRecord, request: TurnRequest<A>): Turn<A> {
 	const { now } = request;
@@ -171,7 +181,7 @@ export function turn<A extends Ask>(record: StoredRecord, request: TurnRequest<A
 		const verdict = draft.verdictOf(ask);
 		if (verdict !== undefined) verdicts.set(ask, verdict);
 	}
-	// A key that is full of abandoned answers has no other write.
+	// Sweep a full key even without a write, or abandoned answers would block it forever.
 	const maySweep = (draft.writes || draft.isFull) && math.abs(now - (found.Swept ?? 0)) > SWEEP.periodSeconds;
 	const claimed = maySweep ? oldAnswers(draft.answers, now) : undefined;
 	const outcome = { verdicts, granted: draft.granted, found, answerBytes: draft.bytes, claimed };

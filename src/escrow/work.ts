@@ -4,7 +4,7 @@ import { Changes } from "../util/changes";
 import { perPlatform } from "../util/perPlatform";
 import { SHUTDOWN } from "../util/timing";
 
-/** The threads of a server's escrows. */
+/** Tracks a server's escrow threads, so that shutdown can wait for them. */
 export class Work {
 	public isClosing = false;
 	/** What wakes each running thread. A set of tables would iterate in a different order on each run. */
@@ -17,7 +17,7 @@ export class Work {
 			this.isClosing = true;
 			for (const { wake } of table.clone(this.running)) wake?.();
 			this.ended.until(() => this.running.isEmpty(), math.min(deadline, platform.clock() + SHUTDOWN.escrows));
-			// No lock rests on these writes.
+			// Report success even after a timeout, because no session lock depends on these writes.
 			return true;
 		});
 	}

@@ -19,27 +19,27 @@ import { keptBusy, locklessLocked, lockGivenBack, tooLargeToLock, unknownStoreTi
 import { Turnstile } from "./turnstile";
 import { Queued, UpdateQueue } from "./updateQueue";
 
-/** The pauses while another server's transaction holds the lock, and while it is undecided. */
+/** The backoff for polling another server's transaction: while it holds the lock, and while it is undecided. */
 export const POLLS = { lock: doubling(0.25, 1), pending: doubling(0.5, 2) };
 
-/** One request to write. */
+/** The options of one flush. */
 export interface FlushOrder {
 	/** The transaction lock to take. */
 	readonly lock?: { readonly token: string; readonly expires?: number };
-	/** Removes the writer's entry instead of writing updates. */
+	/** Removes this writer's entry from `Meta.Flushed` instead of writing updates. */
 	readonly closes?: boolean;
-	/** Whether to wait for another server's transaction; else it answers `busy` at once. */
+	/** Whether to wait for another server's transaction. If false, the flush returns `busy` immediately. */
 	readonly waits: boolean;
 	/** See `LockOptions`. */
 	readonly skipsLine?: boolean;
-	/** No pause for others goes past its deadline. */
+	/** Its deadline limits all waiting for other servers. */
 	readonly operation: Operation;
 }
 
-/** What an answered flush tells. */
+/** The result of a successful flush. */
 export interface FlushAnswer<T extends object> {
 	readonly wrote: boolean;
-	/** What is stored now; absent where nothing is. */
+	/** The stored record, or undefined if there is none. */
 	readonly record?: StoredRecord;
 	readonly data: DeepReadonly<T>;
 }
@@ -48,19 +48,19 @@ export interface FlushAnswer<T extends object> {
 export interface FlusherParts<T extends object> {
 	readonly context: ResolverContext<T>;
 	readonly key: string;
-	/** Names this opening in the records that it writes. */
+	/** The id of this open profile in the record's `Meta.Flushed`. */
 	readonly writer: string;
 	readonly updates: UpdateQueue<T>;
 	readonly memory: KeyMemory;
-	/** Makes the calls, one at a time. */
+	/** Serializes the profile's requests. */
 	readonly queue: WriteQueue;
-	/** The next data by a queued update, checked. Does not yield. */
+	/** Applies a queued update to `data` and validates the result. Does not yield. */
 	readonly apply: (update: Queued<T>, data: DeepReadonly<T>) => Result<DeepReadonly<T>>;
-	/** What a record holds was learned. Does not yield. */
+	/** Called with the stored record after a flush has read or written it. Does not yield. */
 	readonly onSeen: (record: StoredRecord) => void;
 }
 
-/** Makes the writes of one lockless profile, and clears out of their way what it may. */
+/** Flushes one lockless profile, and resolves the locks and pending transactions that block it. */
 export class Flusher<T extends object> {
 	public readonly traffic: KeyTraffic;
 	private readonly turnstile: Turnstile;
@@ -72,13 +72,13 @@ export class Flusher<T extends object> {
 	}
 
 	/**
-	 * Writes as wished: waits for other transactions' locks and undecided outcomes, and clears what has expired. Yields.
-	 * Errors: `roblox` where a write was not answered, `busy`, `lockless_locked`, `tx_lock_lost`, and those of the record.
+	 * Performs a flush. Waits for other transactions' locks and outcomes, and clears expired ones. Yields. Errors:
+	 * `roblox` if a request fails, `busy`, `lockless_locked`, `tx_lock_lost`, and those for an unusable record.
 	 */
 	public run(request: FlushOrder, userIds: ReadonlyArray<number> | undefined): Result<FlushAnswer<T>> {
 		const { context, key, memory, updates } = this.parts;
 		const { store } = context;
-		// An entry's number tells its age by the store's time, so that has to be known before one is made.
+		// Updates are numbered with the store's time, so that other servers can tell the age of this writer's entry.
 		if (store.backend.hasStoreTime && !updates.list().isEmpty() && !store.learnTime()) {
 			return err(unknownStoreTime(store.name, key));
 		}
@@ -97,14 +97,14 @@ export class Flusher<T extends object> {
 		const answer = mayTry
 			? resolver.run((known) => this.attempt(request, resolver, known, userIds))
 			: err(keptBusy(store.name, key));
-		// Now, not after the commit: the next server's first look takes about as long as that.
+		// Leave the queue before the commit: the next server's first poll takes about as long as the commit does.
 		turnstile.leave();
 		if (answer.success && request.lock !== undefined) turnstile.noteLocked();
 		if (answer.success) this.traffic.warnIfLarge(answer.value.data);
 		return answer;
 	}
 
-	/** Whether the request has yet to stand in line if the key is contended. */
+	/** Returns true if the request must join the `Turnstile` queue when the key is contended. */
 	private queues({ skipsLine }: FlushOrder): boolean {
 		const { isClosing, store } = this.parts.context;
 		return skipsLine !== true && !isClosing && store.traits.isShared && !this.turnstile.hasTicket();
@@ -128,7 +128,7 @@ export class Flusher<T extends object> {
 		return true;
 	}
 
-	/** Pauses for others. Yields. Returns the error to end with, or undefined for another try. */
+	/** Yields between the attempts of a blocked flush. Returns an error to give up, or undefined to retry. */
 	private rest(
 		request: FlushOrder,
 		why: BatonError,
@@ -137,7 +137,7 @@ export class Flusher<T extends object> {
 	): BatonError | undefined {
 		const { key, context } = this.parts;
 		const { name } = context.store;
-		// The profile's queue tries again.
+		// A failed request is retried by the profile's write queue.
 		if (obstacle === undefined) return why;
 		const left = request.operation.left();
 		if (left <= 0) return keptBusy(name, key);
@@ -154,9 +154,10 @@ export class Flusher<T extends object> {
 
 	/** Seconds until the key's quota allows this write over the stored `value` (rule E13). */
 	private secondsUntilRoom({ lock, closes }: FlushOrder, written: StoredRecord, value: unknown, now: number): number {
-		// A throttled prepare would outlast the lease, with the outcome shown already.
+		// Wait for enough quota for the whole commit. A throttled prepare would outlast the lock, after the game has
+		// already seen the result.
 		if (lock !== undefined) return secondsUntilWritable(written, now, COPIES.lockless);
-		// Neither gets a later turn.
+		// A closing profile or server cannot write later.
 		if (closes === true || this.parts.context.isClosing) return 0;
 		return written.Meta.Traffic !== undefined ? secondsUntilFlush(written, recordIn(value), now) : 0;
 	}
@@ -213,7 +214,7 @@ export class Flusher<T extends object> {
 		const { report } = answer.value;
 		if (typeIs(report, "number")) {
 			if (answer.value.mayHaveWritten !== true) updates.answered(sent);
-			// A transaction needs less room, and must not stand behind a flush that waits.
+			// Leave the queue while waiting for quota, so as not to block transactions, which need less.
 			if (request.lock === undefined) this.turnstile.leave();
 			const hasWaited = request.waits && report < request.operation.left() && this.sleep(request, report);
 			const isLastChance = request.lock === undefined && context.isClosing && !request.operation.isCancelled();
@@ -223,7 +224,7 @@ export class Flusher<T extends object> {
 		}
 		if (report.write !== undefined) context.metric("flush.seconds", platform.clock() - started);
 		const record = report.write ?? report.record;
-		// First: what is stored is queued no more, and what was sent says how it went.
+		// `onSeen` must come first: it needs `sent`, which `answered` forgets, to find the rejected updates.
 		if (record !== undefined) onSeen(record);
 		updates.answered(sent);
 		if (report.write !== undefined || report.keep === "clean" || report.keep === "mine") {

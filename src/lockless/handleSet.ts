@@ -14,7 +14,7 @@ export interface Handle<T extends object> {
 	readonly onSaved: Signal<[]>;
 }
 
-/** A signal that reports each new handler. */
+/** A signal that calls `pin` on each connection, so that its handle is not garbage-collected. */
 export class PinningSignal<A extends Array<unknown>> extends OrderedSignal<A> {
 	public constructor(
 		taskLibrary: TaskLibrary,
@@ -59,12 +59,12 @@ export class HandleSet<T extends object> {
 		return this.only;
 	}
 
-	/** Keeps a handle that is about to get a handler. */
+	/** Protects a handle from garbage collection before a listener connects to it. */
 	public pin(handle: Handle<T>): void {
 		if (!this.pinned.includes(handle)) this.pinned = [...this.heard(), handle];
 	}
 
-	/** Those that have a handler. The others are no longer kept. */
+	/** Returns the handles that have listeners, and unpins the rest. */
 	public heard(): ReadonlyArray<Handle<T>> {
 		this.pinned = this.pinned.filter(
 			(each) => this.all.has(each) && (each.onChanged.isHeard() || each.onSaved.isHeard()),

@@ -4,9 +4,9 @@ import { Terms } from "../util/operation";
 import { Retry } from "../util/retry";
 import { Queued } from "./updateQueue";
 
-/** How a transaction wants a profile's lock. */
+/** The options for taking a transaction lock on a lockless profile. */
 export interface LockOptions extends Pick<Terms, "deadline" | "isCancelled"> {
-	/** Seconds after which others may take it; left out where it is the usual time. */
+	/** Seconds until the lock expires. Omit it for the default. */
 	readonly expires?: number;
 	readonly retry: Retry;
 	/** Whether to wait for another transaction's lock. */
@@ -15,12 +15,12 @@ export interface LockOptions extends Pick<Terms, "deadline" | "isCancelled"> {
 	readonly skipsLine?: boolean;
 }
 
-/** Whether no quick try can change it. */
+/** Returns true if a quick retry cannot fix the error. */
 export function isDefinite(cause: BatonError): boolean {
 	return cause.type !== "roblox" ? cause.type !== "busy" : cause.retryable === false;
 }
 
-/** The answer of a write for the updates that were queued before it. */
+/** Returns a flush's result, or, if the flush succeeded but dropped one of the `asked` updates, that update's error. */
 export function answerFor<T extends object>(
 	asked: ReadonlyArray<Queued<T>>,
 	answer: Result<undefined>,

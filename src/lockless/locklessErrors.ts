@@ -21,7 +21,7 @@ export function keptBusy(store: string, key: string): BatonError {
 	return new BatonError("busy", message, { store, key, retryable: true });
 }
 
-/** A transaction's token was given back before it was used. */
+/** The transaction's lock token was released before it was used. */
 export function lockGivenBack(store: string, key: string): BatonError {
 	const message =
 		`Baton: the transaction lock of "${key}" in store "${store}" was released before ` +
@@ -45,7 +45,7 @@ export function undecidedOutcome(store: string, key: string): BatonError {
 	return new BatonError("undecided", message, { store, key });
 }
 
-/** A flush was sent and not answered for as long as updates are kept for. */
+/** A flush has had no response for so long that resending its updates could apply them twice. */
 export function unansweredFlush(store: string, key: string, count: number): BatonError {
 	const message =
 		`Baton: ${count} updates of the lockless profile "${key}" of store "${store}" were sent ` +
@@ -54,7 +54,7 @@ export function unansweredFlush(store: string, key: string, count: number): Bato
 	return new BatonError("unknown_outcome", message, { store, key });
 }
 
-/** An update that the data refused which are stored by now. */
+/** An update failed when it was reapplied to the latest stored data. */
 export function droppedUpdate(store: string, key: string, cause: BatonError): BatonError {
 	const message =
 		`Baton: an update of the lockless profile "${key}" of store "${store}" was dropped, ` +
@@ -63,14 +63,12 @@ export function droppedUpdate(store: string, key: string, cause: BatonError): Ba
 	return new BatonError("invalid_data", message, { store, key, path: cause.path, cause });
 }
 
-/** The profile is closed. */
 export function closedProfile(store: string, key: string): BatonError {
 	const message =
 		`Baton: the lockless profile "${key}" of store "${store}" is closed; ` + `open it again with driver.lockless`;
 	return new BatonError("profile_closed", message, { store, key });
 }
 
-/** The store refuses what is queued for good. */
 export function refusedUpdates(store: string, key: string, count: number): BatonError {
 	const message =
 		`Baton: the store permanently rejects the data of the lockless profile "${key}" of ` +
@@ -88,10 +86,9 @@ export function tooLargeToLock(store: string, key: string, bytes: number): Baton
 	return new BatonError("invalid_data", message, { store, key });
 }
 
-/** Baton warns when so many servers flush one key, or wait for it. */
+/** Baton warns when this many servers flush one key, or wait for it. */
 export const MANY_WRITERS = 50;
 
-/** What is warned of a key that many servers write. */
 export function crowdedKey(store: string, key: string, writers: number): string {
 	return (
 		`Baton: ${writers} servers write the lockless profile "${key}" of store ` +
@@ -100,7 +97,6 @@ export function crowdedKey(store: string, key: string, writers: number): string 
 	);
 }
 
-/** What is warned of a flush that keeps failing. */
 export function unflushed(store: string, key: string, count: number, cause: BatonError): string {
 	return (
 		`Baton: the lockless profile "${key}" of store "${store}" cannot be flushed, ` +

@@ -14,7 +14,7 @@ import { LocklessProfile } from "./locklessProfile";
 import { OpenLockless } from "./openLockless";
 import { Change } from "./updateQueue";
 
-/** What one caller of `driver.lockless` has: a {@link LocklessProfile} over what all callers of the key share. */
+/** The {@link LocklessProfile} that one call of `driver.lockless` returns. A key's handles share one `OpenLockless`. */
 export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public readonly key: string;
 	public active = true;
@@ -68,7 +68,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public set(field: string, value: unknown): Result<undefined> {
 		checkColon(this, LocklessHandle);
 		const change = new FieldChange("profile.set", field, value);
-		// It runs again at the flush, far from the game's call.
+		// Record the caller's line for warnings now, because the update runs again during the flush.
 		const update = standingFor<Change<T>>(gameLine(), (data) => change.appliedTo(data));
 		return this.refusalOf(change) ?? this.shared.update(update, change.what);
 	}
@@ -94,17 +94,16 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		if (this.active) shared.handles.unclosed -= 1;
 		this.active = false;
 		if (!shared.active || shared.handles.unclosed === 0) return shared.close();
-		// The others go on. What this caller has queued is stored now.
+		// Other handles keep the profile open, so only flush the queued updates.
 		shared.handles.all.delete(this);
 		return shared.save();
 	}
 
-	/** Why it takes no more changes; undefined while it does. Does not yield. */
 	public closedError(): BatonError | undefined {
 		return this.active ? undefined : closedProfile(this.shared.context.store.name, this.key);
 	}
 
-	/** Before the first fetch, the fields are those of a new record. */
+	/** Returns an error if the handle is closed or `change` is invalid. Checks against the defaults before a fetch. */
 	private refusalOf(change: FieldChange): Err | undefined {
 		const { gate } = this.shared.context;
 		const closed = this.closedError();

@@ -21,13 +21,12 @@ export class LocklessProfiles<T extends object> {
 		this.ended = new Changes(context.store.platform);
 	}
 
-	/** The profile of a key that is open. Does not yield. */
 	public get(key: string): OpenLockless<T> | undefined {
 		const profile = this.open.get(key);
 		return profile?.active === true ? profile : undefined;
 	}
 
-	/** One more caller's handle of a key. Does not yield. */
+	/** Returns a new handle for `key`, and opens its profile if necessary. Does not yield. */
 	public obtain(key: string, userIds: ReadonlyArray<number> | undefined): LocklessHandle<T> {
 		const before = this.get(key);
 		if (before !== undefined) return new LocklessHandle(before, userIds);
@@ -38,12 +37,12 @@ export class LocklessProfiles<T extends object> {
 		return new LocklessHandle(profile);
 	}
 
-	/** Those that are open, in the order of their opening. Does not yield. */
+	/** Returns the open profiles, oldest first. Does not yield. */
 	public profiles(): ReadonlyArray<OpenLockless<T>> {
 		return this.all.filter((profile) => profile.active);
 	}
 
-	/** Why the key cannot be loaded under a session lock; undefined where it can. Does not yield. */
+	/** Returns an error if a lockless profile prevents loading `key` with a session lock. Does not yield. */
 	public takenError(key: string): BatonError | undefined {
 		const profile = this.open.get(key) ?? this.all.find((other) => other.key === key);
 		if (profile === undefined) return undefined;
@@ -62,7 +61,7 @@ export class LocklessProfiles<T extends object> {
 		}
 	}
 
-	/** Transactions of the profiles are waited for no longer. Does not yield. */
+	/** Stops waiting for the profiles' transactions at shutdown. Does not yield. */
 	public cut(): void {
 		for (const profile of this.all) profile.cut();
 	}
@@ -73,7 +72,7 @@ export class LocklessProfiles<T extends object> {
 	}
 
 	/**
-	 * The end of closing: what could not be flushed is warned about. Does not yield. Errors: `roblox` naming those keys.
+	 * Finishes closing. Warns of any keys with unflushed updates, and returns them in a `roblox` error. Does not yield.
 	 */
 	public closed(): Result<undefined> {
 		const { platform, name } = this.context.store;

@@ -29,27 +29,27 @@ import { SharedData } from "./sharedData";
 import { isCut, LocklessEvent, LocklessState, transition } from "./state";
 import { Change } from "./updateQueue";
 
-/** How often a fetch reads anew since a flush was answered meanwhile. */
+/** The most reads that a fetch makes. It rereads if a flush completes during a read. */
 const MAX_READS = 5;
-/** How often the store may refuse what is queued before it is given up. */
+/** How often the store may reject the final flush before its updates are dropped. */
 const MAX_REFUSALS = 2;
 
-/** What the `LocklessProfile`s of one record share, with the side that the driver and transactions see. */
+/** The state that all handles of one lockless key share. The driver and transactions use it directly. */
 export class OpenLockless<T extends object> extends SharedData<T> implements QueueHost {
 	/** False once it is closing. */
 	public active = true;
 	public readonly queue: WriteQueue;
-	/** No lock of it wants renewing. */
+	/** Autosave needs this field to renew session locks. A lockless profile has none, so it stays 0. */
 	public readonly sequence = { lastWritten: 0 };
-	/** What the record held when {@link lock} took it, exactly. */
+	/** The stored data at the moment when {@link lock} succeeded. */
 	public snapshot!: DeepReadonly<T>;
-	/** What the record told of itself then. */
+	/** The record's metadata at the moment when `lock` succeeded. */
 	public lockedMeta!: StoredMeta;
 
 	private state: LocklessState = { kind: "free", isClosing: false };
 	/**
-	 * Whether the outcome of a transaction of this server is not known: nothing is flushed then, since old data must
-	 * not be written over what may be committed.
+	 * True while the outcome of this server's transaction is unknown. Flushes wait, so that old data cannot overwrite a
+	 * committed result.
 	 */
 	private isUndecided = false;
 	private refusals = 0;
@@ -62,7 +62,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		key: string,
 		/** User ids for every write; undefined keeps the stored ones. */
 		public userIds: ReadonlyArray<number> | undefined,
-		/** The profile is closed, and everything of it is answered. */
+		/** Called once the profile is closed and its last write has finished. */
 		private readonly onEnded: () => void,
 	) {
 		super(context, key);
@@ -127,7 +127,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	// For the driver.
 
-	/** Whether it has something to write. */
+	/** Returns true if there are updates or transaction outcomes to write. */
 	public isDirty(): boolean {
 		return !this.updates.list().isEmpty() || !this.memory.decisions.noted.isEmpty();
 	}
@@ -142,20 +142,20 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return this.updates.list().size() + this.held.size();
 	}
 
-	/** Whether everything of it was written for the last time. */
+	/** Returns true once the profile is closed and will not write again. */
 	public hasEnded(): boolean {
 		return this.state.kind === "ended";
 	}
 
-	/** The server closes: pauses end at once, and are short from now on. Does not yield. */
+	/** Ends the current retry delay and shortens later ones, for shutdown. Does not yield. */
 	public hurry(): void {
 		this.queue.close();
 		this.changes.tell();
 	}
 
 	/**
-	 * The server closes and waits no longer for a transaction of it: what is queued is flushed. A transaction that is not
-	 * through is fenced by its own lock, or has its outcome decided by that flush. Does not yield.
+	 * Stops waiting for the profile's transaction at shutdown, and flushes the queued updates. An unfinished
+	 * transaction is either fenced by its own lock or decided by that flush. Does not yield.
 	 */
 	public cut(): void {
 		this.release(({ isDue }) => isDue);
@@ -167,12 +167,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 
 	// For transactions.
 
-	/** Why it takes no more changes; undefined while it does. */
 	public closedError(): BatonError | undefined {
 		return this.active ? undefined : closedProfile(this.context.store.name, this.key);
 	}
 
-	/** Why no transaction can begin; undefined where one can. Throws inside an update's function. */
+	/** Returns an error if a transaction cannot start. Throws inside an update's function. */
 	public reserveError(): BatonError | undefined {
 		if (this.isUpdating)
 			error(
@@ -184,7 +183,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return this.closedError() ?? undecidedOutcome(this.context.store.name, this.key);
 	}
 
-	/** Takes the profile for a transaction; false where another has it. Does not yield. */
+	/** Reserves the profile for a transaction. Returns false if it is not free. Does not yield. */
 	public reserve(): boolean {
 		if (this.state.kind !== "free") return false;
 		this.dispatch({ kind: "reserve" });
@@ -192,12 +191,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return true;
 	}
 
-	/** How far the transaction has come. Does not yield. */
 	public setPhase(phase: ReservedPhase): void {
 		this.dispatch({ kind: "phase", phase });
 	}
 
-	/** Yields until no write of it is at the store. */
+	/** Yields until the profile has no write in flight. */
 	public awaitWrites(): void {
 		this.awaitHeld();
 		this.queue.take(() => {});
@@ -208,36 +206,36 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return (this.isUpdating && isUndoable()) || this.isDeciding();
 	}
 
-	/** Whether the function of a transaction over it is running. */
+	/** Returns true while the function of the profile's transaction is running. */
 	public isDeciding(): boolean {
 		return this.state.kind === "reserved" && this.state.phase === "deciding";
 	}
 
-	/** The transaction that took it is through. Does not yield. */
+	/** Ends a transaction's reservation. Does not yield. */
 	public unreserve(): void {
 		this.dispatch({ kind: "unreserve" });
 		this.changeHands();
 	}
 
-	/** Whether the outcome of a transaction of this server is not known. Does not yield. */
+	/** Blocks or resumes flushes, depending on whether a transaction's outcome is unknown. Does not yield. */
 	public setUndecided(isUndecided: boolean): void {
 		const wasUndecided = this.isUndecided;
 		this.isUndecided = isUndecided;
 		if (isUndecided) return;
 		this.context.store.platform.task.defer(() => {
-			// A flush that was refused for it would pause for 30 s.
+			// Otherwise a flush that failed with `undecided` would wait 30 s to retry.
 			if (wasUndecided) this.queue.retryIn(0);
 			this.changes.tell();
 		});
 	}
 
 	/**
-	 * Flushes, takes the transaction lock and reads what it locked, all in one update: {@link snapshot} and
-	 * {@link lockedMeta}. Yields.
+	 * Flushes, takes the transaction lock and sets {@link snapshot} and {@link lockedMeta}, in one atomic update.
+	 * Yields.
 	 *
-	 * From the first try on, {@link txTokens} holds `token`: delete it there once the lock is given back. Give the lock
-	 * back after an error, too: a try may have landed, or may land yet. Errors: those of `save`; `busy` where another
-	 * transaction has the lock and `waits` is false.
+	 * Adds `token` to {@link txTokens}; delete it there after releasing the lock. Release the lock after an error too,
+	 * since a failed write may still be stored. Errors: those of `save`, and `busy` if another transaction has the lock
+	 * and `waits` is false.
 	 */
 	public lock(
 		token: string,
@@ -247,7 +245,8 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		txTokens(platform).add(token);
 		const request = { lock: { token, expires }, waits, skipsLine };
 		return this.queue.take(() => {
-			// Only a failing store is worth another try. Any other error is an answer, which no earlier failure may hide.
+			// Retry only store failures. Wrap other errors in `ok`, or `retried` could return an earlier failure
+			// instead.
 			const attempt = (operation: Operation): Result<Result<FlushAnswer<T>>> => {
 				const flushed = this.flush({ ...request, operation });
 				return !flushed.success && flushed.error.type === "roblox" ? flushed : ok(flushed);
@@ -263,14 +262,14 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		});
 	}
 
-	/** Seconds until the locked key's write quota has room for so many copies of a record with these data. */
+	/** Returns the seconds until the locked key's quota allows `copies` writes of `data`. */
 	public secondsUntilRoom(copies: number, data: object = this.snapshot): number {
 		const { traffic } = this.flusher;
 		traffic.note(this.lockedMeta);
 		return traffic.secondsUntilRoom(data, copies);
 	}
 
-	/** A write of the transaction that has the profile's lock. Yields. Errors: that of the last try. */
+	/** Makes one write for the transaction that holds the lock, with retries. Yields. Errors: the last attempt's. */
 	public step<D extends { readonly write?: StoredRecord }>(retry: Retry, decide: (value: unknown) => D): Result<D> {
 		const { store } = this.context;
 		const bytesOf = (record: StoredRecord): number =>
@@ -287,17 +286,17 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	}
 
 	/**
-	 * A transaction of this server is decided, and the record may still carry it: it is named in every write from now on.
-	 * `onClean` is called once an answered write has left nothing of it, `onGivenUp` where no further write will be made.
+	 * Records the outcome of a transaction that may still be pending in the record, so that every later write resolves
+	 * it. Calls `onClean` once a write has done so, or `onGivenUp` if the profile will not write again.
 	 */
 	public noteDecided(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
 		if (this.hasEnded()) onGivenUp();
 		else this.memory.decisions.note(decided, onClean, onGivenUp);
 	}
 
-	/** The record holds these data, or will once a noted transaction is applied. Does not yield. */
+	/** Sets the data that is stored, or will be once a decided transaction is applied. Does not yield. */
 	public rebase(data: DeepReadonly<T>): void {
-		// What it held when it ended stays what it shows.
+		// A closed profile keeps its last data.
 		if (!this.hasEnded()) this.setBase(data);
 	}
 
@@ -322,7 +321,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			store.budget?.giveWay(isCancelled);
 			const flushed = this.flush({ waits: true, operation: this.waitForOthers(isCancelled) });
 			if (!flushed.success) {
-				// It gives way to a transaction of this server.
+				// A local transaction has reserved the profile and takes priority.
 				if (isCancelled()) return { kind: "interrupted" };
 				return { kind: "failed", error: flushed.error, isDefinite: isDefinite(flushed.error) };
 			}
@@ -371,9 +370,9 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		this.queue.dismiss("all")(answer);
 	}
 
-	/** A transaction has taken the profile, or has it no more. */
+	/** Updates the data and wakes waiting threads when a transaction's reservation begins or ends. */
 	private changeHands(): void {
-		// After a commit, the base is its outcome.
+		// Drop the commit's preview. If it committed, `base` already holds its result.
 		this.undo();
 		this.announce();
 		// A flush that waits for somebody else's lock must not go on beside a transaction.
@@ -386,7 +385,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			error(`Baton: ${what} was called inside a transaction's function. ${PARTICIPANT_CURE}`, 4);
 	}
 
-	/** Yields until the updates so far are queued or dropped. */
+	/** Yields until the updates that are now in `held` have been queued or dropped. */
 	private awaitHeld(): void {
 		const { held } = this;
 		this.changes.until(() => !held.includes(this.held[0]));
@@ -409,10 +408,10 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		return flushed;
 	}
 
-	/** The last write of this opening: nothing of it can land later, so nobody needs its entry any more. */
+	/** Removes this writer's entry from `Meta.Flushed`. No earlier flush can still be stored, so it is not needed. */
 	private removeEntry(): void {
 		if (!this.hasEntry || this.isUndecided) return;
-		// One that stays is removed by whoever writes the record a day later.
+		// One attempt is enough: any writer removes a leftover entry after a day.
 		const { platform } = this.context.store;
 		const operation = new Operation(platform, { deadline: platform.clock() });
 		this.flusher.run({ closes: true, waits: false, operation }, this.userIds);
@@ -422,7 +421,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		const { context, key, memory } = this;
 		const operation = this.waitForOthers();
 		const polls = new BackOff(POLLS.pending);
-		// This server's own commit may be retried for longer than a reader waits before it aborts one.
+		// Wait for this server's own commit first. Its retries can outlast the time after which a read would abort it.
 		const awaitOwnCommit = (): boolean =>
 			this.changes.until(() => this.commit === undefined && !this.isUndecided, operation.deadline);
 		const pause = (why: BatonError): BatonError | undefined =>
@@ -434,7 +433,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			const closed = this.closedError();
 			if (closed !== undefined) return err(closed);
 			if (!found.success) return found;
-			// A write was answered meanwhile, and what was read may be older than that.
+			// A write completed during the read, so the value may be stale.
 			if (before !== this.bases) continue;
 			const { record, data } = found.value;
 			if (record !== undefined) this.seen(record);

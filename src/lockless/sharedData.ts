@@ -17,7 +17,7 @@ import { HandleSet } from "./handleSet";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
 
-/** An update that is not queued yet. It is due unless it waits for the commit in whose function it was made. */
+/** An update that is not queued yet. `isDue` is false while it waits for the commit whose function made it. */
 interface Held<T extends object> {
 	readonly change: Change<T>;
 	isDue: boolean;
@@ -27,12 +27,11 @@ interface Held<T extends object> {
 export class SharedData<T extends object> implements CommitView {
 	public data?: DeepReadonly<T>;
 	public commit?: Commit;
-	/** What the callers have. All of them see the same data. */
 	public readonly handles = new HandleSet<T>();
-	/** Names this opening in the records that it writes. */
+	/** The id of this open profile in the record's `Meta.Flushed`. */
 	protected readonly writer: string;
 	protected readonly updates: UpdateQueue<T>;
-	/** Counts the bases, so that a read that began under an earlier one is told. */
+	/** Incremented whenever `base` is set, so that a concurrent read can detect that it may be stale. */
 	protected bases = 0;
 	/** Whether the record has an entry of this writer. */
 	protected hasEntry = false;
@@ -45,7 +44,7 @@ export class SharedData<T extends object> implements CommitView {
 	private base?: DeepReadonly<T>;
 	/** Stands in for the base while this server's commit is being stored. */
 	private preview?: { readonly outcome: DeepReadonly<T>; hasEditsOnTop: boolean };
-	/** The data that `onChanged` has told last. */
+	/** The data of the last `onChanged` event. */
 	private told?: DeepReadonly<T>;
 
 	public constructor(
@@ -87,7 +86,7 @@ export class SharedData<T extends object> implements CommitView {
 		return this.preview?.hasEditsOnTop === true;
 	}
 
-	/** Queues an update, and shows what it makes of the data, where some are known. Throws what `change` throws. */
+	/** Queues an update, and applies it to `data` if that has been fetched. Rethrows errors from `change`. */
 	protected enqueue(what: string, change: Change<T>, closedError: () => BatonError | undefined): Result<undefined> {
 		if (this.isUpdating)
 			error(
@@ -102,14 +101,14 @@ export class SharedData<T extends object> implements CommitView {
 		}
 		const { gate } = this.context;
 		const ran = this.runChange("edit", change, before, (changed) => {
-			// What the function started may have closed it meanwhile.
+			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
 			return closed !== undefined ? err(closed) : gate.validate(this.key, changed, before, undefined, change);
 		});
 		const validated = valueOf(ran, `the function given to ${what}`, 5);
 		if (!validated.success) return err(gate.refusals.report(validated.error));
 		gate.noteUpdate(validated.value, before);
-		// Also where it changed nothing: on a newer base it may.
+		// Queue even an update that changed nothing, since it may change newer stored data.
 		this.push(change);
 		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
 		this.setData(validated.value);
@@ -146,7 +145,7 @@ export class SharedData<T extends object> implements CommitView {
 		afterRollback(() => this.announce());
 	}
 
-	/** Drops the held updates that do not stay, and queues those that wait for nothing. */
+	/** Drops the held updates that fail `stays`, and queues the rest up to the first that still waits for a commit. */
 	protected release(stays: (update: Held<T>) => boolean): void {
 		const left = this.held.filter(stays);
 		const hasDropped = left.size() < this.held.size();
@@ -159,13 +158,13 @@ export class SharedData<T extends object> implements CommitView {
 		});
 	}
 
-	/** A flush was answered, and these data are stored. */
+	/** Notifies listeners that a flush has stored `data`. */
 	protected tellSaved(data: DeepReadonly<T>, userIds: ReadonlyArray<number> | undefined): void {
 		for (const handle of this.handles.heard()) handle.onSaved.fire();
 		this.context.saved(this.key, data, userIds);
 	}
 
-	/** The store is known to hold these data. */
+	/** Sets the last known stored data, and reapplies the queued updates. */
 	protected setBase(data: DeepReadonly<T>): void {
 		this.base = data;
 		this.bases += 1;
@@ -173,7 +172,7 @@ export class SharedData<T extends object> implements CommitView {
 		this.announce();
 	}
 
-	/** The queued updates once more, on the present base; those that it refuses change nothing. */
+	/** Recomputes `data` by applying the queued and held updates to the preview or base. Skips those that fail. */
 	private replay(): void {
 		if (this.base === undefined) return;
 		let data = this.preview?.outcome ?? this.base;
@@ -184,7 +183,7 @@ export class SharedData<T extends object> implements CommitView {
 		this.setData(data);
 	}
 
-	/** An update on some base, checked. */
+	/** Applies an update to `data`. Returns an error if it throws, yields or produces invalid data. */
 	protected run(change: Change<T>, data: DeepReadonly<T>): Result<DeepReadonly<T>> {
 		const { store, gate } = this.context;
 		const ran = this.runChange("lenient", change, data, (changed) =>
@@ -217,7 +216,7 @@ export class SharedData<T extends object> implements CommitView {
 		return ran;
 	}
 
-	/** What a record holds of this writer was learned. */
+	/** Dequeues the updates that `record` already includes, and warns of those that were dropped. */
 	protected seen(record: StoredRecord): void {
 		const { name, platform } = this.context.store;
 		this.hasEntry = record.Meta.Flushed?.[this.writer] !== undefined;
@@ -229,14 +228,14 @@ export class SharedData<T extends object> implements CommitView {
 		}
 	}
 
-	/** The store refuses what is queued for good: it is given up, loudly. */
+	/** Fails the queued updates with a warning, because the store permanently rejects them. */
 	protected giveUp(): void {
 		const { name } = this.context.store;
 		const left = this.updates.list();
 		if (!left.isEmpty()) this.drop(left, "store_rejected_data", refusedUpdates(name, this.key, left.size()));
 	}
 
-	/** Updates that were sent an hour ago, without an answer, are not sent again: whether they are stored is not known. */
+	/** Drops the updates whose flush has had no response for an hour. They may or may not be stored. */
 	protected expire(): void {
 		const { name, platform } = this.context.store;
 		const over = this.updates.expire(platform.clock() - FLUSH.unanswered);
@@ -268,7 +267,7 @@ export class SharedData<T extends object> implements CommitView {
 
 	private setData(current: DeepReadonly<T>): void {
 		const data = this.context.gate.forGame(current);
-		// What was read anew is another table, also where nothing has changed.
+		// Compare by value, because each read returns a new table.
 		if (sameData(this.data, data)) return;
 		this.data = data;
 		for (const handle of this.handles.all) handle.shown.data = data;

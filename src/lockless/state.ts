@@ -1,15 +1,14 @@
 import { ReservedPhase } from "../session/state";
 import { invariant } from "../util/invariant";
 
-/** What a lockless profile does. */
 export type LocklessState =
-	/** It flushes, unless `isClosing`: then it makes its last write. */
+	/** No transaction is using the profile. It flushes normally, or for the last time if `isClosing`. */
 	| { readonly kind: "free"; readonly isClosing: boolean }
-	/** A transaction has it to itself. */
+	/** A transaction has exclusive use of the profile. */
 	| { readonly kind: "reserved"; readonly isClosing: boolean; readonly phase: ReservedPhase }
-	/** The server closes, and has stopped waiting for its transaction, whose steps end. */
+	/** The server is shutting down and has stopped waiting for the transaction, whose retries end. */
 	| { readonly kind: "cut"; readonly isClosing: true }
-	/** All of it was written for the last time. */
+	/** The profile will not write again. */
 	| { readonly kind: "ended"; readonly isClosing: true; readonly wasCut: boolean };
 
 export type LocklessEvent =
@@ -36,7 +35,7 @@ export function transition(state: LocklessState, event: LocklessEvent): Lockless
 	}
 }
 
-/** Whether the steps of its transaction are to end. Pure. */
+/** Returns true if the profile's transaction must stop retrying its writes. Pure. */
 export function isCut(state: LocklessState): boolean {
 	return state.kind === "cut" || (state.kind === "ended" && state.wasCut);
 }

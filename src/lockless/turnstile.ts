@@ -4,21 +4,21 @@ import { Sighting } from "../util/sighting";
 import { warnOnce } from "../util/warnings";
 import { crowdedKey, MANY_WRITERS } from "./locklessErrors";
 
-/** The hash map of MemoryStore that has, for each contended key, the tickets of the servers that wait. */
+/** The MemoryStore hash map that holds a queue for each contended key, with one ticket per waiting server. */
 export const LINES_MAP = "CKLines";
 /** The longest key of a hash map, in bytes. */
 const MAP_KEY_BYTES = 128;
-/** How long a line outlives its last change, in seconds. */
+/** A queue expires this many seconds after its last change. */
 const LIFE_SECONDS = 30;
-/** More servers than this get no turn before their deadlines. It bounds a line to 1.1 KB. */
+/** Limits a queue to 1.1 KB. Servers further back would time out before their turn anyway. */
 const MAX_TICKETS = 100;
 /** A ticket that is first for this many seconds is dropped: its server may have crashed. */
 const STALL_SECONDS = 5;
-/** Seconds between two looks at the line: for each ticket ahead, and at most. */
+/** The queue's polling interval in seconds for each ticket ahead, and its maximum. */
 const [POLL_SECONDS, MAX_POLL_SECONDS] = [0.4, 10];
-/** For how many seconds a key counts as contended, or a lock as following the one before. */
+/** How long a key counts as contended, and the longest gap between locks that count as consecutive. */
 const RECENT_SECONDS = 5;
-/** After so many locks in a row a server looks whether others wait. */
+/** After this many consecutive locks, a server checks whether others are waiting. */
 const LONGEST_RUN = 3;
 const ONE_CALL: RetryOptions = { retries: 0, retrySeconds: 0, timeoutSeconds: 1 };
 
@@ -29,8 +29,8 @@ function lineOf(value: unknown): Line {
 }
 
 /**
- * Orders the servers that wait for one lockless key, so that only the first of them polls the record. It is advisory:
- * the lock in the record alone keeps writers apart. If MemoryStore fails or loses the line, everybody polls.
+ * Queues the servers that wait for one lockless key, so that only the first polls the record. The queue is advisory:
+ * only the record's lock ensures exclusion. If MemoryStore fails or loses the queue, every server polls.
  */
 export class Turnstile {
 	private readonly name: string;
@@ -50,7 +50,7 @@ export class Turnstile {
 		this.name = name.size() <= MAP_KEY_BYTES ? name : key;
 	}
 
-	/** Another server's transaction was met on the record. Does not yield. */
+	/** Records that another server is using the key. Does not yield. */
 	public noteContended(): void {
 		this.contendedAt = this.platform.clock();
 	}
@@ -62,8 +62,8 @@ export class Turnstile {
 	}
 
 	/**
-	 * Whether others are known to wait. The last holder learns first that the key is free, and would starve them if it
-	 * did not ask. Yields only if the key is contended, or this server has just locked it several times.
+	 * Returns true if other servers are queued. The last holder learns first that the key is free, so it would starve
+	 * them without this check. Yields only if the key is contended, or this server has just locked it several times.
 	 */
 	public hasWaiters(): boolean {
 		const isHogging = this.locksInRow >= LONGEST_RUN && this.isRecent(this.lockedAt);
@@ -79,7 +79,7 @@ export class Turnstile {
 		return this.ticket !== undefined;
 	}
 
-	/** Joins the line, and yields until nobody is ahead. Returns false as soon as `pause` does. */
+	/** Joins the queue, and yields until this server is first. Returns false as soon as `pause` does. */
 	public wait(pause: (seconds: number) => boolean): boolean {
 		const ticket = this.platform.http.GenerateGUID(false).sub(1, 8);
 		this.ticket = ticket;
@@ -87,7 +87,7 @@ export class Turnstile {
 		const join = (line: Line): Line | undefined =>
 			line.includes(ticket) || line.size() >= MAX_TICKETS ? undefined : [...line, ticket];
 		let line = this.update(join);
-		// Transactions leave no writer's entry in the record, so they are counted here, with the lock's holder.
+		// Transactions leave no entry in `Meta.Flushed`, so count their servers here, plus one for the lock's holder.
 		if (line.size() + 1 >= MANY_WRITERS)
 			warnOnce(
 				this.platform,
@@ -130,7 +130,7 @@ export class Turnstile {
 		return this.call((map) => map.UpdateAsync(this.name, (value) => change(lineOf(value)), LIFE_SECONDS));
 	}
 
-	/** A call that fails counts as an empty line. */
+	/** Returns an empty queue if the request fails. */
 	private call(request: (map: HashMap) => unknown): Line {
 		const { platform } = this;
 		const answer = callService(platform, ONE_CALL, () => request(platform.memoryStores.GetHashMap(LINES_MAP)));

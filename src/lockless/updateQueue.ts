@@ -3,7 +3,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { Lanes } from "../record/lanes";
 import { Flushed } from "../record/flush";
 
-/** A game's update: from the data to the next data. */
+/** An update function, which returns the new data. */
 export type Change<T extends object> = (data: DeepReadonly<T>) => DeepReadonly<T> | T;
 
 /** An update that is not known to be stored. */
@@ -13,11 +13,11 @@ export interface Queued<T extends object> {
 	readonly at?: number;
 	/** Stamp of the first flush that carried it; undefined before. */
 	number?: number;
-	/** Why it was dropped, where it was. */
+	/** Set if the update was dropped. */
 	failed?: BatonError;
 }
 
-/** One write that was sent: what it carried, and what its transform came to when it ran last, if it did. */
+/** A write that was sent: its updates, and its transform's latest result, if any. */
 export interface Sent<T extends object> {
 	readonly stamp: number;
 	/** In seconds on the server's clock. */
@@ -27,20 +27,20 @@ export interface Sent<T extends object> {
 	written?: Flushed;
 }
 
-/** An update that was dropped, since the data that are stored by now refuse it. */
+/** An update that was dropped because it failed on the latest stored data. */
 export interface Dropped<T extends object> {
 	readonly update: Queued<T>;
 	readonly problem: BatonError;
 }
 
 /**
- * The updates of one opening of a lockless profile that are not known to be stored, and the numbers by which a record
- * tells which of them it holds.
+ * The updates of an open lockless profile that are not known to be stored. They are numbered to make flushes
+ * idempotent.
  *
- * Every write has a stamp: the store's time in milliseconds, or one more than the stamp before it. An update's number
- * is the stamp of the first write that carried it, and the record keeps the stamp of the last write that applied some.
- * So an update is in the record exactly if its number is at or below that stamp, however late or often a write lands;
- * and the stamp tells how old the entry is, also where its updates had waited for a day.
+ * Each write has a *stamp*: the store's time in milliseconds, or the previous stamp plus one if that is greater. An
+ * update's number is the stamp of the first write that included it. The record keeps, for each writer, the stamp of the
+ * last write that applied updates. An update is therefore stored exactly if its number is at most that stamp, however
+ * late or often a write arrives. The stamp also gives the entry's age, even if its updates waited for a day.
  */
 export class UpdateQueue<T extends object> {
 	private items: ReadonlyArray<Queued<T>> = [];
@@ -48,10 +48,10 @@ export class UpdateQueue<T extends object> {
 	private unanswered: ReadonlyArray<Sent<T>> = [];
 	private last = 0;
 
-	/** @param writer Names this opening in every record it writes. */
+	/** @param writer The id of this open profile in the record's `Meta.Flushed`. */
 	public constructor(private readonly writer: string) {}
 
-	/** Those that are not known to be stored, oldest first. */
+	/** Returns the queued updates, oldest first. */
 	public list(): ReadonlyArray<Queued<T>> {
 		return this.items;
 	}
@@ -67,8 +67,8 @@ export class UpdateQueue<T extends object> {
 	}
 
 	/**
-	 * Begins a write of everything that is queued. `milliseconds` is the store's time, `now` the server's clock in
-	 * seconds. Pass it to {@link answered} once it is.
+	 * Begins a write of all queued updates. `milliseconds` is the store's time, and `now` the server's clock in
+	 * seconds. Pass the result to {@link answered} when the response arrives.
 	 */
 	public send(milliseconds: number, now: number): Sent<T> {
 		this.last = math.max(math.floor(milliseconds), this.last + 1);
@@ -81,24 +81,23 @@ export class UpdateQueue<T extends object> {
 	}
 
 	/**
-	 * Notes what a run of the transform would write. Runs may come long after the caller has heard an error. If a run
-	 * finds its own stamp or a later one, an earlier run has landed. Then this run applies nothing, and what that one
-	 * did stays noted.
+	 * Records what a run of the transform would write. A run may come long after the caller has received an error. If
+	 * it finds its own stamp or a later one, it applies nothing, so the earlier run's result is kept.
 	 */
 	public ran(sent: Sent<T>, written: Flushed): void {
 		if (written.before === undefined || written.before < sent.stamp) sent.written = written;
 	}
 
 	/**
-	 * What is stored under these lanes is queued no more. Returns the updates that the data refused when they came to be
-	 * stored, however long ago that was.
+	 * Dequeues the updates that a record's metadata shows to be flushed. Returns those among them that failed on the
+	 * stored data, however long ago.
 	 */
 	public seen({ Flushed, FlushFloor }: Lanes): ReadonlyArray<Dropped<T>> {
 		const entry = Flushed?.[this.writer];
 		if (FlushFloor !== undefined) this.last = math.max(this.last, FlushFloor);
 		if (entry === undefined) return [];
 		const dropped = new Array<Dropped<T>>();
-		// The write of that stamp has landed, and the one whose stamp it found, and so on.
+		// Walk back through the stored writes: each has recorded the stamp of the one before it.
 		for (let at: number | undefined = entry; at !== undefined;) {
 			const stamp: number = at;
 			at = undefined;
@@ -113,17 +112,19 @@ export class UpdateQueue<T extends object> {
 		return dropped;
 	}
 
-	/** A write was answered as one that has changed nothing. */
+	/** Stops tracking a write whose effect is known. */
 	public answered(sent: Sent<T>): void {
 		this.unanswered = this.unanswered.filter((other) => other !== sent);
 	}
 
-	/** A write was answered that leaves none of those before it anything to apply later. */
+	/** Stops tracking all writes, after a successful flush has left earlier ones nothing to apply. */
 	public settle(): void {
 		this.unanswered = [];
 	}
 
-	/** Nothing of this writer has landed, nor will below `floor`: everything gets a new number. */
+	/**
+	 * Makes the next write renumber all updates above `floor`. None is stored, and the record rejects lower numbers.
+	 */
 	public renumber(floor: number): void {
 		this.last = math.max(this.last, floor);
 		this.unanswered = [];
@@ -132,7 +133,7 @@ export class UpdateQueue<T extends object> {
 		}
 	}
 
-	/** Drops and returns what a write carried that was sent at `time` on the server's clock or before and not answered. */
+	/** Drops and returns the updates of unanswered writes that were sent at or before `time`, on the server's clock. */
 	public expire(time: number): ReadonlyArray<Queued<T>> {
 		const over = new Set<Queued<T>>();
 		for (const { at, carried } of this.unanswered) {
