@@ -34,7 +34,7 @@ export function eraseUser<T extends object>(
 		retry,
 		keys,
 		importsMissing: formatOf(gate.rules.importLegacy)?.find !== undefined,
-		// Afterwards nothing would tell which server has the tail.
+		// Erase the logged changes first, because only the record's lock says which server's log has them.
 		beforeRemoval: (key, { Lock }) => {
 			if (Lock?.Presence === undefined) return ok(undefined);
 			const eraseTail = (): Result<undefined> =>
@@ -44,7 +44,7 @@ export function eraseUser<T extends object>(
 		onRemoved: (key, record) => {
 			const userId = keys.userOf(key, typeIs(who, "number") ? [who] : undefined);
 			if (userId !== undefined) onSaved.fire(userId, undefined);
-			// The session would notice by its next write. Until then the player would play in vain.
+			// Tell the holder now, or the player would play on until the next save fails.
 			if (record !== undefined) messages.messenger.tellHolder(key, record);
 		},
 	};
@@ -72,7 +72,7 @@ export function eraseUser<T extends object>(
 	return ok(undefined);
 }
 
-/** The template for a driver's live records, also in Studio. Does not yield. */
+/** Returns the erasure template for a driver's live records, even in Studio. Does not yield. */
 export function templateOf<T extends object>({ settings, keys }: DriverParts<T>): ErasureTemplate {
 	const { name, scope = DEFAULT_SCOPE } = settings;
 	const keyPattern = keys.around().join("{UserId}");

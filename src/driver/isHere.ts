@@ -1,5 +1,5 @@
-/** Whether a player is on this server. So it is while `PlayerRemoving` runs, too. Does not yield. */
+/** Returns true if `player` is on this server, including during `PlayerRemoving`. Does not yield. */
 export function isHere(player: Player): boolean {
-	// To look through the list of players takes longer the more there are.
+	// Constant time, unlike searching `GetPlayers`.
 	return player.Parent !== undefined;
 }

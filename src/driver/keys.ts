@@ -8,18 +8,18 @@ import { noYield } from "../util/noYield";
 import { logWarning, warnOnce } from "../util/warnings";
 import { DriverOptions } from "./options";
 
-/** A number that no part of a key holds by chance. */
+/** A placeholder user id for finding the pattern of the game's keys. It cannot occur in a key by chance. */
 const SOME_USER = 8_203_917_564_031;
 
-/** Stands for a player who is not here. A key made of a field that is nil would be the same for everybody. */
+/** The metatable of an offline user's stand-in. It throws, since a nil field could give all users the same key. */
 const ABSENT: LuaMetatable<{ UserId: number }> = {
 	__index: (_, field) => error(`the user is not on this server, so "${field}" is unknown; use only UserId`, 2),
 };
 
-/** What every Player has. A key made without one of these would not be the key of the same user's visits. */
+/** Fields that every Player has. Treating one as nil would give an offline user a different key than when online. */
 const PLAYER_FIELDS = new Set(["Name", "DisplayName", "AccountAge", "LocaleId", "MembershipType", "User"]);
 
-/** Tells which record is a user's, and checks keys. Nothing here yields. */
+/** Maps between user ids and keys, and validates keys. No method yields. */
 export class Keys {
 	/** True once the game has opened a key that looks like a user, such as the id of a group. */
 	private hasOwnKeys = false;
@@ -28,11 +28,11 @@ export class Keys {
 	public constructor(
 		private readonly platform: Platform,
 		private readonly options: Pick<DriverOptions<object>, "name" | "key">,
-		/** Left out where there is no game server. */
+		/** Undefined outside a game server, as in the admin tools. */
 		private readonly players?: Platform["players"],
 	) {}
 
-	/** The checked key of a record that is named by its user's id or by the key itself. Errors: `invalid_key`. */
+	/** Resolves a user id or a key to a validated key. Errors: `invalid_key`. */
 	public of(named: number | string | UserLike): Result<string> {
 		const { name } = this.options;
 		const who = idOrKey(named);
@@ -104,12 +104,12 @@ export class Keys {
 		return named !== undefined && named % 1 === 0 && this.tryUser(named) === key ? named : undefined;
 	}
 
-	/** What stands before and after the user id in the keys of users. */
+	/** Returns the parts of a user's key before and after the user id. */
 	public around(): ReadonlyArray<string> {
 		return this.ofUser(SOME_USER).split(`${SOME_USER}`);
 	}
 
-	/** The key of a user's record, as the game has set it. It is empty, which no key may be, if the option fails. */
+	/** Returns a user's key according to the `key` option, or the invalid key `""` if that function fails. */
 	public ofUser(userId: number, player?: Player): string {
 		return this.tryUser(userId, player, true);
 	}
@@ -125,7 +125,7 @@ export class Keys {
 		const ran = noYield(() => keyOf(user), platform.task.cancel);
 		if (ran.ok) return ran.value;
 		const found = ran.yielded ? undefined : this.fromIdAlone(keyOf, userId);
-		// In a key such as "slot_1", the id of user 1 is there by chance.
+		// Check with a second id, since a constant key such as "slot_1" contains the id of user 1 by chance.
 		if (found !== undefined && this.fromIdAlone(keyOf, SOME_USER) !== undefined) {
 			if (!warns) return found.key;
 			warnOnce(
@@ -147,7 +147,7 @@ export class Keys {
 		return "";
 	}
 
-	/** The key if all fields but `UserId` are nil, as they were in 0.1.0. Undefined unless it still holds the id. */
+	/** Computes the key with all fields except `UserId` nil, as 0.1.0 did. Returns undefined if it lacks the id. */
 	private fromIdAlone(
 		keyOf: (user: Player) => string,
 		userId: number,
@@ -166,7 +166,6 @@ export class Keys {
 	}
 }
 
-/** What is wrong with a key, as an error; undefined where nothing is. Does not yield. */
 export function keyError(store: string, key: string): BatonError | undefined {
 	const problem = checkKey(store, key);
 	return problem !== undefined ? invalidKey(store, problem) : undefined;

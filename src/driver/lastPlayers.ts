@@ -1,18 +1,17 @@
 import { Platform } from "../platform/platform";
 import { SHUTDOWN } from "../util/timing";
 
-/** Seconds without a leave after which no more are expected: a shutdown need not fire `PlayerRemoving` at all. */
+/** Stop waiting once no player has left for this long, since a shutdown may never fire `PlayerRemoving`. */
 const QUIET_SECONDS = 1;
 const POLL_SECONDS = 0.05;
 
-/** The profile of a player. */
 export interface Playing {
 	readonly active: boolean;
 }
 
 /**
- * Yields while the players of a closing server leave, since the game's `PlayerRemoving` handlers may still edit these
- * profiles. Each leave releases its own at once.
+ * Yields while players leave a closing server, since the game's `PlayerRemoving` handlers may still edit their
+ * profiles. Each profile is released as soon as its player leaves.
  */
 export function awaitLeaving(platform: Platform, profiles: ReadonlyArray<Playing>): void {
 	const latest = platform.clock() + SHUTDOWN.leavers;

@@ -16,11 +16,11 @@ export interface MessageParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	readonly acquirer: Acquirer<T>;
 	readonly keys: Keys;
-	/** Opens a key that no living server has. Yields. */
+	/** Loads a key unless a running server holds its lock. Yields. */
 	readonly open: (key: string) => Result<Session<T>>;
 }
 
-/** A driver's side of messages: they reach the profiles that are open here, whoever sends them. */
+/** Delivers messages from any server to a driver's open profiles. */
 export class MessageLink<T extends object> implements Reach {
 	public readonly messenger: Messenger<T>;
 
@@ -28,7 +28,7 @@ export class MessageLink<T extends object> implements Reach {
 		this.messenger = new Messenger(parts.context, this);
 	}
 
-	/** The store is this driver's: from now on it forwards the kept messages that it meets. Does not yield. */
+	/** Starts forwarding the messages that are kept in senders' records (see `Keeper`). Does not yield. */
 	public start(): void {
 		new Keeper(this.messenger).start();
 	}
@@ -70,8 +70,8 @@ export class MessageLink<T extends object> implements Reach {
 	}
 
 	/**
-	 * Another server says that the record of `key` has new messages for the session with this lock. `requester` waits until
-	 * they are stored. Yields.
+	 * Handles another server's notice of new messages for the session that holds `key` with `token`. If `requester` is
+	 * set, saves and then replies to that server. Yields.
 	 */
 	public receive(key: string, token: string, requester: string | undefined): void {
 		const { context, acquirer } = this.parts;
@@ -80,13 +80,13 @@ export class MessageLink<T extends object> implements Reach {
 			session.inbox.read();
 			if (requester !== undefined) session.profile.save();
 		} else if (session === undefined) {
-			// Nobody here would ever give up that lock.
+			// No session owns the lock, so nothing else would release it.
 			acquirer.clearOrphan(key, token);
 		}
 		if (requester !== undefined) context.handoff?.reply(context.store.place, key, requester);
 	}
 
-	/** The session of a key, once its load has ended. Yields until then. */
+	/** Returns the session of `key`, if any. Yields while the key is loading. */
 	private sessionOf(key: string): Session<T> | undefined {
 		const slot = this.parts.slots.get(key);
 		slot?.changes.until(() => slot.session !== undefined || this.parts.slots.get(key) !== slot);

@@ -26,11 +26,11 @@ export class Observers<T extends object> {
 		return this.onBegun.isHeard();
 	}
 
-	/** The player's profile is loaded, or taken back. */
+	/** Starts the observers of a profile that has been loaded or reacquired. */
 	public begin(player: Player, profile: Profile<T>): void {
 		const before = this.visits.get(profile);
 		if (before?.player === player || !profile.active) return;
-		// A user who is quickly back gets the same profile, as another Player.
+		// A user who rejoins quickly gets the same profile, with a new Player instance.
 		before?.onEnded.fire();
 		const visit: Visit<T> = { player, profile, onEnded: new Signal(this.tasks) };
 		this.visits.set(profile, visit);
@@ -50,7 +50,7 @@ export class Observers<T extends object> {
 		const endings = new Set<() => void>();
 		const follow = (visit: Visit<T>): void => {
 			if (!connection.connected || this.visits.get(visit.profile) !== visit) return;
-			// Nothing until the handler has returned.
+			// Undefined until the handler returns, so `finish` may run without it.
 			let cleanup: unknown = undefined;
 			const finish = (): void => {
 				ended.disconnect();

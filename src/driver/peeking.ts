@@ -24,7 +24,7 @@ export function peek<T extends object>(
 	return ok(found.value.from === "nothing" ? undefined : context.gate.forGame(found.value.data));
 }
 
-/** Has whoever has the record save it. Yields until that is done, or has taken too long. */
+/** Asks the lock's holder to save the record. Yields until it has, or until a timeout. */
 export function haveSaved<T extends object>({ context, opener, messages }: DriverParts<T>, key: string): void {
 	const { store, jobId } = context;
 	const open = opener.active(key);

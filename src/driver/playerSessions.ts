@@ -22,9 +22,9 @@ const STRANDED_SECONDS = 15;
 interface Stay<T extends object> {
 	readonly player: Player;
 	readonly key: string;
-	/** Whether the player is still here and not ended. */
+	/** False once the player has left, rejoined or had the session ended. */
 	present: boolean;
-	/** Whether the game's server was told of the player; one who was asked for may come before that. */
+	/** True once `start` or `PlayerAdded` has reported the player. `waitFor` can create a stay before that. */
 	announced: boolean;
 	session?: Session<T>;
 	/** The first failure of `reacquire` since the player last had the profile. */
@@ -40,7 +40,7 @@ export class PlayerSessions<T extends object> {
 	private readonly stays = new Map<Player, Stay<T>>();
 	/** The newest session of each user. */
 	private readonly byUser = new Map<number, Stay<T>>();
-	/** Players whose session is over for good: they are still listed while PlayerRemoving runs. */
+	/** Players who have left. Roblox still lists them while `PlayerRemoving` runs. */
 	private readonly departed = new WeakSet<Player>();
 	private readonly platform: Platform;
 	/** The store's name. */
@@ -57,18 +57,18 @@ export class PlayerSessions<T extends object> {
 		this.store = parts.context.store.name;
 	}
 
-	/** Begins with the players who are here, and with every one to come. */
+	/** Starts loading the profiles of current and future players. */
 	public start(): void {
 		const { players, task: taskLibrary } = this.platform;
 		players.PlayerAdded.Connect((player) => this.announce(player));
 		players.PlayerRemoving.Connect((player) => this.leave(player));
-		// Players who joined before this script ran are never announced.
+		// `PlayerAdded` does not fire for players who joined before this script ran.
 		for (const player of players.GetPlayers()) taskLibrary.spawn(() => this.announce(player));
 	}
 
 	/** The player's profile, from its load for as long as it accepts edits. */
 	public profileOf(player: Player): Profile<T> | undefined {
-		// The stay of a player who has left is forgotten before the handlers of the release run.
+		// A departed player's stay is deleted before the release handlers run, so search the sessions instead.
 		const session = this.departed.has(player)
 			? this.parts.slots.sessions().find(({ profile }) => profile.player === player)
 			: this.stays.get(player)?.session;
@@ -88,7 +88,7 @@ export class PlayerSessions<T extends object> {
 		}
 		const loaded = stay.loaded.wait()!;
 		if (!loaded.success) return loaded;
-		// Long after the load, the profile may be gone again, or have gone over to a newer instance or to a load by hand.
+		// Since the load, the profile may have closed, or passed to a newer Player instance or to `driver.load`.
 		const gone = loaded.value.goneError();
 		if (gone !== undefined) return err(gone);
 		const { profile } = loaded.value;
@@ -96,7 +96,7 @@ export class PlayerSessions<T extends object> {
 		return err(stay.present ? releasedProfile({ store: this.store, key: stay.key }) : this.leftError(player));
 	}
 
-	/** The profile's lock was lost, or its record was changed from outside: its session ends. */
+	/** Ends a player's session because its lock was lost or its record was changed externally. */
 	public profileLost(session: Session<T>): void {
 		const player = session.profile.player;
 		const stay = player !== undefined ? this.stays.get(player) : undefined;
@@ -106,7 +106,10 @@ export class PlayerSessions<T extends object> {
 		this.finish(stay, reason === "restored" ? "restored" : reason === "gone" ? "erased" : "lock_lost");
 	}
 
-	/** Ends the session of a player whom a failed `reacquire` leaves without data, unless they come back. Does not yield. */
+	/**
+	 * Restarts the observers after a successful `reacquire`. After a failed one, ends the player's session unless the
+	 * profile reopens within `STRANDED_SECONDS`. Does not yield.
+	 */
 	public afterReacquire(session: Session<T>, failure: BatonError | undefined): void {
 		const stay = session.profile.player !== undefined ? this.stays.get(session.profile.player) : undefined;
 		if (stay?.session !== session) return;
@@ -132,14 +135,16 @@ export class PlayerSessions<T extends object> {
 		});
 	}
 
-	/** A trade of the profile is unsettled: the session ends, the lock alone is released, and the next load settles it. */
+	/**
+	 * Ends a session whose trade could not finish. Releases the lock without saving; the next load finishes the trade.
+	 */
 	public endUnfinished(session: Session<T>): void {
 		this.endWith(session, "transaction_unfinished");
 	}
 
 	/**
-	 * Another server asks for the profile, for its player or for nobody: ends the session and releases the profile. Does not
-	 * yield.
+	 * Ends the session and releases the profile at another server's request. `isForNobody` means that a tool wants it,
+	 * and not the joining player. Does not yield.
 	 */
 	public handOver(session: Session<T>, isForNobody: boolean): void {
 		this.endWith(session, isForNobody ? "maintenance" : "handed_over");
@@ -157,20 +162,20 @@ export class PlayerSessions<T extends object> {
 		if (stay !== undefined) stay.announced = true;
 	}
 
-	/** Whether the player's session is over for good. Does not yield. */
+	/** Returns true once `PlayerRemoving` has fired for `player`. Does not yield. */
 	public hasLeft(player: Player): boolean {
 		return this.departed.has(player);
 	}
 
 	private begin(player: Player, announced = false): Stay<T> | undefined {
 		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
-		// The user is back in the frame of the leave, which has to come first.
+		// If the user left and rejoined in one frame, process the deferred leave first.
 		const leaver = this.byUser.get(player.UserId);
 		if (leaver !== undefined && this.departed.has(leaver.player))
 			this.platform.task.spawn(() => this.letGo(leaver));
 		const stay: Stay<T> = {
 			player,
-			// Where the option "key" fails, the load refuses the key with a message for people.
+			// If the `key` option fails, this is empty and the load returns `invalid_key`.
 			key: this.parts.keys.ofUser(player.UserId, player),
 			present: true,
 			announced,
@@ -179,7 +184,7 @@ export class PlayerSessions<T extends object> {
 		const before = this.byUser.get(player.UserId);
 		this.stays.set(player, stay);
 		if (before !== undefined && this.isOlder(stay, before)) {
-			// The newer one was asked for early: this one takes nothing away from it, nor from the server that it went on to.
+			// A newer Player instance began loading first. Do not take the lock from it, or from its next server.
 			this.supersede(stay);
 			return stay;
 		}
@@ -190,16 +195,16 @@ export class PlayerSessions<T extends object> {
 
 	private open(stay: Stay<T>, before: Stay<T> | undefined): void {
 		if (before !== undefined && before.present) this.supersede(before);
-		// The user is back before the old instance was announced as gone: the profile goes on with the new one.
+		// If the user rejoined before the old instance's `PlayerRemoving`, reuse the open profile.
 		const open = this.openFor(stay);
 		if (open !== undefined) return this.settle(stay, ok(open));
 		const loaded = this.load(stay);
-		// Or it was being taken back for the old instance, which is what this load waited for.
+		// The load also fails if the old instance was reacquiring the profile. Reuse it then too.
 		const back = loaded.success || !stay.present ? undefined : this.openFor(stay);
 		this.settle(stay, back !== undefined ? ok(back) : loaded);
 	}
 
-	/** Waits for other servers' locks and for this server's own work on the key, all by one deadline. */
+	/** Loads a player's profile. Waiting for other servers' locks and for local work on the key shares one deadline. */
 	private load(stay: Stay<T>): Result<Session<T>> {
 		const { context, opener, settings } = this.parts;
 		const { player, key } = stay;
@@ -248,7 +253,7 @@ export class PlayerSessions<T extends object> {
 		this.departed.add(player);
 		if (stay === undefined) return;
 		stay.present = false;
-		// Roblox promises no order of handlers, and those of the game may still edit the profile.
+		// Defer the release, because the game's `PlayerRemoving` handlers may run later and still edit the profile.
 		if (stay.session !== undefined) this.platform.task.defer(() => this.letGo(stay));
 		else this.letGo(stay);
 	}
@@ -287,7 +292,7 @@ export class PlayerSessions<T extends object> {
 		if (this.byUser.get(UserId) === stay) this.byUser.delete(UserId);
 	}
 
-	/** Whether a player came before another. They are announced in the order in which they come. */
+	/** Returns true if the first player joined before `other`. `PlayerAdded` fires in join order. */
 	private isOlder({ player, announced }: Stay<T>, other: Stay<T>): boolean {
 		if (other.announced) return false;
 		if (announced) return true;

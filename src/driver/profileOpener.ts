@@ -20,7 +20,6 @@ import { HandoffLink } from "./handoffLink";
 import { isHere } from "./isHere";
 import { keyError } from "./keys";
 
-/** The parts of a driver that opening a profile brings together. */
 export interface OpenerParts<T extends object> {
 	readonly context: ResolverContext<T> & SessionContext<T>;
 	/** How long a load waits for another server's lock, in seconds. */
@@ -30,19 +29,17 @@ export interface OpenerParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	readonly lockless: LocklessProfiles<T>;
 	readonly link: HandoffLink<T>;
-	/** Whether the session of a player is over for good. */
 	readonly hasLeft: (player: Player) => boolean;
-	/** A profile was closed since its lock is another server's. */
+	/** Called when a profile closes because its lock was lost. */
 	readonly onLost: (session: Session<T>) => void;
 	/** A call of `reacquire` has ended. */
 	readonly onReacquire: (session: Session<T>, failure: BatonError | undefined) => void;
-	/** A trade left a profile to the next load. */
+	/** Called when a profile's commit cannot finish and is left to the next load. */
 	readonly onBarred: (session: Session<T>) => void;
 	/** As `DriverParts.onRequests`. */
 	readonly onRequests: (session: Session<T>) => void;
 }
 
-/** One request to open a key. */
 export interface OpenRequest {
 	readonly key: string;
 	readonly userIds?: ReadonlyArray<number>;
@@ -53,7 +50,7 @@ export interface OpenRequest {
 	readonly player?: Player;
 }
 
-/** Opens keys: waits for what this server still does with one, takes its lock, and makes a profile of its record. */
+/** Loads profiles: waits until this server is done with the key, takes its session lock and starts a session. */
 export class ProfileOpener<T extends object> {
 	public constructor(private readonly parts: OpenerParts<T>) {}
 
@@ -62,7 +59,7 @@ export class ProfileOpener<T extends object> {
 		return inOwnThread(this.parts.context.store.platform, () => this.join(request));
 	}
 
-	/** The steps of a join, or of any other load. */
+	/** Performs a load, whether or not it is for a joining player. */
 	private join(request: OpenRequest): Result<Session<T>> {
 		const { context, slots, acquirer, lockWaitSeconds } = this.parts;
 		const { platform, name } = context.store;
@@ -70,14 +67,14 @@ export class ProfileOpener<T extends object> {
 		const problem = keyError(name, key);
 		if (problem !== undefined) return err(problem);
 
-		// Wait for what this server still does with the key. A session whose release fails is adopted.
+		// Wait until this server is done with the key. A session whose release is failing is reused.
 		const started = platform.clock();
 		const adopted = this.waitForKey(request, started + request.localSeconds);
 		if (!adopted.success) return adopted;
 		if (adopted.value !== undefined) return ok(adopted.value);
 		const slot = slots.reserve(key);
 
-		// Take the lock: from its holder if need be, with that one's tail, and after any unfinished trade.
+		// Take the lock. This includes any handoff, recovery from the holder's log, and finishing of a trade.
 		context.handoff?.awaitFirstBeat(HEARTBEAT.first);
 		const acquired = acquirer.acquire(
 			this.requestOf(slot, request, started + math.max(request.localSeconds, lockWaitSeconds)),
@@ -99,7 +96,7 @@ export class ProfileOpener<T extends object> {
 		// Start the session, which delivers the waiting messages.
 		const loaded: Loaded<T> = { ...gated.value, key, userIds: request.userIds, lock, meta: record.Meta };
 		const session = this.start(slot, loaded);
-		// A committed message that this server cannot apply still has to be freed from its transaction.
+		// A committed message that this server cannot apply must still be detached from its transaction.
 		for (const message of acquired.value.record.Meta.Inbox ?? []) {
 			if (message.Tx !== undefined && !session.inbox.holds(message.Id)) context.messages.onBound(key, message);
 		}
@@ -107,7 +104,7 @@ export class ProfileOpener<T extends object> {
 		return this.settle(slot, ok(session));
 	}
 
-	/** Ends a load. Those who wait for the key hear of it only once the caller has it, who may release it at once. */
+	/** Ends a load. Defers waking the key's waiters, who may release the profile, until the caller has received it. */
 	private settle(slot: Slot<T>, opened: Result<Session<T>>): Result<Session<T>> {
 		const { context, slots, link } = this.parts;
 		if (!opened.success) slots.free(slot.key, slot);
@@ -144,13 +141,12 @@ export class ProfileOpener<T extends object> {
 		});
 	}
 
-	/** The open, active profile of a key. */
 	public active(key: string): Session<T> | undefined {
 		const session = this.parts.slots.get(key)?.session;
 		return session?.profile.active === true ? session : undefined;
 	}
 
-	/** What this server does with the key, as an error; undefined where it does nothing. */
+	/** Returns `already_loaded` if this server is loading, using or releasing `key`. */
 	public takenError(key: string): BatonError | undefined {
 		const slot = this.parts.slots.get(key);
 		if (slot === undefined) {
@@ -167,14 +163,14 @@ export class ProfileOpener<T extends object> {
 	}
 
 	/**
-	 * Waits until `deadline` for what this server still does with the key; undefined once it is free. A profile whose last
-	 * save failed is not waited for: it is the newest copy, under this server's lock, and goes on.
+	 * Yields until this server is done with the key, or returns an error at `deadline`. If the key's final save is
+	 * failing, returns that session for reuse: it still has the lock and the newest data.
 	 */
 	private waitForKey(request: OpenRequest, deadline: number): Result<Session<T> | undefined> {
 		const { key } = request;
 		const { clock } = this.parts.context.store.platform;
 		let hurried: Session<T> | undefined;
-		// Its release may begin anew at once, and go on failing: it is taken back only once.
+		// Reuse a session only once, since its release may restart immediately and keep failing.
 		let retaken: Session<T> | undefined;
 		for (;;) {
 			const unwanted = this.unwanted(request);
@@ -192,7 +188,7 @@ export class ProfileOpener<T extends object> {
 				continue;
 			}
 			if (session !== undefined && session !== hurried && session.state.kind === "leaving") {
-				// Its lock is given up without the rest of a pause, and a write that hangs is overtaken.
+				// Speed up the release: skip its retry delay, and do not wait for a hanging write.
 				hurried = session;
 				session.writes.urge();
 				continue;
@@ -206,18 +202,18 @@ export class ProfileOpener<T extends object> {
 		}
 	}
 
-	/** A profile that was about to be released goes on for whoever asked now. */
+	/** Assigns a session whose release was cancelled to the new request. */
 	private back(session: Session<T>, request: OpenRequest): Result<Session<T>> {
 		const { context, link } = this.parts;
 		const { task: taskLibrary } = context.store.platform;
 		context.metric("lock.adopted", 1);
-		// A request of another server ends only a player's profile, and that player has left.
+		// Replace the player who has left, since release requests are handled through the profile's player.
 		session.assign(request.player, request.userIds);
-		// Once whoever is back has it in hand; and no message may hold up the load.
+		// Deferred, so that the caller gets the profile first and no reply to another server delays the load.
 		taskLibrary.defer(() => link.requests?.settled(request.key));
 		const unwanted = this.unwanted(request);
 		if (unwanted === undefined) return ok(session);
-		// Another rejoin may wait for what becomes of it: that one must see it leaving, not open.
+		// Restart the release now, so that a waiting rejoin does not find the session open.
 		session.leave();
 		return err(unwanted);
 	}
@@ -263,14 +259,14 @@ export class ProfileOpener<T extends object> {
 		const { context, autosave, slots, link, onLost } = this.parts;
 		autosave.remove(session.writes);
 		context.metric(lost === undefined ? "lock.released" : "lock.lost", 1);
-		// First: whoever hears that it is lost may load the key again at once.
+		// Free the key first, because a listener for the lost lock may reload it immediately.
 		slots.free(session.key, slot);
 		this.clearRestored(session);
 		if (lost !== undefined) onLost(session);
 		link.requests?.lockEnded(session.key, session.lock.token());
 	}
 
-	/** A version that was put back may have a lock of this server, which no session has any more. Does not yield. */
+	/** Clears a lock of this server that came back with a restored version and has no session. Does not yield. */
 	private clearRestored({ key, state }: Session<T>): void {
 		const { context, acquirer } = this.parts;
 		const holder = state.kind === "lost" && state.reason === "restored" ? state.why.holder : undefined;
@@ -278,7 +274,7 @@ export class ProfileOpener<T extends object> {
 		context.store.platform.task.spawn(() => acquirer.clearOrphan(key, holder.token));
 	}
 
-	/** Why a profile that was about to be released is not wanted back. */
+	/** Returns an error if the profile must not be reacquired, because its player has left or the driver is closing. */
 	private unwantedAgain({ key, profile }: Session<T>): BatonError | undefined {
 		const { player } = profile;
 		const isWanted = () => player === undefined || (!this.parts.hasLeft(player) && isHere(player));

@@ -16,8 +16,8 @@ export interface RequestsContext<T extends object> {
 	/** Ends the session of the profile's player, and releases the profile. `isForNobody` as in the request. */
 	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 	/**
-	 * Clears a lock of this server under a token that nothing here owns; yields until that is answered or has failed.
-	 * Returns whether it was there, or may have been.
+	 * Clears a lock of this server that no session owns. Yields. Returns true if the record had, or may have had, that
+	 * lock.
 	 */
 	readonly clearOrphan: (key: string, token: string) => boolean;
 }
@@ -30,23 +30,23 @@ interface Waiting {
 }
 
 /**
- * The holder's side of handoff: what other servers ask for is released, and they hear of it. A request names the lock
- * that it saw, so one that comes late, twice or for a session that is long over ends nothing.
+ * The holder's side of handoff: releases the locks that other servers request, and replies. Each request names a lock
+ * token, so a late or duplicate one cannot end a newer session.
  */
 export class ReleaseRequests<T extends object> {
-	/** By key: who asked for it while it could not be given up. */
+	/** The requests that wait for a load or release to finish, by key. */
 	public readonly waiting = new Map<string, ReadonlyArray<Waiting>>();
-	/** Who asked for a lock that is being looked for on the record, by its token. */
+	/** The servers that wait for a `clearOrphan` call, by lock token. */
 	private readonly checking = new Map<string, ReadonlyArray<string>>();
-	/** By token: how often each server has asked for it since. */
+	/** For each ended lock's token, how often each server has requested it since. */
 	private readonly ended = new Map<string, Map<string, number>>();
 	private endedInOrder: Array<string> = [];
 
 	public constructor(private readonly context: RequestsContext<T>) {}
 
-	/** Another server asks for a key. `isForNobody`: the player of the key has not joined there. May yield. */
+	/** Handles a release request. `isForNobody` means that it is not for a joining player. May yield. */
 	public receive(key: string, requester: string, token: string | undefined, isForNobody: boolean): void {
-		// Such a key was never loaded, and the store would refuse to look.
+		// An invalid key cannot have been loaded, and the store would reject it.
 		if (checkKey(this.context.name, key) !== undefined) return;
 		const request: Waiting = { requester, token, isForNobody };
 		const slot = this.context.slots.get(key);
@@ -58,19 +58,19 @@ export class ReleaseRequests<T extends object> {
 		const isMeant =
 			token === undefined || session.lock.token() === token || (isLeaving && session.lock.owns(token));
 		if (!isMeant) {
-			// Under an earlier token of this very profile its lock may still be on the record, and is not to be cleared.
+			// The record may still have an earlier token of this live session. Do not clear that as an orphan.
 			if (session.lock.owns(token)) this.reply(key, requester);
 			else this.answerFreed(key, requester, token);
 			return;
 		}
-		// Whoever takes it over has to have it in hand before it can be taken away.
+		// The session is being reopened. Let its caller receive the profile before it is released again.
 		if (session.state.kind === "returning") return this.record(key, request);
 		if (isLeaving) {
 			this.record(key, request);
 			session.writes.queue.hurry();
 			return this.giveUp(session);
 		}
-		// Without a token it may be about any session, so it ends none.
+		// A request without a token may be meant for an older session, so ignore it.
 		if (token === undefined) return;
 		this.record(key, request);
 		if (session.profile.player !== undefined) this.context.handOver(session, isForNobody);
@@ -78,7 +78,7 @@ export class ReleaseRequests<T extends object> {
 		this.giveUp(session);
 	}
 
-	/** A load of the key has settled: who asked meanwhile is answered, or acted for. Does not yield. */
+	/** Handles the requests that arrived while `key` was loading. Does not yield. */
 	public settled(key: string): void {
 		const waiting = this.waiting.get(key);
 		if (waiting === undefined) return;
@@ -88,7 +88,7 @@ export class ReleaseRequests<T extends object> {
 		}
 	}
 
-	/** A lock of this server is no more: everyone who asked for the key hears of it. Does not yield. */
+	/** Records that a lock has ended, and replies to all requests for its key. Does not yield. */
 	public lockEnded(key: string, token: string): void {
 		if (!this.ended.has(token)) {
 			this.ended.set(token, new Map());
@@ -103,7 +103,7 @@ export class ReleaseRequests<T extends object> {
 		if (session.lock.giveUp()) this.answer(session.key, true);
 	}
 
-	/** Tells everyone who asked for the key that it is free. `isReleaseLogged`: given up through MemoryStore. Does not yield. */
+	/** Replies that `key` is free. `isReleaseLogged` means that only MemoryStore has the release. Does not yield. */
 	private answer(key: string, isReleaseLogged = false): void {
 		const waiting = this.waiting.get(key) ?? [];
 		this.waiting.delete(key);
@@ -111,8 +111,8 @@ export class ReleaseRequests<T extends object> {
 	}
 
 	/**
-	 * The key is not held here under that token: says so, once no lock of this server can be left under it. Of a lock that
-	 * has ended it is said at once; that it is on the record again, since its acquire landed twice, is the exception.
+	 * Answers a request for a token that no session holds, after clearing any orphaned lock with it. For a lock known
+	 * to have ended, replies first: it is back in the record only if its acquiring write was applied twice.
 	 */
 	private answerFreed(key: string, requester: string, token: string | undefined): void {
 		if (token === undefined) return this.reply(key, requester);
@@ -122,7 +122,8 @@ export class ReleaseRequests<T extends object> {
 			this.reply(key, requester);
 			const count = (requests.get(requester) ?? 0) + 1;
 			requests.set(requester, count);
-			// A load that cannot read a large record keeps asking, and a look each time would use up the reads that it waits for.
+			// Back off: a load that is throttled on a large record keeps asking, and each check uses that key's read
+			// quota.
 			const isPowerOfTwo = (count & (count - 1)) === 0;
 			if (!isPowerOfTwo) return;
 		}
@@ -145,7 +146,7 @@ export class ReleaseRequests<T extends object> {
 		this.waiting.set(key, [...before, request]);
 	}
 
-	/** A message that hangs holds up nothing. Does not yield. */
+	/** Replies in a new thread, so that a hanging publish blocks nothing. Does not yield. */
 	private reply(key: string, requester: string, isReleaseLogged = false): void {
 		this.context.platform.task.spawn(() =>
 			this.context.handoff.reply(this.context.name, key, requester, isReleaseLogged),

@@ -1,7 +1,7 @@
 import { Store } from "../backend/store";
 import { KeySlots } from "../session/keySlots";
 
-/** The time before an announced restart in which all profiles are saved, in seconds; each has its own moment. */
+/** Before a scheduled restart, the saves of all changed profiles are spread over this period. */
 const SAVING_SECONDS = 45;
 /** No trade begins in the last seconds before a restart: the shutdown would have to wait for that trade. */
 const CALM_SECONDS = 10;

@@ -3,7 +3,7 @@ import { err, ok, Result } from "../result";
 import { runAll } from "../util/parallel";
 import { DriverParts } from "./driverParts";
 
-/** Saves what is not stored yet, all at once. Yields. Returns how many profiles that were. */
+/** Saves all changed profiles in parallel, and returns their number. Yields. */
 export function saveAll<T extends object>({ context, slots, lockless }: DriverParts<T>): Result<number> {
 	const { name, platform } = context.store;
 	const failures = new Array<BatonError>();

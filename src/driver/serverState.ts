@@ -8,14 +8,14 @@ import { Kernel, plainKernel } from "./kernel";
 import { awaitLeaving, Playing } from "./lastPlayers";
 
 /**
- * Closes a driver; yields until its profiles are released or `deadline` (on the platform's clock) has passed. Returns
- * whether all it wrote was answered, so that nothing of it can land any more.
+ * Closes a driver. Yields until its profiles are released or `deadline`, on the platform's clock, has passed. Returns
+ * true if none of its writes can still be in flight.
  */
 type CloseBy = (deadline: number) => boolean;
 
 /** A driver of the server. */
 interface Entry {
-	/** The store's name and scope; undefined if its records are this driver's alone. */
+	/** The store's name and scope. Undefined if no other driver can reach the same records. */
 	readonly place?: string;
 	readonly closeBy: CloseBy;
 	/** The profiles of its players. */
@@ -35,7 +35,7 @@ function mentions(text: string, phrases: ReadonlyArray<string>): boolean {
 export class ServerState {
 	/** Stands in for `game.JobId` where that is empty (Studio). */
 	public readonly jobId: string;
-	/** In the order of their making. */
+	/** In creation order. */
 	private drivers: ReadonlyArray<Entry> = [];
 	/** Whether a write of a driver that the game has closed was never answered, and may land yet. */
 	private mayLand = false;
@@ -43,17 +43,14 @@ export class ServerState {
 	private readonly closingHandlers = new Array<() => void>();
 	private kernel?: Kernel;
 	private bound = false;
-	/** On the platform's clock, once the server closes: until when its drivers may take. */
+	/** Set at shutdown: when the drivers must have closed, on the platform's clock. */
 	private deadline?: number;
 
 	public constructor(private readonly platform: Platform) {
 		this.jobId = platform.jobId !== "" ? platform.jobId : platform.http.GenerateGUID(false);
 	}
 
-	/**
-	 * Enters the driver of a store; false when that store has one already. One that comes while the server closes is
-	 * closed.
-	 */
+	/** Registers a driver. Returns false if its store already has one. During shutdown, closes it immediately. */
 	public enter(place: string | undefined, closeBy: CloseBy, playing: Entry["playing"] = () => []): boolean {
 		if (place !== undefined && this.drivers.some((other) => other.place === place)) return false;
 		this.drivers = [...this.drivers, { place, closeBy, playing }];
@@ -68,7 +65,7 @@ export class ServerState {
 		else this.closingHandlers.push(handler);
 	}
 
-	/** The game has closed the driver, and its keys are free: the store can have another one. */
+	/** Unregisters a closed driver, so that its store can have a new one. */
 	public leave(closeBy: CloseBy, mayLand: boolean): void {
 		if (mayLand) this.mayLand = true;
 		this.drivers = this.drivers.filter((other) => other.closeBy !== closeBy);
@@ -90,11 +87,11 @@ export class ServerState {
 		if (!this.handoffs.includes(handoff)) this.handoffs.push(handoff);
 	}
 
-	/** Has every driver closed, all at once, when the server closes; at once where it is closing already. Idempotent. */
+	/** Arranges for all drivers to close in parallel at shutdown, or now if that has begun. Idempotent. */
 	public bindClose(): void {
 		if (this.bound) return;
 		this.bound = true;
-		// The callback must not belong to the calling script.
+		// Bind from one of Baton's threads, so that the callback outlives the calling script.
 		this.platform.task.spawn(() => this.bind());
 	}
 
@@ -103,7 +100,7 @@ export class ServerState {
 		if (isHeard) return;
 		const text = tostring(why);
 		if (mentions(text, CLOSING)) {
-			// Nobody would tell when to release what is loaded from now on, so nothing may be loaded.
+			// Without a shutdown callback, nothing would release new profiles, so refuse to load any.
 			logWarning(
 				this.platform,
 				"created_at_shutdown",
@@ -126,7 +123,7 @@ export class ServerState {
 		const deadline = began + SHUTDOWN.drivers;
 		this.deadline = deadline;
 		for (const handler of this.closingHandlers) handler();
-		// All stores stay open meanwhile, or a gift between a player and a shared key would lose one half.
+		// Keep all stores open while players leave, or only half of a transfer to a lockless profile might be saved.
 		const playing = new Array<Playing>();
 		for (const driver of this.drivers) for (const profile of driver.playing()) playing.push(profile);
 		awaitLeaving(this.platform, playing);
@@ -139,7 +136,8 @@ export class ServerState {
 			}),
 			began + SHUTDOWN.server - this.platform.clock(),
 		);
-		// Presence protects what may still land, so its key goes last, and by itself where anything is unanswered.
+		// The heartbeat protects writes in flight, so remove it last. If any write is unanswered, let it expire
+		// instead.
 		for (const handoff of this.handoffs) handoff.close(!this.mayLand && closed === drivers.size());
 	}
 }

@@ -10,7 +10,7 @@ import { reasonOf } from "../util/causes";
 import { Signal } from "../util/signal";
 import { logWarning, warnOnce } from "../util/warnings";
 
-/** Seconds between two looks whether a transaction is decided. */
+/** The interval for polling whether a transaction is decided. */
 const REOPEN_SECONDS = 1;
 
 export interface SharingParts<T extends object> {
@@ -29,15 +29,15 @@ export interface SharingParts<T extends object> {
 
 /** A driver's side of the option `shareWith`: its sessions answer servers on ProfileStore and ProfileService. */
 export class SharingLink<T extends object> {
-	/** The driver's store: `raw`, translated. */
+	/** The driver's store, which translates the records of `raw` to and from the shared format. */
 	public readonly store: Store;
 	/** May be changed at any time. */
 	public readonly times: SharingTimes;
 	public readonly foreign: ForeignContext;
-	/** The record of an open profile has new `GlobalUpdates`. */
+	/** Fires when an open profile's record has new `GlobalUpdates`. */
 	public readonly onNudge: Signal<[key: string]>;
 	private readonly messages: MessageDriver;
-	/** The locks, and their transactions, that a thread looks after. */
+	/** The locks and transactions for which `serve` or `reopen` is running. */
 	private readonly served = new Set<string>();
 	private isDeaf = false;
 
@@ -60,7 +60,7 @@ export class SharingLink<T extends object> {
 			}),
 			templateOf: parts.templateOf,
 			onStored: (key, record) => {
-				// Deferred: the session has yet to hear this answer.
+				// Deferred, so that the session processes this response first.
 				if (record.Lock?.JobId === parts.jobId) platform.task.defer(() => this.follow(key, record));
 			},
 		});
@@ -78,7 +78,7 @@ export class SharingLink<T extends object> {
 		this.raw.platform.task.spawn(() => this.messages.publish(sessionTopic(id), message));
 	}
 
-	/** Acts on a record that was seen under a lock of this server. Yields. */
+	/** Handles the release requests, messages and pending transaction in a record that this server holds. Yields. */
 	private follow(key: string, { Lock, Pending, MetaData, GlobalUpdates }: SharedRecord): void {
 		const { slots, jobId } = this.parts;
 		const { Token } = Lock!;
@@ -109,7 +109,7 @@ export class SharingLink<T extends object> {
 		);
 	}
 
-	/** A decided `Pending` would stay until the next save, and old servers refuse the player for as long. Yields. */
+	/** Saves once a transaction is decided, since old servers reject the player until `Pending` is cleared. Yields. */
 	private reopen(slot: Slot<T>, token: string, id: string): void {
 		const name = `${token} ${id}`;
 		if (this.served.has(name)) return;
@@ -124,7 +124,7 @@ export class SharingLink<T extends object> {
 		return this.parts.slots.get(slot.key) === slot && slot.session?.lock.token() === token;
 	}
 
-	/** Listens to a lock's topic and keeps its record fresh. Yields until the lock has ended. */
+	/** Subscribes to a session's topic and saves every `saveSeconds`. Yields until the lock ends. */
 	private serve(slot: Slot<T>, token: string): void {
 		const { clock } = this.raw.platform;
 		const { sequence, queue } = slot.session!.writes;
@@ -146,7 +146,7 @@ export class SharingLink<T extends object> {
 	private subscribe(slot: Slot<T>, token: string): Subscription | undefined {
 		const subscribed = this.messages.subscribe(sessionTopic(token), (message) => {
 			if (!this.holds(slot, token)) return;
-			// The desk's notice is a text: Open Cloud publishes nothing else.
+			// Notices from the admin tools are strings, because Open Cloud cannot publish tables.
 			if (typeIs(message, "table") && (message as SessionMessage).EndSession === true)
 				this.handOver(slot.session!, "ProfileStore");
 			else this.onNudge.fire(slot.key);

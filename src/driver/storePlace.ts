@@ -16,17 +16,19 @@ const STUDIO_SCOPE = "Studio";
 /** The store a driver works on. */
 export interface StorePlace {
 	readonly store: Store;
-	/** The decisions of its transactions; one and the same object for drivers that keep them in one place. */
+	/** The store of transaction markers. Drivers that use the same one share this object. */
 	readonly markers: MarkerStore;
-	/** Whether any foreign lock may be taken at once: only Studio writes here, and a hard Stop leaves its locks behind. */
+	/**
+	 * True if any lock may be taken at once: only Studio uses this scope, and stopping a test can leave locks behind.
+	 */
 	readonly takesAnyLock: boolean;
 }
 
 type Kind = "DataStore" | "Memory" | BackendFactory;
 
-/** One for all of a server's data stores, which Roblox stamps alike. */
+/** All DataStores share one clock, because Roblox timestamps them alike. */
 const dataStoreClock = perPlatform((platform) => new StoreClock(platform.clock));
-/** By kind, then by scope. */
+/** The marker stores by backend, then by scope. */
 const markerStores = perPlatform(() => new Map<Kind, Map<string, MarkerStore>>());
 
 /** Chooses store and scope by the driver's options and by where it runs. Does not yield. */
@@ -42,7 +44,7 @@ export function storePlace<T extends object>(settings: DriverSettings<T>, platfo
 	};
 }
 
-/** A store of Baton's own that belongs to a driver: in its scope, and where its markers are. Does not yield. */
+/** Opens one of Baton's auxiliary stores, with the driver's scope and its markers' backend. Does not yield. */
 export function storeBeside<T extends object>(settings: DriverSettings<T>, own: Store, name: string): Store {
 	const context: BackendContext = { platform: own.platform, store: name, scope: own.scope };
 	return storeFor(settings.isLocal === true ? "Memory" : settings.markers, settings.studio, context);
@@ -66,7 +68,7 @@ function markersFor(kind: Kind, studio: StudioMode, platform: Platform): MarkerS
 	const { isStudio } = platform;
 	const inMemory = kind === "Memory" || (isStudio && studio === "memory");
 	const scope = isStudio && studio === "separate" ? STUDIO_SCOPE : undefined;
-	// Each place once: that it is the same for all participants of a transaction is that the object is.
+	// Keep one object per store, because transactions compare their participants' marker stores by identity.
 	const place = inMemory ? "Memory" : kind;
 	const places = markerStores(platform).get(place) ?? new Map<string, MarkerStore>();
 	markerStores(platform).set(place, places);

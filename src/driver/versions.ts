@@ -11,10 +11,10 @@ import { Session } from "../session/session";
 import { DriverParts } from "./driverParts";
 import { OpenRequest } from "./profileOpener";
 
-/** The store refuses moments that are further ahead than that, in seconds. */
+/** The DataStore rejects timestamps that are further in the future than this. */
 const FUTURE_SECONDS = 600;
 
-/** Throws unless `unixSeconds` is a moment that a store may know. `level` is the game's line, as `error` counts from here. */
+/** Throws if `unixSeconds` is invalid or too far in the future. `level` is passed to `error`. */
 export function checkMoment(what: string, unixSeconds: unknown, now: number, level: number): void {
 	if (!typeIs(unixSeconds, "number") || !(unixSeconds >= 0 && unixSeconds < math.huge)) {
 		error(`Baton: ${what} needs a time in Unix seconds, 0 or more`, level);
@@ -25,7 +25,7 @@ export function checkMoment(what: string, unixSeconds: unknown, now: number, lev
 	}
 }
 
-/** A record in this server's format, with its waiting messages applied. Errors: those of a load's data. Does not yield. */
+/** Migrates a record and applies its inbox, with the same data errors as a load. Does not yield. */
 function loaded<T extends object>(
 	{ store, gate, messages }: RecordContext<T>,
 	key: string,
@@ -41,7 +41,7 @@ function loaded<T extends object>(
 	return ok(withDelivered({ ...record, Meta: { ...record.Meta, Migrations: gate.migrationNames } }, delivered.value));
 }
 
-/** As `snapshotAt`, and {@link loaded}. Yields. */
+/** Reads a version with `snapshotAt` and passes it through {@link loaded}. Yields. */
 function loadedAt<T extends object>(
 	context: RecordContext<T>,
 	key: string,

@@ -5,23 +5,23 @@ import { runAll } from "../util/parallel";
 import { COMMIT, MESSAGES } from "../util/timing";
 import { keepWorking } from "../util/worker";
 
-/** So many of those pass before each look for a message. At the last, its transaction is aborted if it is undecided. */
+/** The `MESSAGES.poll` intervals before each check of a message. The last check aborts an undecided transaction. */
 const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / MESSAGES.poll) - 11];
 
-/** What a watch does with what it finds. */
+/** The callbacks of a `BoundWatch`. */
 export interface Findings {
-	/** Frees or takes back a message of a decided transaction. Yields. Returns whether that is done. */
+	/** Delivers a message if its transaction committed, or else removes it. Yields. Returns true on success. */
 	readonly conclude: (key: string, message: StoredMessage, isCommitted: boolean) => boolean;
-	/** A message of this record waits for its transaction no more. */
+	/** Called when a message in `record` no longer waits for its transaction. */
 	readonly hand: (key: string, record: StoredRecord) => void;
-	/** The watch of this message is over. */
+	/** Called when a message is no longer watched. */
 	readonly forget: (id: string) => void;
 }
 
 interface Watched {
 	readonly message: StoredMessage;
 	polls: number;
-	/** Rounds until its next look. */
+	/** Polling intervals until the next check. */
 	left: number;
 }
 
@@ -31,8 +31,8 @@ export function isWaiting({ Meta }: StoredRecord, id: string, tx?: string): bool
 }
 
 /**
- * Sees to messages whose senders may have crashed in the middle of their transactions. All those of a record share its
- * reads: a guild's inbox can hold dozens, and every server that has the guild meets them.
+ * Resolves *bound* messages, which wait in an inbox for their transaction's outcome, in case their sender has crashed.
+ * All messages of a record share each read, since a guild's inbox can hold dozens and many servers watch it.
  */
 export class BoundWatch<T extends object> {
 	private readonly byKey = new Map<string, Set<Watched>>();
@@ -42,10 +42,10 @@ export class BoundWatch<T extends object> {
 		private readonly findings: Findings,
 	) {}
 
-	/** Does not yield. */
+	/** Starts watching a message. Does not yield. */
 	public add(key: string, message: StoredMessage): void {
 		const running = this.byKey.get(key);
-		// The round that is under way may be nearly over.
+		// Wait one extra interval, since the current one may be nearly over.
 		if (running !== undefined) {
 			running.add({ message, polls: 0, left: ROUNDS[0] + 1 });
 			return;
@@ -76,7 +76,7 @@ export class BoundWatch<T extends object> {
 		}
 	}
 
-	/** Returns those that wait for their transactions no more. Yields. */
+	/** Checks the `due` messages, and returns those that are now resolved. Yields. */
 	private poll(key: string, due: ReadonlyArray<Watched>): Set<Watched> {
 		const { store, markers } = this.context;
 		const shape = readShape(store, key);

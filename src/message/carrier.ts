@@ -4,7 +4,7 @@ import { Binding, Envelope } from "./messenger";
 
 /** Stores the messages of transactions in one store's records. `Messenger` documents the methods. */
 export interface Carrier {
-	/** Its name in a kept message, on every server. */
+	/** The store's name and scope, by which a message kept in its sender's record names its destination. */
 	readonly place: string;
 	readonly context: { readonly isClosing: boolean };
 	bind(envelope: Envelope, tx: string, again?: StoredMessage, canKeep?: () => boolean): Binding;
@@ -18,5 +18,5 @@ export interface Post {
 	readonly envelope: Envelope;
 }
 
-/** The carriers of a server, by their place. */
+/** A server's carriers, by store name and scope. */
 export const carriersOf = perPlatform(() => new Map<string, Carrier>());

@@ -7,20 +7,20 @@ import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
 import { Operation } from "../util/operation";
 
-/** One try to change the inbox of a record that anybody may have. */
+/** One attempt to change a record's inbox, regardless of who holds its lock. */
 export interface InboxWrite<D> {
 	readonly key: string;
 	readonly decide: (value: unknown, heldTime: number | undefined, keyInfo?: RecordInfo) => D;
-	/** Tags a record that the write makes. One that is there keeps its user ids. */
+	/** The user to tag a new record with. An existing record keeps its user ids. */
 	readonly userId?: number;
-	/** Whether a commit waits for it. */
+	/** True if a commit is waiting for this write, which gives it priority. */
 	readonly isStep?: boolean;
 	readonly operation?: Operation;
-	/** Hears each decision that is handed to the store to be written. */
+	/** Called for each transform run that returns a write. */
 	readonly onProposed?: (decision: D) => void;
 }
 
-/** Makes the try. It counts as throttled if it would take quota that a commit needs. Yields. Errors: `roblox`. */
+/** Updates an inbox once. Fails as throttled if it would use quota reserved for commits. Yields. Errors: `roblox`. */
 export function writeInbox<D extends { readonly write?: StoredRecord }>(
 	store: Store,
 	{ key, decide, userId, isStep, operation, onProposed }: InboxWrite<D>,

@@ -19,13 +19,13 @@ interface Forwarding {
 	/** The sender's record, and the message's id there. */
 	readonly key: string;
 	readonly id: string;
-	/** As last seen; undefined once it has left the record. */
+	/** The message as last read, or undefined once it has been removed from the sender's record. */
 	kept?: KeptValue;
-	/** On the platform's clock. */
+	/** When the message was last seen, on the platform's clock. */
 	metAt: number;
 }
 
-/** The keepers of a server, by the place of their store. */
+/** A server's keepers, by store name and scope. */
 export const keepersOf = perPlatform(() => new Map<string, Keeper>());
 
 /**
@@ -37,7 +37,7 @@ export class Keeper {
 
 	public constructor(public readonly messenger: Messenger<object>) {}
 
-	/** From now on it serves its store. Does not yield. */
+	/** Registers this keeper and its messenger for their store. Does not yield. */
 	public start(): void {
 		const { store, messages } = this.messenger.context;
 		keepersOf(store.platform).set(store.place, this);
@@ -45,7 +45,7 @@ export class Keeper {
 		messages.onKept = (key, message) => this.meet(key, message);
 	}
 
-	/** A message to the store at `place`, as its sender's record keeps it for transaction `tx`. Does not yield. */
+	/** Wraps a message of transaction `tx` to the store `place`, for keeping in the sender's record. Does not yield. */
 	public wrap(place: string, { key, userId, name, value }: Envelope, tx: string): StoredMessage {
 		const { store } = this.messenger.context;
 		const kept: KeptValue = { Place: place, Key: key, UserId: userId, Name: name, Value: value };
@@ -56,7 +56,7 @@ export class Keeper {
 	public keep(key: string, messages: ReadonlyArray<StoredMessage>): Result<undefined> {
 		const { store, retry } = this.messenger.context;
 		const transform = asTransform((value) => keep(value, messages));
-		// A late run must not bring back what has been forwarded since.
+		// `operation` blocks late runs of the transform, which could re-add a message that was already forwarded.
 		const answer = retried(store.platform, retry, (operation) => store.update(key, "caller", transform, operation));
 		if (!answer.success) return answer;
 		if (answer.value.report.isLost !== true) return ok(undefined);
@@ -64,7 +64,7 @@ export class Keeper {
 		return err(new BatonError(kind, message, { store: store.name, key, retryable: false }));
 	}
 
-	/** Sees to a committed message that the record of `key` keeps. Does not yield. */
+	/** Starts forwarding a committed message that is kept in the record of `key`. Does not yield. */
 	public meet(key: string, { Id: id, Value }: StoredMessage): void {
 		const { context } = this.messenger;
 		const { clock, task: taskLibrary } = context.store.platform;
@@ -78,7 +78,7 @@ export class Keeper {
 		taskLibrary.delay(FIRST_SECONDS, () => {
 			while (forwarding.kept !== undefined && !context.isClosing && clock() - forwarding.metAt < MESSAGES.care) {
 				this.forward(forwarding, forwarding.kept);
-				// Also after the last try: an old view of the inbox may still show the message.
+				// Wait after the last attempt too, or a stale copy of the inbox could restart the forwarding.
 				taskLibrary.wait(FORWARD_SECONDS);
 			}
 			this.forwardings.delete(id);
@@ -86,8 +86,8 @@ export class Keeper {
 	}
 
 	/**
-	 * Moves the message by a small transaction of its own. An id would not make it arrive once: the sender may come back
-	 * long after the recipient's record has forgotten that. Yields.
+	 * Moves the message with its own two-phase commit. Deduplicating by id is not enough: the sender may return long
+	 * after the recipient's record has forgotten that id. Yields.
 	 */
 	private forward(forwarding: Forwarding, { Place, Key, UserId, Name, Value, Via }: KeptValue): void {
 		const { markers, store } = this.messenger.context;
@@ -95,7 +95,7 @@ export class Keeper {
 		const recipient = carriersOf(store.platform).get(Place);
 		if (recipient === undefined || recipient.context.isClosing) return;
 
-		// An earlier try has delivered it, or never will.
+		// Abort any earlier attempt, unless it has already committed.
 		const earlier = Via !== undefined ? markers.decide(Via, "aborted") : ok("aborted");
 		if (!earlier.success) return;
 		if (earlier.value === "committed") return this.change(forwarding, (value) => dropKept(value, id));
@@ -111,19 +111,19 @@ export class Keeper {
 		const outcome = forwarding.kept?.Via === tx ? markers.decide(tx, "committed") : ok("aborted");
 		if (!outcome.success) return recipient.leave(Key, message);
 		const isSettled = recipient.settle(Key, message, outcome.value === "committed");
-		// The marker of an abort stays, or a late commit could take its place.
+		// Keep an aborted marker, or a delayed write could still commit.
 		if (outcome.value !== "committed") return;
 		this.change(forwarding, (value) => dropKept(value, id));
 		if (isSettled && forwarding.kept === undefined) markers.remove(tx);
 	}
 
-	/** Changes the kept message in its sender's record, and notes what is there. Yields. */
+	/** Updates the kept message in its sender's record, and refreshes `forwarding.kept`. Yields. */
 	private change(forwarding: Forwarding, decide: (value: unknown) => KeptDecision): void {
 		const answer = this.messenger.outbox.amend(forwarding.key, decide);
 		if (!answer.success) return;
 		const { kept, write } = answer.value;
 		forwarding.kept = kept;
-		// The sender's session counts its kept messages.
+		// Notify the sender's session, which counts its kept messages.
 		if (write !== undefined && kept === undefined) this.messenger.tellHolder(forwarding.key, write);
 	}
 }

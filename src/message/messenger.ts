@@ -15,7 +15,7 @@ import { Outbox, Sent, Step } from "./outbox";
 
 /** What messages need of a driver's other parts. */
 export interface Reach {
-	/** The checked key of a record that is named by its user's id or by the key itself. Errors: `invalid_key`. */
+	/** Resolves a user id or a key to a validated key. Errors: `invalid_key`. */
 	keyOf(to: number | string | UserLike): Result<string>;
 	/** Gives the inbox of a record to the session on this server that has the record; false if there is none. */
 	hand(key: string, record: StoredRecord): boolean;
@@ -24,9 +24,9 @@ export interface Reach {
 	 * inbox. Returns false if a running server has the record, or if the store fails. Yields.
 	 */
 	takeOver(key: string): boolean;
-	/** Yields until a crash would keep this server's changes so far. Callers go on in their order. */
+	/** Yields until this server's changes so far would survive a crash. Callers resume in the order of their calls. */
 	awaitEarlier(): void;
-	/** Has the session that is open here read its record. Yields. */
+	/** Makes the local session of `key` reread its inbox. Yields. */
 	poll(key: string): void;
 	/** Saves the profile that is open here. Returns whether the record then has the effect of message `id`. Yields. */
 	save(key: string, id: string): boolean;
@@ -40,21 +40,21 @@ export interface Envelope {
 	readonly value: unknown;
 }
 
-/** What came of a try to store a transaction's message. */
+/** The result of storing a transaction's message in its recipient's inbox. */
 export interface Binding {
-	/** Undefined if it is stored. */
+	/** Undefined on success. */
 	readonly problem?: BatonError;
-	/** Undefined if it is not stored, and never will be. Otherwise pass it to `settle` or `leave`. */
+	/** Set if the message is or may be stored. It must then be passed to `settle` or `leave`. */
 	readonly message?: StoredMessage;
 }
 
-/** Sends the messages of one driver, and tells whoever has the record of them. */
+/** Sends a driver's messages, and notifies the server that holds each recipient's lock. */
 export class Messenger<T extends object> {
 	public readonly place: string;
 	public readonly outbox: Outbox<T>;
-	/** By key: who waits until the server that has the record has saved it. */
+	/** The pending `haveSaved` calls, by key. */
 	private readonly awaited = new Map<string, Waiter<true>>();
-	/** Ids of the messages of transactions that this server sees to: its own transactions, or a watch. */
+	/** The ids of the messages that a local transaction or `BoundWatch` is already responsible for. */
 	private readonly watched = new Set<string>();
 	private readonly boundWatch: BoundWatch<T>;
 
@@ -87,7 +87,7 @@ export class Messenger<T extends object> {
 		return ok({ key: key.value, userId: typeIs(who, "number") ? who : undefined, name, value: validated.value });
 	}
 
-	/** As `Message.send`. `id` is the game's. */
+	/** Implements `Message.send`. `id` is the game's idempotency key. */
 	public send(
 		{ key, userId, name, value }: Envelope,
 		id: string | undefined,
@@ -106,8 +106,9 @@ export class Messenger<T extends object> {
 	}
 
 	/**
-	 * Stores a message that counts once transaction `tx` is committed. `again` is that of an earlier try that may have
-	 * landed. While `canKeep` agrees, it does not wait for a slow or throttled record. Yields.
+	 * Stores a message that takes effect only if transaction `tx` commits. `again` is the message of an earlier attempt
+	 * that may have been stored. If `canKeep` returns true, fails instead of waiting for a slow or throttled record.
+	 * Yields.
 	 */
 	public bind(envelope: Envelope, tx: string, again?: StoredMessage, canKeep?: () => boolean): Binding {
 		let message = again;
@@ -120,14 +121,14 @@ export class Messenger<T extends object> {
 		return { problem: sent.error };
 	}
 
-	/** A new message of transaction `tx`, which sees to it. If this server crashes, another one does. Does not yield. */
+	/** Creates a message that transaction `tx` must resolve. After a crash, another server does so. Does not yield. */
 	public bound({ name, value }: Pick<Envelope, "name" | "value">, tx: string, sentAt: number): StoredMessage {
 		const message = { Id: this.idOf(sentAt), Name: name, Value: value, Tx: tx };
 		this.watched.add(message.Id);
 		return message;
 	}
 
-	/** The outcome of such a message's transaction is stored. Yields. Returns whether the message waits for it no more. */
+	/** Delivers or removes a message once its transaction's outcome is stored. Yields. Returns true on success. */
 	public settle(key: string, message: StoredMessage, isCommitted: boolean): boolean {
 		const isSettled = this.conclude(key, message, isCommitted);
 		if (isSettled) this.watched.delete(message.Id);
@@ -135,16 +136,13 @@ export class Messenger<T extends object> {
 		return isSettled;
 	}
 
-	/** Its transaction does not see to such a message any more, so it is looked after like any other. Does not yield. */
+	/** Hands a message that its transaction could not resolve to `BoundWatch`. Does not yield. */
 	public leave(key: string, message: StoredMessage): void {
 		this.watched.delete(message.Id);
 		this.watch(key, message);
 	}
 
-	/**
-	 * Asks another server to save a record that is under this lock of that server. Yields until it says that it has, or
-	 * `seconds` have passed.
-	 */
+	/** Asks the holder of `lock` to save `key`. Yields until it confirms, for at most `seconds`. */
 	public haveSaved(key: string, lock: StoredLock, seconds: number): void {
 		const { store } = this.context;
 		const { JobId, Token } = lock;
@@ -158,7 +156,7 @@ export class Messenger<T extends object> {
 		if (this.awaited.get(key) === saved) this.awaited.delete(key);
 	}
 
-	/** The server that has the record says that it has saved it. Does not yield. */
+	/** Handles the holder's reply to `haveSaved`. Does not yield. */
 	public saved(key: string): void {
 		this.awaited.get(key)?.resolve(true);
 		this.awaited.delete(key);
@@ -169,17 +167,19 @@ export class Messenger<T extends object> {
 		this.outbox.waitUntilSent(deadline);
 	}
 
-	/** What sends hints to a lock's holder. One whose lock tells of its presence listens, whether this driver does or not. */
+	/**
+	 * Returns the handoff that can notify a holder. One with a heartbeat listens even if this driver's handoff is off.
+	 */
 	private handoffTo({ Presence }: StoredLock): ResolverContext<T>["handoff"] {
 		return this.context.handoff ?? (Presence !== undefined ? this.context.observer : undefined);
 	}
 
-	/** The text that names a new message in its record. `id` is the game's. */
+	/** Builds a message's stored id from the time and the game's `id`, or a random one. */
 	private idOf(sentAt: number, id?: string): string {
 		return messageId(sentAt, id ?? this.context.store.platform.http.GenerateGUID(false), id === undefined);
 	}
 
-	/** Frees a message of a committed transaction, or takes back that of an aborted one. Yields. Returns whether that is done. */
+	/** Delivers a message if its transaction committed, or else removes it. Yields. Returns true on success. */
 	private conclude(key: string, message: StoredMessage, isCommitted: boolean): boolean {
 		if (!isCommitted) return this.outbox.amend(key, (value) => withdraw(value, message)).success;
 		const sent = this.outbox.send(key, () => ({ ...message, isCommitted: true }), undefined, { doubts: 0 });
@@ -187,7 +187,7 @@ export class Messenger<T extends object> {
 		return sent.success;
 	}
 
-	/** Has the server look at the record that has its lock, if any has. Does not yield. */
+	/** Tells the holder of the record's session lock, if any, to reread the record. Does not yield. */
 	public tellHolder(key: string, record: StoredRecord): void {
 		const { store, jobId } = this.context;
 		const { Lock } = record;
@@ -198,7 +198,7 @@ export class Messenger<T extends object> {
 		});
 	}
 
-	/** A message is stored. Whoever has the record hears of it. Yields only if `waitSeconds` are given. */
+	/** Notifies the holder of a newly stored message. Yields for up to `waitSeconds` until it is applied. */
 	private follow(key: string, { id, outcome, record }: Sent, waitSeconds: number): "applied" | "queued" {
 		const { store, jobId } = this.context;
 		const { Lock } = record;
@@ -220,16 +220,16 @@ export class Messenger<T extends object> {
 			this.haveSaved(key, Lock, deadline - platform.clock());
 			const shape = readShape(store, key);
 			if (shape?.kind === "record" && !isWaiting(shape.record, id)) return "applied";
-			// The holder may have saved before it heard of the message, or may not know what the message means.
+			// Retry: the holder may have saved before it read the message, or may have no handler for it.
 			if (platform.clock() + pause >= deadline) break;
 			platform.task.wait(pause);
 		}
-		// The hints may have been lost.
+		// Notify once more, since the earlier notices may have been lost.
 		this.tellHolder(key, record);
 		return "queued";
 	}
 
-	/** Sees to a message whose sender may have crashed in the middle of the transaction. Does not yield. */
+	/** Watches a transaction's message, in case its sender has crashed before resolving it. Does not yield. */
 	private watch(key: string, message: StoredMessage): void {
 		if (this.watched.has(message.Id)) return;
 		this.watched.add(message.Id);

@@ -18,12 +18,12 @@ import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
-/** Seconds after which a message that its sender can keep stops waiting, and between two looks at that. */
+/** How long a message queues before it may be kept in its sender's record instead, and how often that is rechecked. */
 const [LINE_SECONDS, POLL_SECONDS] = [2, 0.25];
 
-/** A message that was answered as stored. */
+/** A message that is confirmed as stored. */
 export interface Sent {
-	/** As the record names the message. Another server may have sent the same one earlier. */
+	/** The message's id in the record. It differs from the sent id if another server sent the message earlier. */
 	readonly id: string;
 	readonly outcome: Exclude<SendOutcome, "full">;
 	/** The record as it was stored with the message. */
@@ -35,22 +35,22 @@ export type WriteMessage = (sentAt: number) => SentMessage;
 
 /** A send that a commit waits for. */
 export interface Step {
-	/** How many writes with the message may have landed, or may yet. The outbox counts them. */
+	/** The number of writes with this message that may have been stored, or still may be. The outbox updates it. */
 	doubts: number;
-	/** Whether the message has somewhere else to go. */
+	/** Returns true if the message can be kept in its sender's record instead. */
 	readonly canKeep?: () => boolean;
 }
 
-/** What a run of the transform decides that comes after a sender's answer. */
+/** The result of a transform that runs after its sender has stopped waiting. */
 const STALE = { write: undefined, keep: "stale" } as const;
 
 /** One message on its way. */
 interface Sending {
 	readonly write: WriteMessage;
-	/** The user whose record it is; tags a record that the message makes. */
+	/** The recipient, for tagging the record if this message creates it. */
 	readonly userId?: number;
 	readonly step?: Step;
-	/** Whether a try with it is at the store. */
+	/** True while a write with this message is in flight. */
 	isTried?: boolean;
 	readonly reply: Waiter<Result<Sent>>;
 }
@@ -71,11 +71,11 @@ function holdsAny(value: unknown, messages: ReadonlyArray<SentMessage>): boolean
  * the order of the calls.
  */
 export class Outbox<T extends object> {
-	/** By key: what waits for the write that is under way. */
+	/** The messages that wait for the current write to finish, by key. */
 	private readonly lines = new Map<string, ReadonlyArray<Sending>>();
-	/** How many messages wait for the changes before them. */
+	/** The number of messages that wait in `awaitEarlier`. */
 	private held = 0;
-	/** How many writes wait in the server's line of messages. */
+	/** The number of writes that wait for request budget. */
 	private inLine = 0;
 	private readonly sent: Changes;
 
@@ -121,7 +121,8 @@ export class Outbox<T extends object> {
 		const sending: Sending = { write, userId, step, reply: new Waiter(platform) };
 		this.held += 1;
 		platform.task.spawn(() => {
-			// A transaction's message counts only with its commit, which keeps that order.
+			// Earlier edits must be durable before the message is. For a transaction's message, the commit ensures
+			// that.
 			if (step === undefined) this.awaitEarlier();
 			this.held -= 1;
 			const line = this.lines.get(key);
@@ -149,7 +150,7 @@ export class Outbox<T extends object> {
 			this.lines.set(key, []);
 			const [isOk, problem] = pcall(() => this.sendAll(key, line));
 			if (isOk) continue;
-			// The line has to go on. Whoever has an answer already keeps that.
+			// Fail this batch, but keep the queue running. Senders that already have a result keep it.
 			const cause = new BatonError("roblox", `Baton: sending it threw: ${problem}`);
 			for (const { reply } of line) reply.resolve(err(this.unanswered(key, cause)));
 		}
@@ -158,13 +159,13 @@ export class Outbox<T extends object> {
 	}
 
 	/**
-	 * Makes one write, and answers each sender. Messages that find no room are sent again at once, before newer ones: the
-	 * inbox may have been emptied, and a small one may fit where a large one does not. `isLast`: this is that second time.
+	 * Writes a batch and resolves each sender's result. Messages that do not fit are retried once, before newer ones:
+	 * the inbox may have been emptied, and a small one may fit where a large one does not. `isLast` marks that retry.
 	 */
 	private sendAll(key: string, sendings: ReadonlyArray<Sending>, isLast = false): void {
 		const { store, retry } = this.context;
 		const { time } = store.platform;
-		// Asked here, in the line: whoever asked for it before would be overtaken by whoever waits for the same answer.
+		// Learn the time only after queueing. Concurrent callers of `learnTime` resume out of order.
 		if (store.backend.hasStoreTime && !store.learnTime()) {
 			const message =
 				`Baton: a message to "${key}" in store "${store.name}" was not sent, ` +
@@ -173,7 +174,7 @@ export class Outbox<T extends object> {
 			for (const { reply } of sendings) reply.resolve(unsent);
 			return;
 		}
-		// Before the ids are made, since a record keeps those only for so long.
+		// Wait for budget before the ids are timestamped, since a record remembers ids for a limited time.
 		this.awaitTurn(
 			() => this.context.isClosing,
 			() => hasStep(sendings) || hasStep(this.lines.get(key)!),
@@ -207,7 +208,8 @@ export class Outbox<T extends object> {
 		if (decision.keep === "stale") return;
 		this.tellSaved(key, decision, sendings);
 		const results = sendings.map(({ step }, place): Result<Sent> => {
-			// If this run has refused it, the record has changed since a run that took it, whose write can land no more.
+			// The outcome is now certain. Any earlier write that accepted a rejected message is stale and will
+			// conflict.
 			if (step !== undefined) step.doubts = 0;
 			return this.resultOf(key, decision, messages[place].Id, place, mayLand);
 		});
@@ -217,14 +219,14 @@ export class Outbox<T extends object> {
 		});
 		const left = sendings.filter((_, place) => !hasRoom(results[place]));
 		if (left.isEmpty()) return;
-		// A load would abort the transaction that is on a lockless key.
+		// Do not load a lockless key to empty its inbox during a transaction, which the load would abort.
 		const isCommitting = decision.record?.Pending !== undefined && decision.record.Lock === undefined;
 		if (!isLast && ((!isCommitting && this.takeOver(key)) || left.size() > 1)) return this.sendAll(key, left, true);
 		const [full] = results.filter((result) => !hasRoom(result));
 		for (const { reply } of left) reply.resolve(full);
 	}
 
-	/** One try of one write, which counts the doubts of the steps in it. Yields. */
+	/** Makes one write attempt, and updates `doubts` for the transactions' messages in it. Yields. */
 	private tryOnce(
 		key: string,
 		sendings: ReadonlyArray<Sending>,
@@ -233,7 +235,7 @@ export class Outbox<T extends object> {
 		operation: Operation,
 	): Result<SendDecision | typeof STALE> {
 		let proposed: ReadonlyArray<Step> = [];
-		/** When the version was written that the last run has found. */
+		/** The timestamp of the version that the transform's last run saw. */
 		let foundAt = math.huge;
 		let isGivenUp = false;
 		const takeBack = (): void => {
@@ -247,9 +249,10 @@ export class Outbox<T extends object> {
 			operation,
 			isStep: hasStep(sendings),
 			decide: (value, heldTime, keyInfo) => {
-				// A late run must not store a message that its sender keeps by now, or will for the next try's refusal.
+				// A late run must not store a message that is, or may soon be, kept in its sender's record instead.
 				const isLate = (isGivenUp && hasStep(sendings)) || sendings.some(({ reply }) => reply.resolved);
-				// A newer version without the messages: the last run has lost its race, and its write can land no more.
+				// A newer version without the messages proves that the last run's write conflicted and cannot be
+				// stored.
 				if (!isLate && (keyInfo?.updatedTime ?? 0) > foundAt && !holdsAny(value, messages)) takeBack();
 				proposed = [];
 				foundAt = keyInfo?.updatedTime ?? math.huge;
@@ -267,7 +270,7 @@ export class Outbox<T extends object> {
 		return tried;
 	}
 
-	/** If a message has changed the data of somebody whom no server has, this server has stored them. */
+	/** Reports a save if the write applied a message directly to an offline player's data. */
 	private tellSaved(key: string, decision: SendDecision, sendings: ReadonlyArray<Sending>): void {
 		const { context } = this;
 		if (decision.write === undefined || !decision.outcomes.includes("applied")) return;
@@ -296,7 +299,7 @@ export class Outbox<T extends object> {
 			sendTo(value, heldTime, { ...request, keyInfo });
 	}
 
-	/** What one of the senders hears. */
+	/** Returns the result for the message at index `place` in the batch. */
 	private resultOf(key: string, decision: SendDecision, sent: string, place: number, mayLand: boolean): Result<Sent> {
 		const { store: at, gate } = this.context;
 		const { name: store } = at;
