@@ -22,8 +22,8 @@ function mustFit(fits: boolean): asserts fits {
 }
 
 /**
- * The data that a patch makes of `base`, which stays as it is and shares its unchanged tables with them. Pure. Throws on
- * an unknown kind of patch, and where a type or a length shows that the patch is for other data.
+ * Applies `patch` to `base`. The result shares unchanged tables with `base`. Pure. Throws if the patch is of an unknown
+ * kind, or if a type or length shows that it was made for other data.
  */
 export function patched(base: defined, patch: Patch): defined {
 	if (!typeIs(patch, "table")) return patch;
@@ -76,7 +76,7 @@ function patchedBytes(base: defined, [baseSize, added, steps]: ByteEdits): strin
 	parts.push(newer.sub(taken + 1));
 	const bytes = parts.join("");
 	if (typeIs(base, "buffer")) return buffer.fromstring(bytes);
-	// Another text of the same length may be cut inside a character, and no store would take that.
+	// A wrong base of the same length could be split inside a character, and invalid UTF-8 cannot be stored.
 	mustFit(typeIs(utf8.len(bytes)[0], "number"));
 	return bytes;
 }

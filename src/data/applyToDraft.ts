@@ -62,7 +62,7 @@ export function applyToDraft(draft: object, before: object, after: object): void
 	for (const move of moves) move();
 }
 
-/** Notes in `sources` that each table of `draft` stands for the one at its place in `frozen`. Does not yield. */
+/** Maps each table of `draft`, in `sources`, to the table at the same path in `frozen`. Does not yield. */
 export function pairTables(draft: unknown, frozen: unknown, sources: Sources): void {
 	if (!typeIs(frozen, "table") || !isWritable(draft) || sources.get(draft as object) === frozen) return;
 	sources.set(draft as object, frozen);

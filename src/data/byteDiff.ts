@@ -5,11 +5,11 @@ import { composed, Match } from "./match";
 import { ByteEdits, kindOf, Patch } from "./patchFormat";
 import { LEAST_GAIN } from "./weight";
 
-/** About what a number of the steps takes as JSON. */
+/** The approximate JSON size of one number in a patch's `steps`. */
 const STEP_BYTES = 3;
 /** A shorter match takes more bytes in a patch than it saves. */
 const SHORTEST = 12;
-/** After a match of this length no better one is looked for. */
+/** A match of this length ends the search for a longer one. */
 const LONG = 128;
 /** How far from the expected position a match is looked for, in bytes. */
 const NEAR = 256;
@@ -18,7 +18,7 @@ const MAX_ROUNDS = 8;
 /** How many searches of the whole base one comparison may make: its time stays linear in the size. */
 const MAX_FAR_SEARCHES = 48;
 
-/** Runs of `now` that `base` has too, in order and without overlap. Greedy, so not always the fewest. Pure. */
+/** Finds the byte ranges of `now` that occur in `base`, in order and without overlap. Greedy, not optimal. Pure. */
 export function matchesOf(now: string, base: string): Array<Match> {
 	const [newer, older] = [buffer.fromstring(now), buffer.fromstring(base)];
 	const matches = new Array<Match>();
@@ -45,7 +45,7 @@ export function matchesOf(now: string, base: string): Array<Match> {
 			}
 		}
 		if (count < SHORTEST) {
-			// Strides grow in new content. What they pass over is regained below.
+			// Take longer steps through new content. A later match is extended backwards over any skipped bytes.
 			at += SHORTEST + math.floor((at - done) / 4);
 			continue;
 		}
@@ -54,7 +54,7 @@ export function matchesOf(now: string, base: string): Array<Match> {
 		matches.push({ at, from, count });
 		done = at + count;
 		if (count >= LONG) [anchored, patience] = [done, LONG];
-		// A short match far away is chance, and says nothing of where the base goes on.
+		// A short, distant match is probably a coincidence, so it does not change the expected offset.
 		if (count >= LONG / 4 || math.abs(from - at - shift) <= NEAR) shift = from - at;
 		// Most edits are short, so the next match is likely to have begun by then.
 		at = done + SHORTEST;
@@ -79,8 +79,8 @@ function matchesIn([, , steps]: ByteEdits): Array<Match> {
 }
 
 /**
- * The patch that turns `base` into a string or buffer; undefined if they are equal. `patch` is that of `before` for the
- * same base. Pure.
+ * Returns the patch that turns `base` into `now`, or undefined if they are equal. `patch` is the previous patch, from
+ * `base` to `before`, which speeds up the search. Pure.
  */
 export function patchOfBytes(now: string | buffer, base: unknown, before: unknown, patch?: Patch): Patch | undefined {
 	if (type(now) !== type(base)) return now;
@@ -97,7 +97,7 @@ export function patchOfBytes(now: string | buffer, base: unknown, before: unknow
 	for (const { at, from, count } of matches) {
 		if (count < SHORTEST) continue;
 		let [start, stop] = [at, at + count];
-		// JSON takes only whole characters.
+		// Align to UTF-8 character boundaries, which JSON requires.
 		while (isText && start < stop && isInsideCharacter(newer, start)) start += 1;
 		while (isText && start < stop && isInsideCharacter(newer, stop)) stop -= 1;
 		parts.push(newer.sub(done + 1, start));

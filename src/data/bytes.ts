@@ -6,7 +6,7 @@ export function bytesIn(value: unknown): string | undefined {
 	return typeIs(value, "string") ? value : undefined;
 }
 
-/** How many bytes are equal from `at` in `a` and `from` in `b` on. */
+/** Returns the length of the common prefix of `a` from offset `at` and `b` from offset `from`. */
 export function commonBytes(a: buffer, at: number, b: buffer, from: number): number {
 	if (from < 0) return 0;
 	const max = math.min(buffer.len(a) - at, buffer.len(b) - from);

@@ -1,6 +1,6 @@
 import { draftOf, fold } from "./fold";
 
-/** Equals `value`, but holds none of its writable tables or buffers. What cannot be stored stays in it. Does not yield. */
+/** Copies the writable tables and the buffers in `value`. Unstorable values are kept as they are. Does not yield. */
 export function detached(value: unknown): unknown {
 	return (fold({ value }, undefined, new Map()) as { value: unknown }).value;
 }

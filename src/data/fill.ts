@@ -29,7 +29,7 @@ function runFill(fill: Fill, data: object, platform: Platform): Returned<object>
 	return ran;
 }
 
-/** Studio tries whether `fill` leaves its own result alone. */
+/** Warns if `fill` is not idempotent. Called only in Studio. */
 function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 	const again = runFill(fill, once, platform);
 	const path = again.ok ? changedPath(again.value, once) : undefined;

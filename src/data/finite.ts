@@ -17,7 +17,7 @@ export function withFiniteNumbers(
 ): unknown {
 	if (!typeIs(data, "table")) return data;
 	if (done.has(data)) return done.get(data);
-	// A table that contains itself is refused later, and must end here.
+	// Stop the recursion at a cycle, which validation rejects later.
 	done.set(data, data);
 	let finite: Map<unknown, unknown> | undefined;
 	for (const [key, own] of pairs(data as Map<defined, unknown>)) {

@@ -4,17 +4,17 @@ import { sameData } from "../util/sameData";
 
 type Table = Map<defined, unknown>;
 
-/** For a writable table, the frozen one that it stands for. So a table is recognized wherever it has moved. */
+/** Maps each table of a draft to its frozen original, so that it is recognized even after it has moved. */
 export type Sources = Map<object, object>;
 
-/** Hears of each string that a fold takes from a table of the draft. */
+/** Called with each new or changed string in a draft, and the table that contains it. */
 export type OnText = (text: string, holder: object) => void;
 
 /** Deeper than any data that can be stored. A cycle ends here. */
 const DEPTH_LIMIT = 160;
 const NONE: Table = table.freeze(new Map<defined, unknown>());
 
-/** A step pays for about 1 KB. */
+/** One step of the garbage collector covers about 1 KB of allocations. */
 const CLONES_PER_GC_STEP = 4;
 let clones = 0;
 
@@ -35,7 +35,7 @@ export function draftOf(data: object, sources: Sources): object {
 	return draft;
 }
 
-/** The same with copies of only the top table and those along `keys`, as far as they exist. */
+/** Like `draftOf`, but copies only the root and the existing tables along the path `keys`. */
 export function draftAlong(data: object, keys: ReadonlyArray<defined>, sources: Sources): object {
 	const draft = table.clone(data as Table);
 	sources.set(draft, data);
@@ -52,11 +52,11 @@ export function draftAlong(data: object, keys: ReadonlyArray<defined>, sources: 
 }
 
 /**
- * Returns data that equal `draft` and share every unchanged table with `base`; `base` itself if nothing differs. They
- * hold no writable table or buffer of the draft, so freezing them freezes nothing of the game's. `sources` learns what
- * each table has become, so that a draft can be folded again and again. Does not yield.
+ * Converts a draft to data that shares every unchanged table with `base`, or returns `base` if nothing differs. The
+ * result has none of the draft's writable tables or buffers, so freezing it does not affect the game. Updates
+ * `sources`, so that the draft can be folded again. Does not yield.
  *
- * Nothing is validated: what cannot be stored stays in the result, and a draft with a cycle is returned as it is.
+ * Nothing is validated: unstorable values stay in the result, and a draft with a cycle is returned as it is.
  */
 export function fold(draft: object, base: object | undefined, sources: Sources): object {
 	const [data, folded] = tryFold(draft, base, sources);
@@ -64,7 +64,7 @@ export function fold(draft: object, base: object | undefined, sources: Sources):
 	return data;
 }
 
-/** The same, but `sources` learns nothing: it returns what the changed tables have become. */
+/** Like `fold`, but returns the new entries for `sources` instead of adding them. */
 export function tryFold(
 	draft: object,
 	base: object | undefined,
@@ -75,7 +75,7 @@ export function tryFold(
 	return $tuple(foldTable(draft as Table, (base ?? NONE) as Table, sources, folded, 0, onText) ?? draft, folded);
 }
 
-/** `folded` has the results for changed tables: one can be in so many places that the walk would never end. */
+/** `folded` memoizes changed tables, since one with many references could make the walk exponential. */
 function foldTable(
 	value: Table,
 	old: Table,
@@ -95,7 +95,7 @@ function foldTable(
 	for (const [key, child] of value) {
 		keptKeys += 1;
 		const was = old.get(key);
-		// Nearly all entries. Unlike ===, this does not look into the tables.
+		// Nearly all entries are unchanged. `rawequal` is faster than ===, which checks metatables.
 		if (rawequal(child, was)) continue;
 		if (was === undefined) keptKeys -= 1;
 		let made = child;
@@ -103,7 +103,7 @@ function foldTable(
 		if (source !== undefined && isShallowCopy(child as Table, source as Table)) {
 			made = source;
 		} else if (removed !== 0 && typeIs(key, "number") && rawequal(child, old.get(key + removed))) {
-			// Only shifted.
+			// The element was only shifted by an insertion or removal, so keep it.
 		} else if (typeIs(child, "table")) {
 			const hasMoved =
 				source === undefined && table.isfrozen(child) && (oldChildren ??= childrenOf(old)).has(child);
@@ -125,7 +125,7 @@ function foldTable(
 	}
 
 	if (keptKeys < (length > 0 ? length : old.size())) {
-		// A stored list may have gaps, and then nothing need be missing.
+		// Delete removed keys. There may be none, since the length of a stored array includes its gaps.
 		for (const [key] of old) if (value.get(key) === undefined) (result ??= table.clone(old)).delete(key);
 	}
 	if (result === undefined && old !== NONE) return old;
@@ -134,9 +134,9 @@ function foldTable(
 	return made;
 }
 
-/** Most tables of a draft are untouched and hold only a few plain fields. This tells so in a fraction of the time. */
+/** A fast check for the most common table in a draft: an unchanged dictionary with a few plain fields. */
 function isShallowCopy(copy: Table, source: Table): boolean {
-	// A long list that differs near its end would be walked twice.
+	// Skip arrays: a long one that differs near its end would be walked twice.
 	if (source.has(1)) return false;
 	let count = 0;
 	for (const [key, child] of copy) {

@@ -5,9 +5,9 @@ import { noYield } from "../util/noYield";
 import { logWarning, warnOnce } from "../util/warnings";
 import { Migration, removedDefaults } from "./migrations";
 
-/** Tells the developer of mistakes that would go unnoticed. Each is told once, but for failed loads. */
+/** Warns of mistakes that would otherwise go unnoticed. Each warning appears once, except for failed loads. */
 export class Hints {
-	/** The added fields that were put to `check`, which may be costly. */
+	/** The new fields that have been tested against `check`, which can be slow. */
 	private readonly tried = new Set<string>();
 
 	public constructor(
@@ -20,8 +20,8 @@ export class Hints {
 	) {}
 
 	/**
-	 * `by` has added fields. In Studio, the output names those that neither `defaults` nor `check` knows: they may be
-	 * typing slips. Does not yield.
+	 * In Studio, warns of new fields that neither `defaults` nor `check` knows, which may be typos. `by` describes the
+	 * change. Does not yield.
 	 */
 	public changed(data: object, before: object, by = "an edit"): void {
 		const { defaults } = this.options;
@@ -41,7 +41,9 @@ export class Hints {
 		}
 	}
 
-	/** Names what the game's function `by` has removed and the next load will fill in again. Does not yield. */
+	/**
+	 * Warns of fields that the game's function `by` removed and the next load will reset to defaults. Does not yield.
+	 */
 	public removed(data: unknown, before: unknown, by: Callback | undefined): void {
 		const paths = removedDefaults(data, before, this.options.defaults);
 		if (paths === undefined) return;
@@ -57,7 +59,7 @@ export class Hints {
 		}
 	}
 
-	/** The same for a migration. Does not yield. */
+	/** Warns that a migration removed a field that has a default. Does not yield. */
 	public migrationErased({ name, migrate }: Migration, path: string): void {
 		warnOnce(
 			this.platform,
@@ -69,7 +71,7 @@ export class Hints {
 		);
 	}
 
-	/** Migrations have run on a player's data, but not on the orders of these open requests. Does not yield. */
+	/** Warns that a player's data was migrated, but the orders of open escrow requests were not. Does not yield. */
 	public requestsMigrated(requests: Readonly<Record<string, { readonly Name: string }>> | undefined): void {
 		for (const [, { Name }] of pairs(requests ?? {})) {
 			warnOnce(
@@ -83,11 +85,11 @@ export class Hints {
 		}
 	}
 
-	/** In Studio, tries whether the check would refuse the data of a later version, which has a field more. Does not yield. */
+	/** In Studio, warns if `check` rejects unknown fields, such as a later version would add. Does not yield. */
 	public probeCheck(): void {
 		const { name, defaults, check } = this.options;
 		if (!this.platform.isStudio || check === undefined) return;
-		// A value of the game's own passes the check of a map, too.
+		// Reuse an existing value, so that a `check` for a map accepts the extra field.
 		const [field, value] = next(defaults as Map<unknown, unknown>);
 		if (!typeIs(field, "string")) return;
 		const ran = noYield(() => check({ ...defaults, fieldOfLaterVersion: value }));
@@ -102,7 +104,7 @@ export class Hints {
 		);
 	}
 
-	/** Old data were imported, and the game has not said whether they need its migrations. Does not yield. */
+	/** Warns that data was imported without the `migrateImports` option being set. Does not yield. */
 	public importedUnmigrated(): void {
 		warnOnce(
 			this.platform,
@@ -114,7 +116,7 @@ export class Hints {
 		);
 	}
 
-	/** The driver shares its records with `library`, and the game has not said which migrations those need. Does not yield. */
+	/** Warns that records are shared with `library` without the `migrateShared` option being set. Does not yield. */
 	public sharedMigrations(library: string): void {
 		const { name: store } = this.options;
 		const text =
@@ -124,7 +126,7 @@ export class Hints {
 		logWarning(this.platform, "shared_migrations_unset", text, { store });
 	}
 
-	/** A load has failed. That a player leaves or the server closes meanwhile is no failure. Does not yield. */
+	/** Warns of a failed load, unless the player left or the server is closing. Does not yield. */
 	public loadFailed(key: number | string, cause: BatonError): void {
 		if (cause.type === "player_left" || cause.type === "profile_closed") return;
 		logWarning(
@@ -135,7 +137,7 @@ export class Hints {
 		);
 	}
 
-	/** Whether the driver's check looks at a field: then it refuses a function there, which no data can hold. */
+	/** Returns true if `check` inspects `field`, by testing whether it rejects a function there. */
 	private isChecked(data: object, field: string): boolean {
 		const { check } = this.options;
 		if (check === undefined) return false;

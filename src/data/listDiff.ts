@@ -5,19 +5,19 @@ import { Match } from "./match";
 import { List, Piece } from "./patchFormat";
 import { PIECE_BYTES, weightOf } from "./weight";
 
-/** From so many elements on, their places go into {@link manyIndexes}. */
+/** Diffs of at least this many elements reuse {@link manyIndexes}. */
 const MANY = 100;
-/** Empty between two calls. To grow a table anew for each change of a long list was most of its garbage. */
+/** A scratch map, empty between calls. Growing a new one would cause most of a long list's allocations. */
 const manyIndexes = new Map<defined, number>();
 
-/** How many elements are identical from `at` in `now` and `from` in `base` on, up to `stop` in `now`. */
+/** Returns the length of the common run from `now[at]` and `base[from]`, ending before `now[stop]`. */
 function commonElements(now: List, at: number, stop: number, base: List, from: number): number {
 	const shift = from - at;
 	for (const index of $range(at, stop - 1)) if (!rawequal(now[index], base[index + shift])) return index - at;
 	return stop - at;
 }
 
-/** How many elements `now` shares with all `bases` at the start, and how many others at the end. */
+/** Returns the lengths of the prefix and the non-overlapping suffix that `now` shares with all `bases`. */
 function commonEnds(now: List, bases: ReadonlyArray<List>): LuaTuple<[number, number]> {
 	const size = now.size();
 	let start = size;
@@ -32,7 +32,7 @@ function commonEnds(now: List, bases: ReadonlyArray<List>): LuaTuple<[number, nu
 	return $tuple(start, rest);
 }
 
-/** Pieces that make `now` of any of `bases`: they keep only what all begin and end with. Pure. */
+/** Returns pieces that turn any of `bases` into `now`, reusing only their common prefix and suffix. Pure. */
 export function piecesByEnds(now: List, bases: ReadonlyArray<List>): Array<Piece> {
 	const [start, rest] = commonEnds(now, bases);
 	const pieces = new Array<Piece>();
@@ -42,7 +42,7 @@ export function piecesByEnds(now: List, bases: ReadonlyArray<List>): Array<Piece
 	return pieces;
 }
 
-/** A value that repeats does not say where it was, but its neighbours do: this aligns the lists as one byte a value. */
+/** Aligns lists with repeated values, whose origin is ambiguous, by encoding each value as a byte and diffing those. */
 function likelyMatches(now: List, base: List): Array<Match> {
 	const codes = new Map<defined, number>();
 	let count = 0;

@@ -10,12 +10,12 @@ import { isHeavier, LEAST_GAIN, lighterOf, PIECE_BYTES, weightOf } from "./weigh
 /** Makes the patch for one element, as `patchOf` does. */
 type ElementDiff = (now: defined, base: defined, before: defined, patch?: Patch) => Patch | undefined;
 
-/** A patch of form 1 up to this size is made anew each time: that is quick, and shows when form 2 begins to pay. */
+/** Patches in the older form 1 are recomputed up to this size. That is fast, and detects when form 2 pays off. */
 const SMALL_BYTES = 4 * LEAST_GAIN;
-/** What a single kept element saves in form 2. */
+/** The bytes that a `FinePatch` saves on a single kept element. */
 const SINGLE_GAIN = 4;
 
-/** The matches that a patch of a list stands for; undefined if a new patch is not to build on it. */
+/** Decodes a list's patch into matches. Returns undefined if the next patch should be computed from scratch. */
 function matchesIn(patch: Patch | undefined): Array<Match> | undefined {
 	const isFine = kindOf(patch) === "L";
 	if (!isFine && !(typeIs(patch, "table") && (patch as List)[1] === true && isHeavier(patch, SMALL_BYTES)))
@@ -36,7 +36,10 @@ function matchesIn(patch: Patch | undefined): Array<Match> | undefined {
 	return matches;
 }
 
-/** Writes matches as a patch, in form 1 unless an element is patched or many stand alone. The rest of `now` is new. */
+/**
+ * Encodes matches as a patch, with the rest of `now` as insertions. Returns a `FinePatch` only if an element is
+ * patched, or many kept elements are isolated.
+ */
 function patchBy(matches: ReadonlyArray<Match>, now: List, base: List, diff?: ElementDiff): Patch {
 	const pieces = new Array<Exclude<FinePiece, number>>();
 	// The last piece, while the next match can still join it.
@@ -75,8 +78,8 @@ function patchBy(matches: ReadonlyArray<Match>, now: List, base: List, diff?: El
 }
 
 /**
- * The patch that turns one list into another; undefined if they are equal. `patch` is that of `before` for the same base.
- * Without `diff`, changed elements go whole. Pure.
+ * Returns the patch that turns `base` into `now`, or undefined if they are equal. `patch` is the previous patch, from
+ * `base` to `before`. Without `diff`, changed elements are stored in full. Pure.
  */
 export function patchOfList(
 	now: List,

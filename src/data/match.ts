@@ -2,14 +2,14 @@
 //!optimize 2
 import { Patch } from "./patchFormat";
 
-/** `count` bytes or elements from `at` on come from an older value, from `from` on. Lists of matches are sorted by `at`. */
+/** `count` bytes or elements at index `at` that come from index `from` of an older value. Sorted by `at` in lists. */
 export interface Match {
 	readonly at: number;
 	readonly from: number;
 	readonly count: number;
-	/** For one element: its patch so far. */
+	/** For a single element, its previous patch. */
 	readonly patch?: Patch;
-	/** For one element that has changed since that patch: what it was then. */
+	/** For a single element that has changed since `patch`, its previous value. */
 	readonly before?: defined;
 }
 
@@ -26,8 +26,8 @@ function firstAfter(matches: ReadonlyArray<Match>, at: number, guess: number): n
 }
 
 /**
- * Given the `recent` matches of C in B and the `earlier` ones of B in A, returns those of C in A. So a heartbeat searches
- * only for what has changed since the last one. Pure.
+ * Given the `recent` matches of C in B and the `earlier` ones of B in A, returns those of C in A. Each log write then
+ * only has to diff the changes since the last one. Pure.
  */
 export function composed(recent: ReadonlyArray<Match>, earlier: ReadonlyArray<Match>): Array<Match> {
 	const matches = new Array<Match>();

@@ -16,22 +16,25 @@ export interface Migration {
 }
 
 /**
- * How a record's migrations stand to those of this server: the same; `behind`, the record has a beginning of them;
- * `outdated`, this server has only a beginning of the record's, so a newer version of the game wrote it; `mismatch`,
- * neither is a beginning of the other.
+ * How a record's migrations compare with this server's:
+ *
+ * - `same`: the lists are equal.
+ * - `behind`: the record's list is a prefix of the server's.
+ * - `outdated`: the server's list is a prefix of the record's, so a newer version of the game wrote it.
+ * - `mismatch`: neither is a prefix of the other.
  */
 export type MigrationState = "same" | "behind" | "outdated" | "mismatch";
 
 /**
- * `Meta.KeepsOut` of a shared record, and the last of its stored migrations. A Baton without `shareWith` would overlook
- * the other libraries' sessions. With a migration that it does not know it answers `outdated` instead.
+ * The `Meta.KeepsOut` value of a shared record, also stored as its last migration. A driver without `shareWith` would
+ * ignore the other libraries' sessions, so this unknown migration makes it fail with `outdated`.
  */
 export const SHARED = "CKShareWith";
 
-/** Stands among a record's migrations while it has open escrow requests, and is no migration: see `record/openRequests.ts`. */
+/** A pseudo-migration that a record lists while it has open escrow requests. See `record/openRequests.ts`. */
 export const OPEN_REQUESTS = "CKEscrow:open";
 
-/** The game's migrations among stored names. Pure. */
+/** Returns the stored migration names without `OPEN_REQUESTS`. Pure. */
 export function ownMigrations(names: ReadonlyArray<string>): ReadonlyArray<string> {
 	return names.includes(OPEN_REQUESTS) ? names.filter((name) => name !== OPEN_REQUESTS) : names;
 }
@@ -47,7 +50,7 @@ export function compareMigrations(names: ReadonlyArray<string>, mine: ReadonlyAr
 	return stored.size() < mine.size() ? "behind" : "outdated";
 }
 
-/** What is wrong with a list of migration names, as a sentence, or undefined where nothing is. Does not yield. */
+/** Returns an error message if a migration name is empty or repeated. Does not yield. */
 export function checkMigrationNames(names: ReadonlyArray<string>): string | undefined {
 	const seen = new Set<string>();
 	for (const name of names) {
@@ -59,19 +62,18 @@ export function checkMigrationNames(names: ReadonlyArray<string>): string | unde
 	return undefined;
 }
 
-/** Who runs migrations. */
+/** The options of `runMigrations`. */
 export interface MigrationWatch {
 	readonly defaults: object;
 	/** As in `noYield`. */
 	readonly cancel?: (thread: thread) => void;
-	/** Hears of a field that a migration has dropped, no later one has brought back, and `defaults` will fill in. */
+	/** Called for each field that the migrations have removed and that `defaults` will fill in again. */
 	readonly onErased: (migration: Migration, path: string) => void;
 }
 
 /**
- * Runs the migrations that `stored` does not name, in order, and gives the data they made. One that throws, yields or
- * returns nothing ends it with `migration_failed`, which names it. Call it only where {@link compareMigrations} says
- * `same` or `behind`. Does not yield.
+ * Runs the migrations that are not in `stored`, in order. Returns `migration_failed` if one throws, yields or returns
+ * nothing. Call it only if {@link compareMigrations} returns `same` or `behind`. Does not yield.
  */
 export function runMigrations(
 	data: unknown,
@@ -106,7 +108,7 @@ export function runMigrations(
 	return ok(current);
 }
 
-/** A copy of as much of `value` as `defaults` reach: a migration may change it in place. */
+/** Copies the fields of `value` that `defaults` also has, since a migration may change `value` in place. */
 function outlineOf(value: unknown, defaults: unknown): unknown {
 	if (!isDictionary(value) || !isDictionary(defaults)) return value;
 	const outline = new Map<string, unknown>();
@@ -116,15 +118,15 @@ function outlineOf(value: unknown, defaults: unknown): unknown {
 
 function isDictionary(value: unknown): value is Map<string, unknown> {
 	if (!typeIs(value, "table")) return false;
-	// An empty table may be either; it is taken as a dictionary, since only those are filled.
+	// Treat an empty table as a dictionary, so that its defaults are filled in.
 	const [first] = next(value as Map<unknown, unknown>);
 	return first === undefined || typeIs(first, "string");
 }
 
 /**
- * `value` with the fields that it lacks taken from `defaults`, in dictionaries all the way down. A field that is there
- * is never replaced, not even by one of another type, and arrays are left as they are. Where nothing is missing, the
- * answer is `value` itself; parts of `defaults` are shared, not copied, so they have to be frozen. Does not yield.
+ * Fills the missing fields of `value` from `defaults`, recursively. Never changes arrays or replaces an existing field,
+ * even one of another type. Returns `value` itself if nothing is missing. The result shares tables with `defaults`,
+ * which must be frozen. Does not yield.
  */
 export function reconcile(value: unknown, defaults: unknown): unknown {
 	if (!isDictionary(value) || !isDictionary(defaults)) return value;

@@ -1,9 +1,9 @@
 //!native
 //!optimize 2
 
-// Roblox stores NaN, infinity and lists with gaps, and so do ProfileStore's games. Checks and patches rely on finite
-// numbers and dense lists, so sessions and tails of shared records hold marker strings instead. A text of the game that
-// reads like a marker gets a quote appended, so the two are never confused.
+// Roblox can store NaN, infinity and arrays with gaps, and games on ProfileStore do. Validation and patches need finite
+// numbers and dense arrays, so the sessions and logs of shared records use marker strings instead. A game's string that
+// looks like a marker is escaped by appending a quote.
 
 type Table = Map<defined, unknown>;
 
@@ -34,14 +34,14 @@ export function readsAsMarker(text: string): boolean {
 	return stem === GAP || NUMBERS.has(stem);
 }
 
-/** The text itself, unless it could be taken for a marker or for such an escape. */
+/** Appends a quote if `text` looks like a marker or an escaped marker. */
 export function escapeText(text: string): string {
 	return readsAsMarker(text) ? text + QUOTE : text;
 }
 
 /**
- * Data with markers. Shares every table that needs none. What `data` share with `like` is not walked, but taken from
- * `escaped`, the result for `like`. Pure.
+ * Replaces NaN, infinity and array gaps with markers, sharing unchanged tables. `escaped` is the earlier result for
+ * `like`, and is reused for the tables that `data` shares with it. Pure.
  */
 export function escapeOdd(data: unknown, like?: unknown, escaped?: unknown): unknown {
 	if (typeIs(data, "string")) return escapeText(data);
@@ -78,7 +78,7 @@ export function unescapeOdd(data: unknown): unknown {
 	return result ?? data;
 }
 
-/** The same data, in lists whose length spans their gaps: written back as it was read, a list may be cut at one. Pure. */
+/** Rebuilds arrays so that their length spans any gaps. Otherwise a write may truncate them at a gap. Pure. */
 export function withWholeLists(data: unknown): unknown {
 	return unescapeOdd(escapeOdd(data));
 }

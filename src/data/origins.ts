@@ -9,7 +9,7 @@ type Table = ReadonlyMap<defined, defined>;
 
 /** How many fields of an element are looked up. */
 const MAX_LOOKUPS = 8;
-/** So many elements in a row that changed in place show a pattern. */
+/** After this many consecutive elements changed in place, the next is assumed to have changed in the same way. */
 const STREAK = 4;
 
 /** How many fields of `item` differ in `other`, counted up to `limit`. */
@@ -51,17 +51,17 @@ function droppedBy(runs: ReadonlyArray<Match>, base: List): Map<number, defined>
 	return dropped;
 }
 
-/** Guesses of which element of a base a new one is a changed copy. A wrong guess only makes a patch larger. */
+/** Guesses which old element a new one was edited from. A wrong guess only makes the patch larger. */
 class Origins {
-	/** For some field names: which dropped element has which value there. */
+	/** Indexes the dropped elements by field name, then by value. */
 	private readonly byField = new Map<defined, Map<defined, number>>();
-	/** How many searches in a row have found an element changed in place, and then in which fields. */
+	/** The number of consecutive elements that changed in place. `usual` has their changed fields. */
 	private streak = 0;
 	private usual?: ReadonlySet<defined>;
 
 	public constructor(private readonly dropped: ReadonlyMap<number, defined>) {}
 
-	/** The index of the dropped element most like `item`. `expected` is where the base would go on. */
+	/** Returns the index of the dropped element most like `item`. `expected` follows the previous match's index. */
 	public of(item: defined, expected: number): number | undefined {
 		const { dropped } = this;
 		const there = dropped.get(expected);
@@ -79,7 +79,9 @@ class Origins {
 		return best;
 	}
 
-	/** The neighbours of the expected element, and elements that share a value, such as an id, which that one lacks. */
+	/**
+	 * Returns the neighbours of `expected`, and other elements that share a field value, such as an id, with `item`.
+	 */
 	private candidates(item: Table, expected: number): Array<number> {
 		const there = this.dropped.get(expected);
 		const found = [expected + 1, expected - 1];
@@ -95,7 +97,7 @@ class Origins {
 
 	private indexesBy(key: defined): Map<defined, number> | undefined {
 		let indexes = this.byField.get(key);
-		// Elements with names of their own would each cost a pass over the list.
+		// Limit the indexes: each takes a pass over the list, and every element may have different field names.
 		if (indexes !== undefined || this.byField.size() >= 2 * MAX_LOOKUPS) return indexes;
 		indexes = new Map();
 		for (const [index, element] of this.dropped) {

@@ -15,7 +15,9 @@ export type { Patch } from "./patchFormat";
 
 type Parts = Map<string, Patch | undefined>;
 
-/** Elements inside of more lists go whole: each list nests a patch five tables deeper, and JSON's depth has a limit. */
+/**
+ * Elements nested in more lists are stored in full: each list adds five levels to a patch, and JSON depth is limited.
+ */
 const MAX_LISTS = 4;
 
 const hasFields = (value: unknown): boolean => type(value) === "table" && type(next(value as Fields)[0]) === "string";
@@ -23,11 +25,11 @@ const isOfFields = (patch: Patch): boolean => type(patch) === "table" && (patch 
 const wholeOf = (value: defined): Patch => (type(value) === "table" ? [value] : (value as Patch));
 
 /**
- * Returns one patch that turns each of `bases` into `now`; undefined if nothing differs. It is quickest where old and new
- * data share the tables that did not change. Pure.
+ * Returns one patch that turns each of `bases` into `now`, or undefined if nothing differs. Fastest if old and new data
+ * share their unchanged tables. Pure.
  *
- * `before` can be earlier data, and `patch` their patch for the same bases. Then only fields that have changed since
- * `before` are looked at. With one base and no `patch`, `before` must equal the base.
+ * To diff incrementally, pass earlier data as `before` and its patch for the same bases as `patch`. With one base and
+ * no `patch`, `before` must equal the base.
  */
 export function patchOf(
 	now: defined,
@@ -87,7 +89,7 @@ function branchOf(patch: Patch | undefined, base: defined): Patch | undefined {
 	return branchOf(patches.get(probe(base, path)), base);
 }
 
-/** Positions in a list, string or buffer hold for one base only. So each gets its own patch, and a probe tells them apart. */
+/** Builds a `Choice` with a patch for each base, since offsets in a list, string or buffer fit only one base. */
 function choiceOf(now: defined, bases: List, before?: defined, patch?: Patch): Patch {
 	const [first] = bases;
 	const other = bases.find((base) => !sameData(base, first));
@@ -109,8 +111,8 @@ function choiceOf(now: defined, bases: List, before?: defined, patch?: Patch): P
 }
 
 /**
- * The patch for one base, which nearly all profiles have. Every beat makes one for each busy player. `lists` counts the
- * lists around the value.
+ * Diffs against a single base. This is the hot path: every log write runs it for nearly every changed profile. `lists`
+ * is the number of enclosing lists.
  */
 function patchOfOne(
 	now: defined,
@@ -123,7 +125,7 @@ function patchOfOne(
 	const kind = type(now);
 	if (kind !== "table") {
 		if (kind !== "string" && kind !== "buffer") return now as Patch;
-		// Every update copies all buffers, changed or not.
+		// Compare by content, because every update copies all buffers.
 		return sameData(now, before) ? patch : patchOfBytes(now as string | buffer, base, before, patch);
 	}
 	if ((now as List).size() > 0 && isList(base)) {
@@ -131,13 +133,13 @@ function patchOfOne(
 			patchOfOne(item, old, earlier, part, lists + 1);
 		return patchOfList(now as List, base as List, before, patch, lists < MAX_LISTS ? diff : undefined);
 	}
-	// Without a value before, the patch only says that the field was gone.
+	// Without `before`, the previous patch only deleted the field, so it cannot be extended.
 	const goesOn = before !== undefined && (patch === undefined || isOfFields(patch));
 	const known = goesOn ? (patch as FieldPatches | undefined) : undefined;
 	return patchOfTable(now as Fields, base, (goesOn ? before : base) as Fields, known, lists);
 }
 
-/** The same for a table of fields. */
+/** Like `patchOfOne`, for a dictionary. */
 function patchOfTable(
 	now: Fields,
 	base: unknown,
@@ -150,7 +152,7 @@ function patchOfTable(
 	const parts = patch !== undefined ? (table.clone(patch) as Parts) : new Map();
 	for (const [name, value] of pairs(now)) {
 		const earlier = before.get(name);
-		// Nearly all fields. Unlike ===, it does not look into the tables.
+		// Nearly all fields are unchanged. `rawequal` is faster than ===, which checks metatables.
 		if (rawequal(earlier, value)) continue;
 		parts.set(name, patchOfOne(value, older.get(name), earlier, patch?.get(name), lists));
 	}

@@ -7,7 +7,7 @@ export type Fields = ReadonlyMap<string, defined>;
 export type Kept = readonly [from: number, count: number];
 /** A part of a list: elements of the base, or new ones (`I`). */
 export type Piece = Kept | { readonly I: List };
-/** Also one element of the base by its index, or the elements from `F` on with a patch for each. */
+/** A `Piece`, the index of one kept element, or the elements from index `F` on with a patch (`P`) for each. */
 export type FinePiece = Piece | number | { readonly F: number; readonly P: ReadonlyArray<Patch> };
 
 /** A new table in place of the old value. */
@@ -19,19 +19,22 @@ export type FieldPatches = ReadonlyMap<string, Patch>;
 
 export type ListEdits = readonly [baseSize: number, pieces: ReadonlyArray<FinePiece>];
 /**
- * `steps` are triples: take so many bytes of `added`, seek by so many in the base, copy so many from there. The rest of
- * `added` comes last. It has the type of the base.
+ * A diff of a string or buffer. `steps` holds triples of byte counts: append from `added`, seek in the base, copy from
+ * the base. The rest of `added` comes last. `added` has the same type as the base.
  */
 export type ByteEdits = readonly [baseSize: number, added: string | buffer, steps: ReadonlyArray<number>];
 /** A patch for each base, by what `probe` finds at `path`. An empty table keeps that base as it is. */
 export type Choice = readonly [path: List, patches: ReadonlyMap<string, Patch>];
 
-/** The kinds of form 2. A reader of form 1 takes each for {@link Pieces} and throws on the tag: it makes no wrong data. */
+/**
+ * The patches added in *form 2*, the format's second version. A reader of form 1 parses them as {@link Pieces} and
+ * throws on the tag, so it cannot produce wrong data.
+ */
 export type FinePatch = readonly ["L", ListEdits] | readonly ["B", ByteEdits] | readonly ["C", Choice];
 
 /**
- * Turns older data, a base, into newer ones. A number, text, boolean or buffer is the new value itself. A patch is plain
- * data, so it can be stored.
+ * Turns older data, the *base*, into newer data. A number, string, boolean or buffer is the new value itself. A patch
+ * is plain data, so it can be stored.
  */
 export type Patch = number | string | boolean | buffer | Whole | Pieces | FieldPatches | FinePatch;
 

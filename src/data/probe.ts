@@ -15,7 +15,7 @@ function traitOf(value: unknown): string {
 	return value === 0 || value !== value ? "n0" : "n%.14g".format(value);
 }
 
-/** Describes what `value` holds at `path`: Luau's keys of tables, and at the end perhaps the position of a byte. Pure. */
+/** Returns a fingerprint of the value at `path`, a list of Luau keys that may end in a byte position. Pure. */
 export function probe(value: unknown, path: List): string {
 	let found = value;
 	for (const key of path) {

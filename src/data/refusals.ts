@@ -3,15 +3,15 @@ import { Platform } from "../platform/platform";
 import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
 import { logWarning } from "../util/warnings";
 
-/** So many different refusals get a warning of their own in a period, so that a loop cannot fill the output. */
+/** The limit on individual warnings per period, so that a loop cannot flood the output. */
 const MAX_TOLD = 20;
-/** Seconds after which the others are told together. */
+/** Rejections without their own warning are summarized after this period. */
 const PERIOD_SECONDS = 30;
 
-/** Warns of every refused edit, since few games look at the answer. Nothing here yields. */
+/** Warns of rejected edits, since few games check the result. No method yields. */
 export class Refusals {
 	private readonly told = new Set<string>();
-	/** How many were not told yet, by key and cause. */
+	/** The number of unreported rejections, by key and error type. */
 	private readonly untold = new Map<string, number>();
 
 	public constructor(
@@ -23,7 +23,7 @@ export class Refusals {
 	public report(cause: BatonError): BatonError {
 		const { told, untold, platform } = this;
 		if (told.isEmpty()) platform.task.delay(PERIOD_SECONDS, () => this.sumUp());
-		// A mistake in the data hits every player alike.
+		// Ignore the key when deduplicating invalid data, since one mistake affects every player.
 		const kind = cause.type === "invalid_data" ? cause.message.split(`"${cause.key}"`).join("") : cause.message;
 		if (told.has(kind) || told.size() >= MAX_TOLD) {
 			const what = `"${cause.key}" (${cause.type})`;

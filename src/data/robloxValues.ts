@@ -1,6 +1,6 @@
 import { checkDot } from "../util/callStyle";
 
-// Clients load this module, too. Its texts are a stored format.
+// Clients load this module too. Its strings are stored in records, so their format must not change.
 
 /** The types that {@link toStored} accepts, in addition to `UDim` and `UDim2`. */
 export type RobloxValue = Vector2 | Vector3 | CFrame | Color3 | BrickColor | DateTime | EnumItem;
@@ -10,12 +10,12 @@ export type Stored<T> = string & { readonly _nominal_stored: T };
 
 const KINDS = "a Vector2, Vector3, CFrame, Color3, BrickColor, UDim, UDim2, DateTime or enum item";
 const NO_ROTATION = " 1 0 0 0 1 0 0 0 1";
-/** Every decimal of so many digits survives 32 bits, and `%g` drops its zeros. */
+/** A 32-bit float preserves any 6-digit decimal, and `%g` drops trailing zeros, so fewer need not be tried. */
 const FEWEST_DIGITS = 6;
 
 const scratch = buffer.create(4);
 
-/** The shortest text that gives `value` back in the 32 bits that Roblox keeps of it. */
+/** Returns the shortest decimal that parses back to `value` as a 32-bit float, which is what Roblox keeps. */
 function shortest(value: number): string {
 	if (value === 0) return "0";
 	for (let digits = FEWEST_DIGITS; digits <= 9; digits++) {
@@ -49,7 +49,7 @@ function textOf(value: unknown): string {
 	}
 	if (!typeIs(value, "Color3")) error(`Baton: toStored takes ${KINDS}, not ${typeOf(value)}`, 3);
 	const exact = withNumbers("Color3", value.R, value.G, value.B);
-	// No hex code stands for such a color.
+	// Hex cannot represent components outside 0 to 1.
 	if (math.min(value.R, value.G, value.B) < 0 || math.max(value.R, value.G, value.B) > 1) return exact;
 	const hex = value.ToHex();
 	return Color3.fromHex(hex) === value ? `Color3 #${hex}` : exact;
@@ -65,7 +65,7 @@ export function toStored<T extends RobloxValue | UDim | UDim2>(value: T): Stored
 	return textOf(value) as Stored<T>;
 }
 
-/** Undefined if `text` is none of `toStored`. Roblox throws for an enum item or a date that it does not have. */
+/** Parses a string from `toStored`, or returns undefined. Roblox throws for an unknown enum item or invalid date. */
 function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
 	const [group, item] = text.match("^Enum%.([%w_]+)%.([%w_]+)$");
 	if (group !== undefined && item !== undefined) {

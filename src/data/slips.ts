@@ -7,12 +7,12 @@ import { warnOnce } from "../util/warnings";
 import { stepTo } from "./check/unstorable";
 import { MAX_DEPTH } from "./check/sizeInfo";
 
-// Warnings of a game's function whose return does not mean what it seems to. Each comes once for a place in the game's
-// source, since a closure is often made anew for each call. Nothing here yields.
+// Warnings for a game's function whose return value does not have the intended effect. They are deduplicated by source
+// line, since games often create a new closure for each call. Nothing here yields.
 
 type Table = ReadonlyMap<defined, unknown>;
 
-/** If `change` has returned new data while its draft still equals `data`, it was written for `update`. Returns whether. */
+/** Warns and returns true if `change` returned new data, as for `update`. Call it if the draft is unchanged. */
 export function warnOfIgnoredData(platform: Platform, change: Callback, returned: unknown, data: object): boolean {
 	if (!looksLikeNewData(returned, data)) return false;
 	warnOnce(
@@ -27,7 +27,7 @@ export function warnOfIgnoredData(platform: Platform, change: Callback, returned
 	return true;
 }
 
-/** The same where `change` has made `draft` of `data`, and has returned other data still: half of its change is ignored. */
+/** Warns if `change` both edited its draft and returned different data, which is ignored. */
 export function warnOfSplitChange(
 	platform: Platform,
 	change: Callback,
@@ -35,7 +35,7 @@ export function warnOfSplitChange(
 	draft: object,
 	data: object,
 ): void {
-	// An emptied draft has no fields to know its successor by.
+	// Also check the fields of `data`, since any table has all the fields of an emptied draft.
 	if (!looksLikeNewData(returned, draft) || !hasFieldsOf(returned as object, data)) return;
 	const place = gameLine(change);
 	warnOnce(
@@ -50,13 +50,13 @@ export function warnOfSplitChange(
 	);
 }
 
-/** Whether a function that was given `data` seems to have returned their successor. */
+/** Returns true if `returned` looks like a changed copy of `data`. */
 export function looksLikeNewData(returned: unknown, data: object): boolean {
 	if (!typeIs(returned, "table") || getmetatable(returned) !== undefined) return false;
 	return hasFieldsOf(returned, data) && !sameData(returned, data);
 }
 
-/** An arrow function also returns tables by accident, as in `data.tags.add(tag)`. */
+/** Distinguishes new data from a table that an arrow function returns by accident, as in `data.tags.add(tag)`. */
 function hasFieldsOf(value: object, data: object): boolean {
 	for (const [field] of data as Table) if (rawget(value, field) === undefined) return false;
 	return true;
@@ -65,10 +65,10 @@ function hasFieldsOf(value: object, data: object): boolean {
 /** The path to a value of `after` that differs from that of `before`, and is not `except`. Undefined if there is none. */
 export function changedPath(after: unknown, before: unknown, except?: false, depth = 0): string | undefined {
 	if (after === before || (except !== undefined && after === except)) return undefined;
-	// A new table that holds only `except` is no other change.
+	// A new table that contains only `except` does not count as a change.
 	if (except !== undefined && typeIs(after, "table") && next(after)[0] !== undefined) before ??= {};
 	if (!typeIs(after, "table") || !typeIs(before, "table")) return sameData(after, before) ? undefined : "";
-	// Such data have a cycle, and are refused.
+	// Stop at a cycle, which validation rejects later.
 	if (depth > MAX_DEPTH) return "";
 	for (const [key, child] of after as Table) {
 		const rest = changedPath(child, (before as Table).get(key), except, depth + 1);
@@ -83,7 +83,7 @@ export function isNotProcessedYet(returned: unknown): boolean {
 	return typeIs(returned, "EnumItem") && returned.Name === "NotProcessedYet";
 }
 
-/** Whether a function has returned what refuses a trade, or a receipt in Roblox's own callback. */
+/** Returns true for the values that cancel a trade or decline a receipt. */
 export function isRefusal(returned: unknown): boolean {
 	return returned === false || isNotProcessedYet(returned);
 }
@@ -126,16 +126,16 @@ export function warnOfReturnedData(platform: Platform, { by, returned, before, a
 	else warnOfSplitChange(platform, by, returned, after, before);
 }
 
-/** Whether a function that has changed nothing seems to have refused. One without parameters is empty on purpose. */
+/** Guesses whether a function that changed nothing meant to decline. One without parameters is a deliberate no-op. */
 export function seemsToRefuse(change: Callback, returned: unknown): boolean {
 	return (
 		isRefusal(returned) || typeIs(returned, "string") || (returned === undefined && debug.info(change, "a")[0] > 0)
 	);
 }
 
-/** The function of a message that carried `value` has changed nothing. */
+/** Warns if a message's handler changed nothing and returned false, which still consumes the message. */
 export function warnOfEmptyMessage(platform: Platform, change: Callback, returned: unknown, value: unknown): void {
-	// A message without a value loses none, and often sets a flag to false.
+	// A message without a value has nothing to lose, and its handler often just assigns false to a flag.
 	if (returned !== false || value === undefined || value === false) return;
 	warnOnce(
 		platform,
@@ -147,7 +147,7 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	);
 }
 
-/** The function of a message has changed the recipient's profile by a nested call. */
+/** Warns that a message's handler changed the recipient's profile through a nested call. */
 export function warnOfMessageHelper(platform: Platform, change: Callback): void {
 	const text =
 		`Baton: the message's function at ${gameLine(change)} calls edit, update, increment or set on ` +
@@ -173,8 +173,8 @@ function contains(data: unknown, text: string, seen = new Set<object>()): boolea
 }
 
 /**
- * Reports that the function of a trade or transaction has probably left early: it has returned nothing after changing
- * fewer than `fewest` profiles, or a text after changing one side at most. Only a text can throw in a strict run.
+ * Reports a probable early return from a trade's or transaction's function: it returned nothing after changing fewer
+ * than `fewest` profiles, or a string after changing at most one. Strict mode throws only for a string.
  */
 export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): void {
 	const { returned, before, after, hasChangedOthers } = deed;
@@ -189,7 +189,7 @@ export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number):
 			effect: `That commits its trade or transaction, after changing ${changed} of ${before.size()} profiles`,
 			fix: "Return false to cancel, or true if this is intended",
 		},
-		// `(data) => (data.title = "King")` returns a text of the data by accident.
+		// Do not throw for a string in the data: `(data) => (data.title = "King")` returns one by accident.
 		typeIs(returned, "string") && !contains([before, after], returned),
 	);
 }

@@ -2,9 +2,9 @@
 //!optimize 2
 import { Patch } from "./patchFormat";
 
-/** Older servers cannot read a patch of form 2, so it has to save this many bytes. */
+/** Older servers cannot read a `FinePatch` (form 2), so one is used only if it saves this many bytes. */
 export const LEAST_GAIN = 128;
-/** About what one more piece adds to the patch of a list. */
+/** The approximate overhead of one piece in a list's patch. */
 export const PIECE_BYTES = 16;
 
 /** An estimate of a value's JSON size in bytes. Counting stops once it exceeds `limit`. Pure. */
@@ -26,7 +26,7 @@ export function isHeavier(value: unknown, bytes: number): boolean {
 	return weightOf(value, bytes) > bytes;
 }
 
-/** Of two patches with the same effect, returns the finer one only if it saves enough to be worth form 2. Pure. */
+/** Chooses between two equivalent patches: `fine` only if it saves more than `LEAST_GAIN` bytes. Pure. */
 export function lighterOf(coarse: Patch, fine: Patch): Patch {
 	return isHeavier(coarse, weightOf(fine) + LEAST_GAIN) ? fine : coarse;
 }

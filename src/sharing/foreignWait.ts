@@ -4,11 +4,11 @@ import { StoredRecord } from "../record/types";
 import { logWarning } from "../util/warnings";
 import { SessionTag, SharedRecord, SharingTimes, timesOf } from "./format";
 
-/** Seconds between two requests or two late looks. */
+/** The interval between release requests, and between polls once this much time has passed. */
 const STEP_SECONDS = 5;
-/** Seconds that a holder has for its answer at least, however long the load has waited before it asked. */
+/** The minimum time that a holder gets to respond, however long the load waited before asking. */
 const ANSWER_SECONDS = 20;
-/** Seconds that a load goes on after it may take the record. */
+/** How long a load keeps trying after it has become entitled to take the lock. */
 const GRACE_SECONDS = 15;
 
 export interface ForeignContext {
@@ -25,7 +25,7 @@ export class ForeignWait {
 	/** Whether another server has asked for the record since this load has. */
 	public isSuperseded = false;
 	private asked?: { readonly token: string; readonly at: number };
-	/** Whose name its first try to ask has found in the record. */
+	/** The `ForceLoadSession` job id that the first attempt of `claim` found, for the lock with `token`. */
 	private replaces?: { readonly token: string; readonly asker?: string };
 	private waitsUntil = 0;
 	private publishedAt = -math.huge;
@@ -35,12 +35,15 @@ export class ForeignWait {
 		private readonly key: string,
 	) {}
 
-	/** Until when the load goes on at least, on the platform's clock. */
+	/** Returns the earliest time at which the load may give up, on the platform's clock. */
 	public deadline(): number {
 		return this.waitsUntil;
 	}
 
-	/** A try has ended, and has found this record locked, if any. Yields. Returns the least pause before the next, in seconds. */
+	/**
+	 * Requests the lock in `found` if another library holds it, and clears it once the wait is over. Yields. Returns
+	 * the minimum seconds until the next load attempt.
+	 */
 	public meet(found: StoredRecord | undefined): number {
 		if (found?.Lock?.Foreign !== true) return 0;
 		const { store } = this.context;
@@ -59,8 +62,8 @@ export class ForeignWait {
 	}
 
 	/**
-	 * The same for any session. Calls `take` once that has not answered for as long as the protocol allows, counted from `since`
-	 * on the platform's clock, or else from the request.
+	 * Like `meet`, but for a session of any library. Calls `take` once the holder has been silent for the protocol's
+	 * timeout, counted from `since` on the platform's clock, or else from the request.
 	 */
 	public ask(found: StoredRecord, since: number | undefined, take: (seconds: number) => void): number {
 		const { store, requestEnd } = this.context;
@@ -95,8 +98,8 @@ export class ForeignWait {
 	}
 
 	/**
-	 * Names this server in the record as the last that wants it, unless this load has done so. That puts loads in order without
-	 * any clock. Yields. Returns false if another has come since.
+	 * Writes this server to `ForceLoadSession`, once per load. That orders competing loads without a clock. Yields.
+	 * Returns false if a newer load has replaced this one.
 	 */
 	public claim(found: StoredRecord): boolean {
 		const { store, tag } = this.context;
@@ -104,18 +107,18 @@ export class ForeignWait {
 		const { Token: token } = record.Lock!;
 		if (this.asked === undefined) {
 			let isLate = false as boolean;
-			// While the first try lasts, a run that follows another has only lost a race, and the last write wins.
+			// During the first attempt, a rerun of the transform only means a write conflict, so the last writer wins.
 			let isFirst = this.replaces?.token !== token;
 			const naming = (now: SharedRecord): SharedRecord | "done" | undefined => {
 				const asker = now.MetaData.ForceLoadSession?.[1];
-				// An earlier try may have landed without an answer, and a newer load have come since.
+				// A retry keeps `replaces`: the first attempt may have been stored, and then replaced by a newer load.
 				if (isFirst || this.replaces?.token !== token) this.replaces = { token, asker };
 				isLate = asker !== undefined && asker !== this.replaces.asker && asker !== tag[1];
 				// Writing it again would take the quota that a large record's release waits for.
 				if (asker === tag[1]) return "done";
 				return isLate ? undefined : { ...now, MetaData: { ...now.MetaData, ForceLoadSession: tag } };
 			};
-			// A slow store has taken an earlier try, and would take as long to say so again.
+			// Skip the write if a timed-out attempt was stored after all, since another would be just as slow.
 			if ((!isFirst && this.isAsking(record)) || this.change(token, naming)) {
 				this.asked = { token, at: store.platform.clock() };
 				this.waitsUntil = this.asked.at + this.stealSecondsOf(record) + GRACE_SECONDS;
@@ -126,7 +129,7 @@ export class ForeignWait {
 		return this.isAsking(record) ? this.waitsFor(token) : this.giveWay();
 	}
 
-	/** A try has met this session. Returns false if it has begun since this load asked for another. Does not yield. */
+	/** Returns false, and gives up, if the session `token` began after this load's request. Does not yield. */
 	public waitsFor(token: string): boolean {
 		return this.asked === undefined || this.asked.token === token || this.giveWay();
 	}
@@ -154,8 +157,8 @@ export class ForeignWait {
 	}
 
 	/**
-	 * Harmless when it lands late or twice: it needs the very session that was met. Yields. Returns whether it wrote, or
-	 * `body` has found the change `done`.
+	 * Updates the record only if its lock has `token`, so a late or repeated write is harmless. Yields. Returns true if
+	 * it wrote, or if `body` returned `done`.
 	 */
 	private change(token: string, body: (record: SharedRecord) => SharedRecord | "done" | undefined): boolean {
 		const transform = asTransform((value) => {

@@ -8,13 +8,13 @@ export type SessionTag = readonly [placeId: number, jobId: string, sessionId?: s
 export type GlobalUpdate = ReadonlyArray<defined>;
 export type GlobalUpdates = readonly [lastId: number, list: ReadonlyArray<GlobalUpdate>];
 
-/** Messages of a `TradeAsync` that wait for its marker. No library takes them for messages until then. */
+/** The messages of a `TradeAsync`, held outside `GlobalUpdates` so that no library delivers them before the commit. */
 export interface BoundPost {
 	/** The marker's key. */
 	readonly Tx: string;
 	/** Unix seconds on the store's clock. */
 	readonly At: number;
-	/** Each without its id. */
+	/** The updates, which get their ids on delivery. */
 	readonly Updates: ReadonlyArray<GlobalUpdate>;
 }
 
@@ -45,10 +45,10 @@ export interface SharedRecord extends StoredRecord {
 	readonly WasCorrupted?: boolean;
 }
 
-/** As `ActiveSession`: neither library takes, steals or outwaits such a record. */
+/** An `ActiveSession` value that ProfileStore and ProfileService never take over, however long they wait. */
 export const CLOSED = "Baton";
 
-/** In seconds. */
+/** The timings of the other library's locking protocol. */
 export interface SharingTimes {
 	/** The longest time between two writes of a session. Each one looks for `ForceLoadSession`. */
 	saveSeconds: number;

@@ -2,7 +2,7 @@ import { withWholeLists } from "../data/oddValues";
 import { SHARED_CODEC } from "../record/payload";
 import { JOURNAL_KIND, StoredRecord } from "../record/types";
 
-// The store has the game's data as the game has written them. Above a shared backend they are payloads.
+// Converts between the game's plain data, which a shared record stores, and the payloads that Baton's sessions use.
 
 /** Changes the form of one value of `Data`. Pure. */
 export type Recode = (data: unknown) => unknown;
@@ -11,7 +11,7 @@ export const toPayload: Recode = (data) => (typeIs(data, "table") ? SHARED_CODEC
 
 export const toStored: Recode = (payload) => (typeIs(payload, "table") ? SHARED_CODEC.unpack(payload).data : payload);
 
-/** For a writer that leaves the data as they are stored. */
+/** The `Recode` for writers that do not use payloads. It only protects arrays with gaps from truncation. */
 export const asStored: Recode = withWholeLists;
 
 /** The record with its data, and those of its prepared transaction, in another form. Pure. */

@@ -5,13 +5,13 @@ import { CLOSED, GlobalUpdates, SessionTag, SharedRecord } from "./format";
 import { asStored } from "./packing";
 import { updatesAfter } from "./translate";
 
-// Pure functions on a record as it is stored, below the translation for Baton.
+// Pure functions on a shared record in its stored form, before `translate.ts` decodes it.
 
 /** Any field may be missing: a key can hold only messages, or a record that Baton's own API has made. */
 export type RawRecord = Partial<SharedRecord> & {
 	/** What the key held before, if that was no profile. */
 	readonly Overwritten?: unknown;
-	/** The ids of the desk's messages, each with the id of its `GlobalUpdate`. They make a message count once. */
+	/** The ids of messages from the admin tools, each with its `GlobalUpdate` id. They make sends idempotent. */
 	readonly CKSent?: ReadonlyArray<readonly [id: string, update: number]>;
 };
 
@@ -19,7 +19,7 @@ export function updatesOf(record: RawRecord): GlobalUpdates {
 	return record.GlobalUpdates ?? [0, []];
 }
 
-/** `updates`, with what senders have added to the `stored` ones or changed in them since they were as `seen`. */
+/** Merges into `updates` the entries of `stored` that were added or changed since `seen` was read. */
 export function withPostedSince(updates: GlobalUpdates, seen: GlobalUpdates, stored: GlobalUpdates): GlobalUpdates {
 	const versions = new Map(seen[1].map(([id, version]) => [id, version]));
 	const posted = stored[1].filter(([id, version]) => {
@@ -28,11 +28,11 @@ export function withPostedSince(updates: GlobalUpdates, seen: GlobalUpdates, sto
 	});
 	const others = updates[1].filter(([id]) => !posted.some((each) => each[0] === id));
 	const list = [...others, ...posted].sort((a, b) => (a[0] as number) < (b[0] as number));
-	// No id is used twice: another view would take that update for one that it has seen.
+	// Never reuse an id, or another reader would mistake a new update for one that it has seen.
 	return [math.max(updates[0], stored[0]), list];
 }
 
-/** Whether a value is neither a profile, nor messages for one, nor Baton's. */
+/** Returns true if a value is not a profile, a profile's messages or a Baton record. */
 export function isForeign(value: unknown): boolean {
 	if (!typeIs(value, "table")) return value !== undefined;
 	const { Data, MetaData, GlobalUpdates: updates } = value as RawRecord;
@@ -55,7 +55,7 @@ export function withTemplate(record: RawRecord, template: object, now: number): 
 	return { Data: template, MetaData, GlobalUpdates: updatesOf(record), Meta, Overwritten, CKSent, CKPosted, CKBound };
 }
 
-/** The record with lists whose length spans their gaps. Written back as read, such a list may be cut at a gap. */
+/** Rebuilds the record's arrays so that their length spans any gaps. Otherwise a write may truncate them at a gap. */
 export function withWholeLists(record: RawRecord): RawRecord {
 	const { Data, Pending, MetaData } = record;
 	return {
@@ -84,7 +84,7 @@ export function holderOf({ MetaData, Lock }: RawRecord): SessionTag | undefined 
 	return Lock !== undefined ? [0, Lock.JobId] : undefined;
 }
 
-/** Ends whatever session has the record. Neither its tail nor its late writes count after this. */
+/** Ends the record's session, which invalidates that session's logged changes and delayed writes. */
 export function withoutSession(record: RawRecord): RawRecord {
 	const { MetaData, Meta } = record;
 	return {

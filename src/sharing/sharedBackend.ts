@@ -9,11 +9,14 @@ import { decode, encode, isEncoded, isShared, Translation } from "./translate";
 
 export interface SharedBackendOptions {
 	readonly translation: () => Translation;
-	/** Leaves all records alone that no game server has shared: the desk does not know the game's options. */
+	/** Translates only records that are already shared. For the admin tools, which do not know the game's options. */
 	readonly onlyShared?: boolean;
-	/** The data for a key whose record has none yet, where they differ from load to load. Must not yield. */
+	/** Returns the initial data for a record that has none, if that varies between loads. Must not yield. */
 	readonly templateOf?: (key: string) => object | undefined;
-	/** Hears what each answered update has written or found: an earlier try may have written it. Must not yield. */
+	/**
+	 * Called after each successful update, even a cancelled one, as an earlier attempt may have written. Must not
+	 * yield.
+	 */
 	readonly onStored?: (key: string, record: SharedRecord) => void;
 }
 

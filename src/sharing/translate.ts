@@ -11,17 +11,17 @@ import { isUnresolved } from "../record/write";
 import { CLOSED, GlobalUpdates, ProfileMetaData, SharedRecord, SharingTimes, timesOf } from "./format";
 import { asStored, recodeRecord, toPayload, toStored } from "./packing";
 
-/** What a translation goes by. It is fixed before the store is asked, so that a second run decides alike. */
+/** The inputs of a translation. They are fixed before the request, so that reruns of a transform agree. */
 export interface Translation {
 	/** Unix seconds. */
 	readonly now: number;
 	readonly placeId: number;
 	readonly times: SharingTimes;
-	/** Leaves `Data` as they are stored, and makes no payloads. No tail can be applied then. */
+	/** Leaves `Data` in its stored form instead of making a payload. Logged changes cannot be applied then. */
 	readonly isOpaque?: boolean;
-	/** The value is an old version, so what its session has carried counts no more. */
+	/** True when reading an old version, whose `Meta.Carried` is ignored. */
 	readonly isPast?: boolean;
-	/** Counts the purchases that the game has granted on the other library among the record's ids. */
+	/** Adds the purchases granted under the other library to the record's transaction ids. */
 	readonly readsPurchases?: boolean;
 }
 
@@ -41,7 +41,10 @@ export function isEncoded(stored: unknown): stored is SharedRecord {
 	return typeIs(Meta, "table") && typeIs(MetaData, "table") && typeIs(updates, "table");
 }
 
-/** A committed `Pending` replaces the record's migrations, so it needs the fence as well. */
+/**
+ * Adds or removes the `SHARED` pseudo-migration, which keeps out drivers without `shareWith`. `Pending` needs it too,
+ * because a commit replaces the record's migrations.
+ */
 function withFence(record: SharedRecord, isFenced: boolean): SharedRecord {
 	const fenced = (names: ReadonlyArray<string>): ReadonlyArray<string> => {
 		const own = names.filter((name) => name !== SHARED);
@@ -61,7 +64,7 @@ function isIntact({ Lock, Meta, MetaData, WasOverwritten, WasCorrupted }: Shared
 	if (ActiveSession === CLOSED) return true;
 	if (Meta.KeepsOut !== SHARED || SessionLoadCount !== Meta.Turn) return false;
 	if (Lock !== undefined) return ActiveSession?.[2] === Lock.Token;
-	// `SetAsync` on a free record leaves no other trace.
+	// These two fields are the only trace of a `SetAsync` on an unlocked record.
 	return ActiveSession === undefined && WasOverwritten === undefined && WasCorrupted === undefined;
 }
 
@@ -74,7 +77,10 @@ function foreignLock(metaData: ProfileMetaData, Turn: number, { now, times }: Tr
 	return { JobId, Token: `${SessionLoadCount}@${JobId}`, Turn, Seq: 0, Time: LastUpdate, Foreign: true };
 }
 
-/** Drops all that continues from Baton's last data: the lock and so its tail, the released token, a transaction. */
+/**
+ * Discards the state that another library's write has invalidated: Baton's lock and with it the logged changes, the
+ * released token, and any pending transaction.
+ */
 function voided(record: SharedRecord, by: Translation): SharedRecord {
 	const { Meta, MetaData } = record;
 	const Turn = math.max(Meta.Turn, MetaData.SessionLoadCount ?? 0);
@@ -105,11 +111,11 @@ export function decode(stored: unknown, by: Translation): unknown {
 	);
 	const { Data, Lock, Meta } = record;
 	if (Lock === undefined || by.isPast === true || !typeIs(Data, "table")) return record;
-	// As the holder has them, since its tail is a patch of that.
+	// Restore the carried fields, because the holder's logged patches apply to data that includes them.
 	return { ...record, Data: withCarried(Data, Meta.Carried) };
 }
 
-/** They count as the oldest ids, so that they push out none of Baton's. */
+/** Adds the other library's purchase ids to `TransactionIds`, as the oldest, so that they evict none of Baton's. */
 function withPurchases(record: SharedRecord): SharedRecord {
 	const { Data, Meta } = record;
 	const granted = profilePurchases(Data, (record as Partial<SharedRecord>).MetaData?.MetaTags);
@@ -123,7 +129,7 @@ function withPurchases(record: SharedRecord): SharedRecord {
 	return missing.isEmpty() ? record : { ...record, Meta: { ...Meta, TransactionIds: [...missing, ...own] } };
 }
 
-/** A trade of the drop-in may have processed a message, which counts exactly if that trade does. */
+/** Attaches `Pending.Carried` to its data, so that a message processed in a drop-in trade commits with that trade. */
 function withCarriedOutcome(record: SharedRecord): SharedRecord {
 	const { Pending } = record;
 	if (Pending?.Carried === undefined || !typeIs(Pending.Data, "table")) return record;
@@ -159,7 +165,7 @@ export function updatesAfter(updates: GlobalUpdates, { Cleared, Locked }: Carrie
 	return [updates[0], list];
 }
 
-/** Tells the other libraries who has the record. */
+/** Returns the `MetaData` that shows Baton's lock to the other libraries. */
 function sessionOf(
 	record: StoredRecord,
 	before: StoredLock | undefined,
@@ -169,7 +175,7 @@ function sessionOf(
 	const { Lock, Meta } = record;
 	const { ActiveSession: session, ForceLoadSession, LastUpdate } = metaData;
 	const isSameLock = Lock?.Token === before?.Token;
-	// The writer may be a sender in another place.
+	// Keep the holder's place id, since this writer may be sending a message from another place.
 	const place = isSameLock && session !== undefined && session !== CLOSED ? session[0] : placeId;
 	const holder = Lock !== undefined ? ([place, Lock.JobId, Lock.Token] as const) : undefined;
 	const isClosed = Meta.KeepsOut !== SHARED || isUnresolved(record);
@@ -194,7 +200,7 @@ export function encode(written: StoredRecord, stored: unknown, tags: RecordInfo,
 	const KeepsOut = Meta.KeepsOut ?? (before !== undefined ? "ProfileStore" : SHARED);
 	const held = by.isOpaque !== true && typeIs(Data, "table") ? carriedIn(Data) : undefined;
 	const carried = unescapeOdd(held) as Carried | undefined;
-	// The tails of a lock patch data that have the field, unless those are a list.
+	// Keep the carried fields while locked, since logged patches rely on them unless the data is an array.
 	const patchable = held !== undefined && listIn(Data as object) === undefined ? held : undefined;
 	const kept = Lock === undefined || Lock.Seq === 0 ? undefined : by.isOpaque === true ? Meta.Carried : patchable;
 	const prepared =

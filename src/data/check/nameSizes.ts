@@ -2,10 +2,9 @@
 //!optimize 2
 import { stringBytes } from "./jsonBytes";
 
-/** So many names are remembered. */
 const MAX_NAMES = 1000;
 
-/** Knows how large the names of fields are as JSON: most names come again and again. */
+/** Caches the JSON sizes of field names, since most names repeat. */
 export class NameSizes {
 	private readonly names = new Map<string, number>();
 	private count = 0;

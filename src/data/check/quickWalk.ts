@@ -7,28 +7,27 @@ import { NameSizes } from "./nameSizes";
 type Fields = Map<defined, unknown>;
 
 const NOTHING: Fields = new Map();
-/** A list of more tables takes longer to clear than to make. */
+/** From this length on, replacing the `fresh` array is faster than clearing it. */
 const MAX_KEPT = 100;
 
-/** The number of its elements, if a table is a list; else 0. */
+/** Returns an array's length, or 0 for a dictionary. */
 function sizeOfList(value: unknown): number {
 	return (value as ReadonlyArray<defined>).size();
 }
 
 /**
- * Walks what an update has changed, for `Validator`. Every update of the game runs it, so it does no more than it must,
- * and says nothing of what is wrong.
+ * The fast path of `Validator`, which runs on every update. It gives up on anything unusual without saying why.
  *
- * It compares the new data with those before them, and looks only at what differs. So it need not remember the tables
- * that updates make: what is in its old place was admitted with the data before.
+ * It visits only what differs from the previous data. A value in its old position is already validated, so the tables
+ * inside the new data need no cache entries.
  */
 export class QuickWalk {
-	/** The tables that this walk has met and that are not frozen yet. One may be there twice. */
+	/** The visited tables that still have to be frozen. May contain duplicates. */
 	private fresh = new Array<object>();
-	/** How many levels of tables it met. */
+	/** The deepest nesting so far. */
 	private height = 0;
 
-	/** @param maxBytes The walk gives up where a part alone takes more. */
+	/** @param maxBytes The size limit. The walk stops as soon as any part exceeds it. */
 	public constructor(
 		private readonly validated: WeakMap<object, SizeInfo>,
 		private readonly names: NameSizes,
@@ -36,12 +35,11 @@ export class QuickWalk {
 	) {}
 
 	/**
-	 * Freezes data that an update has made of `was`, which hold no buffers. Returns how many tables are new, and an upper
-	 * bound of the size. If anything is unusual, it returns nothing, and the data stay as they are.
+	 * Validates and freezes `value`, an update of the validated data `was`, which must have no buffers. Returns the
+	 * number of new tables and an upper bound on the size. If anything is unusual, returns nothing and freezes nothing.
 	 */
 	public validate(value: object, was: object): LuaTuple<[fresh?: number, bytes?: number]> {
-		// Such data may be a part of other data. A size that is remembered for the part now could make that of the others
-		// too small.
+		// A frozen table may be part of other data. Caching a size for it now could later understate that data's size.
 		if (table.isfrozen(value) && !this.validated.has(value)) return $tuple();
 		const wasKnown = this.validated.get(was)!;
 		this.height = heightOf(wasKnown);
@@ -61,13 +59,13 @@ export class QuickWalk {
 	}
 
 	/**
-	 * By how many bytes the size of a table exceeds what was counted of `old`, in whose place it comes. Of what is gone, not
-	 * all is subtracted. Undefined if anything is unusual.
+	 * Returns an upper bound on the growth in bytes when `value` replaces `old`. Removed content is not fully
+	 * subtracted. Returns undefined if anything is unusual.
 	 */
 	private growth(value: Fields, old: unknown, depth: number): number | undefined {
 		if (depth >= MAX_DEPTH || getmetatable(value) !== undefined) return undefined;
 		const isFrozen = table.isfrozen(value);
-		// What is frozen may have been moved from another place of the data.
+		// A frozen table may already be validated, and have moved from elsewhere in the data.
 		const seen = isFrozen ? this.validated.get(value) : undefined;
 		if (seen !== undefined) return this.growthByKnown(seen, old, depth);
 		if (!isFrozen) this.fresh.push(value);
@@ -78,7 +76,7 @@ export class QuickWalk {
 		let more = isNew ? BRACKETS - leastLeafBytes(old) : 0;
 		for (const [key, child] of pairs(value)) {
 			const was = before.get(key);
-			// Nearly all fields are equal. Unlike ===, this does not look into the tables.
+			// Nearly all fields are unchanged. `rawequal` is faster than ===, which checks metatables.
 			if (!rawequal(was, child)) {
 				if (type(child) === "table") {
 					const part = this.growth(child as Fields, was, depth + 1);
@@ -94,21 +92,21 @@ export class QuickWalk {
 					if (name === undefined) return undefined;
 					more += name + COLON + COMMA;
 				}
-				// A table can be in so many places that the walk would never end.
+				// Stop early, since a table with many references can make the walk exponential.
 				if (more > this.maxBytes) return undefined;
 			}
 		}
 		return more;
 	}
 
-	/** The same for a list. */
+	/** Like `growth`, for an array. */
 	private growthOfList(value: Fields, old: unknown, depth: number): number | undefined {
 		const isNew = type(old) !== "table";
 		const before = isNew ? NOTHING : (old as Fields);
 		let more = isNew ? BRACKETS - leastLeafBytes(old) : 0;
 		const size = sizeOfList(value);
 		if (value.size() !== size) return undefined;
-		// What a removal or insertion has only shifted is counted already, and no new element takes its place.
+		// Skip the elements that an insertion or removal has only shifted. They are already counted.
 		let [newEnd, oldEnd] = [size, sizeOfList(before)];
 		while (newEnd > 0 && oldEnd > 0 && newEnd !== oldEnd && rawequal(value.get(newEnd), before.get(oldEnd))) {
 			if (value.get(newEnd) === undefined) return undefined;
@@ -117,7 +115,7 @@ export class QuickWalk {
 		}
 		for (const key of $range(1, newEnd)) {
 			const child = value.get(key);
-			// Without a gap, the count of its entries leaves room for no other key.
+			// The entry count equals the length, so an array without gaps can have no other keys.
 			if (child === undefined) return undefined;
 			const was = key <= oldEnd ? before.get(key) : undefined;
 			if (rawequal(was, child)) continue;
@@ -130,7 +128,7 @@ export class QuickWalk {
 		return more;
 	}
 
-	/** The same for a table of which this is known. */
+	/** Like `growth`, for a table whose size is cached as `found`. */
 	private growthByKnown(found: SizeInfo, old: unknown, depth: number): number | undefined {
 		const height = depth + heightOf(found);
 		if (height > MAX_DEPTH) return undefined;

@@ -2,15 +2,15 @@
 //!optimize 2
 import { HEIGHTS, SizeInfo, MAX_DEPTH, SMALL_BYTES } from "./sizeInfo";
 
-/** The most bytes that JSON takes for one byte of a string: \u0000. Weights of received data are sizes divided by it. */
+/** The most that JSON expands one byte of a string (\u0000). A *weight* is a size bound divided by this. */
 export const MAX_ESCAPED = 6;
-/** A pause may come after received data of this weight: a hundred small tables. */
+/** The weight between calls of `pause`: about a hundred small tables. */
 const PAUSE_WEIGHT = 4000;
 const SMALL_WEIGHT = SMALL_BYTES / MAX_ESCAPED;
 
 /**
- * The loop of `Validator.receive`. Every load runs it over all data, so it does no more than it must. Throws at
- * whatever it does not know: `Validator.validate` says what is wrong.
+ * Freezes and measures a table for `Validator.receive`. Kept minimal, because every load runs it on all data. Throws on
+ * anything unusual, which `Validator.validate` later explains.
  */
 export function receiveTable(
 	value: Map<string, unknown>,
@@ -31,7 +31,7 @@ export function receiveTable(
 			weight += (child as string).size();
 		} else if (kind === "number") {
 			const number = child as number;
-			// Neither NaN nor infinity is 0 then.
+			// `x - x` is 0 only for finite numbers.
 			if (number - number !== 0) error("not finite");
 			if (!isArray || number > 999 || number < 0 || number % 1 !== 0) weight += 4;
 		} else if (kind === "table") {
@@ -56,7 +56,7 @@ export function receiveTable(
 	height += 1;
 	if (height > MAX_DEPTH) error("too deep");
 	table.freeze(value);
-	// Most tables are plain ones, see `Validator`. The rest is what `sizeInfo` does, without the call.
+	// Do not cache small, flat dictionaries (see `Validator`). `sizeInfo` is inlined for speed.
 	if (!isField || height > 1 || isArray || buffers > 0 || weight > SMALL_WEIGHT)
 		validated.set(value, (weight * MAX_ESCAPED * 2 + (buffers > 0 ? 1 : 0)) * HEIGHTS + height);
 	return $tuple(weight, height, buffers);

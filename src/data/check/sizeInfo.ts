@@ -4,14 +4,14 @@
 export const MAX_DEPTH = 128;
 
 /**
- * What is known of a table that passed: its size, whether it holds buffers, and how many levels of tables it has, in
- * one number. A table for each would take as much memory as the data.
+ * A validated table's size, nesting depth and whether it contains buffers, packed into one number. A table for each
+ * would take as much memory as the data.
  */
 export type SizeInfo = number;
 
-/** More than any height, and no more than is needed: a size has to fit beside it. */
+/** The radix of the depth field. It must exceed `MAX_DEPTH`, and leave enough bits for the size. */
 export const HEIGHTS = 256;
-/** Sizes from here on are all the same: far too large. */
+/** Sizes are capped at this value, far above any limit, so that they fit in a `SizeInfo`. */
 const ENDLESS = 2 ** 40;
 
 export const sizeInfo = (bytes: number, height: number, hasBuffers: boolean): SizeInfo =>
@@ -25,7 +25,7 @@ export const COLON = 1;
 export const COMMA = 1;
 export const BRACKETS = 2;
 
-/** Stands for a table that a walk is inside of. */
+/** Marks a table that is being visited, to detect cycles. */
 export const OPEN: SizeInfo = -1;
-/** A plain table with more than this is remembered all the same. */
+/** A load caches even a flat dictionary if it may be larger than this. */
 export const SMALL_BYTES = 600;

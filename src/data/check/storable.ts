@@ -24,20 +24,20 @@ import { stepTo, tooDeep, unstorable, wrongKey } from "./unstorable";
 export interface Validated {
 	readonly ok: true;
 	readonly bytes: number;
-	/** How many tables were walked: those that had not been admitted before. */
+	/** The number of tables that had not been validated before. */
 	readonly fresh: number;
 }
 
-/** A value that cannot: where, like `data.pets[3].name`, and why, with what to do. Nothing was frozen. */
+/** A value that cannot be stored: the path, such as `data.pets[3].name`, and the reason and fix. Nothing was frozen. */
 export interface Refused {
 	readonly ok: false;
 	readonly path: string;
 	readonly reason: string;
-	/** Whether only the upper bounds of what was admitted before say so. */
+	/** True if the rejection rests on cached upper bounds, so that a full walk may accept the value. */
 	readonly isRough?: boolean;
 }
 
-/** What is wrong, and the way to it, innermost first: names of fields, and places of elements, counted from 0. */
+/** A validation failure. `way` has the Luau keys that lead to the invalid value, innermost first. */
 interface Failure {
 	readonly reason: string;
 	readonly way: Array<defined>;
@@ -47,13 +47,13 @@ interface Failure {
 /** What one walk has found so far. */
 interface Walk {
 	/**
-	 * What is known of the tables that passed in this walk, and {@link OPEN} for those the walk is inside of. They are
-	 * frozen only when the whole value has passed.
+	 * The sizes of the tables that have passed, and {@link OPEN} for those still being visited. Tables are frozen only
+	 * once the whole value has passed.
 	 */
 	readonly met: Map<object, SizeInfo>;
-	/** Given if all tables are to be walked, whether they were admitted before or not. */
+	/** If set, the walk ignores the cache, and calls this for each table. */
 	readonly pause?: () => void;
-	/** How many buffers were met, and tables that hold some. */
+	/** Counts the buffers seen, and the cached tables that contain any. */
 	buffers: number;
 	failure?: Failure;
 }
@@ -61,7 +61,7 @@ interface Walk {
 /** What JSON takes for a gap in a list. */
 const GAP_BYTES = "null,".size();
 
-/** No value whose upper bound is this many times the limit is measured: a table can be in so many places that it never ends. */
+/** A value is not encoded if its size bound exceeds this multiple of the limit. With shared tables, that could hang. */
 const MAX_OVERSTATED = 16;
 
 const noPause = () => {};
@@ -73,27 +73,27 @@ function pathOf(root: string, { way }: Failure): string {
 }
 
 /**
- * The gate by which a value enters a profile. It remembers tables it has admitted, for as long as they live, and does not
- * walk them again: they are frozen, so they cannot have changed. An update that shares most of its structure with the data
- * before it costs only what is new.
+ * Validates and freezes every value that enters a profile. Validated tables are cached weakly and not walked again,
+ * since frozen tables cannot change. An update therefore costs only as much as its new tables.
  *
- * To remember all tables would take half the time of a load, and more of the garbage collector's. So a load leaves out the
- * small and plain ones: a few named fields without tables and buffers. Of what an update makes, most often only the whole is
- * remembered. Tables that hold buffers always are, and so are those around them.
+ * Caching every table would take half of a load's time and burden the garbage collector. So a load skips small
+ * dictionaries without tables or buffers, and an update usually caches only its root. Tables that contain buffers, at
+ * any depth, are always cached.
  */
 export class Validator {
 	private readonly validated = new WeakMap<object, SizeInfo>();
 	/** The lengths of stored lists that have gaps. */
 	private readonly gapped = new WeakMap<object, number>();
-	/** Whether it has met buffers. Few games have any, and without them there is nothing to copy. */
+	/** True once any value has contained a buffer. In most games none does, so `copy` can return at once. */
 	public hasBuffers = false;
 	private readonly names = new NameSizes();
 	private readonly quick: QuickWalk;
 	private readonly sizes?: TrueSizes;
 
 	/**
-	 * @param maxBytes The largest value to admit, in bytes of JSON text.
-	 * @param measure Decides about values whose upper bound is larger. Without it, that bound does.
+	 * @param maxBytes The size limit, in bytes of JSON.
+	 * @param measure Returns the exact size of a value whose upper bound exceeds the limit. Without it, such a value is
+	 * rejected.
 	 */
 	public constructor(
 		private readonly maxBytes: number = DATA_BYTES,
@@ -104,26 +104,26 @@ export class Validator {
 	}
 
 	/**
-	 * Checks that `value` survives being stored, and deep-freezes it: the caller's own tables, not copies. A refused
-	 * value is left as it was, and nothing of it is remembered. `root` is what paths begin with. Of `before`, which was
-	 * admitted, most is still in its place: that makes this quicker. Does not yield.
+	 * Checks that `value` can be stored without loss, and deep-freezes it in place. A rejected value is neither frozen
+	 * nor cached. `root` starts the paths in errors. Pass the previous validated data as `before` to skip unchanged
+	 * parts. Does not yield.
 	 *
-	 * Nothing can freeze a buffer. So keep a {@link copy} of an admitted value, not the value itself.
+	 * Buffers cannot be frozen, so keep a {@link copy} of the value instead of the value itself.
 	 */
 	public validate(value: unknown, root = "data", before?: unknown): Validated | Refused {
-		// Copies of buffers need what is remembered of the tables around them.
+		// With buffers, skip the fast path, which does not cache the inner tables that `copy` needs.
 		if (!this.hasBuffers && typeIs(value, "table") && typeIs(before, "table") && this.validated.has(before)) {
 			const [fresh, bytes] = this.quick.validate(value, before);
 			if (fresh !== undefined) return { ok: true, bytes: bytes!, fresh };
 		}
 		const validated = this.walk(value, root, undefined, before);
-		// What is remembered of a table is an upper bound, so a closer look may find that all fits.
+		// Cached sizes are upper bounds, so a full walk may still accept the value.
 		return validated.ok || validated.isRough !== true ? validated : this.walk(value, root, noPause, before);
 	}
 
 	/**
-	 * Admitted data with `amount` added to the number in `field`: what {@link admit} would make of them, without a walk.
-	 * Undefined if nothing changes, or anything is unusual. Does not yield.
+	 * Returns a copy of validated `data` with `amount` added to `field`, frozen and cached as by {@link validate} but
+	 * without a walk. Returns undefined if nothing changes or anything is unusual. Does not yield.
 	 */
 	public withSum(data: object, field: string, amount: number): object | undefined {
 		const known = this.validated.get(data);
@@ -139,7 +139,7 @@ export class Validator {
 		return table.freeze(made);
 	}
 
-	/** The true size of a storable value, where that can be had; else `bound`. */
+	/** Returns a storable value's exact size if it can be measured, or else `bound`. */
 	private measured(value: unknown, bound: number): number {
 		const { sizes } = this;
 		return sizes !== undefined && bound <= MAX_OVERSTATED * this.maxBytes
@@ -147,7 +147,7 @@ export class Validator {
 			: bound;
 	}
 
-	/** How large data may be that follow `before`. What a store holds has to load, and to be changed, whatever wrote it. */
+	/** Returns the size limit for an update of `before`. Oversized stored data must stay loadable and editable. */
 	private limitAfter(before: unknown): number {
 		const found = typeIs(before, "table")
 			? this.visit(before, 0, { met: new Map(), buffers: 0, pause: noPause })
@@ -157,21 +157,21 @@ export class Validator {
 	}
 
 	/**
-	 * Deep-freezes data that a store has given, and remembers them, so that {@link admit} need not walk them: what was
-	 * stored can be stored again. Only numbers are looked at, since Roblox also stores NaN and infinity. What holds one is
-	 * not remembered. `pause` is called now and then and may yield. Nobody else may have the data.
+	 * Deep-freezes and caches data read from a store, so that {@link validate} need not walk it. Stored data is
+	 * storable, so only numbers are checked: tables with NaN or infinity are not cached. `pause` is called periodically
+	 * and may yield, so no other thread may have the data.
 	 */
 	public receive(value: unknown, pause: () => void = noPause): void {
 		if (!typeIs(value, "table") || this.validated.has(value)) return;
 		const [isOk, weight] = pcall(() => receiveTable(value as Map<string, unknown>, this.validated, pause)[0]);
 		if (isOk && holdsBuffers(this.validated.get(value)!)) this.hasBuffers = true;
-		// Only now: an exact size takes longer.
+		// Compute a tighter size only if the estimate exceeds the limit, because that is slower.
 		if (isOk && weight * MAX_ESCAPED > this.maxBytes) this.walk(value, "data", pause);
 	}
 
 	/**
-	 * Lets the lists in stored data keep their gaps, which no other list may have. What the data share with `dense` is not
-	 * walked. Freezes nothing, and does not yield.
+	 * Allows the existing gaps in the arrays of stored data. All other arrays must be dense. Skips the tables shared
+	 * with `dense`. Freezes nothing, and does not yield.
 	 */
 	public allowGaps(value: unknown, dense?: unknown): void {
 		if (value === dense || !typeIs(value, "table")) return;
@@ -186,15 +186,15 @@ export class Validator {
 		if (last > count) this.gapped.set(value, last);
 	}
 
-	/** Lets a copy of such a list keep them, too. */
+	/** Allows `copy` to have gaps if `list` may. */
 	public inheritGaps(list: object, copy: object): void {
 		const length = this.gapped.get(list);
 		if (length !== undefined) this.gapped.set(copy, length);
 	}
 
-	/** The JSON size of an admitted value, in bytes. It may be an upper bound if it is at most `enough`. */
+	/** Returns a validated value's JSON size in bytes. A result of at most `enough` may be only an upper bound. */
 	public bytesOf(value: unknown, enough: number): number {
-		// Every save asks.
+		// Try the caches first, since every save calls this.
 		const known = this.validated.get(value as object);
 		if (known !== undefined && bytesOf(known) <= math.min(enough, this.maxBytes)) return bytesOf(known);
 		const noted = this.sizes?.noted(value);
@@ -206,7 +206,7 @@ export class Validator {
 		return exact.bytes <= enough ? exact.bytes : this.measured(value, exact.bytes);
 	}
 
-	/** With `pause` it also walks what was admitted before. */
+	/** The slow path of `validate`. With `pause`, it also revisits cached tables. */
 	private walk(value: unknown, root: string, pause?: () => void, before?: unknown): Validated | Refused {
 		const walk: Walk = { met: new Map(), buffers: 0, pause };
 		const found = typeIs(value, "table")
@@ -239,8 +239,8 @@ export class Validator {
 	}
 
 	/**
-	 * Copies the buffers of an admitted value, and the tables around them. The copy is frozen and admitted, too.
-	 * Returns the value itself if it holds no buffers. Does not yield.
+	 * Copies the buffers in a validated value, and the tables that contain them. The copy is frozen and cached. Returns
+	 * the value itself if it has no buffers. Does not yield.
 	 */
 	public copy<V>(value: V): V {
 		if (!this.hasBuffers) return value;
@@ -254,7 +254,7 @@ export class Validator {
 		return table.freeze(copy) as unknown as V;
 	}
 
-	/** Walks a table, and answers what is known of it then; undefined where it is refused. */
+	/** Validates a table recursively. Returns its size, or undefined after setting `walk.failure`. */
 	private visit(value: object, depth: number, walk: Walk): SizeInfo | undefined {
 		const { met } = walk;
 		const seen = (walk.pause === undefined ? this.validated.get(value) : undefined) ?? met.get(value);
@@ -312,7 +312,7 @@ export class Validator {
 				"mixes named fields with array elements, so Roblox would drop some of them; use separate tables",
 			);
 		}
-		// A walk for the exact size also meets stored lists that have passed before.
+		// A full walk revisits stored arrays whose gaps were already accepted.
 		if (places !== last && last > (this.gapped.get(value) ?? 0) && !this.validated.has(value)) {
 			const reason =
 				`is an array with holes (${places} elements, but the last index is ${last}); for keys ` +
@@ -325,13 +325,13 @@ export class Validator {
 	}
 }
 
-/** The JSON size of a value that is no table; undefined where it is refused. */
+/** Returns a non-table value's JSON size, or undefined after setting `walk.failure`. */
 function leafIn(walk: Walk, value: unknown): number | undefined {
 	if (typeIs(value, "buffer")) walk.buffers += 1;
 	return leafBytes(value) ?? refuse(walk, unstorable(value));
 }
 
-/** Ends the walk: whoever hears of it goes back at once and notes its own step. */
+/** Fails the walk. As the recursion unwinds, each level adds its key to the failure's path. */
 function refuse(walk: Walk, reason: string, isRough = false): undefined {
 	walk.failure = { reason, way: [], isRough: isRough && walk.pause === undefined };
 	return undefined;

@@ -8,7 +8,7 @@ type Fields = Map<defined, unknown>;
 /** The length of a storable value's JSON text, as Roblox writes it. Does not yield. */
 export type Measure = (value: unknown) => number;
 
-/** The bytes that `value` has in places where `old` has something else, at most. Gives up above `most`. */
+/** Returns an upper bound on the size of the parts of `value` that differ from `old`. Stops counting above `max`. */
 function addedBytes(value: unknown, old: unknown, max: number): number {
 	if (!typeIs(value, "table")) return leafBytes(value)!;
 	const isAlike = typeIs(old, "table") && 1 in old === 1 in value;
@@ -25,15 +25,15 @@ function addedBytes(value: unknown, old: unknown, max: number): number {
 }
 
 /**
- * Sizes of values whose upper bound exceeds a limit. A bound counts 24 bytes for `0.5`, so it must not decide a refusal.
- * Encoding is slow, so changed data go by the size before and what was added, for as long as that fits.
+ * Tracks tighter sizes for values whose upper bound exceeds a limit. That bound counts 24 bytes for `0.5`, so it cannot
+ * justify a rejection. Encoding is slow, so updates use the previous size plus their additions while that fits.
  */
 export class TrueSizes {
 	private readonly known = new WeakMap<object, number>();
 
 	public constructor(public readonly measure: Measure) {}
 
-	/** A size that an admitted value does not exceed, if one was noted. */
+	/** Returns the recorded upper bound on a value's size, if any. */
 	public noted(value: unknown): number | undefined {
 		return this.known.get(value as object);
 	}
@@ -42,7 +42,9 @@ export class TrueSizes {
 		if (typeIs(value, "table")) this.known.set(value, bytes);
 	}
 
-	/** A size of at most `most` that a storable value does not exceed; undefined if only measuring can tell. */
+	/**
+	 * Returns an upper bound on a storable value's size if that is at most `max`, or undefined if it must be measured.
+	 */
 	public within(max: number, value: unknown, before: unknown): number | undefined {
 		const was = this.noted(before);
 		const bytes = this.noted(value) ?? (was !== undefined ? was + addedBytes(value, before, max - was) : math.huge);

@@ -14,7 +14,7 @@ const CONVERTIBLE = new Set<string>([
 	"EnumItem",
 ]);
 
-/** What is wrong with a value that is no table and no storable leaf. */
+/** Explains why a non-table value cannot be stored. */
 export function unstorable(value: unknown): string {
 	if (typeIs(value, "number")) {
 		return value !== value
@@ -32,7 +32,7 @@ export function unstorable(value: unknown): string {
 	return `is a ${kind}; store its parts as numbers or strings`;
 }
 
-/** The text that a path gets for a step to a field or an element. */
+/** Formats a key as a path segment, such as `.name` or `[3]`. */
 export function stepTo(key: defined): string {
 	if (typeIs(key, "number")) return `[${key - 1 + FIRST_INDEX}]`;
 	if (!typeIs(key, "string")) return `[${tostring(key)}]`;
