@@ -5,7 +5,7 @@ import { withinSeconds } from "../util/timeLimit";
 import { logWarning, warnOnce } from "../util/warnings";
 import { BoardEntry, BoardStore, CALL_SECONDS, Score } from "./boardStore";
 
-/** The writing side of one leaderboard: the game's function and the store, with a warning when either fails. */
+/** Computes and writes the scores of one leaderboard, and warns if either fails. */
 export class Board {
 	private isFailing = false;
 
@@ -36,7 +36,7 @@ export class Board {
 		return "none";
 	}
 
-	/** Returns false if the write has to be tried again. Calls `onLate` if it ends after that was given up. Yields. */
+	/** Writes an entry. Returns false if it must be retried. Calls `onLate` if it ends after its timeout. Yields. */
 	public write(userId: number, entry: BoardEntry, onLate: () => void): boolean {
 		const { platform, store } = this;
 		let isAwaited = true;

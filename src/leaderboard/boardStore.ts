@@ -20,7 +20,7 @@ export function endOfWeek(week: number): number {
 
 /** The most places that one request can read (`GetSortedAsync`). */
 export const MAX_PLACES = 100;
-/** How long a call of an ordered store may go unanswered, in seconds. */
+/** The timeout of an OrderedDataStore request. */
 export const CALL_SECONDS = 30;
 
 /** From 2^53 to 2^54, Luau has only the even numbers. */
@@ -37,7 +37,7 @@ const WEEKLY: ScoreCodec = {
 	positive: { exact: WEEK_FACTOR - 1, digits: 9, step: 1 },
 	negative: { exact: 2 ** 37, digits: 9, step: 1 },
 };
-/** Below all scores of a week: the user has played in it, and has no score. */
+/** Marks a user who played in a week but has no score. It sorts below all of that week's scores. */
 const UNRANKED = -WEEK_FACTOR / 2;
 const HIGHEST = 1.5 * WEEK_FACTOR - 1;
 
@@ -50,12 +50,12 @@ export interface RankedUser {
 /** A whole number; `none` if the game's function gives no score; `erased` if the user has no record. */
 export type Score = number | "none" | "erased";
 
-/** What a board is to hold of one user. */
+/** The value to write to a leaderboard for one user. */
 export interface BoardEntry {
-	/** Always 0 on a board of all time. */
+	/** Always 0 on an all-time leaderboard. */
 	readonly week: number;
 	readonly score: Score;
-	/** Whether the user is known to have played in that week. If not, only an entry that is there is changed. */
+	/** True if the user is known to have played in that week. Otherwise only an existing entry is updated. */
 	readonly hasPlayed: boolean;
 }
 
@@ -78,7 +78,7 @@ export class BoardStore {
 		return this.isWeekly ? weekOf(this.records.platform.time()) : 0;
 	}
 
-	/** Yields and throws. */
+	/** Writes or removes a user's entry. Yields, and throws on failure. */
 	public write(userId: number, { week, score, hasPlayed }: BoardEntry): void {
 		const store = this.open(week);
 		const key = `Player_${userId}`;
@@ -92,7 +92,7 @@ export class BoardStore {
 		store.UpdateAsync(key, (stored) => (stored !== undefined && stored >= zero + UNRANKED ? value : undefined));
 	}
 
-	/** The best {@link MAX_PLACES} of a week. Yields and throws. */
+	/** Reads the top {@link MAX_PLACES} of a week. Yields, and throws on failure. */
 	public top(week: number): ReadonlyArray<RankedUser> {
 		const { isWeekly, isAscending } = this;
 		const zero = week * WEEK_FACTOR;

@@ -66,7 +66,7 @@ export function leaderboard<T extends object>(
 	if (!("GetOrderedDataStore" in platform.dataStores)) {
 		error("Baton: leaderboard needs dataStores.GetOrderedDataStore, which the driver's platform does not have", 2);
 	}
-	// No error: games that pass such options have run so far, and would stop before `attach`.
+	// Only warn: released games pass invalid options, and throwing would stop their script before `attach`.
 	const rules = { weekly: isA("boolean"), ascending: isA("boolean") };
 	for (const problem of optionProblems(`the leaderboard "${name}"`, options, rules))
 		logWarning(platform, "unknown_option", `${problem}. It is ignored`);

@@ -36,7 +36,7 @@ class MemoryOrderedStore implements OrderedStore {
 
 const memoryStores = perPlatform(() => new Map<string, OrderedStore>());
 
-/** The ordered store `name` that goes with a store of records: in its scope, and in memory if it is. May yield and throw. */
+/** Opens the OrderedDataStore `name` in the records' scope, or in memory if they are. May yield and throw. */
 export function orderedStoreBeside({ platform, backend, scope = DEFAULT_SCOPE }: Store, name: string): OrderedStore {
 	if (!isInMemory(backend, platform)) return platform.dataStores.GetOrderedDataStore(name, scope);
 	const id = `${name}\n${scope}`;

@@ -10,19 +10,19 @@ import { UserEntries } from "./userEntries";
 import { UserSync } from "./userSync";
 import { endOfWeek, weekOf } from "./boardStore";
 
-/** Seconds between two rounds for a user whose profile is open here, and for any other user. */
+/** The interval between score syncs for a user whose profile is open here, and for any other user. */
 const SESSION_PACE_SECONDS = 60;
 const ABSENT_PACE_SECONDS = 15;
-/** Each retry reads a record. However many users wait for a board, that must leave the budget to loads and saves. */
+/** Each retry reads a record, so the delay grows with the number of users, to leave budget for loads and saves. */
 const RETRY_SECONDS_PER_USER = 2;
-/** Seconds that a closing driver gives a release, which brings newer scores than those that are due. */
+/** How long a closing driver delays a sync to wait for the final save, which has newer scores. */
 const RELEASE_SECONDS = 5;
-/** A week's last scores are taken so many seconds before its end: from then on the game may reset them. */
+/** A week's final scores are taken this long before it ends, since the game may reset them afterwards. */
 const WEEK_MARGIN_SECONDS = 1;
 /** Seconds after which the wall clock is read again, since it may jump. */
 const CLOCK_SECONDS = 60;
 
-/** Hears of every write of a driver's records, and decides when the driver's leaderboards follow. */
+/** Observes every write of a driver's records, and schedules the updates of its leaderboards. */
 export class Publisher<T extends object> implements RecordFollower {
 	private readonly platform: Platform;
 	private readonly boards = new Array<Board>();
@@ -99,14 +99,14 @@ export class Publisher<T extends object> implements RecordFollower {
 		const sync = this.syncOf(userId);
 		if (!isAnswered) sync.recheckLater();
 		if (slot === undefined) return this.distrust(userId).runAtPace(ABSENT_PACE_SECONDS);
-		// A load repairs what a crash has left. That can wait: a save or the release often comes first.
+		// A load repairs scores that a crash left stale. Delay that, since a save or release often comes first.
 		if (session === undefined)
 			return this.distrust(userId).runIn(this.parts.context.isClosing ? 0 : SESSION_PACE_SECONDS);
-		// In these cases others may have read, and published, data that no answered save has had.
+		// In these cases another server may have read and published data that differs from the last confirmed save.
 		if (!isAnswered || session.writes.hasDecidedPending() || session.inbox.hasUnsaved()) {
 			this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		}
-		// If this write has brought a message, the session hears of it next.
+		// Check again once the session has received any messages that this write found.
 		this.platform.task.defer(() => {
 			if (session.inbox.hasUnsaved()) this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		});
@@ -117,19 +117,19 @@ export class Publisher<T extends object> implements RecordFollower {
 
 	private saved(userId: number, data: object | undefined): void {
 		const profile = this.parts.slots.get(this.parts.keys.ofUser(userId))?.session?.profile;
-		// Without the lock, these data may be outdated by the next round.
+		// Without the lock, this data may be stale by the next sync, so reread it then.
 		if (profile === undefined && data !== undefined) return this.distrust(userId).runAtPace(ABSENT_PACE_SECONDS);
 		const sync = data !== undefined ? this.syncOf(userId) : this.distrust(userId);
-		// The option `key` may hide whose record a load has written.
+		// With a custom `key` option, `written` may not have identified the user during the load.
 		if (profile?.player !== undefined) sync.entries.playedWeek ??= weekOf(this.platform.time());
 		sync.stored(data);
 		const unsent = sync.entries.unsent();
-		// After a save there may be no tail to keep a final score.
+		// Write a week's final score immediately, since the write-ahead log may not keep it after a save.
 		if (data === undefined || unsent.some(({ isFinal }) => isFinal)) sync.runIn(0);
 		else if (!unsent.isEmpty()) sync.runAtPace(SESSION_PACE_SECONDS);
 	}
 
-	/** Neither the user's record nor the boards are as this server has known them. */
+	/** Invalidates the cached state of a user, so that the next sync rereads the record and rewrites the scores. */
 	private distrust(userId: number): UserSync {
 		const sync = this.syncOf(userId);
 		sync.entries.invalidate();
@@ -156,9 +156,9 @@ export class Publisher<T extends object> implements RecordFollower {
 		const sync = new UserSync(
 			{
 				platform,
-				// Without the tail: its holder publishes only what it has saved, and would not correct it.
+				// Ignore the write-ahead log: the holder publishes only saved data, and would not correct such a score.
 				read: () => peek(parts, parts.keys.ofUser(userId), false),
-				// Writes are late when they queue for budget, and a round at once would keep that queue full.
+				// Delay the sync: late writes mean that requests are queueing, and more would keep the queue full.
 				onLate: () => this.distrust(userId).runIn(parts.context.isClosing ? 0 : retrySeconds()),
 				retrySeconds,
 				onIdle: () => {
@@ -185,7 +185,9 @@ export class Publisher<T extends object> implements RecordFollower {
 		}
 	}
 
-	/** A new board or week gets those who play, also if they save nothing. Spread out: all servers begin a week at once. */
+	/**
+	 * Adds online players to a new leaderboard or week, even without a save. Jittered, as all servers do so at once.
+	 */
 	private enterOpenProfiles(): void {
 		this.forOpenProfiles((sync) => {
 			sync.changed();
@@ -193,14 +195,16 @@ export class Publisher<T extends object> implements RecordFollower {
 		});
 	}
 
-	/** The next save may be minutes away, so a week ends with the data in memory. Yields until the driver closes. */
+	/**
+	 * Takes each week's final scores from memory, as the next save may be minutes away. Yields until the driver closes.
+	 */
 	private endWeeks(): void {
 		for (;;) {
 			const week = weekOf(this.platform.time());
 			if (!this.waitUntil(endOfWeek(week) - WEEK_MARGIN_SECONDS)) return;
 			this.forOpenProfiles((sync, data) => {
 				sync.entries.endWeek(week, data);
-				// All servers end the week at once, so these scores go with the new week's first round, which is spread.
+				// All servers end the week at once, so leave these scores to the new week's first, jittered sync.
 				sync.runIn(this.parts.context.isClosing ? 0 : WEEK_MARGIN_SECONDS + SESSION_PACE_SECONDS);
 			});
 			if (!this.waitUntil(endOfWeek(week))) return;

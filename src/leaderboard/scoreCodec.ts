@@ -1,4 +1,4 @@
-/** The largest score; the next power of ten is no finite number. */
+/** The largest score. The next power of ten overflows to infinity. */
 const MAX_SCORE = 1e308;
 
 /**

@@ -13,15 +13,15 @@ type Places = Result<ReadonlyArray<RankedUser>>;
 
 interface Read {
 	readonly answer: Waiter<Places>;
-	/** On the platform's clock. */
+	/** When the read started, on the platform's clock. */
 	readonly at: number;
 	/** A list that was read before its week ended is not the final one. */
 	readonly weeksAgo: number;
 }
 
-/** Reads the lists of a board, each once a minute. While reads fail, it gives the list that it read last. */
+/** Caches a leaderboard's top lists for a minute. While reads fail, it returns the last list that it read. */
 export class TopCache {
-	/** By week. */
+	/** The latest read of each week's list. */
 	private readonly reads = new Map<number, Read>();
 	private readonly lists = new Map<number, ReadonlyArray<RankedUser>>();
 	private isStale = false;

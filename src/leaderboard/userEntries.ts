@@ -5,13 +5,13 @@ import { BoardEntry, Score } from "./boardStore";
 /** An entry that this server has written, or has to write. */
 export interface TrackedEntry extends BoardEntry {
 	readonly board: Board;
-	/** Its write is under way or answered. */
+	/** True if the entry is written or being written. */
 	isSent: boolean;
-	/** It is the score at the end of its week. Only an erasure replaces it. */
+	/** True for the score at the end of a week, which only an erasure replaces. */
 	isFinal: boolean;
 }
 
-/** What the boards of a driver are to hold of one user. Nothing here yields. */
+/** One user's entries for all of a driver's leaderboards. No method yields. */
 export class UserEntries {
 	/** The last week in which the user was seen on this server. */
 	public playedWeek?: number;
@@ -22,7 +22,7 @@ export class UserEntries {
 		private readonly boards: ReadonlyArray<Board>,
 	) {}
 
-	/** The record holds `data`; undefined if there is none. */
+	/** Recomputes the scores from the stored `data`, which is undefined if the record does not exist. */
 	public observe(data: object | undefined): void {
 		for (const board of this.boards) {
 			const week = board.store.week();
@@ -32,7 +32,7 @@ export class UserEntries {
 		}
 	}
 
-	/** The user ends `week` with `data`. */
+	/** Sets the final scores of `week` from `data`. */
 	public endWeek(week: number, data: object, hasPlayed?: boolean): void {
 		for (const board of this.boards) {
 			const score = board.store.isWeekly ? board.scoreOf(this.userId, data) : undefined;
@@ -40,18 +40,18 @@ export class UserEntries {
 		}
 	}
 
-	/** What another server needs to end the user's week, if this one crashes. */
+	/** Returns what the write-ahead log needs so that another server can finish the user's week after a crash. */
 	public forTail(): PlayedWeek | undefined {
 		const { playedWeek } = this;
 		if (playedWeek === undefined) return undefined;
-		// In a week's last second the game may have reset the data, so these count even if they are written.
+		// Include this week's final scores even if written, since the game may reset the data in the last second.
 		const finals = this.entries
 			.filter(({ isFinal, isSent, week }) => isFinal && (!isSent || week === playedWeek))
 			.map(({ board, week, score }): FinalScore => [board.store.name, week, tostring(score)]);
 		return finals.isEmpty() ? [playedWeek] : [playedWeek, finals];
 	}
 
-	/** Takes over what {@link forTail} has given on a server that has crashed. `data`: those of a week that is over. */
+	/** Restores a crashed server's {@link forTail} state. Pass `data` if that week has ended. */
 	public fromTail([week, finals = []]: PlayedWeek, data: object | undefined): void {
 		for (const [name, ended, score] of finals) {
 			const board = this.boards.find(({ store }) => store.isWeekly && store.name === name);
@@ -61,18 +61,18 @@ export class UserEntries {
 		this.playedWeek = math.max(this.playedWeek ?? week, week);
 	}
 
-	/** Another write may have replaced those of this server, so equal scores are written again. */
+	/** Forgets the written scores, which another server may have overwritten, so that they are written again. */
 	public invalidate(): void {
 		this.entries = this.entries.filter(({ isSent, isFinal }) => !isSent || isFinal);
 	}
 
-	/** The scores cannot be checked against the record, so they are not written. */
+	/** Drops all but the final scores, because they cannot be checked against the record. */
 	public abandon(): void {
 		this.entries = this.entries.filter(({ isFinal }) => isFinal);
 	}
 
 	public unsent(): ReadonlyArray<TrackedEntry> {
-		// The store of the week before last is in use again.
+		// Skip the week before last, whose store the current week reuses.
 		return this.entries.filter(({ isSent, week, board }) => !isSent && week >= board.store.week() - 1);
 	}
 

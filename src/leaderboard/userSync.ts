@@ -5,19 +5,19 @@ import { runAll } from "../util/parallel";
 import { BackOff } from "../util/retry";
 import { UserEntries } from "./userEntries";
 
-/** Seconds after a failed write from which it is taken not to land any more. */
+/** After this long, a failed write is assumed to be no longer in flight. */
 const LATE_SECONDS = 120;
-/** Seconds until a read is repeated that a save has overtaken. */
+/** The delay before repeating a read that raced with a save. */
 const REREAD_SECONDS = 10;
-/** Rounds in a row that may find another score than they wrote. A function that reads the clock would never settle. */
+/** The limit on consecutive corrections. A score function that reads the clock would otherwise loop forever. */
 const MAX_CORRECTIONS = 5;
 
 /** What a {@link UserSync} needs of its driver. */
 export interface SyncContext {
 	readonly platform: Platform;
-	/** The stored data, with the messages that wait; undefined without a record. Yields. */
+	/** Reads the stored data with its inbox applied, or returns undefined if there is no record. Yields. */
 	readonly read: () => Result<object | undefined>;
-	/** A write that was given up has ended after all. */
+	/** Called when a write finishes after its timeout. */
 	readonly onLate: () => void;
 	/** The shortest pause after a failure, in seconds. */
 	readonly retrySeconds: () => number;
@@ -25,10 +25,11 @@ export interface SyncContext {
 }
 
 /**
- * Makes the boards equal one user's record, in rounds: write the scores, then read the record.
+ * Syncs the leaderboards with one user's record. Each *round* writes the scores, then rereads the record.
  *
- * An ordered store has no room for a version beside the score, so no write can be fenced. But whoever writes a board last
- * reads the record afterwards, and corrects the score. Whoever changes the record after that read writes later still.
+ * An OrderedDataStore cannot hold a version beside the score, so stale writes cannot be rejected. Scores still
+ * converge: the last server to write one then reads the record and corrects it, and any server that changes the record
+ * after that read writes the score later still.
  */
 export class UserSync {
 	/** On the platform's clock: when the last round began, when the next is due, and when one is due for late writes. */
@@ -42,7 +43,7 @@ export class UserSync {
 	private isCurrent = false;
 	/** Whether the record was read after the last write of a board. */
 	private isVerified = true;
-	/** Counts news of the record: a read that began before any of them may be older. */
+	/** Incremented by `changed`, so that a concurrent read can detect that it may be stale. */
 	private news = 0;
 	private corrections = 0;
 	private readonly backOff = new BackOff();
@@ -53,21 +54,21 @@ export class UserSync {
 		public readonly entries: UserEntries,
 	) {}
 
-	/** This server has stored `data`, or erased them. */
+	/** Records that this server has saved `data`, or erased the record if that is undefined. */
 	public stored(data: object | undefined): void {
 		this.changed();
 		this.entries.observe(data);
 		this.isCurrent = true;
 	}
 
-	/** The record may hold other data now. */
+	/** Marks the entries as stale, because the record may have changed. */
 	public changed(): void {
 		this.news += 1;
 		this.corrections = 0;
 		this.isCurrent = false;
 	}
 
-	/** A write has failed and may land yet: one more round follows, which trusts nothing. */
+	/** Schedules a full resync, because a failed write may still be applied. */
 	public recheckLater(): void {
 		if (!this.isClosing) this.recheckAt = this.context.platform.clock() + LATE_SECONDS;
 	}
@@ -83,7 +84,7 @@ export class UserSync {
 		this.runIn(this.isClosing ? 0 : this.lastAt + seconds - this.context.platform.clock());
 	}
 
-	/** The driver closes: what is due runs within `seconds`, and pauses are short from now on. */
+	/** Brings pending rounds forward to within `seconds` and shortens retry delays, because the driver is closing. */
 	public close(seconds: number): void {
 		this.isClosing = true;
 		this.backOff.close();
@@ -142,7 +143,7 @@ export class UserSync {
 		this.recheckAt = math.max(this.recheckAt, this.dueAt);
 	}
 
-	/** Returns false if it has to be tried again. Yields. */
+	/** Recomputes the entries from the record. Returns false if the read must be retried. Yields. */
 	private read(): boolean {
 		const { news } = this;
 		const found = this.context.read();
@@ -156,7 +157,7 @@ export class UserSync {
 		return true;
 	}
 
-	/** Returns false if it has to be tried again. Yields. */
+	/** Writes the unsent entries in parallel. Returns false if any must be retried. Yields. */
 	private write(): boolean {
 		const { platform, onLate } = this.context;
 		let hasWorked = true;

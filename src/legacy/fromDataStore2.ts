@@ -26,7 +26,7 @@ function saveIn(store: DataStore, key: string): Save | undefined {
 	return value !== undefined ? { value, time: info.UpdatedTime } : undefined;
 }
 
-/** With ordered backups each save has a key of its own, in stores of that player. Yields; may throw. */
+/** Reads the newest ordered backup. Each is a separate key in that player's own DataStore. Yields; may throw. */
 function newestBackup(place: string, dataStores: DataStoreService): Save | undefined {
 	if (place.size() > NAME_BYTES) return undefined;
 	const listed = dataStores.GetOrderedDataStore(place).GetSortedAsync(false, BACKUPS).GetCurrentPage();
@@ -36,7 +36,7 @@ function newestBackup(place: string, dataStores: DataStoreService): Save | undef
 		if (save !== undefined) return save;
 	}
 	if (listed.size() < BACKUPS) return undefined;
-	// An erasure removes all saves and leaves their list.
+	// An erased user has no saves left, although the OrderedDataStore still lists them.
 	const left = store.ListKeysAsync("", 1, "", true);
 	if (left.IsFinished && left.GetCurrentPage().isEmpty()) return undefined;
 	return error(`the ${BACKUPS} newest saves in "${place}" are deleted; remove them from the OrderedDataStore too`, 0);

@@ -2,7 +2,7 @@ import { checkDot } from "../util/callStyle";
 import { LegacyFormat, LegacyKeyInfo, NO_KEY_INFO, WithKeepOut } from "./importLegacy";
 import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 
-/** Its LOCK_EXPIRE: the age of a record's last write after which its own servers take a lock. */
+/** Lapis's LOCK_EXPIRE: its servers take a lock once the record's last write is this old. */
 const LOCK_EXPIRE_SECONDS = 30 * 60;
 
 /** A record as Lapis stores it. */
@@ -12,7 +12,7 @@ interface Stored {
 	readonly lockId?: unknown;
 }
 
-/** More migrations than any game has: a load that knows fewer than the last compatible version fails at once. */
+/** More migrations than any game has. Lapis fails a load if it has fewer than `lastCompatibleVersion`. */
 const NEVER = 1e9;
 
 /** Fields that keep servers with Lapis away from a record. */

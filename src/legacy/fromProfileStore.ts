@@ -4,10 +4,10 @@ import { LegacyFormat, LegacyLock, NO_KEY_INFO, WithKeepOut } from "./importLega
 import { deadAfter, LegacyOptions, purchaseReader, noteUnknownOptions } from "./legacyOptions";
 import { profilePurchases } from "./profilePurchases";
 
-/** Its ASSUME_DEAD: the age of a session's last write after which its own servers take the record. */
+/** ProfileStore's ASSUME_DEAD: its servers take a session once the last write is this old. */
 const ASSUME_DEAD_SECONDS = 630;
 
-/** A record as ProfileStore stores it; `ActiveSession` is place, job and id of the session. */
+/** A record as ProfileStore stores it. `ActiveSession` is `[placeId, jobId, sessionId]`. */
 interface Stored {
 	readonly Data?: unknown;
 	readonly MetaData?: {
@@ -32,9 +32,9 @@ export interface ProfileExtras {
 }
 
 /**
- * A session that is no table belongs to nobody: ProfileStore neither takes, steals nor outwaits it, its loads answer
- * nil at once, and what a session of before still sends finds that the record is not its own. With the three tables it
- * takes the record for a whole one, and so does not overwrite it.
+ * An `ActiveSession` that is not a table locks ProfileStore out: it never takes the session, its loads return nil at
+ * once, and an earlier session's writes find that they no longer own the record. As long as `Data`, `MetaData` and
+ * `GlobalUpdates` are tables, it does not overwrite the record as corrupt.
  */
 const CLOSED = "Baton";
 
@@ -100,7 +100,7 @@ export function fromProfileStore<T>(
 				purchaseIds,
 				isNew: isOnlyMessages,
 				lock: lockOf(session, deadAfterSeconds),
-				// Its servers write the last two back as the key's user ids and metadata, whatever they think of the record.
+				// Even when locked out, ProfileStore rewrites the key's user ids and metadata from the last two fields.
 				keeps: { MetaData: closed, GlobalUpdates: [index, []], UserIds, RobloxMetaData },
 			};
 		},

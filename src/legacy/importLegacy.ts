@@ -68,28 +68,27 @@ export interface FoundElsewhere {
  */
 export type ImportLegacy<T> = ((value: unknown, key?: LegacyKeyInfo) => T | undefined) | LegacyFormat<T>;
 
-/** How a driver takes in what is no Baton record. All are pure. */
+/** How a driver imports values that are not Baton records. All functions are pure. */
 export interface LegacyRules {
-	/** Turns a stored value that is no Baton record into data, or gives undefined to leave it alone. */
+	/** Converts a stored value to data, or returns undefined to reject it. */
 	readonly importLegacy?: ImportLegacy<unknown>;
 	/** Brings imported data to today's format. Throws if a migration fails. */
 	readonly upgradeImported?: (data: defined, isNew: boolean) => defined;
-	/** What is wrong with data that were made of a stored value, as a sentence; undefined if nothing is wrong. */
+	/** Returns an error message if the `data` imported from `value` is invalid. */
 	readonly checkImported?: (data: unknown, value: unknown) => string | undefined;
-	/** Checked data as a record is to have them. */
+	/** Converts validated data to its stored form. */
 	readonly packImported?: (data: defined) => defined;
 }
 
-/** The data of a value of another kind, or why it is left alone. */
+/** The imported data, or the reason why the value was rejected. */
 export type Imported =
 	(LegacyRecord<defined> & { readonly reason?: undefined }) | { readonly data?: undefined; readonly reason: string };
 
-/** The format, where the driver has one. */
 export function formatOf(importLegacy: ImportLegacy<unknown> | undefined): LegacyFormat<unknown> | undefined {
 	return typeIs(importLegacy, "function") ? undefined : importLegacy;
 }
 
-/** What a game without `importLegacy` can do about a value that is no record. */
+/** The advice for a game without `importLegacy` that loads a value that is not a record. */
 export const IMPORT_ADVICE =
 	"If ProfileStore or ProfileService wrote it, set the option shareWith. Otherwise give " +
 	"the driver an importLegacy function that converts it, or use another key";
@@ -97,15 +96,15 @@ export const IMPORT_ADVICE =
 /** For a value that does not come from the driver's own key. */
 export const NO_KEY_INFO: LegacyKeyInfo = { userIds: [], metadata: {} };
 
-/** Whether Baton has written the value. Taken for old data, a damaged record would be filled up to a new player's. */
+/** Detects a damaged Baton record. Importing it would fill in the defaults and so reset the player's data. */
 function isDamagedRecord(value: unknown): boolean {
 	const meta = typeIs(value, "table") ? (value as { Meta?: unknown }).Meta : undefined;
 	return typeIs(meta, "table") && "Turn" in meta && "Migrations" in meta;
 }
 
 /**
- * What the driver makes of a value that is no record (`why` says so, as a sentence). The game's own functions run here:
- * each may throw or try to yield, and then the value is left alone. A reason says what to do. Pure; does not yield.
+ * Imports a stored value that is not a Baton record, for the reason `why`. If one of the game's functions throws or
+ * yields, rejects the value with a `reason` that includes the fix. Pure; does not yield.
  */
 export function importedFrom(value: unknown, why: string, rules: LegacyRules, key = NO_KEY_INFO): Imported {
 	const { importLegacy, upgradeImported, checkImported, packImported } = rules;
@@ -115,7 +114,7 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 			reason: `${why}. Unless a newer version of Baton wrote it, restore an earlier version with restoreAt`,
 		};
 	}
-	// The same tables go back to the store.
+	// Give the game a copy, because the originals are written back to the store.
 	const info = deepClone({ userIds: key.userIds, metadata: key.metadata }) as LegacyKeyInfo;
 	const ran = noYield((): LegacyRecord<unknown> | undefined => {
 		const read = typeIs(importLegacy, "function")

@@ -29,7 +29,7 @@ export function purchaseReader(
 	return (data, record) => checkedIds(data !== undefined ? purchaseIds?.(data, record) : undefined);
 }
 
-/** The figure to go by. Throws where the game's own is none. */
+/** Returns the `deadAfterSeconds` option, or the library's default, `own`. Throws if the option is invalid. */
 export function deadAfter(recipe: string, own: number, { deadAfterSeconds = own }: LegacyOptions = {}): number {
 	const rule = isNumber("a number of seconds, 1 or more", (value) => value >= 1);
 	checkOptions(recipe, { deadAfterSeconds }, { deadAfterSeconds: rule }, 3);
@@ -43,10 +43,10 @@ interface UnknownOptions {
 	readonly known: ReadonlyArray<string>;
 }
 
-/** By format. A recipe has no platform to warn on, so the driver that gets it does that. */
+/** Unknown options by format. Functions such as `fromLapis` have no platform, so the driver warns for them. */
 const unknownOptions = new WeakMap<object, UnknownOptions>();
 
-/** Notes the options that `recipe` ignores. `own` are those that only it has. Returns `format`. */
+/** Records the unknown options passed to the function `recipe`, whose extra options are `own`. Returns `format`. */
 export function noteUnknownOptions<F extends object>(
 	format: F,
 	recipe: string,
@@ -59,7 +59,7 @@ export function noteUnknownOptions<F extends object>(
 	return format;
 }
 
-/** Warns of those, if a recipe has made this value of the option `importLegacy`. Does not yield. */
+/** Warns of the options that `noteUnknownOptions` recorded for `importLegacy`. Does not yield. */
 export function warnOfUnknownOptions(platform: Platform, importLegacy: unknown): void {
 	const noted = typeIs(importLegacy, "table") ? unknownOptions.get(importLegacy) : undefined;
 	if (noted === undefined) return;
