@@ -20,15 +20,15 @@ const MAX_QUIET_GUESTS = 3;
 type Wait = () => void;
 
 /**
- * Changes the profile's data once for each `id`, ever: the data and the id are stored in one write, the one of a
- * transaction that changes this profile alone, unless `change` edits others. Ok where that write was answered as landed, now or earlier. Yields.
+ * Applies `change` exactly once per `id`, by committing the data and the id atomically. The transaction covers only
+ * this profile, unless `change` edits others. Succeeds once the write is confirmed, by this call or an earlier one.
+ * Yields.
  *
- * `change` runs only where the id is not known, and again where an earlier write of it is known not to have landed; it
- * must not yield, and what it throws is thrown on with nothing written. `what` names it in errors. `onStored` is called
- * when a change of this call is known to be stored, which after `undecided` is later.
+ * `change` runs only if the id is new, and again only if its earlier result is known not to be stored. It must not
+ * yield. Its errors are rethrown with nothing written; `what` names it in messages. `onStored` is called once this
+ * call's change is known to be stored, which after `undecided` happens later.
  *
- * Errors: `busy`, `invalid_data`, `aborted`, `undecided` (a retry in the background finds out), why the profile is
- * closed.
+ * Errors: `busy`, `invalid_data`, `aborted`, `undecided` (resolved in the background), and those of a closed profile.
  */
 export function grant<T extends object>(
 	profile: CommitSide<T>,
@@ -52,7 +52,7 @@ export function grant<T extends object>(
 		}
 		if (granted.value === "stored") onStored();
 		if (!typeIs(granted.value, "function")) return ok(true);
-		// Roblox would ask again only at the next join.
+		// Wait and retry instead of failing, since Roblox would not retry until the next join.
 		platform.task.wait(POLL_SECONDS);
 		granted.value();
 	}
@@ -68,7 +68,7 @@ function grantReserved<T extends object>(
 	const { store, gate, retry } = profile.context;
 	const { platform } = store;
 	const participant = new SessionParticipant(profile, profile);
-	// The ids in memory are those of the record: one gets there by a load, or by a write that was answered.
+	// The ids in memory are all stored: they come only from a load or a confirmed write.
 	if (participant.ids().includes(id)) return ok("known");
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
@@ -93,9 +93,9 @@ function grantReserved<T extends object>(
 	const { blocker } = extras;
 	if (blocker !== undefined) return ok(() => blocker.awaitFree());
 	if (taken !== undefined) return err(busy(taken));
-	// Stamped also where the data are the same: what this purchase gives has been decided.
+	// Store the id even if the data is unchanged, so that the purchase is never decided again.
 	const share = { participant, data: validated.value, isStamped: true };
-	// A marker's key is fresh for each attempt.
+	// A marker needs a new key for each attempt, so it cannot use the purchase's id.
 	const coordinator = !extras.needsMarker()
 		? new Coordinator(platform, { id, retry }, [share], extras)
 		: new Coordinator(
@@ -104,7 +104,7 @@ function grantReserved<T extends object>(
 				[{ ...share, names: [id] }],
 				extras,
 			);
-	// Only the function has shown which keys are written, and how much.
+	// Recheck the write quota, now that the function has determined the keys and their sizes.
 	if (coordinator.sizeProblem() === undefined && coordinator.roomProblem() !== undefined) {
 		return ok(() => {
 			while (profile.closedError() === undefined && coordinator.roomProblem() !== undefined)

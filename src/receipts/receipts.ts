@@ -120,7 +120,7 @@ function isGranted<T extends object>(
 	partsOf(driver).context.metric("purchase.seconds", driver.platform.clock() - began, { outcome });
 	if (isOk && result.success) return true;
 	const why = isOk && !result.success ? result.error : result;
-	// That players leave is nothing that anybody has to look into.
+	// A player leaving is normal, and needs no warning.
 	if (!(why instanceof BatonError) || why.type !== "player_left") {
 		const what = `purchase ${receipt.PurchaseId} of ${productOf(receipt)} by user ${receipt.PlayerId}`;
 		logWarning(
@@ -152,7 +152,7 @@ function checkHandlers(handlers: unknown): void {
 	}
 }
 
-/** Ok where the purchase is granted, durably. */
+/** Grants a purchase. Succeeds only once it is saved. */
 function process<T extends object>(
 	driver: DataDriver<T>,
 	handler: ReceiptHandler<T> | undefined,
@@ -169,7 +169,7 @@ function process<T extends object>(
 	const buyer = loaded.value.player!;
 	const profile = OpenProfile.commitsOf<T>(loaded.value)!;
 	const product = productOf(receipt);
-	// A purchase that is stored needs no function: its product may be gone from the game.
+	// Fail only if the handler is needed: an already granted product may have been removed from the game.
 	const given: ReceiptHandler<T> =
 		handler ?? (() => error(`receipts has no function for ${product}; add one to its table`, 0));
 	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;

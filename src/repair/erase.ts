@@ -12,7 +12,6 @@ import { err, ok, Result } from "../result";
 import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
 
-/** What an erasure needs. */
 export interface EraseContext {
 	readonly store: Store;
 	readonly retry: Retry;
@@ -20,11 +19,11 @@ export interface EraseContext {
 		of(who: number | string): Result<string>;
 		userOf(key: string): number | undefined;
 	};
-	/** Whether the game is known to import users who have no record. Its records say so, too. */
+	/** True if the game imports old data for users without a record. `Meta.ImportsMissing` has the same effect. */
 	readonly importsMissing?: boolean;
 	/** Runs before a record is removed. An error ends the erasure. May yield. */
 	readonly beforeRemoval?: (key: string, record: StoredRecord) => Result<unknown>;
-	/** A key is removed. `record` is what it held, if that was a record. Must not yield. */
+	/** Called after a key is deleted, with the record that it held, if any. Must not yield. */
 	readonly onRemoved: (key: string, record: StoredRecord | undefined) => void;
 	/** The journals to look through, so that many erasures can share one list. Default: {@link listJournals}. */
 	readonly journals?: () => Result<KeyPage>;
@@ -69,7 +68,7 @@ export function erase(context: EraseContext, who: number | string): Result<Erase
 	return ok({ records, copies, skipped, sawAllJournals });
 }
 
-/** What {@link erase} would remove of a user beside the record: the save slots, by key. Yields. Errors: as there. */
+/** Returns the save slots that {@link erase} would delete for a user, by key. Yields. Errors: those of `erase`. */
 export function slotsOf(context: EraseContext, userId: number): Result<ReadonlyMap<string, ReadRecord>> {
 	const named = context.keys.of(userId);
 	if (!named.success) return named;
@@ -114,7 +113,9 @@ class Erasure implements Erased {
 	public readonly skipped = new Array<string>();
 	public copies = 0;
 	public sawAllJournals = false;
-	/** Also keys that held nothing: Roblox or an earlier call may have removed the record, and left its copies. */
+	/**
+	 * Includes keys that were already empty: Roblox or an earlier call may have deleted a record but not its copies.
+	 */
 	private readonly removed = new Array<string>();
 
 	public constructor(
@@ -134,7 +135,7 @@ class Erasure implements Erased {
 		return this.remove(key, found.value);
 	}
 
-	/** A slot's key begins as the user's key does, up to the end of the id. */
+	/** Calls `take` for each of a user's save slots. Their keys match `mainKey` up to the end of the user id. */
 	public eachSlot(
 		mainKey: string,
 		userId: number,
@@ -151,7 +152,7 @@ class Erasure implements Erased {
 			if (!found.success) return found;
 			if (found.value === undefined) continue;
 			const { userIds } = found.value.info;
-			// A data store's keys are never tagged with a test player.
+			// Accept untagged keys for Studio's test players, whose ids are never stored as tags.
 			if ((userIds.isEmpty() && !isTestPlayer(userId)) || userIds.some((id) => id !== userId)) {
 				this.skipped.push(key);
 				continue;
@@ -188,7 +189,8 @@ class Erasure implements Erased {
 		this.removed.push(key);
 		if (found !== undefined) this.records.push(key);
 		onRemoved(key, record);
-		// Not before the removal: a load in between would take the trade for settled, and keep what it has given away.
+		// Erase the journal's copy last. Otherwise a load in between would treat the trade as settled and keep the
+		// traded items.
 		const pointer = record?.Meta.PendingTransaction;
 		return isPointer(pointer) ? this.eraseIn(pointer.Key) : ok(undefined);
 	}

@@ -17,7 +17,7 @@ export function purchaseIdsOf(record: object): ReadonlyArray<string> {
 	return typeIs(ids, "table") ? (ids as Array<defined>).filter((id): id is string => typeIs(id, "string")) : [];
 }
 
-/** `current` with the meta tags of `earlier`, if both have the field. Ids of purchases stay used. Pure. */
+/** Returns `current` with the meta tags of `earlier`, if both have them, but keeps the current purchase ids. Pure. */
 export function withTagsOf(earlier: StoredRecord, current: StoredRecord): StoredRecord {
 	const [tags, now] = [tagsOf(earlier), tagsOf(current)];
 	if (tags === undefined || now === undefined) return current;

@@ -21,7 +21,7 @@ export interface RestoreRequest {
 	readonly snapshot: Snapshot;
 	/** Idempotency key: a record that has seen it is left alone. */
 	readonly id: string;
-	/** Default: those that are stored. */
+	/** The user ids to tag the key with. Default: the stored ones. */
 	readonly userIds?: ReadonlyArray<number>;
 	/** Applies waiting messages, if the caller knows them. Pure. */
 	readonly deliver?: (record: StoredRecord) => StoredRecord;
@@ -31,9 +31,9 @@ export interface RestoreRequest {
 
 /** What a restore has done. */
 export interface Restored {
-	/** As it was written; as it is now if `isRepeated`. */
+	/** The record that was written, or the current one if `isRepeated`. */
 	readonly record: StoredRecord;
-	/** An earlier call with this id has done it. */
+	/** True if an earlier call with this id had already restored the record. */
 	readonly isRepeated: boolean;
 	/** What a load would have found just before. Undefined if that was no record. */
 	readonly replaced?: StoredRecord;
@@ -46,11 +46,11 @@ type Decision =
 	| ({ readonly write?: undefined } & Obstacle);
 
 /**
- * `current` with the data of `earlier`. Ids and counters stay current. The inbox gets the messages that the earlier data
- * lack, then those that wait now. The new turn fences off every earlier session. Pure.
+ * Returns `current` with the data of `earlier`, keeping its ids and counters. The inbox gets the messages that were
+ * waiting then, followed by those waiting now. Incrementing `Turn` fences off all earlier sessions. Pure.
  */
 function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): StoredRecord {
-	// A message that the earlier data have applied may still wait now.
+	// Drop the waiting messages that the earlier data already includes.
 	const { Meta: now } = withoutMessages(current, earlier.Meta.MessageIds ?? []);
 	const { Inbox = [], MessageIds = [], RestoreIds = [], Turn } = now;
 	const waiting = Inbox.map(({ Id }) => Id);
@@ -71,7 +71,7 @@ function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): S
 	]);
 }
 
-/** The restore as a change of the stored value. Harmless when it runs again: the record then has its id. Pure. */
+/** The restore's transform. Idempotent, because the record remembers the restore's id. Pure. */
 function decide(
 	value: unknown,
 	heldTime: number | undefined,
@@ -115,7 +115,7 @@ export function restore({ store, gate }: RepairContext, request: RestoreRequest)
 	const written = new LandedRun<Restored>();
 	const attempt = (known: Known, operation: Operation): Result<Tried<Restored>> => {
 		const transform: Transform<Decision> = (value, info) => {
-			// Whatever has replaced the record has replaced its user ids and metadata, too.
+			// If the record was overwritten or deleted, so were its user ids and metadata. Restore them too.
 			const tags = shapeOf(value).kind === "record" ? info : { ...snapshot.info, updatedTime: info?.updatedTime };
 			const change = asTransform(
 				(stored, heldTime) => decide(stored, heldTime, request, gate.rules, { ...known, keyInfo: info }),
@@ -130,6 +130,6 @@ export function restore({ store, gate }: RepairContext, request: RestoreRequest)
 		if (report.keep !== undefined) return ok({ obstacle: report });
 		return ok({ through: report.restored.isRepeated ? (written.decided ?? report.restored) : report.restored });
 	};
-	// A late run must not take back what was played since.
+	// The operation blocks late runs of the transform, which would undo progress made since.
 	return new Operation(store.platform).run((operation) => whenFree((known) => attempt(known, operation)));
 }

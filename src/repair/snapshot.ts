@@ -29,7 +29,7 @@ export interface Snapshot {
 	readonly info: RecordInfo;
 }
 
-/** One reading of an old version. `abandons` names a trade or transaction that counts as aborted if nobody knows. */
+/** The context for reading an old version. The commit named by `abandons` counts as aborted if its outcome is lost. */
 interface Reading extends RepairContext {
 	readonly key: string;
 	readonly abandons?: string;
@@ -82,13 +82,13 @@ function withTrade(reading: Reading, record: StoredRecord): Result<StoredRecord>
 	if (journal === undefined && abandons !== pointer.Token) {
 		return err(unknownOutcome(reading, `the trade "${pointer.Key}"`, pointer.Token));
 	}
-	// `Settled` does not matter: this version is from before that.
+	// Ignore the journal's `Settled`: this version predates the settlement.
 	const entry = journal?.State === "Committed" ? entryOf(journal, key) : undefined;
 	const { Data, Seen } = entry ?? { Data: record.Data, Seen: record.Meta.TransactionIds };
 	return ok({ ...record, Data, Meta: { ...record.Meta, PendingTransaction: undefined, TransactionIds: Seen } });
 }
 
-/** The journal that tells how the trade went for this key; undefined if none does any more. */
+/** Finds the version of the journal that has the trade's outcome for this key, if one is still stored. */
 function journalOf({ store, key }: Reading, { Key, Token }: StoredPointer): Result<Journal | undefined> {
 	const isDecided = (value: unknown): value is Journal => {
 		if (!isJournal(value, Token) || value.State === "Preparing") return false;
@@ -98,7 +98,7 @@ function journalOf({ store, key }: Reading, { Key, Token }: StoredPointer): Resu
 	if (!found.success) return found;
 	const current = found.value?.value;
 	if (isDecided(current)) return ok(current);
-	// Also for an undecided one: a late write may have made it anew after its removal.
+	// Search the history even if an undecided journal exists: a delayed write may have recreated a deleted one.
 	const past = pastValues(store, Key);
 	if (!past.success && past.error.type !== "unsupported") return past;
 	const decided = past.success ? past.value.find<Journal>(isDecided) : undefined;
@@ -115,7 +115,7 @@ function withTransaction(reading: Reading, record: StoredRecord): Result<StoredR
 function withBoundMessages(reading: Reading, record: StoredRecord): Result<StoredRecord> {
 	const inbox = new Array<StoredMessage>();
 	for (const message of record.Meta.Inbox ?? []) {
-		// It has arrived since, or the current record still keeps it.
+		// Skip outgoing messages: each has since been delivered, or is still in the current record.
 		if (isKept(message)) continue;
 		const outcome = message.Tx !== undefined ? outcomeOf(reading, message.Tx) : ok("committed");
 		if (!outcome.success) return outcome;
@@ -132,7 +132,7 @@ function outcomeOf(reading: Reading, id: string): Result<Outcome> {
 	if (!current.success && current.error.type === "roblox") return current;
 	const past = pastValues(markers.store, id);
 	if (!past.success && past.error.type !== "unsupported") return past;
-	// Without any version it was never decided, and a load would have aborted it.
+	// A marker without any version was never decided, so a load would have aborted the transaction.
 	const first = past.success ? (past.value[0] ?? "aborted") : undefined;
 	if (isOutcome(first)) return ok(first);
 	return abandons === id ? ok("aborted") : err(unknownOutcome(reading, `the transaction "${id}"`, id));
