@@ -37,7 +37,7 @@ export class Gallery<T extends object> implements Replicas<T> {
 		return receiver;
 	}
 
-	/** The player has left. */
+	/** Closes the replica of a player who has left. */
 	public forget(player: Player): void {
 		this.receivers.get(player)?.close();
 		this.receivers.delete(player);

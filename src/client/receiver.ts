@@ -33,12 +33,12 @@ function isSame(a: unknown, b: unknown): boolean {
 	return first.size() === second.size();
 }
 
-/** Builds a {@link Replica} of numbered patches. One that holds the whole data is a snapshot. */
+/** Builds a {@link Replica} from numbered patches. A patch that replaces all the data is a snapshot. */
 export class Receiver<T extends object> implements Replica<T> {
 	private data?: DeepReadonly<T>;
 	/** The number of the next patch. Undefined while a snapshot is awaited. */
 	private expected?: number;
-	/** Whether it has asked for the snapshot that it awaits. */
+	/** True while a snapshot request is outstanding. */
 	private hasAsked = false;
 	private readonly changed: Signal<[data: DeepReadonly<T>, previous: DeepReadonly<T> | undefined]>;
 
@@ -46,7 +46,7 @@ export class Receiver<T extends object> implements Replica<T> {
 		this.changed = new Signal(tasks);
 	}
 
-	/** Asks for a snapshot, and follows the server from then on. Of a view for everybody, it takes that of `own`. */
+	/** Requests a snapshot, then applies the server's patches. For a public view, follows only the player `own`. */
 	public listen(remote: RemoteEvent, own?: Player): void {
 		remote.OnClientEvent.Connect((sequence: number, patch: Patch, owner?: Player) => {
 			if (owner === own && !this.receive(sequence, patch)) remote.FireServer();

@@ -6,14 +6,14 @@ import { checkOptions, Rules } from "../util/options";
 import { WarningCode } from "../util/warningCodes";
 import { logWarning } from "../util/warnings";
 
-/** A mistake in a game's function repeats for every player and change. */
+/** Limits the warnings, since a mistake in a game's function repeats for every player and change. */
 const MAX_WARNINGS = 10;
 
 export type Complain = (key: string, problem: string) => void;
 
 /**
- * Calls `begin` when a player's profile is loaded. What that returns is called then and in the thread of each change, until
- * the player leaves. Neither may yield. Works before and after `attach`.
+ * Calls `begin` when a player's profile loads. The function that it returns runs immediately, and synchronously after
+ * each change until the player leaves. Neither may yield. Works before and after `attach`.
  */
 export function followProfiles<T extends object>(
 	driver: DataDriver<T>,
@@ -26,7 +26,7 @@ export function followProfiles<T extends object>(
 		if (!isHere(player) || stops.has(player)) return;
 		const show = begin(player, profile);
 		const showNow = (): void => {
-			// A user who is quickly back gets the same profile, as another Player.
+			// A user who rejoins quickly gets the same profile, with a new Player instance.
 			if (profile.player !== player) return;
 			const [isOk, problem] = pcall(show);
 			if (!isOk) complain(profile.key, tostring(problem));
@@ -41,7 +41,7 @@ export function followProfiles<T extends object>(
 	driver.onReady.connect(follow);
 	// The connection must outlive the calling script.
 	driver.platform.task.spawn(() =>
-		// After the game's handlers, whichever Roblox calls first: they may still edit.
+		// Deferred until after the game's `PlayerRemoving` handlers, which may still edit the profile.
 		players.PlayerRemoving.Connect((player) => driver.platform.task.defer(stop, player)),
 	);
 	for (const player of players.GetPlayers()) {
@@ -50,7 +50,7 @@ export function followProfiles<T extends object>(
 	}
 }
 
-/** Throws at the caller of `what` unless it got a driver, and options that keep `rules`. */
+/** Throws at the caller of `what` if the driver or an option is invalid. */
 export function checkCall<O extends object>(what: string, driver: unknown, options: O, rules: Rules<O>): void {
 	if (!(driver instanceof DataDriver)) error(`Baton: the first argument of ${what} must be a DataDriver`, 3);
 	checkOptions(what, options, rules, 3);
@@ -70,7 +70,7 @@ export function warningOnce<T extends object>(
 	};
 }
 
-/** The same for problems that keep `what` from showing anything new. */
+/** Like `warningOnce`, for failures that stop `what` from showing new data. */
 export function warningOfFailures<T extends object>(driver: DataDriver<T>, what: string): Complain {
 	return warningOnce(
 		driver,

@@ -36,7 +36,7 @@ export function leaderstats<T extends object>(
 	);
 	followProfiles(driver, complain, (player, profile) => {
 		const own = new Map<string, ShownStat>();
-		// They run at every change, so they are made once, and return nothing that would need a table.
+		// Avoid allocations on each change: create the closures once, and pass their result through `picked`.
 		let picked: number | string;
 		const picks = names.map((name) => () => {
 			picked = stats[name](profile.data);

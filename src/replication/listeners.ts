@@ -1,12 +1,12 @@
 import { isHere } from "../driver/isHere";
 import { Platform } from "../platform/platform";
 
-/** A client's requests count at most once in so many seconds. Those that come sooner are answered together, then. */
+/** The minimum interval between a client's snapshots. Earlier requests are coalesced and answered when it ends. */
 const REQUEST_SECONDS = 5;
 
 /** The clients that have asked a replica's remote for snapshots. Nothing here yields. */
 export class Listeners {
-	/** When each one's last request counted, or will. */
+	/** When each player's latest snapshot was sent or is due. Limits requests to one per `REQUEST_SECONDS`. */
 	private readonly requestedAt = new Map<Player, number>();
 
 	public constructor(
@@ -16,7 +16,7 @@ export class Listeners {
 
 	public start(answer: (player: Player) => void): void {
 		const { platform, requestedAt } = this;
-		// Whatever else a client sends is never read.
+		// Ignore all arguments from the client.
 		this.remote.OnServerEvent.Connect((player) => {
 			const [now, last] = [platform.clock(), requestedAt.get(player) ?? -math.huge];
 			if (last > now || !isHere(player)) return;
@@ -36,12 +36,12 @@ export class Listeners {
 		return this.requestedAt.isEmpty();
 	}
 
-	/** Whether every client of the server is one. */
+	/** Returns true if every player's client is listening. */
 	public areAll(): boolean {
 		return this.platform.players.GetPlayers().every((player) => this.requestedAt.has(player));
 	}
 
-	/** Sends an event to each. Roblox would queue it for a client that does not listen yet, so that needs `areAll`. */
+	/** Sends an event to all listeners. Broadcasts only if `areAll`, since Roblox would queue it for other clients. */
 	public fire(areAll: boolean, ...args: Array<unknown>): void {
 		if (areAll) this.remote.FireAllClients(...args);
 		else for (const [player] of this.requestedAt) this.remote.FireClient(player, ...args);

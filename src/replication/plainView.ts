@@ -1,8 +1,8 @@
 type Fields = ReadonlyMap<defined, unknown>;
 
 /**
- * Whether `picked` needs no check: each field is what was `sent`, a finite number, or the field of
- * that name in `checked` data. Pure.
+ * Returns true if `picked` needs no validation: each field is unchanged from `sent`, a finite number, or the same field
+ * of the validated data `checked`. Pure.
  */
 export function isPlainView(picked: object, sent: object, checked: object | undefined): boolean {
 	if (getmetatable(picked) !== undefined) return false;
@@ -16,8 +16,8 @@ export function isPlainView(picked: object, sent: object, checked: object | unde
 }
 
 /**
- * The patch from `sent` to `picked`, if finite numbers are all that differs, as after most changes. Undefined if nothing
- * does, and false otherwise. Pure.
+ * The fast path for most changes: returns the patch from `sent` to `picked` if only finite numbers differ. Returns
+ * undefined if nothing differs, and false otherwise. Pure.
  */
 export function patchOfNumbers(picked: object, sent: object): Map<string, number> | undefined | false {
 	if (getmetatable(picked) !== undefined) return false;

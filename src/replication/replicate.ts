@@ -56,7 +56,7 @@ export function replicate<T extends object>(
 	});
 	if (!typeIs(pick, "function")) error("Baton: replicate needs a function that returns what the client may see", 2);
 	const { name = driver.name, to = "owner" } = options;
-	// So that one word cannot open a private view.
+	// Require a name, so that changing one option cannot expose an existing private view.
 	if (to === "everybody" && options.name === undefined)
 		error('Baton: replicate to "everybody" needs the option "name"', 2);
 	const remote = createRemote(name, to === "everybody");
@@ -68,7 +68,7 @@ export function replicate<T extends object>(
 	shareClientModule();
 	// A released game's function may have an optional second parameter of its own.
 	const view: typeof pick = options.withPlayer === true ? pick : (data) => (pick as Callback)(data);
-	// Connections end with the script whose thread has made them.
+	// Start in one of Baton's threads, so that the connections outlive the calling script.
 	driver.platform.task.spawn(() =>
 		new Replicator(driver, view, remote, to === "everybody" ? name : undefined).start(),
 	);

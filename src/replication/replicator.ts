@@ -18,15 +18,15 @@ import { ViewTraffic } from "./traffic";
 /** What the paths in warnings begin with. */
 const ROOT = "pick(data)";
 
-/** What is sent of one player's data. */
+/** The replication state of one player's data. */
 interface Stream<T extends object> {
 	readonly player: Player;
 	readonly profile: Profile<T>;
-	/** Only in Studio, of a view for everybody. */
+	/** Set only in Studio, for a view that is sent to everybody. */
 	readonly traffic?: ViewTraffic;
-	/** What the clients have. Undefined while they are owed a snapshot. */
+	/** The view that the clients have. Undefined if the next send must be a snapshot. */
 	sent?: object;
-	/** The last view that went through the check. */
+	/** The last view that passed `Validator`. */
 	validated?: object;
 	sequence: number;
 	isScheduled: boolean;
@@ -35,7 +35,7 @@ interface Stream<T extends object> {
 /** The server's side of a replica. Nothing here yields. */
 export class Replicator<T extends object> {
 	private readonly streams = new Map<Player, Stream<T>>();
-	/** Those that the next frame sends, all in one thread. */
+	/** The streams to send in the next frame, all from one thread. */
 	private scheduled = new Array<Stream<T>>();
 	private readonly listeners: Listeners;
 	/** Whether every client listens, in this frame. */
@@ -43,12 +43,12 @@ export class Replicator<T extends object> {
 	private readonly validator: Validator;
 	private readonly complain: Complain;
 	private readonly tellLeftOut: Complain;
-	/** Whether a view was ever mended: only then can a patch hold stand-ins. */
+	/** True once `Mending` has repaired a view. Only then can a patch contain placeholders for NaN or infinity. */
 	private hasMended = false;
-	/** Whether a failure is that of the game's function. */
+	/** True while `pick` runs, so that an error can be attributed to it. */
 	private isPicking = false;
 
-	/** `publicName`: the name of a view for everybody. */
+	/** `publicName` is set if the view is sent to everybody. */
 	public constructor(
 		private readonly driver: DataDriver<T>,
 		private readonly pick: (data: DeepReadonly<T>, player: Player) => object,
@@ -86,12 +86,12 @@ export class Replicator<T extends object> {
 		this.schedule(stream);
 	}
 
-	/** The others go on with patches, so the viewer gets what they have. */
+	/** Sends a new listener the views that the others already have, so that the same patches apply to all. */
 	private showAllTo(viewer: Player): void {
 		for (const [owner, stream] of this.streams) {
 			if (stream.sent !== undefined)
 				this.remote.FireClient(viewer, stream.sequence, this.onWire([stream.sent]), owner);
-			// Nothing is picked while nobody listens.
+			// The view may be stale, since `pick` does not run while nobody listens.
 			this.schedule(stream);
 		}
 	}
@@ -112,7 +112,7 @@ export class Replicator<T extends object> {
 		const sendRest = (): void => {
 			while (done < scheduled.size()) this.send(scheduled[done++]);
 		};
-		// One guard for all: a guard for each would take longer than most sends.
+		// Share one `noYield` call, which costs more than most sends.
 		while (done < scheduled.size()) {
 			const ran = noYield(sendRest, this.driver.platform.task.cancel);
 			if (ran.ok) break;
@@ -136,7 +136,7 @@ export class Replicator<T extends object> {
 		const numbers = sent !== undefined && patchOfNumbers(picked, sent);
 		if (numbers === undefined) return;
 		if (numbers !== false) {
-			// No copy for each coin: once it is not frozen, the top table is this stream's alone.
+			// Update in place to avoid a copy per change. An unfrozen root belongs to this stream alone.
 			const own = (table.isfrozen(sent) ? table.clone(sent) : sent) as Map<string, number>;
 			for (const [name, value] of numbers) own.set(name, value);
 			stream.sent = own;
@@ -164,7 +164,7 @@ export class Replicator<T extends object> {
 		return this.hasMended ? withTrueNumbers(patch) : patch;
 	}
 
-	/** What the client may see, frozen; or why there is nothing. */
+	/** Returns the frozen view without its unstorable values, or an error message. */
 	private viewOf(key: string, picked: object, stream: Stream<T>): object | string {
 		const view = this.validated(picked, stream);
 		if (!typeIs(view, "string")) return view;
@@ -179,7 +179,7 @@ export class Replicator<T extends object> {
 
 	private validated(picked: object, stream: Stream<T>): object | string {
 		const { sent } = stream;
-		// It may hold tables that the game goes on changing.
+		// Copy the view, which may contain tables that the game keeps changing.
 		const view = fold(picked, sent, new Map());
 		if (view === sent) return view;
 		const validated = this.validator.validate(view, ROOT, stream.validated);

@@ -13,16 +13,16 @@ const NOT_FINITE = new Map<unknown, number>([
 	[-INFINITY, -math.huge],
 ]);
 
-/** Makes of a view that no store would take one that can be patched, so that one bad value does not hold back the rest. */
+/** Repairs a view that fails validation, so that one bad value does not block the rest. */
 export class Mending {
-	/** What was left out: each a path and a reason. */
+	/** The path and reason of each omitted value. */
 	public readonly problems = new Array<string>();
-	/** A table can be in so many places that the walk would never end. `false`: the walk is inside it, or it is left out. */
+	/** Memoizes results, or shared tables could make the walk exponential. `false` means in progress or omitted. */
 	private readonly done = new Map<object, object | false>();
 
 	/**
-	 * Returns `value` with stand-ins for NaN and infinity, and without whatever else cannot be stored; in a list, `false`
-	 * keeps its place. Undefined if nothing of it can be sent. What it shares with `sent` is not walked. Changes neither.
+	 * Returns `value` with placeholders for NaN and infinity, and without other unstorable values, which become `false`
+	 * in arrays. Returns undefined if nothing can be sent. Skips the tables shared with `sent`, and modifies neither.
 	 */
 	public mend(value: unknown, sent: unknown, path: string, depth = 0): unknown {
 		if (value === sent) return value;
@@ -63,7 +63,7 @@ export class Mending {
 	}
 }
 
-/** A patch of mended views, with NaN and infinity in place of their stand-ins. Pure. */
+/** Replaces the placeholders in a patch with NaN and infinity. Pure. */
 export function withTrueNumbers(patch: unknown): unknown {
 	if (!typeIs(patch, "table")) return NOT_FINITE.get(patch) ?? patch;
 	let result: Table | undefined;

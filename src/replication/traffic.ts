@@ -3,11 +3,13 @@ import { Platform } from "../platform/platform";
 import { warnOnce } from "../util/warnings";
 
 const WINDOW_SECONDS = 10;
-/** With 50 such players, each client would get 50 KB or 500 events a second. */
+/**
+ * The warning thresholds per player and window. With 50 players, each client would get 50 KB or 500 events a second.
+ */
 const MAX_BYTES = 10_000;
 const MAX_PATCHES = 100;
 
-/** Counts what everybody gets of one player, since a play test has too few players to feel it. */
+/** Warns if one player's public view causes too much traffic, which a small Studio test would not reveal. */
 export class ViewTraffic {
 	private since = -math.huge;
 	private bytes = 0;
