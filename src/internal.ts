@@ -1,4 +1,4 @@
-// All that the desk uses of the core. It is no public API: both are built from the same commit.
+// The parts of the core that the admin tools in `desk` use. Not a public API: both are built from the same commit.
 export { Answer, Backend, Change, KeyPage, ReadRecord, RecordInfo, RecordVersion, Transform } from "./backend/backend";
 export { BackendFactory } from "./backend/factory";
 export { retryAfterOf } from "./backend/http/client";

@@ -15,7 +15,7 @@ import { standingFor } from "../util/gameLine";
 import { forward } from "./forward";
 import { ErrorType01, TradeResult } from "./types01";
 
-// The driver option `api: "0.1"`: translates today's answers into those of the first release.
+// Implements the driver option `api: "0.1"`, by translating results to those of the first release.
 
 /** An object as Luau sees it: a method takes its receiver first, and a field of the object shadows that of its class. */
 type Methods = Record<string, (receiver: object, a?: unknown, b?: unknown, c?: unknown) => Result<unknown>>;
@@ -25,16 +25,16 @@ const END_REASONS: Partial<Record<SessionEndReason, SessionEndReason>> = {
 	restored: "lock_lost",
 	erased: "lock_lost",
 };
-/** Causes of an aborted trade that were errors of their own. */
+/** The causes of an aborted trade that version 0.1 returned directly. */
 const OWN_ERRORS: ReadonlyArray<ErrorType> = ["invalid_data", "released", "profile_closed"];
 /** A time this many seconds ahead selects the newest version, also if this server's clock is a little behind. */
 const AHEAD_SECONDS = 60;
 
-/** The `context` of each driver with the option. */
+/** The `context` of each driver with `api: "0.1"`. */
 const contexts = new WeakSet<object>();
 const adaptedProfiles = new WeakSet<object>();
 
-/** Whether a value is a profile of a driver with the option. */
+/** Returns true for a profile of a driver with `api: "0.1"`. */
 export function isProfile01(value: unknown): boolean {
 	if (value instanceof LocklessHandle) return contexts.has(value.shared.context);
 	const session = OpenProfile.commitsOf(value);
@@ -58,7 +58,7 @@ export function options01<T extends object>(options: DriverOptions<T>): DriverOp
 	};
 }
 
-/** Gives a new driver the answers of the first release. */
+/** Wraps a new driver's methods so that they behave as in version 0.1. */
 export function adaptDriver<T extends object>(driver: DataDriver<T>): void {
 	contexts.add(partsOf(driver).context);
 	const methods = driver as unknown as Methods;
@@ -66,7 +66,7 @@ export function adaptDriver<T extends object>(driver: DataDriver<T>): void {
 	methods.lockless = (receiver, key, userIds) => {
 		const opened = forward(lockless, receiver, key, userIds);
 		if (!opened.success) return opened;
-		// One handle a key, so that its `close` closes the key.
+		// All callers share one handle, so that a single `close` closes the key.
 		const handle = opened.value as LocklessHandle<T>;
 		return ok(handle.shared.handles.keepOne(handle));
 	};
@@ -82,8 +82,8 @@ export function adaptDriver<T extends object>(driver: DataDriver<T>): void {
 }
 
 /**
- * Prepares the profiles of a transaction: while its outcome is unknown, their methods answer `tx_unknown`. Returns whether
- * one of them has the option.
+ * Wraps the methods of a transaction's `api: "0.1"` profiles to return `tx_unknown` instead of `undecided`. Returns
+ * true if there are any such profiles.
  */
 export function adaptProfiles(profiles: unknown): boolean {
 	const own = typeIs(profiles, "table") ? (profiles as Array<Methods>).filter(isProfile01) : [];
@@ -104,7 +104,7 @@ export function adaptProfiles(profiles: unknown): boolean {
 	return !own.isEmpty();
 }
 
-/** The answer of a transaction. Throws, at the caller's caller, if it got a profile twice. */
+/** Converts a transaction's result to version 0.1. Throws at the game's call if a profile was listed twice. */
 export function outcome01(result: Result<TransactionOutcome>): Result<boolean> {
 	if (result.success) return ok(result.value === "committed");
 	const problem = result.error;
@@ -113,7 +113,7 @@ export function outcome01(result: Result<TransactionOutcome>): Result<boolean> {
 	return problem.type === "undecided" ? renamed(problem, "tx_unknown") : result;
 }
 
-/** A trade. Yields. */
+/** Runs a trade with the results of version 0.1. Yields. */
 export function trade01<T extends object>(
 	a: Profile<T>,
 	b: Profile<T>,
@@ -134,7 +134,7 @@ export function trade01<T extends object>(
 	if (!result.success) return tradeError01(result.error, first, hasRun);
 	if (result.value === "cancelled") return ok({ outcome: "cancelled" });
 	const { id } = named;
-	// A commit leaves each profile either with the id or closed. An open one without it: a record knew the id already.
+	// After a new commit, each profile has the id or is closed. An open profile without it means a duplicate id.
 	const without = [first, OpenProfile.commitsOf<T>(b)!].filter((profile) => !profile.ids.includes(id));
 	if (!hasRun || without.some((profile) => profile.closedError() === undefined)) {
 		return err(

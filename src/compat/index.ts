@@ -11,7 +11,7 @@ import { adaptDriver, adaptProfiles, isProfile01, options01, outcome01, trade01 
 import { forward } from "./forward";
 import { Api01, Driver01, Result01, TradeResult } from "./types01";
 
-// What the package exports under these three names: the core's, unless a driver has `api: "0.1"`.
+// The exported `DataDriver`, `trade` and `transaction`. They match the core's unless a driver has `api: "0.1"`.
 
 type VersionedOptions<T extends object> = DriverOptions<T> & { readonly api?: unknown };
 type Mutate<T extends object> = Parameters<typeof coreTrade<T>>[2];
@@ -69,7 +69,7 @@ interface DriverConstructor<T extends object> {
 export const DataDriver = VersionedDriver as unknown as DriverConstructor<object>;
 export type DataDriver<T extends object> = CoreDriver<T>;
 
-/** For other profiles these are too many parameters, so that compile errors do not mention the overloads below. */
+/** Gives other profiles an arity mismatch, so that their compile errors do not mention the overloads below. */
 type Options01<P> = [P] extends [Api01["_api"] | Api01] ? [options?: TradeOptions] : [never, never];
 
 interface Trade01 {
@@ -95,7 +95,7 @@ export const trade = ((a: Profile<object>, b: Profile<object>, mutate: Mutate<ob
 		: forward(coreTrade<object>, a, b, mutate, options);
 }) as unknown as Trade01 & typeof coreTrade;
 
-/** Applies if at least one of the profiles is of a driver with the option. */
+/** The overload for a transaction in which at least one profile has `api: "0.1"`. */
 type Transaction01 = <const P extends ReadonlyArray<TransactionProfile>>(
 	profiles: P & ([Extract<P[number], Api01>] extends [never] ? never : unknown),
 	process: Process,

@@ -1,9 +1,9 @@
-// The instances by which data reach a player's screen. Clients load this module, too.
+// Creates the remotes and leaderstats values that show data to players. Clients load this module too.
 
 import { Players, ReplicatedStorage } from "@rbxts/services";
 
 const CLIENT_MODULE = "BatonClient";
-/** The attribute of a remote whose events name an owner. */
+/** The attribute that marks the remote of a public view, whose events also name the data's owner. */
 const TO_EVERYBODY = "ToEverybody";
 
 const remoteName = (name: string): string => `Baton_${name}`;
@@ -26,7 +26,7 @@ export function isForEverybody(remote: Instance): boolean {
 	return remote.GetAttribute(TO_EVERYBODY) === true;
 }
 
-/** Yields until the server has made it. */
+/** Yields until the server has created the replica's remote. */
 export function waitForRemote(name: string): RemoteEvent {
 	return ReplicatedStorage.WaitForChild(remoteName(name)) as RemoteEvent;
 }
@@ -38,21 +38,21 @@ export function shareClientModule(): void {
 		module.Clone().Parent = ReplicatedStorage;
 }
 
-/** Tells the values that Baton has made from the game's own. */
+/** The attribute that marks the values created by Baton. */
 const OWN_STAT = "BatonStat";
 
 function canHold(stat: Instance, value: number | string): boolean {
 	if (stat.IsA("NumberValue")) return typeIs(value, "number");
 	if (stat.IsA("IntValue")) return typeIs(value, "number") && math.abs(value) < 2 ** 63;
-	// In a value of Baton's, a number stays a number for the scripts that read it.
+	// Baton's own StringValue must not hold a number, so that scripts can read it as one.
 	return stat.IsA("StringValue") && (typeIs(value, "string") || stat.GetAttribute(OWN_STAT) === undefined);
 }
 
 /** A column of one player in Roblox's player list. */
 export interface ShownStat {
-	/** The class of the game's instance that had to make way, if one did. */
+	/** The class of the game's instance that Baton replaced, if any. */
 	readonly replaced?: string;
-	/** Shows the next value without a search. Returns false if that needs {@link showStat}. Does not yield. */
+	/** Updates the value in place. Returns false if {@link showStat} must be called again. Does not yield. */
 	readonly change: (value: number | string) => boolean;
 }
 
@@ -60,7 +60,7 @@ function shownIn(folder: Instance, stat: Instance, first: number | string, repla
 	const [player, name, isText, isWhole] = [folder.Parent, stat.Name, stat.IsA("StringValue"), stat.IsA("IntValue")];
 	const change = (value: number | string): boolean => {
 		if (type(value) !== type(first) || (isWhole && !canHold(stat, value))) return false;
-		// The game may have removed or renamed either.
+		// The game may have removed or renamed the value or its folder.
 		if (stat.Parent !== folder || stat.Name !== name) return false;
 		if (folder.Parent !== player || folder.Name !== "leaderstats") return false;
 		(stat as ValueBase).Value = isText ? tostring(value) : value;

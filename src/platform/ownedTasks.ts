@@ -7,11 +7,11 @@ function parked(): void {
 }
 
 /**
- * A `task` library whose threads belong to the script that calls this function, whoever starts them later.
+ * Returns a `task` library whose threads belong to the calling script, regardless of who starts them later.
  *
- * Roblox gives a new thread to the script of the thread that makes it, and never resumes it once that script is destroyed.
- * So one long-lived thread makes them all. It is resumed directly, since an event may be deferred. It runs none of their
- * code, so it is always free for the next one.
+ * Roblox assigns a new thread to its creator's script, and never resumes it once that script is destroyed. So one
+ * long-lived owner thread creates them all. The owner is resumed directly, since events may be deferred, and never runs
+ * the threads' code, so it is always available.
  */
 export function ownedTasks(engine: TaskLibrary): TaskLibrary {
 	const owner = engine.spawn(() => {

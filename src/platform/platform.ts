@@ -31,9 +31,9 @@ export interface Platform extends MayLack<OptionalMembers> {
 }
 
 /**
- * Members that a game's own platform may leave out. The first release did not have them, and code written for the second
- * calls them unchecked. So they are optional to implement, yet never undefined to read: TypeScript adds no `undefined` to
- * a mapped member that mentions `void`. The compiler does not remind Baton to check for them.
+ * Members that a custom platform may omit. The first release did not have them, and code written for the second uses
+ * them unchecked. They are therefore optional to implement, but not typed as undefined when read: TypeScript adds no
+ * `undefined` to a mapped member that mentions `void`. Baton must check for them without the compiler's help.
  */
 type MayLack<T, Optional = Partial<T>> = { [K in keyof Optional]: T[K & keyof T] | (T[K & keyof T] & void) };
 
@@ -50,7 +50,7 @@ interface OrderedStores {
 }
 
 interface KeyListing {
-	/** Calls that go through all keys need it. */
+	/** Required for calls that list keys, such as `driver.erase`. */
 	ListKeysAsync(prefix?: string, pageSize?: number, cursor?: string, excludeDeleted?: boolean): KeyPages;
 }
 
@@ -131,7 +131,7 @@ export interface Store extends MayLack<KeyListing> {
 /** `OrderedDataStore`: whole numbers by key. Every method yields and throws. */
 export interface OrderedStore {
 	SetAsync(key: string, value: number): void;
-	/** Without it, a message puts an absent player on a weekly leaderboard. */
+	/** If omitted, sending a message to an offline player adds that player to weekly leaderboards. */
 	UpdateAsync?(key: string, transform: (value: number | undefined) => number | undefined): void;
 	RemoveAsync(key: string): void;
 	GetSortedAsync(ascending: boolean, pageSize: number, minValue?: number, maxValue?: number): ScorePages;

@@ -17,7 +17,7 @@ let server: Platform | undefined;
 /** The attribute of ServerStorage that counts the copies of Baton on a server. Actors share no Luau state. */
 const COPIES = "BatonCopies";
 
-/** To other servers, each further copy of Baton is a server of its own, with its own heartbeat, tails and topic. */
+/** Gives each further copy of Baton its own job id, and so its own heartbeat, write-ahead log and topic. */
 function jobIdOfCopy(): string {
 	if (game.JobId === "") return "";
 	const before = ServerStorage.GetAttribute(COPIES);
@@ -27,14 +27,14 @@ function jobIdOfCopy(): string {
 }
 
 /**
- * The platform of the running Roblox server: the real services, `task`, `os.clock` and `DateTime`. The same object on
- * every call, since a server is one. Does not yield.
+ * Returns the platform with Roblox's real services, `task`, `os.clock` and `DateTime`. Every call returns the same
+ * object. Does not yield.
  */
 export function robloxPlatform(): Platform {
 	if (server !== undefined) return server;
 	const uncachedRead = new Instance("DataStoreGetOptions");
 	uncachedRead.UseCache = false;
-	// A game may call `math.randomseed` alike on all servers, as for a daily shop.
+	// Avoid `math.random`, which a game may seed identically on all servers, as for a daily shop.
 	const generator = new Random();
 	const platform: Platform = {
 		jobId: jobIdOfCopy(),

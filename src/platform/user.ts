@@ -6,14 +6,14 @@ export interface UserLike {
 	readonly DomainType: unknown;
 }
 
-/** By its fields, so that a test can stand in for one. */
+/** Recognizes a `User` by its fields, so that tests can pass a table. */
 export function isUser(value: unknown): value is UserLike {
 	if (!typeIs(value, "User") && !typeIs(value, "table")) return false;
 	const { Id, DomainType } = value as UserLike;
 	return typeIs(Id, "number") && typeIs(DomainType, "EnumItem");
 }
 
-/** The id of a `User` of an experience; anything else as it is. The same id in an OAuth app may be somebody else. */
+/** Converts an experience's `User` to its id, and leaves other values alone. An OAuth app's ids name other users. */
 export function idOrKey(who: number | string | UserLike): number | string | UserLike {
 	return isUser(who) && (who.DomainType as EnumItem).Name === "EXPERIENCE" ? who.Id : who;
 }
