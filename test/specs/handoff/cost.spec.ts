@@ -22,7 +22,7 @@ export = () => {
 		}
 	});
 
-	it("messages and presence reads are made only while a load waits for another server's lock", () => {
+	it("a server publishes and reads heartbeats only while a load waits for another server's lock", () => {
 		simulate({}, (world) => {
 			// A sweep reads the beats of the servers that it lists.
 			world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
@@ -47,7 +47,7 @@ export = () => {
 		});
 	});
 
-	it("a load that waits its 15 s out asks every 4 s and reads its beat 12 times at most", () => {
+	it("a load that waits the full 15 s sends a request every 4 s and reads the heartbeat at most 12 times", () => {
 		play((lobby, world) => {
 			const other = new Game(world).attach();
 			lobby.join(7);
@@ -69,7 +69,7 @@ export = () => {
 		});
 	});
 
-	it("a manual load of a locked key asks nobody", () => {
+	it("a manual load of a locked key sends no release request", () => {
 		play((lobby, world) => {
 			const other = new Game(world).attach();
 			lobby.join(7);

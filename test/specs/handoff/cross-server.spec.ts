@@ -14,8 +14,8 @@ function sentBy(servers: Servers, world: World, since: number): Array<number> {
 
 export = () => {
 	for (const profile of PROFILES) {
-		describe(`seed "Cross-server requests", in the profile ${profile}`, () => {
-			it("steps 1 to 5: one request, the session ends with the kick text, one save, one reply, and the join has its data", () => {
+		describe(`release requests between servers, with ${profile} latency`, () => {
+			it("a handoff takes one request, kick, save and reply, and the new server gets the latest data", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const before = servers.settle(s1, 5, 1);
@@ -50,7 +50,7 @@ export = () => {
 				});
 			});
 
-			it("a request for a key that is still being loaded is acted for as soon as that has ended", () => {
+			it("a request for a key that is still loading is handled when the load ends", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const slow = { effect: "delay", stage: "respond", seconds: 3, count: 1 } as const;
@@ -66,7 +66,7 @@ export = () => {
 				});
 			});
 
-			it("step 2: the request is repeated every 4 s while the load waits, and not any more afterwards", () => {
+			it("the request is repeated every 4 s until the load ends", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					servers.settle(s1, 5);
@@ -105,7 +105,7 @@ export = () => {
 				});
 			});
 
-			it("step 4: every server that asked gets a reply", () => {
+			it("every server that asked gets a reply", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2, s3 } = servers;
 					const before = servers.settle(s1, 5);
@@ -136,7 +136,7 @@ export = () => {
 				});
 			});
 
-			it("the holder's leave save failed: it is tried at once for the request, and the reply comes when it lands", () => {
+			it("a request retries the holder's failed final save at once, and is answered when that succeeds", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const before = servers.settle(s1, 5, 1);
@@ -152,7 +152,7 @@ export = () => {
 		});
 	}
 
-	describe("rule 4.5: who is answered, and what is ended", () => {
+	describe("rule 4.5: which release requests get a reply, and which end a session", () => {
 		it("a key that is not held here, or under another token, is answered at once", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
@@ -189,7 +189,7 @@ export = () => {
 			});
 		});
 
-		it("a manual profile is told of the request and not ended; when its game releases it, who asked gets it at once", () => {
+		it("a manually loaded profile is only notified, and the requester gets it as soon as the game releases it", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const profile = s1.load(KEY);
@@ -208,7 +208,7 @@ export = () => {
 			});
 		});
 
-		it("rule 2.4: a load for no player neither waits nor asks: it answers profile_locked at once, restoreAt too", () => {
+		it("rule 2.4: load and restoreAt without a player return profile_locked at once and send no request", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				servers.settle(s1, 5);
@@ -246,7 +246,7 @@ export = () => {
 			});
 		});
 
-		it("a new holder is asked at once, not when the request to the former one would be repeated", () => {
+		it("a new holder gets a request at once, without waiting for the repeat interval", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2, s3 } = servers;
 				servers.settle(s1, 5);
@@ -301,7 +301,7 @@ export = () => {
 			});
 		});
 
-		it("an acquire that lands twice, the second time after its session ended and another server's, leaves none", () => {
+		it("an acquire that is applied again after its own and a later session have ended leaves no lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2, s3 } = servers;
 				s1.fault({ key: KEY, durableOnly: true, effect: "duplicate", seconds: 20, count: 1 });
@@ -342,7 +342,7 @@ export = () => {
 			});
 		});
 
-		it("the server itself takes its orphan in place when it loads that key", () => {
+		it("a server takes over its own orphaned lock when it loads the key", () => {
 			withServers({}, (servers) => {
 				const { s1, s2 } = servers;
 				servers.visit(s2, 8);

@@ -33,7 +33,7 @@ function doubledGifts(profile: LatencyProfileName, frozenSeconds: number): numbe
 // The figure of the guarantees: a heartbeat's 10 s and the second look's 1 s, less the 3 s that the last one may be old.
 export = () => {
 	for (const profile of PROFILES) {
-		it(`a freeze of 8 s doubles no gift, and one of 9 s can, at ${profile} [long]`, () => {
+		it(`a server freeze of 8 s duplicates no gift, but one of 9 s can, with ${profile} latency [long]`, () => {
 			same(doubledGifts(profile, 8), 0, "doubled gifts after 8 s");
 			must(doubledGifts(profile, 9) > 0, "a freeze of 9 s is safe now: correct the guarantees");
 		});

@@ -20,7 +20,7 @@ function playFull(body: (holder: Game, world: World) => void, release?: Release)
 
 export = () => {
 	for (const hasEntry of [true, false]) {
-		it(`rule T4.7: a server without room for a heartbeat proves a stop ${hasEntry ? "with" : "without"} a primary log`, () =>
+		it(`rule T4.7: a server proves a crash in a full MemoryStore, ${hasEntry ? "with" : "without"} a primary log`, () =>
 			playFull((holder, world) => {
 				awaitBeat(holder.server);
 				holder.server.crash();
@@ -31,7 +31,7 @@ export = () => {
 			}));
 	}
 
-	it("rule T4.7: a holder whose heartbeat is lost, and finds no room again, has the time to withdraw its flag", () =>
+	it("rule T4.7: a holder that cannot rewrite its lost heartbeat has time to clear its Presence flag", () =>
 		playFull((holder, world) => {
 			const other = new Game(world).attach();
 			awaitBeat(holder.server);
@@ -71,7 +71,7 @@ export = () => {
 			}, release));
 	}
 
-	it("rule T4.7: the lock of a server that never had room for a heartbeat goes only by its age [long]", () =>
+	it("rule T4.7: the lock of a server that never had room for a heartbeat is taken only once it expires [long]", () =>
 		playFull((_, world) => {
 			const holder = new Game(world).attach();
 			// A join raises the quota for a moment, which must not let the first heartbeat in.
@@ -84,7 +84,7 @@ export = () => {
 			must(seconds > 235 && seconds < 260, `the join takes ${seconds} s`);
 		}));
 
-	it("rule T4.7: a join that proves a stop by probes takes at most 80 units", () =>
+	it("rule T4.7: a join that proves a crash with probes uses at most 80 MemoryStore request units", () =>
 		playFull((holder, world) => {
 			const other = new Game(world).attach();
 			awaitBeat(holder.server);
@@ -116,7 +116,7 @@ export = () => {
 		}));
 
 	for (const seconds of [1, 1.5, 2]) {
-		it(`rule T4.7: a stop is proved while a full MemoryStore is also ${seconds} s late`, () =>
+		it(`rule T4.7: a crash is proved while a full MemoryStore also responds ${seconds} s late`, () =>
 			playFull((holder, world) => {
 				awaitBeat(holder.server);
 				holder.server.crash();
@@ -129,7 +129,7 @@ export = () => {
 	}
 
 	for (const after of [14, 17, 20]) {
-		it(`rule T4.7: a join outlasts a proof that starts over ${after} s after the crash`, () =>
+		it(`rule T4.7: a join keeps waiting if the crash proof restarts ${after} s after the crash`, () =>
 			playFull((holder, world) => {
 				awaitBeat(holder.server);
 				holder.server.crash();

@@ -45,7 +45,7 @@ function expectKept(servers: Servers, world: World, host: Game, player: Player, 
 
 export = () => {
 	for (const latency of PROFILES) {
-		describe(`a save of a player in play hangs (${latency})`, () => {
+		describe(`an online player's hanging save does not block the release (${latency})`, () => {
 			for (const [how, fault] of HANGS) {
 				for (const seconds of [0, 8]) {
 					const when = `it ${how}, and ${seconds} s after it`;

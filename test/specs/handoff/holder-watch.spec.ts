@@ -44,7 +44,7 @@ function watching(
 }
 
 export = () => {
-	it("a holder that has stopped is proof for the very lock that was met last", () => {
+	it("proof of a crash applies to the most recently seen lock", () => {
 		watching((watch, holder, _, clock) => {
 			watch.meet(LOCK);
 			expect(watch.evidence()).to.equal(undefined);
@@ -67,7 +67,7 @@ export = () => {
 	});
 
 	// Rule 3.3.
-	it("without a primary log the silence has to be as long as this very lock, and begins anew with every write of it", () => {
+	it("without a primary log, any change to the lock restarts the wait for missing heartbeats", () => {
 		for (const other of [{ Token: "t2" }, { Turn: 2 }, { Seq: 1 }, { Time: 1003 }]) {
 			watching((watch, holder, pause, clock) => {
 				watch.meet(LOCK);
@@ -83,7 +83,7 @@ export = () => {
 		}
 	});
 
-	it("a lock without the flag, or a transaction's, is never proved free", () => {
+	it("missing heartbeats never free a transaction lock, or a lock without the Presence flag", () => {
 		for (const other of [{ ...LOCK, Presence: false }, { ...LOCK, Tx: true }, lock({ JobId: "gone" })]) {
 			watching((watch, holder, _, clock) => {
 				holder.death = { tails: TAILS, since: clock(), at: clock() };
@@ -95,7 +95,7 @@ export = () => {
 		}
 	});
 
-	it("asks for the lock at once and every 4 s, for a new one at once too, and no more once the load is over", () => {
+	it("requests each new lock at once and then every 4 s, until the load ends", () => {
 		watching((watch, holder, pause) => {
 			watch.meet(LOCK);
 			pause(9);

@@ -3,7 +3,7 @@ import { Game, playWith, SETTLE_SECONDS } from "../game";
 import { loseTails } from "./servers";
 
 export = () => {
-	it("rule T4.6: a stop is proved without a primary log, although reads lag behind each of the waiter's own beats", () => {
+	it("rule T4.6: a crash is proved without a primary log, even if reads lag behind the waiter's own heartbeats", () => {
 		playWith({ switches: { memoryStaleSeconds: 0.4, memorySetTellsCreation: false } }, (holder, world) => {
 			const other = new Game(world).attach();
 			world.wait(SETTLE_SECONDS);

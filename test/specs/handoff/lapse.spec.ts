@@ -58,19 +58,19 @@ function keepsCoins({ holder, arrival }: Scene): void {
 }
 
 export = () => {
-	it("rule 3.3: a write that waits in Roblox's queue takes no lock by a proof that has lapsed", () => {
+	it("rule 3.3: a write delayed in Roblox's queue does not take a lock with an expired crash proof", () => {
 		comesBack("proof", QUEUED, keepsCoins);
 	});
 
-	it("rule 2.3: no lock goes by its age once its holder beats again, while the taker's tries fail", () => {
+	it("rule 2.3: an expired lock is kept if its holder's heartbeat returns while the takeover is retrying", () => {
 		comesBack("age", FAILING, keepsCoins);
 	});
 
-	it("rule 2.3: nor while its one try waits in Roblox's queue", () => {
+	it("rule 2.3: an expired lock is kept if the heartbeat returns while the takeover waits in Roblox's queue", () => {
 		comesBack("age", QUEUED, keepsCoins);
 	});
 
-	it("rule 2.3: nor if another load has seen those heartbeats, just before this one began to watch", () => {
+	it("rule 2.3: an expired lock is kept if another load saw the heartbeat just before this one began", () => {
 		comesBack("age", { ...FAILING, tries: 3 }, (scene, world) => {
 			const { holder, taker } = scene;
 			const handoffOf = ({ server }: Town) => Handoff.shared(server.platform, server.jobId);
@@ -89,7 +89,7 @@ export = () => {
 	});
 
 	for (const by of ["load", "sweep", "sweep that then misses its heartbeat for 2 s"]) {
-		it(`rule 2.3: nor if it is back while a ${by} waits for the data store [long]`, () => {
+		it(`rule 2.3: an expired lock is kept if the heartbeat returns while a ${by} waits for the DataStore [long]`, () => {
 			withTown(1, (holder, world) => {
 				holder.fault({ effect: "failBefore", key: KEY });
 				holder.build(5, 5000);
@@ -121,7 +121,7 @@ export = () => {
 		});
 	}
 
-	it("a load whose takeover has lapsed fails at once if it then meets a trade that cannot be finished", () => {
+	it("a load whose crash proof has expired fails at once on a trade that cannot be finished", () => {
 		comesBack("age", FAILING, ({ taker, arrival }, world) => {
 			const record = taker.record(KEY)!;
 			const PendingTransaction = { Key: "CKTxn_gone", Token: "gone" };
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	it("a load whose player has left stops asking a failing MemoryStore for an expired lock's tail", () => {
+	it("a load whose player has left stops reading an expired lock's log from a failing MemoryStore", () => {
 		playWith({}, (holder, world) => {
 			holder.join();
 			holder.server.crash();

@@ -77,7 +77,7 @@ function failing(s1: Game, nth: number): void {
 
 // Rules 4.2 and 8.1: every write of an adoption lands late, once and twice, at every later step.
 export = () => {
-	describe("rule 4.2: the release that an adoption goes on from lands late", () => {
+	describe("rule 4.2: a release is applied late, after a rejoin has adopted its session", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s after it was sent`, () => {
 				play((servers, s1) => {
@@ -89,7 +89,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: the adoption's attempt lands late, after it was heard to have failed", () => {
+	describe("rule 4.2: an adoption's write is applied late, after it returned an error", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s after it was sent`, () => {
 				play((servers, s1) => {
@@ -98,7 +98,7 @@ export = () => {
 					life(servers, 1);
 				});
 			});
-			it(`${seconds} s after it was sent, and once more 1 s later; the leave save too`, () => {
+			it(`${seconds} s after it was sent and again 1 s later, as is the final save`, () => {
 				play((servers, s1) => {
 					late(s1, seconds, 1);
 					late(s1, seconds, 2);
@@ -109,7 +109,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: an adoption that worked lands a second time", () => {
+	describe("rule 4.2: a successful adoption's write is applied a second time", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s later`, () => {
 				play((servers, s1) => {
@@ -121,7 +121,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: a chain of two adoptions, the first one's attempt and the release before it both unanswered", () => {
+	describe("rule 4.2: a second adoption follows a release and an adoption that both got no response", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`both land ${seconds} s after they were sent`, () => {
 				play((servers, s1) => {
@@ -139,9 +139,9 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: writes land, and their answers are lost", () => {
+	describe("rule 4.2: writes are stored, but their responses are lost", () => {
 		for (const lost of [1, 2, 3, 4]) {
-			it(`the answers of ${lost} writes from the leave on`, () => {
+			it(`for ${lost} writes, starting with the final save`, () => {
 				play((servers, s1) => {
 					s1.fault({ key: KEY, effect: "loseAnswer", count: lost });
 					life(servers, 2);

@@ -7,7 +7,7 @@ const TEXT = "Your data is being updated. Please rejoin in a minute.";
 
 export = () => {
 	describe("a tool on another server asks for the record of a player who is here", () => {
-		it("the player does not read that he joined another server, by load and by restoreAt [long]", () => {
+		it("load and restoreAt do not kick the player with the message about joining another server [long]", () => {
 			play((lobby, world) => {
 				const tool = new Game(world).attach();
 				const first = lobby.join().player;
@@ -25,7 +25,7 @@ export = () => {
 			});
 		});
 
-		it("also where the request comes while the player's profile is still being loaded", () => {
+		it("the kick is for maintenance even if the player's profile is still loading", () => {
 			simulate({}, (world) => {
 				const reasons = new Array<SessionEndReason>();
 				const lobby = new Game(world, {

@@ -10,7 +10,7 @@ function driverOf(server: Server, options?: MemoryDriverOptions): MemoryDriver<n
 // MemoryDriver: one hash map, with answers that cannot be mixed up.
 export = () => {
 	describe("a read", () => {
-		it("answers found, empty or failed", () => {
+		it("returns found, empty or failed", () => {
 			withServer({}, (server, world) => {
 				server.run(() => {
 					const driver = driverOf(server, { retries: 0 });
@@ -29,7 +29,7 @@ export = () => {
 			});
 		});
 
-		it("of a call that hangs is failed, never empty", () => {
+		it("that hangs returns failed, never empty", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "MemoryStore", effect: "hang" });
 				const answer = server.run(() => driverOf(server, { retries: 0, timeoutSeconds: 3 }).get("k"));
@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("of a key that cannot be is failed without a call", () => {
+		it("of an invalid key fails without a request", () => {
 			withServer({}, (server, world) => {
 				server.run(() => {
 					for (const key of ["", string.rep("k", 129)]) {
@@ -65,7 +65,7 @@ export = () => {
 	});
 
 	describe("a set", () => {
-		it("tells whether it created the key anew", () => {
+		it("reports whether it created the key", () => {
 			withServer({}, (server) => {
 				server.run(() => {
 					const driver = driverOf(server);
@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("that was tried again and replaced a value is unsure whose it was", () => {
+		it("returns unsure if a retry replaced a value that may be its own", () => {
 			withServer({}, (server, world) => {
 				server.run(() => {
 					world.faults.add({ service: "MemoryStore", durableOnly: true, effect: "loseAnswer", count: 1 });
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("lives as long as the driver says, or the call", () => {
+		it("uses the driver's expiration unless the call gives one", () => {
 			withServer({}, (server) => {
 				server.run(() => {
 					const driver = driverOf(server, { ttlSeconds: 10 });
@@ -102,7 +102,7 @@ export = () => {
 			});
 		});
 
-		it("is refused before the call: a value over 32 KB or without JSON form, an impossible life", () => {
+		it("rejects a value over 32 KB, a non-JSON value or an invalid expiration without a request", () => {
 			withServer({}, (server, world) => {
 				server.run(() => {
 					const driver = driverOf(server);
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("is not repeated where repetition mends nothing", () => {
+		it("is not retried after a permanent error", () => {
 			withServer({}, (server, world) => {
 				const message = "MemoryStoreService: AccessDenied. API: HashMap.Set";
 				world.faults.add({ service: "MemoryStore", effect: "failBefore", message });
@@ -139,7 +139,7 @@ export = () => {
 	});
 
 	describe("an update", () => {
-		it("writes what the function makes of the value, and answers it", () => {
+		it("writes and returns the function's result", () => {
 			withServer({}, (server) => {
 				server.run(() => {
 					const driver = driverOf(server);
@@ -154,7 +154,7 @@ export = () => {
 			});
 		});
 
-		it("answers its last run where a conflict ran it twice", () => {
+		it("returns the last run's result after a conflict", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "MemoryStore", op: "UpdateAsync", effect: "conflict", times: 1 });
 				let runs = 0;
@@ -203,7 +203,7 @@ export = () => {
 	});
 
 	describe("a remove", () => {
-		it("takes the key away, and one that is not there is no failure", () => {
+		it("deletes the key, and succeeds if it is missing", () => {
 			withServer({}, (server) => {
 				server.run(() => {
 					const driver = driverOf(server);

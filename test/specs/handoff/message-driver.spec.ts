@@ -56,7 +56,7 @@ export = () => {
 			});
 		});
 
-		it("survive a callback that throws: it is warned about, and hears the next message", () => {
+		it("warn of a callback that throws, and still deliver the next message to it", () => {
 			withServer({}, (server, world) => {
 				let calls = 0;
 				server.run(() => {
@@ -77,7 +77,7 @@ export = () => {
 	});
 
 	describe("retries of messages", () => {
-		it("make good a publish that failed twice, with growing pauses", () => {
+		it("deliver a publish that failed twice, with increasing delays", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "Messaging", op: "PublishAsync", effect: "failBefore", count: 2 });
 				const before = world.now();
@@ -146,7 +146,7 @@ export = () => {
 	});
 
 	describe("messages that cannot be sent", () => {
-		it("are refused before sending: over 900 bytes of JSON, without JSON form, or to an impossible topic", () => {
+		it("are rejected before sending if over 900 bytes, not JSON, or for an invalid topic", () => {
 			withServer({}, (server, world) => {
 				server.run(() => {
 					const driver = driverOf(server);
@@ -172,7 +172,7 @@ export = () => {
 	});
 
 	describe("the publish rate", () => {
-		it("stays under the server's limit: what is too much waits its turn, in order, over all drivers", () => {
+		it("stays under the server's limit by queueing the messages of all drivers in order", () => {
 			withServer({ profile: "fast" }, (server, world) => {
 				let done = 0;
 				let failed = 0;
@@ -231,7 +231,7 @@ export = () => {
 			});
 		});
 
-		it("refuses a message whose turn is too far off, and says so", () => {
+		it("rejects a message that would queue for too long", () => {
 			withServer({}, (server, world) => {
 				const driver = driverOf(server, { queueSeconds: 30 });
 				for (let i = 0; i < 480; i++) server.spawn(() => driver.publish("news", i));
@@ -245,7 +245,7 @@ export = () => {
 			});
 		});
 
-		it("is each server's own", () => {
+		it("is tracked separately for each server", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				for (let i = 0; i < 480; i++) one.spawn(() => driverOf(one).publish("news", i));

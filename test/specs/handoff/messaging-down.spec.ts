@@ -34,7 +34,7 @@ export = () => {
 			});
 		}
 
-		it("is tried on: a server that was deaf at its start hears requests 15 s after the service is back, with no second warning", () => {
+		it("is retried, so requests arrive 15 s after the service recovers, with no second warning", () => {
 			simulate({}, (world) => {
 				const outage = world.faults.add({ service: "Messaging", op: "SubscribeAsync", effect: "failBefore" });
 				const [first, second] = settledPair(world);
@@ -48,7 +48,7 @@ export = () => {
 			});
 		});
 
-		it("hears nothing twice when the first try lands after it was given up", () => {
+		it("delivers no message twice if a timed-out attempt succeeds later", () => {
 			simulate({}, (world) => {
 				world.faults.add({
 					service: "Messaging",
@@ -108,7 +108,7 @@ export = () => {
 			}
 		});
 
-		it("(failBefore) without requests through MemoryStore, fails a join closed after its 15 s, and the holder's session goes on", () => {
+		it("(failBefore) fails a join after 15 s and keeps the holder's session, if MemoryStore carries no requests", () => {
 			simulate({}, (world) => {
 				const [first, second] = settledPair(world);
 				world.faults.add({ service: "Messaging", effect: "failBefore" });
@@ -122,7 +122,7 @@ export = () => {
 		});
 	});
 
-	it("a reply that is lost costs a poll", () => {
+	it("a lost reply delays the load by one poll", () => {
 		simulate({}, (world) => {
 			const [first, second] = settledPair(world);
 			first.join(7);

@@ -6,7 +6,7 @@ const OLDER = { driver: { handoff: false } };
 // Seed "Lock handoff", Mixed-version deploys.
 export = () => {
 	describe("a lock without Presence", () => {
-		it("is never taken through silence, also after a crash: only by age", () => {
+		it("is taken only once it expires, even after a crash", () => {
 			playWith(OLDER, (older, world) => {
 				older.join(7);
 				const newer = new Game(world, { driver: { lockWaitSeconds: 30 } }).attach();
@@ -23,7 +23,7 @@ export = () => {
 			});
 		});
 
-		it("is not protected by presence: a stalling older server loses it by age", () => {
+		it("expires if its older server stalls, without a heartbeat check", () => {
 			playWith(OLDER, (older, world) => {
 				const { profile } = older.join(7);
 				const newer = new Game(world).attach();
@@ -42,7 +42,7 @@ export = () => {
 		});
 	});
 
-	it("a request to an older server is not heard: the join fails closed after 15 s, the session there goes on", () => {
+	it("an older server ignores release requests, so the join fails after 15 s and its session continues", () => {
 		playWith(OLDER, (older, world) => {
 			const { profile } = older.join(7);
 			const newer = new Game(world).attach();
@@ -56,7 +56,7 @@ export = () => {
 		});
 	});
 
-	it("an older server takes no young lock of a newer one, and hands over by release", () => {
+	it("an older server respects a newer server's unexpired lock, and hands over by releasing", () => {
 		playWith(OLDER, (older, world) => {
 			const newer = new Game(world).attach();
 			const { player, profile } = newer.join(7);
@@ -88,7 +88,7 @@ export = () => {
 		});
 	});
 
-	it("an older server that takes a lock over leaves no Presence of the one before on it", () => {
+	it("an older server that takes a lock does not keep the previous holder's Presence flag", () => {
 		playWith(OLDER, (older, world) => {
 			const newer = new Game(world).attach();
 			newer.join(7);

@@ -101,7 +101,7 @@ export = () => {
 			});
 		});
 
-		it("never under two names: a jobId other than that of the given handoff is refused", () => {
+		it("but rejects a jobId that differs from the given handoff's", () => {
 			play((lobby) => {
 				const handoff = lobby.run(() => new Handoff(lobby.server.platform, { jobId: "one" }));
 				thrownBy(() => lobby.newDriver({ name: "Two", handoff, jobId: "two" }), '"two"', '"one"', "jobId");
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("is one for all drivers of a server: Handoff.shared", () => {
+	it("and all drivers of a server use Handoff.shared", () => {
 		play((lobby) => {
 			const { platform, jobId } = lobby.server;
 			expect(Handoff.shared(platform, jobId)).to.equal(Handoff.shared(platform, jobId));

@@ -21,8 +21,8 @@ const flagOf = (host: Game, key = KEY) => host.lock(key)?.Presence;
 
 // Rule 3.1: a server that cannot beat withdraws its flag within 10 s.
 export = () => {
-	describe("withdrawal", () => {
-		it("rewrites every held lock once, from 6 s on and within 10 s of the last answered beat, spread", () => {
+	describe("clearing the Presence flag of locks when heartbeats fail", () => {
+		it("rewrites each lock once, spread from 6 to 10 s after the last successful heartbeat", () => {
 			play((lobby, world) => {
 				for (let user = 1; user <= 20; user += 1) lobby.join(user);
 				const beatAt = silence(lobby);
@@ -39,7 +39,7 @@ export = () => {
 			});
 		});
 
-		it("is undone by saves after 13 s of good beats, not before", () => {
+		it("is undone by saves only after 13 s of successful heartbeats", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				silence(lobby);
@@ -55,7 +55,7 @@ export = () => {
 			});
 		});
 
-		it("is undone by itself, spread over 10 s: a crash soon after the outage locks nobody out", () => {
+		it("is undone automatically over 10 s, so that a crash soon after the outage locks nobody out", () => {
 			play((lobby, world) => {
 				for (let user = 1; user <= 20; user += 1) lobby.join(user);
 				silence(lobby);
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("lasts while the tails cannot be written: their primary log may still say that the server has stopped", () => {
+		it("lasts while the log cannot be written, since the log may still mark the server as stopped", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				silence(lobby);
@@ -88,7 +88,7 @@ export = () => {
 			});
 		});
 
-		it("reaches a lock that was on its way to a load when the beats failed", () => {
+		it("includes a lock that was being acquired when heartbeats failed", () => {
 			play((lobby, world) => {
 				world.wait(3);
 				const beatAt = silence(lobby);
@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("ends for a lock that was on its way to a load when the beats were trusted again", () => {
+		it("is undone for a lock that was being acquired when heartbeats recovered", () => {
 			for (const pause of [10, 11, 12]) {
 				play((lobby, world) => {
 					world.wait(3);
@@ -122,7 +122,7 @@ export = () => {
 			}
 		});
 
-		it("ends for a lock whose save was on its way when the beats were trusted again", () => {
+		it("is undone for a lock whose save was in flight when heartbeats recovered", () => {
 			for (const pause of [8, 10, 12]) {
 				play((lobby, world) => {
 					const { profile } = lobby.join(7);
@@ -140,7 +140,7 @@ export = () => {
 			}
 		});
 
-		it("reaches a lock whose save was on its way when the beats failed", () => {
+		it("includes a lock whose save was in flight when heartbeats failed", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				const beatAt = silence(lobby);
@@ -154,7 +154,7 @@ export = () => {
 			});
 		});
 
-		it("reaches a lock whose save landed without an answer and is tried again with the same data", () => {
+		it("includes a lock whose save lost its response and is retried with the same data", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				const beatAt = silence(lobby);
@@ -167,7 +167,7 @@ export = () => {
 			});
 		});
 
-		it("cuts the long pause of a failing save short", () => {
+		it("interrupts the long retry delay of a failing save", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				lobby.set(profile, 4);
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("does not come from one beat that fails", () => {
+		it("is not triggered by a single failed heartbeat", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				awaitBeat(lobby.server);
@@ -194,7 +194,7 @@ export = () => {
 			});
 		});
 
-		it("is not repeated while the beats come and go", () => {
+		it("is not repeated while heartbeats fail intermittently", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				silence(lobby);
@@ -209,7 +209,7 @@ export = () => {
 			});
 		});
 
-		it("comes with destroy, and locks taken afterwards carry no flag", () => {
+		it("also happens on destroy, and later locks have no flag", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				expect(flagOf(lobby)).to.equal(true);
@@ -221,7 +221,7 @@ export = () => {
 			});
 		});
 
-		it("comes after a freeze, before any save puts the flag up again", () => {
+		it("also happens after a freeze, before any save sets the flag again", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				awaitBeat(lobby.server);
@@ -233,7 +233,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a stale lock protected by a live beat", () => {
+		it("still lets a live heartbeat protect an expired lock", () => {
 			play((first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);
@@ -250,8 +250,8 @@ export = () => {
 		});
 	});
 
-	describe("a stale lock whose holder lives, while the map of beats is lost", () => {
-		it("is kept: an emptied map says nothing, whoever reads it and whenever [long]", () => {
+	describe("a running server's expired lock, after MemoryStore has lost all heartbeats", () => {
+		it("is kept, whichever server reads the empty map and when [long]", () => {
 			for (let offset = 0; offset < 3.2; offset += 0.4) {
 				play((first, world) => {
 					const second = new Game(world, { driver: { lockWaitSeconds: 5 } }).attach();
@@ -269,8 +269,8 @@ export = () => {
 		});
 	});
 
-	describe("a stale lock whose holder lives, asked for by a server that has just begun, in a lost map", () => {
-		it("is kept, too: who cannot judge others yet knows a lost map all the same [long]", () => {
+	describe("a running server's expired lock, requested by a new server after all heartbeats were lost", () => {
+		it("is kept, because even a new server detects the loss [long]", () => {
 			for (let offset = 0; offset < 3.2; offset += 0.4) {
 				play((first, world) => {
 					first.join(7);
@@ -288,8 +288,8 @@ export = () => {
 		});
 	});
 
-	describe("a stale lock whose holder lives, asked for by a server that slept while the map was lost", () => {
-		it("is kept: the sleeper cannot know of the loss, and one missing beat proves nothing", () => {
+	describe("a running server's expired lock, requested by a server that was frozen when heartbeats were lost", () => {
+		it("is kept, because one missing heartbeat proves nothing", () => {
 			play((first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);
@@ -308,8 +308,8 @@ export = () => {
 		});
 	});
 
-	describe("a stale lock whose holder's presence cannot be read", () => {
-		it("is taken by age: an unknown answer does not protect it", () => {
+	describe("an expired lock whose holder's heartbeat cannot be read", () => {
+		it("is taken, because a failed read does not protect it", () => {
 			play((first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);
@@ -325,8 +325,8 @@ export = () => {
 	});
 
 	// Rule 3.2.
-	describe("a server that lives keeps its locks", () => {
-		it("when the map is lost and its beats fail for 20 s, whatever SetAsync tells [long]", () => {
+	describe("a running server keeps its locks", () => {
+		it("when the heartbeat map is lost and its heartbeats fail for 20 s, whatever SetAsync returns [long]", () => {
 			for (const memorySetTellsCreation of [true, false]) {
 				for (const offset of [0, 0.7, 1.5, 2.2, 2.9]) {
 					playWith({ switches: { memorySetTellsCreation } }, (first, world) => {
@@ -379,7 +379,7 @@ export = () => {
 	});
 
 	describe("a stopped server's lock", () => {
-		it("is not taken for 30 s after the map was lost, and then is", () => {
+		it("is taken only 30 s after the heartbeat map was lost", () => {
 			play((first, world) => {
 				const second = new Game(world, { driver: { lockWaitSeconds: 60 } }).attach();
 				first.join(7);
@@ -393,7 +393,7 @@ export = () => {
 			});
 		});
 
-		it("is taken after a longer silence where it has no primary log and SetAsync does not tell what it did", () => {
+		it("is taken later if there is no primary log and SetAsync does not report new keys", () => {
 			playWith({ switches: { memorySetTellsCreation: false } }, (first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);
@@ -408,7 +408,7 @@ export = () => {
 			});
 		});
 
-		it("is not taken by a server that beats for under 13 s where it has no primary log", () => {
+		it("without a primary log, is not taken by a server with under 13 s of its own heartbeats", () => {
 			play((first, world) => {
 				first.join(7);
 				first.server.crash();
@@ -421,7 +421,7 @@ export = () => {
 			});
 		});
 
-		it("is told in a warning with key, store and JobId", () => {
+		it("is taken with a warning that names the key, store and JobId", () => {
 			play((first, world) => {
 				const second = new Game(world).attach();
 				first.join(7);

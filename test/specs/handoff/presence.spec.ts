@@ -25,8 +25,8 @@ const alive = (by: { readonly server: Server; readonly handoff: Handoff }, of: S
 
 // Seed "Lock handoff", Presence and crashed servers, and API reference.
 export = () => {
-	describe("beats", () => {
-		it("come once at the start and every 3 s, never late by jitter, numbered, with a life of 10 s", () => {
+	describe("heartbeats", () => {
+		it("are numbered, expire after 10 s, and are sent at startup and every 3 s without added delay", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server } = beating(world);
 				world.wait(61);
@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("never leave a primary log without a beat, which would say that the server has stopped", () => {
+		it("always accompany a primary log, which alone would indicate a crash", () => {
 			simulate({ seed: 1 }, (world) => {
 				const late = { store: TAILS_NAME, effect: "delay", stage: "arrive", seconds: 0.5, count: 1 } as const;
 				world.faults.add({ service: "MemoryStore", ...late });
@@ -60,7 +60,7 @@ export = () => {
 			});
 		});
 
-		it("are the same few when handoff is started twice", () => {
+		it("are not doubled when handoff is started twice", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				server.run(() => handoff.start(new Scheduler(server.platform)));
@@ -145,8 +145,8 @@ export = () => {
 	});
 
 	// Rule 3.1.
-	describe("the flag", () => {
-		it("is up while the last answered beat is under 6 s old, and back after 13 s of good beats", () => {
+	describe("the Presence flag", () => {
+		it("is set while the last successful heartbeat is under 6 s old, and again after 13 s of successes", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				expect(handoff.flag()).to.equal(false);
@@ -164,7 +164,7 @@ export = () => {
 			});
 		});
 
-		it("stays down while every other beat fails", () => {
+		it("stays cleared while every second heartbeat fails", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				awaitBeat(server);
@@ -180,7 +180,7 @@ export = () => {
 			});
 		});
 
-		it("is down from a freeze until 13 s after it", () => {
+		it("is cleared from a freeze until 13 s after it", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				awaitBeat(server);
@@ -196,7 +196,7 @@ export = () => {
 			});
 		});
 
-		it("is down by the age of the last beat alone, where the timer that withdraws it is late", () => {
+		it("is cleared by the last heartbeat's age, even if the timer is late", () => {
 			withServer({ seed: 1 }, (server) => {
 				const { delay: delayed } = server.platform.task;
 				// Timers of a busy server fire late.
@@ -212,7 +212,7 @@ export = () => {
 			});
 		});
 
-		it("is down for good after destroy, and no beat follows", () => {
+		it("is cleared permanently by destroy, which also stops heartbeats", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				world.wait(5);
@@ -228,7 +228,7 @@ export = () => {
 	});
 
 	// Rule 3.2: a lost map is no proof.
-	describe("an empty read", () => {
+	describe("a missing heartbeat, as evidence of a crash", () => {
 		/** A server that beats, and what it knows of beats. */
 		function beatingAlone(world: World): { readonly server: Server; readonly presence: Presence } {
 			const server = world.startServer();
@@ -252,7 +252,7 @@ export = () => {
 		const counts = ({ server, presence }: { readonly server: Server; readonly presence: Presence }) =>
 			server.run(() => presence.findsItself() && presence.canJudge());
 
-		it("counts only 13 s after the reader's own first beat", () => {
+		it("counts only 13 s after the reader's own first heartbeat", () => {
 			simulate({ seed: 1 }, (world) => {
 				const by = beatingAlone(world);
 				const beatAt = awaitBeat(by.server);
@@ -263,7 +263,7 @@ export = () => {
 			});
 		});
 
-		it("says nothing where the look for the reader's own key fails", () => {
+		it("does not count if the reader cannot read its own heartbeat", () => {
 			simulate({ seed: 1 }, (world) => {
 				const by = beatingAlone(world);
 				world.wait(20);
@@ -273,7 +273,7 @@ export = () => {
 			});
 		});
 
-		it("does not count for 13 s after one beat of the reader failed", () => {
+		it("does not count for 13 s after one of the reader's heartbeats failed", () => {
 			simulate({ seed: 1 }, (world) => {
 				const by = beatingAlone(world);
 				world.wait(20);
@@ -292,7 +292,7 @@ export = () => {
 			});
 		});
 
-		it("does not count for 30 s after the map was lost, whether a read or a beat meets that first", () => {
+		it("does not count for 30 s after the map was lost, whether a read or a write detects that", () => {
 			for (const readsFirst of [true, false]) {
 				for (const memorySetTellsCreation of readsFirst ? [true, false] : [true]) {
 					simulate({ seed: 1, switches: { memorySetTellsCreation } }, (world) => {
@@ -314,7 +314,7 @@ export = () => {
 			}
 		});
 
-		it("does not count where a beat under way puts the lost key back just before it is looked for", () => {
+		it("does not count if a write in flight has just restored the reader's own lost heartbeat", () => {
 			simulate({ seed: 1 }, (world) => {
 				const by = beatingAlone(world);
 				world.wait(20);
@@ -337,7 +337,7 @@ export = () => {
 			});
 		});
 
-		it("needs a longer silence where SetAsync has never told that it made a key", () => {
+		it("must last longer if SetAsync has never reported a new key", () => {
 			for (const memorySetTellsCreation of [true, false]) {
 				simulate({ seed: 1, switches: { memorySetTellsCreation } }, (world) => {
 					const by = beatingAlone(world);

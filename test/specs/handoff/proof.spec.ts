@@ -49,7 +49,7 @@ function edit(servers: Servers, world: World, change: (record: StoredRecord) => 
 // Rule 3.3.
 export = () => {
 	for (const growth of [0, 0.1]) {
-		it(`rule 3.5: a slow proof makes no look that comes too early to count, if the lag grows by ${growth} s`, () => {
+		it(`rule 3.5: a slow crash proof needs only two heartbeat reads if latency grows by ${growth} s`, () => {
 			withServers({}, ({ s1, s2 }, world) => {
 				s1.join();
 				s1.server.crash();
@@ -70,8 +70,8 @@ export = () => {
 	}
 
 	for (const profile of PROFILES) {
-		describe(`rule 3.3: the proof is about this very lock, in the profile ${profile}`, () => {
-			it("one write under the lock, landed late, starts it over where the holder has no primary log", () => {
+		describe(`rule 3.3: the proof that a lock's holder has crashed, with ${profile} latency`, () => {
+			it("restarts after a late write under that lock, if the holder has no primary log", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					loseTails(servers.s1.server);
 					awaitFirstEmpty(servers, world);
@@ -87,7 +87,7 @@ export = () => {
 				});
 			});
 
-			it("without a primary log, a load that comes during another's watch needs only its own silence", () => {
+			it("without a primary log, takes no longer for a load that starts during another load's proof", () => {
 				withServers({ profile }, ({ s1, s2 }, world) => {
 					for (const user of [7, 8]) s1.join(user);
 					s1.server.crash();
@@ -103,7 +103,7 @@ export = () => {
 				});
 			});
 
-			it("a failed read voids it", () => {
+			it("is discarded after a failed read", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					awaitFirstEmpty(servers, world);
 					// A read and its one retry.
@@ -123,7 +123,7 @@ export = () => {
 				});
 			});
 
-			it("it grows stale: after a slow store it is made anew, and a key that is back meanwhile ends it", () => {
+			it("expires during a DataStore outage, so a heartbeat that returns meanwhile keeps the lock", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					const { s1, s2, s3 } = servers;
 					awaitFirstEmpty(servers, world);
@@ -140,7 +140,7 @@ export = () => {
 				});
 			});
 
-			it("a proof that began in time is finished past the join's deadline, with one load", () => {
+			it("is finished by the same load past the join's deadline, if it began in time", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3.5 } }, 9, (servers, world, coming) => {
 					const since = world.now();
 					const taker = coming.wait();
@@ -156,7 +156,7 @@ export = () => {
 				});
 			});
 
-			it("a proof that began in time and fails past the deadline ends the join, fail-closed", () => {
+			it("fails the join if it began in time but fails past the deadline", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3.5 } }, 9, (servers, world, coming) => {
 					awaitFirstEmpty(servers, world);
 					world.wait(1);
@@ -173,7 +173,7 @@ export = () => {
 				});
 			});
 
-			it("a silence that begins after the deadline is not waited for", () => {
+			it("is not awaited if heartbeats stop only after the deadline", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3 } }, 5, (_servers, _world, coming) => {
 					const taker = coming.wait();
 					must(taker.cause?.type === "profile_locked", "the join worked");
@@ -181,7 +181,7 @@ export = () => {
 				});
 			});
 
-			it("only a lock that says that its holder beats is taken through silence", () => {
+			it("applies only to a lock with the Presence flag", () => {
 				for (const flag of [false, undefined]) {
 					crashed({ profile }, 0.5, (servers, world, coming) => {
 						edit(servers, world, (record) => ({ ...record, Lock: { ...record.Lock!, Presence: flag } }));
@@ -195,7 +195,7 @@ export = () => {
 				}
 			});
 
-			it("the warning names key and server", () => {
+			it("leads to a warning that names the key and the server", () => {
 				crashed({ profile }, 9, (servers, _world, coming) => {
 					coming.wait();
 					const { jobId } = servers.s1.server;

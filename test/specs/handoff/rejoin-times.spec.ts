@@ -62,8 +62,8 @@ function below(figure: number, bound: number, what: string): void {
 // Lock handoff: the waits it promises.
 export = () => {
 	for (const profile of PROFILES) {
-		describe(`seed's table, in the profile ${profile}`, () => {
-			it("row 1, same server, leave save still running: one save and one load", () => {
+		describe(`rejoin times, with ${profile} latency`, () => {
+			it("the same server, during the final save: one save and one load", () => {
 				for (const result of seeds(20, (seed) =>
 					measured(profile, seed, (servers) => {
 						const before = servers.settle(servers.s1, 5, 1);
@@ -78,7 +78,7 @@ export = () => {
 				}
 			});
 
-			it("row 2, same server, leave save failed: one adoption attempt, the same object [long]", () => {
+			it("the same server, after a failed final save: one adoption attempt reuses the profile [long]", () => {
 				for (const result of seeds(20, (seed) =>
 					measured(profile, seed, (servers, world) => {
 						const before = servers.settle(servers.s1, 5, 1);
@@ -97,7 +97,7 @@ export = () => {
 				}
 			});
 
-			it("row 4, another server, leave save failed there: released at once for the request", () => {
+			it("another server, after a failed final save: the holder releases at once on request", () => {
 				for (const result of seeds(10, (seed) =>
 					measured(profile, seed, (servers, world) => {
 						const { s1, s2 } = servers;
@@ -115,7 +115,7 @@ export = () => {
 				}
 			});
 
-			it("row 6, another server alive, its saves and tails failing: it keeps its lock past its age, the join fails closed", () => {
+			it("a running holder whose saves and log fail keeps its expired lock, and the join fails", () => {
 				withServers({ profile }, (servers: Servers, world) => {
 					const { s1, s2 } = servers;
 					servers.settle(s1, 5, 1);
@@ -131,7 +131,7 @@ export = () => {
 				});
 			});
 
-			it("row 7, a holder without handoff is never early: not asked away, not taken through silence, taken by age alone", () => {
+			it("a holder without handoff keeps its lock until that expires", () => {
 				withServers({ profile, firstDriver: { handoff: false } }, (servers: Servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -159,7 +159,7 @@ export = () => {
 		});
 	}
 
-	describe("row 3, another server, player still connected there", () => {
+	describe("joining while still connected to another server", () => {
 		it("fast: under 1.5 s with its latest data [long]", () => {
 			const figures = sorted(seeds(30, (seed) => staleConnection("fast", seed)));
 			below(figures[figures.size() - 1], 1.5, "stale connection");
@@ -172,15 +172,15 @@ export = () => {
 		});
 	});
 
-	describe("row 5, another server crashed", () => {
-		it("fast: taken between 10 and 16 s after the last beat [long]", () => {
+	describe("joining after another server crashed", () => {
+		it("fast: the lock is taken 10 to 16 s after the last heartbeat [long]", () => {
 			for (const { sinceBeat } of seeds(30, (seed) => crash("fast", seed))) {
 				must(sinceBeat >= 10, `taken ${sinceBeat} s after the last beat`);
 				below(sinceBeat, 16, "crash");
 			}
 		});
 
-		it("live, crashed right after a beat: the expiry of the beat that was seen is not missed by a poll [long]", () => {
+		it("live: after a crash right after a heartbeat, polling does not miss its expiry [long]", () => {
 			const waits = sorted(
 				seeds(100, (seed) =>
 					measured("live", seed, (servers) => {
@@ -199,7 +199,7 @@ export = () => {
 			below(waits[49], 15.1, "crash right after a beat, median");
 		});
 
-		it("live: under 18 s over 200 seeds, never before the beat has expired [long]", () => {
+		it("live: under 18 s over 200 seeds, and never before the heartbeat expires [long]", () => {
 			for (const { sinceBeat, waited } of seeds(SEEDS, (seed) => crash("live", seed))) {
 				must(sinceBeat >= 10, `taken ${sinceBeat} s after the last beat`);
 				below(sinceBeat, 18, "crash");

@@ -8,7 +8,7 @@ const peekAfterSave = (host: Game) => host.run(() => host.driver.peek(USER, { sa
 export = () => {
 	describe("peek with savesFirst", () => {
 		for (const profile of PROFILES) {
-			it(`gives what a player has now on another server, who plays on, in the profile ${profile}`, () => {
+			it(`returns the current data from another server without ending that session, with ${profile} latency`, () => {
 				simulate({ profile }, (world) => {
 					const [holder, tool] = settledPair(world);
 					const { profile: open } = holder.join();
@@ -24,7 +24,7 @@ export = () => {
 			});
 		}
 
-		it("gives what a player has now on this server", () => {
+		it("returns the current data of a player on this server", () => {
 			simulate({}, (world) => {
 				const [holder] = settledPair(world);
 				holder.set(holder.join().profile, 5).unwrap();
@@ -32,7 +32,7 @@ export = () => {
 			});
 		});
 
-		it("of a record that nobody has it asks nobody", () => {
+		it("sends no request for an unlocked record", () => {
 			simulate({}, (world) => {
 				const [holder, tool] = settledPair(world);
 				const { player, profile } = holder.join();
@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("gives what is stored after 5 s, if that server does not answer", () => {
+		it("returns the stored data after 5 s if the holder does not reply", () => {
 			simulate({}, (world) => {
 				const [holder, tool] = settledPair(world);
 				const { profile } = holder.join();

@@ -3,7 +3,7 @@ import { LOCK_SCENARIOS } from "./scenarios";
 const HOUR = 3600;
 
 export = () => {
-	describe("wall clocks that are wrong and step in mid-session: the same verdicts", () => {
+	describe("lock scenarios have the same results if wall clocks are wrong or jump", () => {
 		for (const [name, skews, step] of [
 			["holder +1 h, taker -1 h", [HOUR, -HOUR, 0], HOUR],
 			["holder -1 h, taker +1 h", [-HOUR, HOUR, -HOUR], -HOUR],

@@ -3,7 +3,7 @@ import { PROFILES } from "./servers";
 
 export = () => {
 	for (const profile of PROFILES) {
-		describe(`locks, in the profile ${profile}`, () => {
+		describe(`lock scenarios, with ${profile} latency`, () => {
 			for (const { number, title, run } of LOCK_SCENARIOS) {
 				it(`scenario ${number}: ${title}`, () => run({ profile }));
 			}

@@ -7,7 +7,7 @@ const FAILING_LOADS = ["the check refuses the data", "a migration throws", "the 
 
 export = () => {
 	for (const profile of PROFILES) {
-		describe(`locks, answers and loads that go wrong, in the profile ${profile}`, () => {
+		describe(`lost responses and failed loads, with ${profile} latency`, () => {
 			it("an acquire whose answer was lost recognizes its own token and holds the key once", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
@@ -24,7 +24,7 @@ export = () => {
 
 			for (const why of FAILING_LOADS) {
 				for (const failing of [0, 3]) {
-					it(`a load fails after it wrote the lock (${why}), giving it back fails ${failing} times: the lock ends free`, () => {
+					it(`a load that fails after locking (${why}) frees the lock, even if unlocking fails ${failing} times`, () => {
 						withServers({ profile }, (servers, world) => {
 							const { s1, s2 } = servers;
 							servers.visit(s1, 5);
@@ -63,7 +63,7 @@ export = () => {
 			}
 		});
 
-		describe(`messages and handoff, in the profile ${profile}`, () => {
+		describe(`messages and handoff, with ${profile} latency`, () => {
 			it("five copies of a request for an earlier lock, one 10 minutes late, are answered and end nothing", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
@@ -86,7 +86,7 @@ export = () => {
 				});
 			});
 
-			it("a lost reply costs a poll: the lock is found gone within 2 s, and nothing is saved twice", () => {
+			it("after a lost reply, polling finds the lock free within 2 s, and nothing is saved twice", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -105,7 +105,7 @@ export = () => {
 				});
 			});
 
-			it("a reply that comes before the release is on the record decides nothing; the record does", () => {
+			it("a reply that arrives before the release is stored does not let the requester take the lock", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -145,7 +145,7 @@ export = () => {
 			});
 
 			for (const answer of ["slow", "lost"] as const) {
-				it(`a request meets a load for a player who left (its answer is ${answer}): answered when it settles, no lock left`, () => {
+				it(`a request during a departed player's load (response: ${answer}) is answered afterwards, leaving no lock`, () => {
 					withServers({ profile }, (servers, world) => {
 						const { s1, s2 } = servers;
 						servers.visit(s1, 5);

@@ -20,7 +20,7 @@ function isThere(world: World, host: Game): boolean {
 // Rule 3.4.
 export = () => {
 	describe("a shutdown that has saved everything", () => {
-		it("removes the presence key once, after all calls but those that remove the tails, in every order of events", () => {
+		it("always removes the heartbeat once, after all requests except the log's removal", () => {
 			for (const order of ORDERS) {
 				play((lobby, world) => {
 					const second = lobby.another("Second").attach();
@@ -49,7 +49,7 @@ export = () => {
 			}
 		});
 
-		it("waits for the answer of a beat that is under way, so that it cannot put the key back", () => {
+		it("waits for a heartbeat in flight, which could otherwise recreate the key", () => {
 			play((lobby, world) => {
 				awaitBeat(lobby.server);
 				const slow = world.faults.add({
@@ -67,7 +67,7 @@ export = () => {
 			});
 		});
 
-		it("leaves neither key nor spill if a request for a lock comes while it waits for a message", () => {
+		it("removes the heartbeat and the DataStore log even if a release request arrives during a send", () => {
 			withServers({}, (servers, world) => {
 				const [s1, { s2 }] = [new Post(world), servers];
 				world.wait(SETTLE_SECONDS);
@@ -96,8 +96,8 @@ export = () => {
 		});
 	});
 
-	describe("the key is left to expire", () => {
-		it("where a save of any driver is not answered", () => {
+	describe("the heartbeat is left to expire", () => {
+		it("if any driver's save got no response", () => {
 			for (const effect of ["hang", "failBefore", "loseAnswer"] as const) {
 				play((lobby, world) => {
 					const second = lobby.another("Second").attach();
@@ -113,7 +113,7 @@ export = () => {
 			}
 		});
 
-		it("where a lock is not known to be given back", () => {
+		it("if a lock is not known to be released", () => {
 			play((lobby, world) => {
 				// The acquire lands, and neither its answer nor that of any give-back ever comes.
 				lobby.fault({ key: KEY, effect: "loseAnswer", count: 1 });
@@ -129,7 +129,7 @@ export = () => {
 			});
 		});
 
-		it("where the last beat was not answered, since it could put the key back", () => {
+		it("if its last write got no response, and so could recreate it", () => {
 			play((lobby, world) => {
 				awaitBeat(lobby.server);
 				const fault = world.faults.add({ service: "MemoryStore", op: "SetAsync", effect: "loseAnswer" });
@@ -174,7 +174,7 @@ export = () => {
 		});
 	});
 
-	it("a driver that is closed alone leaves the key, and the beats go on", () => {
+	it("closing one driver does not stop the server's heartbeat", () => {
 		play((lobby, world) => {
 			const second = lobby.another("Second").attach();
 			lobby.join(7);

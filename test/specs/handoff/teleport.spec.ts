@@ -30,7 +30,7 @@ export = () => {
 			});
 		});
 
-		it("says so where the outcome is not known, and where there is no profile", () => {
+		it("returns an error if the outcome is unknown or there is no profile", () => {
 			play((lobby, world) => {
 				const { player } = lobby.join(7);
 				const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
@@ -60,7 +60,7 @@ export = () => {
 	});
 
 	describe("reacquire, after a teleport that failed", () => {
-		it("takes the record back under a fresh token and a higher turn; the same profile goes on", () => {
+		it("reopens the same profile with a new token and a higher turn", () => {
 			play((lobby) => {
 				const before = lobby.join(7);
 				const token = lobby.record(KEY)!.Lock!.Token;
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("asks nobody and steals nothing: once another server has the record, it is refused and the session ends", () => {
+		it("fails without a request, and ends the session, if another server holds the lock", () => {
 			play((lobby, world) => {
 				const other = new Game(world).attach();
 				const { profile } = readyToGo(lobby);
@@ -98,7 +98,7 @@ export = () => {
 			});
 		});
 
-		it("is refused also when the other server has released it again: the record has moved on", () => {
+		it("fails even if the other server has since released the record", () => {
 			play((lobby, world) => {
 				const other = new Game(world).attach();
 				const { profile } = readyToGo(lobby);
@@ -139,7 +139,7 @@ export = () => {
 			});
 		});
 
-		it("calls a release off that has not landed", () => {
+		it("cancels a release that is not stored yet", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -166,7 +166,7 @@ export = () => {
 			});
 		});
 
-		it("a player who has left while the release fails is not taken back: the lock is given up", () => {
+		it("releases the lock instead if the player left while the release was failing", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -187,7 +187,7 @@ export = () => {
 			});
 		});
 
-		it("a release that waits for a trade, too, comes first: what is answered as taken back is open", () => {
+		it("runs after a release that waits for the same trade, and leaves the profile open", () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
 					const profile = lobby.join(7).profile;
@@ -211,7 +211,7 @@ export = () => {
 			}
 		});
 
-		it("the lock is lost while both wait for a trade: both are told, and nobody waits on", () => {
+		it("fails, as does the release, if the lock is lost while both wait for a trade", () => {
 			for (const isFirst of [true, false]) {
 				play((lobby) => {
 					const profile = lobby.join(7).profile;
@@ -233,7 +233,7 @@ export = () => {
 			}
 		});
 
-		it("is refused where the driver closes while the release fails: the lock is given up", () => {
+		it("releases the lock instead if the driver closes while the release is failing", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -249,7 +249,7 @@ export = () => {
 		});
 
 		// Rule 2.6: a rejoin rebinds the profile to the new instance, also one that waits for what becomes of it.
-		it("a player who rejoins before the old instance has left goes on with what is taken back", () => {
+		it("gives a rejoining player a profile if the old Player instance leaves during the call", () => {
 			play((lobby, world) => {
 				const { player, profile } = readyToGo(lobby);
 				world.faults.add({ service: "DataStore", effect: "delay", seconds: 3, count: 1 });
@@ -266,7 +266,7 @@ export = () => {
 			});
 		});
 
-		it("a player who rejoins before the old instance has left, and leaves after it, has it for itself", () => {
+		it("keeps the profile open for a rejoining player if the old Player instance leaves after the call", () => {
 			play((lobby, world) => {
 				const { player, profile } = readyToGo(lobby);
 				lobby.server.spawn(() => profile.reacquire());
@@ -282,7 +282,7 @@ export = () => {
 			});
 		});
 
-		it("a player who rejoins while it is taken back is let in after that, and the call tells that it was released", () => {
+		it("returns released if the player leaves and rejoins meanwhile, and the rejoin gets a new profile", () => {
 			play((lobby, world) => {
 				const { player, profile } = readyToGo(lobby);
 				const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
@@ -301,7 +301,7 @@ export = () => {
 			});
 		});
 
-		it("calls made at once share one attempt and its answer", () => {
+		it("shares one attempt and its result between concurrent calls", () => {
 			play((lobby, world) => {
 				const { profile } = readyToGo(lobby);
 				const answers = new Array<boolean>();
@@ -315,7 +315,7 @@ export = () => {
 			});
 		});
 
-		it("works for a player who went on with a profile that the game had loaded by hand, whose user id then goes along", () => {
+		it("works for a manually loaded profile that a player adopted, which tags the key with that user", () => {
 			play((lobby, world) => {
 				const manual = lobby.server.run(() => lobby.driver.load(KEY)).unwrap();
 				lobby.set(manual, 5);

@@ -2,7 +2,7 @@ import { Game, play } from "../game";
 
 // Prior fault class "a session ends without a reason": a request is sent only while somebody waits for the lock.
 export = () => {
-	it("a player who leaves while the load meets another server's lock asks nobody for it", () => {
+	it("a load sends no release request once its player has left", () => {
 		play((lobby, world) => {
 			const other = new Game(world).attach();
 			world.wait(2);
@@ -18,7 +18,7 @@ export = () => {
 		});
 	});
 
-	it("nor does it ask again while an attempt hangs that is no longer wanted", () => {
+	it("a cancelled load does not repeat its release request while an attempt hangs", () => {
 		play((lobby, world) => {
 			const other = new Game(world).attach();
 			world.wait(2);

@@ -105,7 +105,7 @@ export = () => {
 			});
 		});
 
-		it("with more fields than these are understood", () => {
+		it("with unknown extra fields are accepted", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				const other = new Game(world).attach();
@@ -116,7 +116,7 @@ export = () => {
 			});
 		});
 
-		it("whose sender's name makes no topic end no thread", () => {
+		it("whose sender is not a valid topic name crash no thread", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				const other = new Game(world).attach();
@@ -157,7 +157,7 @@ export = () => {
 		});
 	});
 
-	it("a request that the store cannot look up at first is looked up until it can", () => {
+	it("a request's lock check is retried until the store responds", () => {
 		simulate({}, (world) => {
 			const [lobby, other] = settledPair(world);
 			const lock = { JobId: lobby.server.jobId, Token: "lost", Turn: 1, Seq: 0, Time: 0 };
@@ -170,7 +170,7 @@ export = () => {
 		});
 	});
 
-	it("a late request never puts its old token over the one of the last release", () => {
+	it("a late request never overwrites ReleasedToken with its older token", () => {
 		simulate({}, (world) => {
 			const [lobby, other] = settledPair(world);
 			world

@@ -29,13 +29,13 @@ function keptOf(decision: JournalDecision): string {
 }
 
 export = () => {
-	describe("a journal's shape (seed: Kind, Token, Id, State, Entries, Settled, Meta.UserIds)", () => {
-		it("is one of exactly the wanted token", () => {
+	describe("a valid journal", () => {
+		it("has exactly the expected token", () => {
 			expect(isJournal(journal(), "t")).to.equal(true);
 			expect(isJournal(journal(), "other")).to.equal(false);
 		});
 
-		it("needs the kind, an id, a known state, entries and, where it is there, a table of the settled", () => {
+		it("has a kind, an id, a known state, entries and optionally a Settled table", () => {
 			const broken: Array<object> = [
 				{ Kind: "Other" },
 				{ Id: 7 },
@@ -59,7 +59,7 @@ export = () => {
 			expect(isAllSettled({ ...journal(), Settled: undefined as never })).to.equal(false);
 		});
 
-		it("has an entry of a participant only with data and ids", () => {
+		it("has both data and ids in a participant's entry", () => {
 			expect(entryOf(journal(), "A")).to.be.ok();
 			expect(entryOf(journal(), "C")).never.to.be.ok();
 			expect(entryOf(journal({ Entries: { A: { Seen: [] } as never } }), "A")).never.to.be.ok();
@@ -67,7 +67,7 @@ export = () => {
 			expect(entryOf(journal({ Entries: { A: "x" as never } }), "A")).never.to.be.ok();
 		});
 
-		it("lies under the key CKTxn_<GUID>", () => {
+		it("is stored under the key CKTxn_<GUID>", () => {
 			expect(journalKey("1-2")).to.equal("CKTxn_1-2");
 		});
 	});
@@ -77,7 +77,7 @@ export = () => {
 			expect(createJournal(undefined, journal()).write).to.be.ok();
 		});
 
-		it("recognizes itself, and keeps a decision that came first", () => {
+		it("is idempotent, and keeps an earlier decision", () => {
 			const decision = createJournal(journal({ State: "Aborted" }), journal());
 			expect(keptOf(decision)).to.equal("as it is");
 		});
@@ -89,14 +89,14 @@ export = () => {
 	});
 
 	describe("decideJournal (rule 5.5: it never creates, and a decision stays)", () => {
-		it("decides an undecided one either way, and changes nothing else", () => {
+		it("commits or aborts an undecided journal, and changes nothing else", () => {
 			for (const decision of ["Committed", "Aborted"] as const) {
 				const { write } = decideJournal(journal({ Settled: { A: true } }), "t", decision);
 				expect(textOf(write)).to.equal(textOf(journal({ Settled: { A: true }, State: decision })));
 			}
 		});
 
-		it("leaves a decided one as it is, whatever is asked for", () => {
+		it("never changes a decided journal", () => {
 			for (const State of ["Committed", "Aborted"] as const) {
 				for (const wanted of ["Committed", "Aborted"] as const) {
 					const decision = decideJournal(journal({ State }), "t", wanted);
@@ -106,30 +106,30 @@ export = () => {
 			}
 		});
 
-		it("never makes one, and never touches one of another token", () => {
+		it("never creates a journal, or changes one with another token", () => {
 			expect(keptOf(decideJournal(undefined, "t", "Aborted"))).to.equal("missing");
 			expect(keptOf(decideJournal(journal({ Token: "other" }), "t", "Committed"))).to.equal("missing");
 		});
 	});
 
 	describe("settleJournal", () => {
-		it("adds to who is settled", () => {
+		it("adds participants to Settled", () => {
 			const { write } = settleJournal(journal({ Settled: { A: true } }), "t", ["B"]);
 			expect(textOf(write!.Settled)).to.equal(textOf({ A: true, B: true }));
 			expect(isAllSettled(write!)).to.equal(true);
 		});
 
-		it("writes nothing where all are noted already", () => {
+		it("writes nothing if they are all in Settled already", () => {
 			expect(keptOf(settleJournal(journal({ Settled: { A: true } }), "t", ["A"]))).to.equal("as it is");
 		});
 
-		it("notes into a journal without a table of the settled", () => {
+		it("creates a missing Settled table", () => {
 			const { write } = settleJournal({ ...journal(), Settled: undefined }, "t", ["A"]);
 			expect(textOf(write!.Settled)).to.equal(textOf({ A: true }));
 			expect(isAllSettled(write!)).to.equal(false);
 		});
 
-		it("never makes one, and never touches one of another token", () => {
+		it("never creates a journal, or changes one with another token", () => {
 			expect(keptOf(settleJournal(undefined, "t", ["A"]))).to.equal("missing");
 			expect(keptOf(settleJournal(journal({ Token: "other" }), "t", ["A"]))).to.equal("missing");
 		});

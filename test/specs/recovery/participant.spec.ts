@@ -54,7 +54,7 @@ function fences(write: (value: unknown, change?: Partial<WriteRequest>) => Write
 }
 
 export = () => {
-	describe("withId: 200 ids, oldest out by count", () => {
+	describe("withId, which keeps the newest 200 ids", () => {
 		const many = (count: number) => new Array<string>(count, "").map((_, index) => `i${index}`);
 
 		it("appends", () => {
@@ -72,13 +72,13 @@ export = () => {
 			expect(full[199]).to.equal("x");
 		});
 
-		it("keeps an id that it has only once", () => {
+		it("does not add a duplicate id", () => {
 			expect(withId(["x", "a"], "x").join(",")).to.equal("a,x");
 		});
 	});
 
 	describe("preparingTrade, writes 2 and 3", () => {
-		it("stores the profile's current data with the pointer, under the next number (rule 5.2)", () => {
+		it("stores the current data and the pointer with the next sequence number (rule 5.2)", () => {
 			const { write } = prepare(record({ Lock: lock() }, { TransactionIds: ["old"] }));
 			expect(textOf(write!.Data)).to.equal(textOf({ n: 5 }));
 			expect(textOf(write!.Meta.PendingTransaction)).to.equal(textOf(POINTER));
@@ -87,7 +87,7 @@ export = () => {
 			expect(textOf(write!.Lock)).to.equal(textOf(lock({ Seq: 1, Time: 1010, Presence: true })));
 		});
 
-		it("writes only under its own token, turn and a lower number, and over nothing unresolved", () => {
+		it("requires its own token and turn, a lower stored sequence number, and no unresolved commit", () => {
 			fences(prepare);
 		});
 
@@ -100,7 +100,7 @@ export = () => {
 			expect(keptOf(prepare(record({ Lock: lock() }, { TransactionIds: ["x", "id"] })))).to.equal("duplicate");
 		});
 
-		it("recognizes itself before it refuses (rule 1.2)", () => {
+		it("recognizes its own stored write before it checks for reasons to reject (rule 1.2)", () => {
 			const landed = record(
 				{ Lock: lock({ Seq: 1 }) },
 				{ PendingTransaction: POINTER, RefusedTransaction: "j1", TransactionIds: ["id"] },
@@ -116,7 +116,7 @@ export = () => {
 			expect(write!.Meta.Turn).to.equal(2);
 		});
 
-		it("takes a released record over where it adopts that session, and clears its stamp (rule 4.3)", () => {
+		it("relocks a released record when adopting its session, and clears ReleasedToken (rule 4.3)", () => {
 			const adopts = { jobId: "S1", from: [{ token: "t0", turn: 1 }] };
 			const { write } = prepare(record({}, { ReleasedToken: "t0" }), { token: "t1", turn: 2, adopts });
 			expect(write!.Lock!.Token).to.equal("t1");
@@ -141,13 +141,13 @@ export = () => {
 			expect(write!.Meta.TransactionIds!.join(",")).to.equal("old");
 		});
 
-		it("writes a record that never got its pointer all the same, so that a late prepare stays off (rule 5.4)", () => {
+		it("also writes a record that never got its pointer, to fence off a late prepare (rule 5.4)", () => {
 			const { write } = settle(LOCKED, undefined, { seq: 2 });
 			expect(keptOf(prepare(write))).to.equal("superseded");
 			expect(settle(LOCKED, OUTCOME).write).to.be.ok();
 		});
 
-		it("writes only under its own token, turn and a lower number, and over no other trade's pointer", () => {
+		it("requires its own token and turn, a lower stored sequence number, and no other trade's pointer", () => {
 			fences((value, change) => settle(value, OUTCOME, change));
 			const half: StoredPointer = { Key: POINTER.Key, Token: OTHER.Token };
 			expect(keptOf(settle(record({ Lock: lock() }, { PendingTransaction: half }), OUTCOME))).to.equal(
@@ -181,7 +181,7 @@ export = () => {
 			expect(write!.Meta.PendingTransaction).never.to.be.ok();
 		});
 
-		it("writes nothing unless it finds the very pointer", () => {
+		it("writes nothing unless the pointer matches exactly", () => {
 			for (const value of [undefined, "text", record(), record({}, { PendingTransaction: OTHER })]) {
 				expect(keptOf(recoverParticipant(value, 1000, request))).to.equal("settled");
 			}
@@ -191,13 +191,13 @@ export = () => {
 			expect(keptOf(recoverParticipant(turned, 1000, request))).to.equal("settled");
 		});
 
-		it("refuses where another server holds the lock under the load's rule", () => {
+		it("fails if another server holds a lock that the load may not take", () => {
 			const decision = recoverParticipant(POINTED, 900, request);
 			if (decision.write !== undefined || decision.keep !== "owned") error("it was not refused");
 			expect(decision.lock.Token).to.equal("t1");
 		});
 
-		it("removes a stale lock that it passes, and one whose holder was proved to have stopped", () => {
+		it("removes an expired lock, and one whose holder is proved to have stopped", () => {
 			const stale = recoverParticipant(POINTED, 1000 - 241, request);
 			expect(stale.write).to.be.ok();
 			expect(stale.write!.Lock).never.to.be.ok();
@@ -207,7 +207,7 @@ export = () => {
 			expect(stopped.write!.Lock).never.to.be.ok();
 		});
 
-		it("stores what the holder of the lock that it takes had not saved", () => {
+		it("stores the previous holder's unsaved changes when it takes the lock", () => {
 			const tail: StoredTail = { L: [["t1", 0, 0]], P: [{ n: 7 }] };
 			const aborted = { ...request, entry: undefined, tail };
 			const { write } = recoverParticipant(POINTED, 1000 - 241, aborted);
@@ -223,23 +223,23 @@ export = () => {
 	});
 
 	describe("fencePeer (rule 5.3)", () => {
-		it("stamps a pointerless peer with the journal's token, lock and data as they are", () => {
+		it("marks a peer without a pointer as refusing the journal, and keeps its lock and data", () => {
 			const { write } = fencePeer(LOCKED, POINTER, LOCKED);
 			expect(write!.Meta.RefusedTransaction).to.equal("j1");
 			expect(textOf(write!.Lock)).to.equal(textOf(LOCKED.Lock));
 			expect(keptOf(prepare(write))).to.equal("refused");
 		});
 
-		it("leaves one that points at the journal", () => {
+		it("skips a peer that points at the journal", () => {
 			expect(keptOf(fencePeer(POINTED, POINTER, POINTED))).to.equal("points");
 		});
 
-		it("stamps one that points elsewhere", () => {
+		it("marks a peer that points at another journal", () => {
 			const elsewhere = record({}, { PendingTransaction: OTHER });
 			expect(keptOf(fencePeer(elsewhere, POINTER, elsewhere))).to.equal("written");
 		});
 
-		it("writes nothing where it is stamped, or where there is no record", () => {
+		it("writes nothing if the peer is already marked or has no record", () => {
 			const stamped = record({}, { RefusedTransaction: "j1" });
 			for (const value of [stamped, undefined]) {
 				expect(keptOf(fencePeer(value, POINTER, value))).to.equal("fenced");
@@ -251,7 +251,7 @@ export = () => {
 			expect(keptOf(fencePeer(newer, POINTER, newer))).to.equal("points");
 		});
 
-		it("stamps nothing that a holder has written since it was seen: a later trade's stamp stands (rule 8.1)", () => {
+		it("skips a record written since it was read, so that a later trade's fence survives (rule 8.1)", () => {
 			const later = record({ Lock: lock({ Seq: 5 }) }, { RefusedTransaction: "j2" });
 			for (const seen of [
 				record({ Lock: lock({ Seq: 4 }) }),

@@ -9,10 +9,10 @@ const JOIN_SECONDS = 10;
 
 export = () => {
 	// Recovery for the first one writes the second one's record, which must not make the dead server's lock young again.
-	describe("the traders of a server that could not beat, and crashed, were out for 484 s and not 240 s", () => {
+	describe("after a server without heartbeats crashes, its traders wait for only one lock expiry", () => {
 		for (const cut of CUTS) {
 			for (const first of SIDES) {
-				it(`a trade cut ${cut.title}, ${first} comes first`, () => {
+				it(`a trade interrupted ${cut.title}, and ${first} joins first`, () => {
 					withTraders((traders, [market], world) => {
 						const { server } = traders.host;
 						server.partition("MemoryStore");

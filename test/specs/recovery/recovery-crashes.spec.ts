@@ -45,8 +45,8 @@ function loseAnswer(cut: Cut, index: number, follow: Follow): void {
 export = () => {
 	for (const cut of CUTS) {
 		const { title, writes } = cut;
-		describe(`rule 8.1, a trade cut ${title}, and its recovery`, () => {
-			it("writes what the table says, and nothing else", () => {
+		describe(`rule 8.1, recovery of a trade interrupted ${title}`, () => {
+			it("makes exactly the expected writes", () => {
 				withCut(cut, (traders, recoverer) => {
 					const since = traders.world.now();
 					const seen = letIn(traders, recoverer);

@@ -73,7 +73,7 @@ export = () => {
 		cut.writes.forEach((write, index) => {
 			// The locks are those of any load.
 			if (holds(write.title, "lock")) return;
-			describe(`rule 8.1, a trade cut ${cut.title}: ${write.title} of its recovery`, () => {
+			describe(`rule 8.1, a trade interrupted ${cut.title}: ${write.title} of its recovery`, () => {
 				it("lands again after every later write", () =>
 					check(cut, index, "duplicate", upTo(following(cut, index))));
 				it("is late, and lands after its second try and every later write", () =>

@@ -118,14 +118,14 @@ function silent(where: Partial<Fault>, { fault }: Moment, sides: ReadonlyArray<S
 export = () => {
 	for (const { title, where } of WRITES) {
 		for (const moment of MOMENTS) {
-			describe(`${title} ${moment.title}: one decision, a true answer, nobody half`, () => {
+			describe(`${title} ${moment.title}: the trade stays atomic and reports its true outcome`, () => {
 				for (const sides of WHO) {
 					const who = sides.size() === 1 ? `${sides[0]} is` : "both are, on two servers at once,";
-					it(`its server stands still, and ${who} recovered`, () => paused(where, moment, sides));
-					it(`its server's presence stopped, and ${who} recovered`, () => silent(where, moment, sides));
+					it(`its server freezes, and ${who} recovered`, () => paused(where, moment, sides));
+					it(`its server's heartbeat stops, and ${who} recovered`, () => silent(where, moment, sides));
 				}
 				for (const side of SIDES) {
-					it(`its server stands still, and ${side}'s recovery dies after its settle`, () =>
+					it(`its server freezes, and ${side}'s recovery crashes after its settle`, () =>
 						forsaken(where, moment, side));
 				}
 			});

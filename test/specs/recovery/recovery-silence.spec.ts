@@ -43,9 +43,9 @@ function joinAtOnce(cut: Cut, beat: number, setting: Setting): ReadonlyMap<Side,
 export = () => {
 	for (const cut of CUTS) {
 		for (const [profile, bound] of WAITS) {
-			describe(`the seed's crash wait, a trade cut ${cut.title}, ${profile}`, () => {
+			describe(`rejoining after a crash interrupted a trade ${cut.title}, with ${profile} latency`, () => {
 				for (const beat of [0, 1, 2]) {
-					it(`both are in, recovered, within ${bound} s; ${beat} s into a beat`, () => {
+					it(`both players recover within ${bound} s of a crash ${beat} s after a heartbeat`, () => {
 						for (const [side, seconds] of joinAtOnce(cut, beat, { profile })) {
 							must(seconds <= bound, `${side} waited for ${seconds} s`);
 							must(seconds >= 7, `${side} was in after ${seconds} s, before its beats ran out`);

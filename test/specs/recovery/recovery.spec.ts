@@ -112,7 +112,7 @@ function tradeOver(world: World, first: BackendFactory, then_: BackendFactory): 
 }
 
 export = () => {
-	describe("the module's own members (seed: API reference)", () => {
+	describe("the methods of Recovery", () => {
 		function recoveryOn(lobby: Game): Recovery {
 			const { platform } = lobby.server;
 			const backend = dataStoreBackend({ platform, store: STORE });
@@ -121,7 +121,7 @@ export = () => {
 
 		const held = { JobId: "elsewhere", Token: "theirs", Turn: 1, Seq: 1, Time: 0 };
 
-		it("resolve without a rule: a lock younger than the TTL is owned, an older one is passed", () => {
+		it("by default, resolve respects a lock younger than the TTL and removes an older one", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A, POINTER, { Lock: held });
@@ -136,7 +136,7 @@ export = () => {
 			});
 		});
 
-		it("valid tells a journal of the token; cleanup deletes it; a missing one is no error to acknowledge", () => {
+		it("valid checks the token, cleanup deletes the journal, and acknowledge ignores a missing one", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				expect(Recovery.valid(journalOf(world), POINTER.Token)).to.equal(true);
@@ -149,7 +149,7 @@ export = () => {
 			});
 		});
 
-		it("resolve fails on a pointer that is none, and on one that leads nowhere, by the seed's reasons", () => {
+		it("resolve fails with the matching reason for a malformed or dangling pointer", () => {
 			play((lobby, world) => {
 				const recovery = recoveryOn(lobby);
 				for (const [pointer, reason] of [
@@ -164,7 +164,7 @@ export = () => {
 		});
 	});
 
-	describe("recovery in load: the seed's five steps", () => {
+	describe("trade recovery during a load", () => {
 		it("a committed trade is applied with its ids; the journal waits for the peer, whose load removes it", () => {
 			play((lobby, world) => {
 				plantJournal(world);
@@ -184,7 +184,7 @@ export = () => {
 			});
 		});
 
-		it("an undecided one is aborted in its journal, and both keep their data", () => {
+		it("an undecided trade is aborted in its journal, and both players keep their data", () => {
 			play((lobby, world) => {
 				plantJournal(world, { State: "Preparing" });
 				plant(world, KEY_A);
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("a peer without pointer is acknowledged for it, once it refuses a late prepare (rule 5.3)", () => {
+		it("a peer without a pointer counts as settled once it is fenced against a late prepare (rule 5.3)", () => {
 			play((lobby, world) => {
 				plantJournal(world, { State: "Preparing" });
 				plant(world, KEY_A);
@@ -226,7 +226,7 @@ export = () => {
 			});
 		});
 
-		it("no code of a game sees a record that is half-way through", () => {
+		it("the game never sees a partly recovered record", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A);
@@ -253,10 +253,10 @@ export = () => {
 		});
 	});
 
-	describe("recovery goes by the load's own ownership rule", () => {
+	describe("recovery respects the same locks as the load", () => {
 		const Lock = { JobId: "elsewhere", Token: "foreign", Turn: 1, Seq: 3, Time: 1767225600 };
 
-		it("a held lock still wins: nothing is decided", () => {
+		it("a live lock prevents any decision", () => {
 			play((lobby, world) => {
 				plantJournal(world, { State: "Preparing" });
 				plant(world, KEY_A, POINTER, { Lock });
@@ -265,7 +265,7 @@ export = () => {
 			});
 		});
 
-		it("one that is old enough for the load is passed, and removed with the settle", () => {
+		it("an expired lock is removed by the settling write", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A, POINTER, { Lock });
@@ -275,7 +275,7 @@ export = () => {
 			});
 		});
 
-		it("another server that takes the lock in between makes it fail: still owned", () => {
+		it("it fails if another server takes the lock meanwhile", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A);
@@ -297,7 +297,7 @@ export = () => {
 		});
 	});
 
-	describe("a recovery that fails leaves the record, word for word with the seed's reason, and no wait follows", () => {
+	describe("a failed recovery returns its reason at once and leaves the record unchanged", () => {
 		it("malformed pending transaction", () => {
 			play((lobby, world) => {
 				for (const pointer of ["text", 7, {}, { Key: "CKTxn_x" }, { Token: "t" }, { Key: 1, Token: "t" }]) {
@@ -377,7 +377,7 @@ export = () => {
 	});
 
 	describe("cleaning up", () => {
-		it("asks the journal twice for the first of the two, and three times where the peer is found done (seed, step 4)", () => {
+		it("updates the journal twice, or three times if the peer has already finished", () => {
 			for (const [peerPoints, updates] of [
 				[true, 2],
 				[false, 3],
@@ -412,7 +412,7 @@ export = () => {
 		});
 
 		for (const op of ["GetAsync", "UpdateAsync"]) {
-			it(`a peer of which nothing is known is not said to be done: its ${op} fails (rule 5.3)`, () => {
+			it(`a peer is not marked as settled if its ${op} fails (rule 5.3)`, () => {
 				play((lobby, world) => {
 					plantJournal(world);
 					plant(world, KEY_A);
@@ -426,7 +426,7 @@ export = () => {
 			});
 		}
 
-		it("a removal that is never answered does not keep the load", () => {
+		it("a hanging removal does not block the load", () => {
 			play((lobby, world) => {
 				plantJournal(world, { Settled: { [KEY_B]: true } });
 				plant(world, KEY_A);
@@ -462,7 +462,7 @@ export = () => {
 		});
 	});
 
-	describe("abandonTransaction: an operator's word for a pointer that leads nowhere (rule 5.8)", () => {
+	describe("abandonTransaction, for a pointer whose journal is missing (rule 5.8)", () => {
 		it("keeps the data, clears that pointer and warns", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A);
@@ -476,7 +476,7 @@ export = () => {
 			});
 		});
 
-		it("does nothing by itself, and nothing for another token", () => {
+		it("has no effect unless it names the pointer's token", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A);
 				failsBy(lobby, world, "transaction journal is missing or invalid");
@@ -509,11 +509,12 @@ export = () => {
 			});
 		}
 
-		it("committed and unsettled: the entry's data", () => peeks({}, 90));
-		it("committed and settled: the record's", () => peeks({ Settled: { [KEY_A]: true } }, 100));
-		it("undecided: the record's", () => peeks({ State: "Preparing" }, 100));
-		it("aborted: the record's", () => peeks({ State: "Aborted" }, 100));
-		it("without a journal, or with another's: unresolved_transaction", () => {
+		it("returns the journal's data for a committed, unsettled trade", () => peeks({}, 90));
+		it("returns the record's data for a committed, settled trade", () =>
+			peeks({ Settled: { [KEY_A]: true } }, 100));
+		it("returns the record's data for an undecided trade", () => peeks({ State: "Preparing" }, 100));
+		it("returns the record's data for an aborted trade", () => peeks({ State: "Aborted" }, 100));
+		it("returns unresolved_transaction if the journal is missing or belongs to another trade", () => {
 			peeks(undefined, "unresolved_transaction");
 			peeks({ Token: "other" }, "unresolved_transaction");
 			peeks({ Entries: {} }, "unresolved_transaction");

@@ -40,8 +40,8 @@ function kicksOf(lobby: Game, userId: number): string {
 }
 
 export = () => {
-	describe("blocked: the decision is known (seed: only a participant whose settle save failed)", () => {
-		it("is a success that names who is still to be settled; the other's record is final and it plays on", () => {
+	describe("a committed trade whose result cannot be saved for one player", () => {
+		it("succeeds, and the other player is saved and plays on", () => {
 			open((market, world) => {
 				failedSettle(market, world);
 				expect(market.a.data.coins).to.equal(90);
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("ends the blocked player's session once, with the words of the seed, and tells on transactionEnded", () => {
+		it("kicks the blocked player once with the default message, and fires transactionEnded", () => {
 			open((market, world) => {
 				failedSettle(market, world);
 				world.wait(1);
@@ -81,7 +81,7 @@ export = () => {
 			});
 		});
 
-		it("is never adopted by a rejoin: its release ends first, then the load recovers (rule 4.4)", () => {
+		it("makes a rejoin wait for the release and then recover, instead of adopting the session (rule 4.4)", () => {
 			open((market, world) => {
 				const { mend } = failedSettle(market, world);
 				world.wait(8);
@@ -96,7 +96,7 @@ export = () => {
 			});
 		});
 
-		it("a rejoin cuts the pause of its release short (rule 4.1)", () => {
+		it("retries the release at once if the player rejoins (rule 4.1)", () => {
 			open((market, world) => {
 				const { mend } = failedSettle(market, world);
 				// Its release is tried every 30 s by now.
@@ -110,8 +110,8 @@ export = () => {
 		});
 	});
 
-	describe("blocked: the decision is unknown (seed: both)", () => {
-		it("answers undecided, ends both sessions and leaves both records as they are", () => {
+	describe("a trade whose decision is unknown", () => {
+		it("returns undecided, ends both sessions and leaves both records unchanged", () => {
 			open((market, world) => {
 				const { mend } = unknownDecision(market, world, false);
 				world.wait(1);
@@ -130,7 +130,7 @@ export = () => {
 			});
 		});
 
-		it("where it had landed after all, the next loads apply it", () => {
+		it("is applied by the next loads if its commit was stored after all", () => {
 			open((market, world) => {
 				const { mend } = unknownDecision(market, world, true);
 				mend();
@@ -145,7 +145,7 @@ export = () => {
 	});
 
 	describe("a blocked profile without a player", () => {
-		it("refuses updates, saves and trades, and taking back; its release leaves data and pointer", () => {
+		it("rejects updates, saves, trades and reacquire, and its release keeps the data and pointer", () => {
 			open((market, world) => {
 				const [c, d] = ["c", "d"].map((key) => market.load(key));
 				const outage = market.fault({ op: "UpdateAsync", key: "d", nth: 2, effect: "failBefore" });
@@ -200,7 +200,7 @@ export = () => {
 			});
 		});
 
-		it("one who is back before the trade is through gets a profile of their own, which stays (rule 2.6)", () => {
+		it("a player who rejoins before the trade ends gets a profile that stays open (rule 2.6)", () => {
 			open((market, world) => {
 				const running = market.begin();
 				market.server.leave(market.playerA);
@@ -243,7 +243,7 @@ export = () => {
 			});
 		});
 
-		it("a release that the game itself asks for; from then on nothing else is taken", () => {
+		it("a release by the game, which rejects further updates at once", () => {
 			open((market, world) => {
 				const running = market.begin();
 				let isReleased = false;

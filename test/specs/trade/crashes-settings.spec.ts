@@ -26,7 +26,7 @@ export = () => {
 				}
 				it(`the answer of ${write.title} is lost; then ${AB.title}`, () => loseAnswer(write, AB, setting));
 				for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
-					it(`${write.title} is not answered within its bound (${effect}); then ${AB.title}`, () =>
+					it(`${write.title} times out (${effect}); then ${AB.title}`, () =>
 						outage(write, effect, AB, setting));
 				}
 			}
@@ -37,7 +37,7 @@ export = () => {
 				for (const side of SIDES) {
 					for (const fate of ["landed", "lost"] as const) {
 						for (const other of FATES) {
-							it(`the server dies with both ${writes} at the store, ${side}'s ${fate}, the other's ${other}`, () =>
+							it(`the server dies with both ${writes} in flight, ${side}'s ${fate}, the other's ${other}`, () =>
 								together(nth, { A: fate, B: fate, [sibling(side)]: other }, APART, setting));
 						}
 					}

@@ -20,7 +20,7 @@ export = () => {
 			for (const follow of FOLLOWS) it(`then ${follow.title}`, () => loseAnswer(step, follow));
 		});
 		for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
-			describe(`rule 5.7: ${step.title} is not answered within its bound (${effect})`, () => {
+			describe(`rule 5.7: ${step.title} times out (${effect})`, () => {
 				for (const follow of FOLLOWS) it(`then ${follow.title}`, () => outage(step, effect, follow));
 			});
 		}
@@ -31,7 +31,7 @@ export = () => {
 	] as const) {
 		for (const side of SIDES) {
 			for (const fate of ["landed", "lost"] as const) {
-				describe(`the server dies with both ${title} at the store, ${side}'s ${fate}`, () => {
+				describe(`the server dies with both ${title} in flight, ${side}'s ${fate}`, () => {
 					for (const other of FATES) {
 						for (const follow of elsewhere) {
 							it(`${sibling(side)}'s ${other}; then ${follow.title}`, () =>

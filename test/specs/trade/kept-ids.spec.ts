@@ -36,8 +36,8 @@ function noted(traders: Traders): ReadonlyArray<number> {
 
 // Seed "Transactions": the last 200 ids of each record, oldest out by count; invariant I10 for as long as they last.
 export = () => {
-	describe("201 trades of the same two", () => {
-		it("the 200 newest are known here and elsewhere, the oldest is forgotten and trades again [long]", () => {
+	describe("201 trades between the same two players", () => {
+		it("every server knows the newest 200 ids, and the oldest can be used again [long]", () => {
 			withTraders(
 				(traders, [fresh], world) => {
 					const { host } = traders;

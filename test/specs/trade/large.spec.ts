@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("right after a change of servers it waits for room, while updates go on [long]", () => {
+		it("right after a server change, a trade waits for write quota without blocking updates [long]", () => {
 			withServers((first, second, world) => {
 				store(world, 1.1);
 				const { player } = first.join(7);
@@ -74,7 +74,7 @@ export = () => {
 			});
 		}
 
-		it("a wait for room ends with nothing written when a player leaves, or saves keep the key full [long]", () => {
+		it("a wait for quota ends without a write if a player leaves or saves keep using it up [long]", () => {
 			for (const wanted of ["released", "busy"]) {
 				withServers((host, _, world) => {
 					store(world, 1.5);
@@ -103,7 +103,7 @@ export = () => {
 			});
 		}
 
-		it("what can never fit is refused before the first write [long]", () => {
+		it("data that can never fit is rejected before the first write [long]", () => {
 			withServers((host, _, world) => {
 				store(world, 2.2, [KEY, "Bank"]);
 				const [a, b] = [7, 8].map((user) => host.join(user).profile);
@@ -167,7 +167,7 @@ export = () => {
 			});
 		});
 
-		it("that warning does not wait for a save", () => {
+		it("the size warning does not wait for a save", () => {
 			withServers((host, _, world) => {
 				store(world, 0.99, [KEY]);
 				const { profile } = host.join();

@@ -166,7 +166,7 @@ export = () => {
 					landsAfterDeath(late, recovered));
 			});
 		}
-		it(`rule 8.1: the refusal of ${late}'s prepare stands, also where that of an earlier trade lands again after it`, () =>
+		it(`rule 8.1: the fence against ${late}'s prepare survives a late repeat of an earlier trade's fence`, () =>
 			refusedTwice(late));
 	}
 };

@@ -233,20 +233,20 @@ export = () => {
 	const elsewhere = FOLLOWS.filter((follow) => follow.needsHost !== true).filter((_, index) => index < 3);
 	JOURNALS.forEach((seconds, index) => {
 		for (const cut of cutsAt(index + 1)) {
-			describe(`rule 7.1: a shutdown in which ${cut.title}, cut at try ${index + 1}`, () => {
+			describe(`rule 7.1: a shutdown in which ${cut.title}, interrupted at attempt ${index + 1}`, () => {
 				for (const follow of elsewhere) {
 					it(`then ${follow.title}, at once`, () => shutDown(cut, seconds, follow));
 				}
-				it("players who wait elsewhere are in at the bound, beside the trade's end", () =>
+				it("players waiting on other servers load at the shutdown deadline, while the trade ends", () =>
 					waitElsewhere(cut, seconds));
-				it(`answers ${cut.answer}, which is true (rule 5.7), where the server lives on`, () =>
+				it(`correctly returns ${cut.answer} if the server keeps running (rule 5.7)`, () =>
 					answers(cut, seconds));
 			});
 		}
 	});
 
-	describe("rule 7.1: what is let go of at the bound", () => {
-		it("a profile of which no write was sent is saved with its data, after its handlers: there is nothing to leave", () => {
+	describe("rule 7.1: when a shutdown stops waiting for a trade", () => {
+		it("a profile that the trade has not written is saved normally, after its onReleasing handlers", () => {
 			open((shop, world) => {
 				shop.set(shop.a, 105).unwrap();
 				shop.a.onReleasing((leaving) => leaving.update((data) => ({ coins: data.coins + 1 })));
@@ -262,7 +262,7 @@ export = () => {
 			});
 		});
 
-		it("a journal that is answered after that is the end of the trade: nothing is prepared, the journal is removed", () => {
+		it("a late response to the journal write aborts the trade and removes the journal", () => {
 			open((shop, world) => {
 				const late = shop.fault({ op: "UpdateAsync", nth: 1, effect: "hang", count: 1 });
 				shop.fault({ op: "UpdateAsync", nth: 2, effect: "delay", seconds: 9.9, count: 1, stage: "respond" });
@@ -276,7 +276,7 @@ export = () => {
 			});
 		});
 
-		it("a save that waits for the trade is not answered as stored by a release without data (invariant I4)", () => {
+		it("a release without data does not report a waiting save as successful (invariant I4)", () => {
 			open((shop, world) => {
 				shop.set(shop.a, 105).unwrap();
 				const fault = shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 1, effect: "hang", count: 3 });
@@ -294,7 +294,7 @@ export = () => {
 			});
 		});
 
-		it("the release passes its own failures within the rest of the time", () => {
+		it("a failing release is retried in the remaining time", () => {
 			open((shop, world) => {
 				const fault = shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 1, effect: "hang", count: 2 });
 				shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 3, effect: "failBefore", count: 3 });
@@ -306,7 +306,7 @@ export = () => {
 			});
 		});
 
-		it("a trade that is decided after the bound sends no settle: that would only hold the release up", () => {
+		it("a trade that is decided later writes no results, which would delay the release", () => {
 			open((shop, world) => {
 				const decision = shop.fault({ op: "UpdateAsync", nth: 4, effect: "hang", count: 1 });
 				shop.fault({ op: "UpdateAsync", nth: 5, effect: "delay", seconds: 9.9, count: 1, stage: "respond" });
@@ -331,7 +331,7 @@ export = () => {
 			});
 		});
 
-		it("a write that fails after the bound is not sent again", () => {
+		it("a write that fails later is not retried", () => {
 			withTraders((traders, fresh, world) => {
 				const where = { op: "UpdateAsync", key: KEYS.A } as const;
 				begin(
@@ -351,7 +351,7 @@ export = () => {
 			});
 		});
 
-		it("warns of each key, and of nothing where the trade is through in time", () => {
+		it("each key gets a warning, unless the trade finished in time", () => {
 			const told = (market: Shop) => market.server.warnings.join("\n").find("commit_left_over", 1, true)[0];
 			open((shop, world) => {
 				closeAt(shop, world, shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 1, effect: "hang", count: 3 }));
@@ -366,7 +366,7 @@ export = () => {
 		});
 
 		for (const lands of [false, true]) {
-			it(`a prepare that landed unheard, tried again after the release: its journal stays (next try lands: ${lands})`, () => {
+			it(`the journal stays if a stored but unanswered prepare is retried after the release (stored: ${lands})`, () => {
 				open((shop, world) => {
 					const first = shop.fault({
 						op: "UpdateAsync",
@@ -397,7 +397,7 @@ export = () => {
 			});
 		}
 
-		it("a settle that finds the release, of which no answer came, is no loss of the lock", () => {
+		it("a settle that finds this server's unanswered release does not report a lost lock", () => {
 			open((shop, world) => {
 				const first = shop.fault({ op: "UpdateAsync", key: KEY_B, nth: 2, effect: "hang", count: 2 });
 				shop.fault({ op: "UpdateAsync", key: KEY_B, nth: 4, effect: "delay", seconds: 9.9, count: 1 });
@@ -414,8 +414,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 3.4: the presence key at the end of a shutdown with a trade", () => {
-		it("is removed where the trade was through in time, and everything was answered", () => {
+	describe("rule 3.4: the heartbeat after a shutdown during a trade", () => {
+		it("is removed if the trade finished in time and every write got a response", () => {
 			withTraders((traders) => {
 				traders.start();
 				traders.host.server.shutdown();
@@ -436,8 +436,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 7.1: a request of another server waits for the trade's own bound, not for less", () => {
-		it("the join elsewhere fails closed after its wait, nothing unsaved is dropped, and the next one is in", () => {
+	describe("rule 7.1: a release request waits for a running trade's full timeout", () => {
+		it("the join times out without losing unsaved changes, and the next join succeeds", () => {
 			withTraders((traders, [fresh], world) => {
 				const fault = traders.fault({ op: "UpdateAsync", key: KEYS.A, count: 4, effect: "hang" });
 				traders.start();

@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("writes its journal as the seed has it, tagged with both owners", () => {
+		it("writes its journal in the specified format, tagged with both owners", () => {
 			open((market, world) => {
 				const crash = market.atWrite(3, "crashAfter");
 				market.begin({ id: "sale-1" });
@@ -135,7 +135,7 @@ export = () => {
 	});
 
 	describe("a trade that does not begin writes nothing", () => {
-		it("cancelled by the function's false", () => {
+		it("when its function returns false", () => {
 			open((market) => {
 				expect(market.pay(undefined, () => false).unwrap()).to.equal("cancelled");
 				nothingHappened(market);
@@ -224,7 +224,7 @@ export = () => {
 			});
 		});
 
-		it("whose function throws: the error goes on as it is", () => {
+		it("whose function throws, which rethrows the error unchanged", () => {
 			open((market) => {
 				const thrown = { reason: "no deal" };
 				const [, cause] = pcall((): void => {
@@ -249,7 +249,7 @@ export = () => {
 			});
 		});
 
-		it("whose function returns neither two data nor false", () => {
+		it("whose function returns neither a pair of data nor false", () => {
 			open((market) => {
 				thrownBy(() => market.pay(undefined, () => true as never), "the new data of both profiles, or false");
 				for (const junk of [[{ coins: 1 }], [{ coins: 1 }, 7], [{ coins: 0 / 0 }, { coins: 1 }]]) {
@@ -282,7 +282,7 @@ export = () => {
 			});
 		});
 
-		it("whose data do not fit into one journal: both sizes are told", () => {
+		it("whose data does not fit in one journal, with both sizes in the error", () => {
 			open((market, world) => {
 				const big = market.run(() => market.newDriver({ name: "Big" })) as never;
 				const driver = big as { load(key: string): Result<Profile<{ coins: number; text?: string }>> };
@@ -328,7 +328,7 @@ export = () => {
 			});
 		});
 
-		it("an unknown option, options that are none, and ids that are no good", () => {
+		it("an unknown option, options that are not a table, or an invalid id", () => {
 			open((market) => {
 				thrownBy(() => market.pay({ ID: "x" } as never), 'no option "ID"');
 				thrownBy(() => market.pay("x" as never), "takes a table of options");
@@ -356,8 +356,8 @@ export = () => {
 		});
 	});
 
-	describe("a participant that cannot be saved takes the trade off", () => {
-		it("aborted with its cause; nobody's data changed, and both go on", () => {
+	describe("a trade in which a write fails", () => {
+		it("aborts with the cause, and leaves both profiles open and unchanged", () => {
 			open((market, world) => {
 				const outage = market.fault({ op: "UpdateAsync", key: KEY_B, effect: "failBefore" });
 				const running = market.begin();
@@ -376,7 +376,7 @@ export = () => {
 			});
 		});
 
-		it("one whose lock another server took: aborted, its cause says so, and the other goes on", () => {
+		it("aborts if another server took one lock, and leaves the other profile open", () => {
 			open((market, world) => {
 				const record = market.record(KEY_B)!;
 				world.store(STORE).set(KEY_B, {
@@ -398,7 +398,7 @@ export = () => {
 			});
 		});
 
-		it("a journal that cannot be written: aborted, and nothing points anywhere", () => {
+		it("aborts without leaving pointers if the journal cannot be written", () => {
 			open((market) => {
 				const outage = market.fault({ op: "UpdateAsync", effect: "failBefore" });
 				const failure = failureOf(market.pay());
@@ -409,7 +409,7 @@ export = () => {
 			});
 		});
 
-		it("a journal whose answers are lost: aborted, and it does not stay (I14)", () => {
+		it("aborts and removes the journal if the journal's responses are lost (I14)", () => {
 			open((market, world) => {
 				const lost = market.fault({ op: "UpdateAsync", keyPrefix: "CKTxn_", effect: "loseAnswer" });
 				expect(failureOf(market.pay()).type).to.equal("aborted");
@@ -419,7 +419,7 @@ export = () => {
 			});
 		});
 
-		it("where the abort is not answered, either: pending, since aborted is said of a durable abort only (rule 5.7)", () => {
+		it("returns undecided if the abort also gets no response (rule 5.7)", () => {
 			open((market, world) => {
 				const record = market.record(KEY_B)!;
 				const Lock = { ...record.Lock!, JobId: "elsewhere", Token: "x", Turn: 9 };
@@ -430,7 +430,7 @@ export = () => {
 			});
 		});
 
-		it("aborted where somebody has decided so first", () => {
+		it("aborts if another server has already aborted the journal", () => {
 			open((market, world) => {
 				market.fault({ op: "UpdateAsync", durableOnly: true, nth: 2, count: 1, effect: "delay", seconds: 5 });
 				const running = market.begin();
@@ -447,7 +447,7 @@ export = () => {
 		});
 	});
 
-	describe("rule 5.5: a journal that is gone before the decision was finished by somebody else, and the records say how", () => {
+	describe("rule 5.5: if the journal disappears before the decision, the records determine the outcome", () => {
 		for (const [title, isCommitted] of [
 			["committed, where one has the trade's id", true],
 			["pending, where none has it: absence is no decision", false],
@@ -478,7 +478,7 @@ export = () => {
 	});
 
 	describe("while a trade holds a profile", () => {
-		it("an update goes on top at once, and is not lost", () => {
+		it("an update applies immediately and is not lost", () => {
 			open((market, world) => {
 				const running = market.begin();
 				const seen = new Array<number>();
@@ -535,7 +535,7 @@ export = () => {
 			});
 		});
 
-		it("a save under way that finds the lock lost ends it before its first write", () => {
+		it("a running save that finds the lock lost ends the trade before its first write", () => {
 			open((market, world) => {
 				market.set(market.a, 150).unwrap();
 				market.fault({ op: "UpdateAsync", key: KEY_A, count: 1, effect: "delay", seconds: 3 });
@@ -552,7 +552,7 @@ export = () => {
 			});
 		});
 
-		it("a thread of the game that is cancelled half-way leaves neither held", () => {
+		it("cancelling the game's thread leaves neither profile reserved", () => {
 			open((market, world) => {
 				const { task: taskLibrary } = market.server.platform;
 				const trading = market.run(() => taskLibrary.spawn(() => trade(market.a, market.b, payment)));
@@ -565,7 +565,7 @@ export = () => {
 			});
 		});
 
-		it("a removal that is never answered holds neither for good", () => {
+		it("a hanging journal removal leaves neither profile reserved", () => {
 			open((market, world) => {
 				market.fault({ op: "RemoveAsync", effect: "hang" });
 				const running = market.begin();
@@ -576,7 +576,7 @@ export = () => {
 		});
 	});
 
-	describe("trades that cross never deadlock", () => {
+	describe("concurrent trades with the same players never deadlock", () => {
 		it("A with B and B with A at once: each commits or is busy", () => {
 			open((market, world) => {
 				const one = market.begin();

@@ -6,8 +6,8 @@ import { KEYS, sibling, SIDES, USERS, withTraders } from "./traders";
 
 /** Prior faults of two-phase protocols, as far as trades can have them: one spec each, named by the rule it taught. */
 export = () => {
-	describe("prior faults of two-phase protocols", () => {
-		it("one decision record: commit and abort go to the same record, and only one of them counts", () => {
+	describe("known pitfalls of two-phase commit", () => {
+		it("commit and abort write the same record, and only one of them wins", () => {
 			withTraders((traders, _, world) => {
 				// Between prepares and decision the trader's server stands still, and another one aborts.
 				traders.fault({ durableOnly: true, nth: 4, count: 1, effect: "delay", stage: "arrive", seconds: 60 });
@@ -22,7 +22,7 @@ export = () => {
 			});
 		});
 
-		it("evidence outlives intents: while a record points at it, the journal is there", () => {
+		it("the journal exists as long as any record points at it", () => {
 			for (let nth = 1; nth <= 6; nth++) {
 				withTraders((traders, [fresh], world) => {
 					const crash = traders.fault({ durableOnly: true, nth, effect: "crashAfter" });
@@ -43,7 +43,7 @@ export = () => {
 			}
 		});
 
-		it("decide durably, then show: no load hands out data while the journal is undecided", () => {
+		it("no load returns data while the journal is undecided", () => {
 			withTraders((traders, [fresh], world) => {
 				const crash = traders.fault({ durableOnly: true, nth: 3, effect: "crashAfter" });
 				traders.start();
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("giving up is no abort: a decision that may have landed is not written over", () => {
+		it("giving up never overwrites a decision that may have been stored", () => {
 			withTraders((traders, _, world) => {
 				traders.fault({ durableOnly: true, nth: 4, count: 1, effect: "loseAnswer" });
 				traders.start();
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("the lock is checked in the write that prepares: one that was lost aborts the trade, and the taker's data stay", () => {
+		it("the prepare checks the lock, so a lost lock aborts the trade and keeps the new holder's data", () => {
 			for (const side of SIDES) {
 				withTraders((traders, _, world) => {
 					const record = traders.record(side);
@@ -113,7 +113,7 @@ export = () => {
 			}
 		});
 
-		it("the decision's place is fixed at the start: both pointers name one journal and its token", () => {
+		it("both pointers name the same journal and token from the start", () => {
 			withTraders((traders, _, world) => {
 				const crash = traders.fault({ durableOnly: true, nth: 3, effect: "crashAfter" });
 				traders.start();
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("acknowledged can be checked: after a commit is answered, every load and every later trade finds its id", () => {
+		it("once a commit is confirmed, every load and later trade finds its id", () => {
 			withTraders((traders) => {
 				traders.start();
 				traders.answered().unwrap();

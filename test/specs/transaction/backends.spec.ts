@@ -148,7 +148,7 @@ function outcomeAfter(writes: number): string {
 }
 
 export = () => {
-	describe("transactions over other backends, cut after each write", () => {
+	describe("transactions on other backends, interrupted after each write", () => {
 		it("Memory, shared by two servers", () => {
 			for (let writes = 0; writes <= 5; writes++) {
 				simulate({ seed: 1 }, (world) => {
@@ -201,8 +201,8 @@ export = () => {
 		});
 	});
 
-	describe("a backend that cannot remove, or has no time", () => {
-		it("without DELETE the marker stays and does no harm; with it, it goes", () => {
+	describe("a backend without deletion or timestamps", () => {
+		it("the marker is removed if DELETE is supported, and is otherwise harmless", () => {
 			for (const remove of [true, false]) {
 				simulate({ seed: 1 }, (world) => {
 					const api = new RecordServer();
@@ -245,7 +245,7 @@ export = () => {
 			});
 		}
 
-		it("without access to the stores everything is kept in memory, markers too, and that is said once", () => {
+		it("without DataStore access, records and markers are kept in memory, with one warning", () => {
 			const unknown = "502: API Services rejected request with error. HTTP 404 (Not Found)";
 			for (const apiAccess of [false, true]) {
 				simulate({ seed: 1 }, (world) => {
@@ -261,7 +261,7 @@ export = () => {
 			}
 		});
 
-		it("rule 6.1: drivers of two modes keep their decisions in two places, also over a backend of the game's own", () => {
+		it("rule 6.1: drivers with different Studio modes use separate marker stores, even on a custom backend", () => {
 			for (const backend of ["DataStore", memoryBackend(new MemoryRecords())] as const) {
 				simulate({ seed: 1 }, (world) => {
 					const shop = new Shop(world, { backend, studio: "separate" }, { studio: "live" }, studio);

@@ -32,7 +32,7 @@ export = () => {
 		must(figures.committed === 200 && figures.longest <= 25, textOf(figures));
 	});
 
-	it("10 servers without a pause take turns, and none is busy [long]", () => {
+	it("10 servers that commit continuously take turns, and none gets busy [long]", () => {
 		const figures = measureCrowd({ servers: 10, players: 1, seconds: 120 }, 2);
 		must(figures.failed === 0 && figures.longest <= 30 && figures.updates <= 8, textOf(figures));
 	});
@@ -54,7 +54,7 @@ export = () => {
 		});
 	});
 
-	it("servers get the key in the order of their coming, and one that crashes in line is passed over", () => {
+	it("servers get the key in arrival order, and one that crashes in the queue is skipped", () => {
 		withLine(
 			() => {},
 			([, crashing, third, fourth], order) => {
@@ -81,7 +81,7 @@ export = () => {
 	});
 
 	for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
-		it(`all commit without the line (${effect})`, () => {
+		it(`all transactions commit if the MemoryStore queue fails (${effect})`, () => {
 			withLine(
 				(world) => world.faults.add({ service: "MemoryStore", store: LINES_MAP, effect }),
 				(hosts) => {

@@ -95,7 +95,7 @@ export = () => {
 				for (const follow of FOLLOWS) it(`then ${follow.title}`, () => loseAnswer(cast, step, follow));
 			});
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
-				describe(`${name}: ${step.title} is not answered within its bound (${effect})`, () => {
+				describe(`${name}: ${step.title} times out (${effect})`, () => {
 					const [first] = FOLLOWS;
 					it(`then ${first.title}`, () => outage(cast, step, effect, first));
 				});

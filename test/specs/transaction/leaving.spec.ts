@@ -106,7 +106,7 @@ export = () => {
 
 	describe("two drivers, one of which closes at any moment", () => {
 		for (const store of ["Players", "Guilds", "Market"]) {
-			it(`that of ${store} [long]`, () => {
+			it(`the driver of ${store} [long]`, () => {
 				atEveryMoment(FIVE, MOMENTS, ({ host }) => host.server.spawn(() => host.driver(store).close()));
 			});
 		}
@@ -137,7 +137,7 @@ export = () => {
 		}
 	});
 
-	it("rule 7.2: released and taken back in the middle of it, the profile goes on with what became of it [long]", () => {
+	it("rule 7.2: a profile that is released and reacquired during a transaction gets its outcome [long]", () => {
 		atEveryMoment(TWO_LOCKED, MOMENTS, ({ host, profiles }, world) => {
 			const [player] = profiles as ReadonlyArray<Profile<Purse>>;
 			let taken: Result<undefined> | undefined;

@@ -9,7 +9,7 @@ const TX: Tx = { id: "tx", retry: { attempts: 1, base: 1 } };
 
 export = () => {
 	// Rule 6.5: who waits holds only locks that come before, so nobody waits for anybody in a ring.
-	it("rule 6.5: of the locks that others have, the first in the order is waited for, with all later ones given back", () => {
+	it("rule 6.5: a transaction waits for busy locks in order, and first releases all later ones", () => {
 		simulate({}, (world) => {
 			const server = world.startServer();
 			const held = new Set<string>();

@@ -38,7 +38,7 @@ export = () => {
 			});
 		}
 
-		it("rule 6.5: a write alone recognizes itself by its id, also under a later number", () => {
+		it("rule 6.5: a single-profile commit recognizes its stored id, even with a later sequence number", () => {
 			const { write } = alone(record({ Lock: lock() }));
 			expect(write!.Meta.TransactionIds!.join()).to.equal("tx");
 			expect(keptOf(alone(write))).to.equal("mine");
@@ -46,7 +46,7 @@ export = () => {
 			expect(keptOf(writeUnderLock(write, later, savingOnce("tx", PART)))).to.equal("mine");
 		});
 
-		it("I1: under another session's lock it is lost, and its record still tells whether its id is there", () => {
+		it("I1: a write under another session's lock returns lost, with the record to check for its id", () => {
 			const taken = alone(record({ Lock: lock({ Token: "t2" }) }, { TransactionIds: ["tx"] }));
 			expect(keptOf(taken)).to.equal("lost");
 			const isStamped = (decision: WriteDecision) =>
@@ -71,7 +71,7 @@ export = () => {
 				expect(keptOf(write(record({ Lock: { ...Lock!, Turn: 2 } }, { Turn: 2 })))).to.equal("lost");
 			});
 
-			it(`rules 1.1 and 1.2: ${title} ends the lock with a stamp, and recognizes itself`, () => {
+			it(`rules 1.1 and 1.2: ${title} releases the lock, sets ReleasedToken and is idempotent`, () => {
 				const { write: landed } = write(ours);
 				expect(landed!.Lock).to.equal(undefined);
 				expect(landed!.Meta.ReleasedToken).to.equal("t1");
@@ -79,14 +79,14 @@ export = () => {
 			});
 		}
 
-		it("rule 6.5: a write alone stores data and id; a prepare leaves the data", () => {
+		it("rule 6.5: a single-profile commit stores the data and id, but a prepare leaves the data unchanged", () => {
 			const [[, prepared], [, written]] = writes;
 			expect(nOf(prepared(ours))).to.equal(1);
 			expect(nOf(written(ours))).to.equal(9);
 			expect(written(ours).write!.Meta.TransactionIds!.join()).to.equal("tx");
 		});
 
-		it("rule 6.2: the end of an aborted one leaves neither its Pending nor its lock, and nobody else's is touched", () => {
+		it("rule 6.2: an abort removes its own Pending and lock, and no other transaction's", () => {
 			const finish = (value: unknown) =>
 				endLockless(value, { token: "t1", aborted: { id: "tx", outcome: "aborted" } });
 			for (const value of [ours, record({ Pending: PENDING }), record({ Lock: ours.Lock, Pending: PENDING })]) {
@@ -112,7 +112,7 @@ export = () => {
 		}
 	});
 
-	it("rule 6.2: a marker goes once it is decided and everybody was seen clean, by a write that named the decision", () => {
+	it("rule 6.2: a marker is removed only after the decision, and after a later write has cleaned each record", () => {
 		const removed = new Array<string>();
 		const markers = {
 			remove(id: string) {

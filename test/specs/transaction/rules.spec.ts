@@ -48,7 +48,7 @@ export = () => {
 
 	describe("rule 0.2: user ids and metadata go with every write of a transaction", () => {
 		for (const changed of [0, 1, 5]) {
-			it(`of one that changes ${changed} of five, at every write of it`, () => {
+			it(`in a transaction that changes ${changed} of five profiles`, () => {
 				withParties(FIVE, (parties, _fresh, world) => {
 					const stamped = { userIds: [7, 8], metadata: { team: "red" } };
 					for (const { store, key } of FIVE) {
@@ -73,7 +73,7 @@ export = () => {
 		}
 	});
 
-	it("rule 0.3: one changed profile is a plain write, so its size is that of one, and no marker", () => {
+	it("rule 0.3: a change to one profile needs no marker, and no room for a second copy of its data", () => {
 		withParties(TWO_LOCKED, (parties) => {
 			const { host, profiles, world } = parties;
 			const [profile] = profiles;
@@ -90,7 +90,7 @@ export = () => {
 		});
 	});
 
-	it("I13: its locks are waited for within one bound, however many of them others have", () => {
+	it("I13: a transaction's waits for all of its locks share one timeout", () => {
 		withParties(FIVE, (parties, _fresh, world) => {
 			const [, , guild, market] = FIVE;
 			const free = parties.record(guild);
@@ -104,7 +104,7 @@ export = () => {
 		});
 	});
 
-	describe("what the function throws, and where it is begun", () => {
+	describe("errors and nested calls in a transaction", () => {
 		it("a BatonError of the game's is thrown as it is", () => {
 			withParties(MIXED, (parties) => {
 				const mine = new BatonError("not_found", "my own");
@@ -142,7 +142,7 @@ export = () => {
 			});
 		});
 
-		it("in an onReleasing handler it is released; in an onChanged handler of its own commit, busy", () => {
+		it("a transaction returns released in onReleasing, and busy in the onChanged of a commit", () => {
 			withParties(TWO_LOCKED, (parties) => {
 				const { host, profiles } = parties;
 				const [a] = profiles as ReadonlyArray<Profile<Purse>>;
@@ -156,7 +156,7 @@ export = () => {
 			});
 		});
 
-		it("update of a lockless profile during it is queued, kept on an abort, and lands on top of a commit", () => {
+		it("a concurrent lockless update is queued, and applies after either an abort or a commit", () => {
 			for (const aborts of [false, true]) {
 				withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
 					const [guild] = parties.profiles as ReadonlyArray<LocklessProfile<Purse>>;

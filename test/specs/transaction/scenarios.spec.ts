@@ -33,7 +33,7 @@ function finishAt(parties: Parties, fresh: House, guild: Parties["cast"][number]
 export = () => {
 	describe("a reader's abort races the coordinator's commit, three of five prepared", () => {
 		for (let tenths = 2; tenths <= 80; tenths += 6) {
-			it(`the reader comes ${tenths / 10} s after the start: all or none, and the answer is true`, () => {
+			it(`the reader arrives ${tenths / 10} s after the start: the outcome is atomic and correctly reported`, () => {
 				withParties(FIVE, (parties, [fresh], world) => {
 					const [, , guild, market, stall] = FIVE;
 					for (const late of [market, stall]) {
@@ -56,7 +56,7 @@ export = () => {
 		}
 	});
 
-	it("its lock expires while the owner stalls and another writer goes ahead: tx_lock_lost, and it aborts", () => {
+	it("a stalled transaction aborts with tx_lock_lost if another writer takes its expired lock", () => {
 		withParties(MIXED, (parties, [fresh], world) => {
 			const [, guild] = MIXED;
 			const { store, key } = guild;
@@ -89,7 +89,7 @@ export = () => {
 		});
 	});
 
-	describe("u1 to u9, a transaction between u4 and u5, the flushes of u4 and u6 lose their answers", () => {
+	describe("nine updates with a transaction after the fourth, where flushes 4 and 6 lose their responses", () => {
 		const effects: ReadonlyArray<FaultEffect> = [
 			"loseAnswer",
 			"landLate",
@@ -165,7 +165,7 @@ export = () => {
 		}
 	});
 
-	describe("the seed: if the marker write has an unknown outcome, participants block until a retry answers", () => {
+	describe("if the marker write has an unknown outcome, participants block until a retry succeeds", () => {
 		for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
 			for (const [name, cast] of CASTS) {
 				it(`${name}, ${effect}: undecided, no changes meanwhile, committed once it answers`, () => {
@@ -213,7 +213,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 6.7: when phase one failed nobody can commit: aborted is true at once, even while the marker is unknown", () => {
+	describe("rule 6.7: a failed prepare returns aborted at once, even while the marker's state is unknown", () => {
 		for (const [name, cast] of CASTS) {
 			it(name, () => {
 				withParties(cast, (parties, [fresh], world) => {
@@ -253,7 +253,7 @@ export = () => {
 		});
 	});
 
-	describe("a session lock lost in phase one aborts all, with the thief's lock in the cause", () => {
+	describe("a session lock lost during the prepare aborts the transaction, and the cause names the new holder", () => {
 		const thief = { JobId: "thief", Token: "stolen", Seq: 0, Time: 0 };
 		const rob = (world: World, { store, key }: { store: string; key: string }) => {
 			const record = world.store(store).get(key) as StoredRecord;
@@ -287,7 +287,7 @@ export = () => {
 		}
 	});
 
-	describe("a marker that is neither of its two values: tx_marker_invalid, and the operator's way out", () => {
+	describe("an invalid marker value, which causes tx_marker_invalid", () => {
 		/** The server dies before the marker, which somebody then writes over. */
 		const broken = (cast: Parties["cast"], body: (parties: Parties, fresh: House, id: string) => void) =>
 			withParties(cast, (parties, [fresh], world) => {
@@ -299,7 +299,7 @@ export = () => {
 				body(parties, fresh, id);
 			});
 
-		it("load and peek answer it and leave the record; abandonTransaction keeps the data and warns", () => {
+		it("fails load and peek without a write, and abandonTransaction keeps the data and warns", () => {
 			broken(TWO_LOCKED, (parties, fresh, id) => {
 				const [a] = TWO_LOCKED;
 				const driver = fresh.driver(a.store);
@@ -318,7 +318,7 @@ export = () => {
 			});
 		});
 
-		it("rule 6.7, I5: one that does not answer for a while is waited for: the load shows what it says then, whatever it was told to abandon", () => {
+		it("rule 6.7, I5: a load retries an unreachable marker and follows it, even with abandonTransaction", () => {
 			for (const tells of [false, true]) {
 				broken(TWO_LOCKED, (parties, fresh, id) => {
 					const [a] = TWO_LOCKED;
@@ -335,7 +335,7 @@ export = () => {
 			}
 		});
 
-		it("fetch and save of a lockless profile answer it", () => {
+		it("fails fetch and save of a lockless profile", () => {
 			broken(TWO_LOCKLESS, (_parties, fresh) => {
 				const guild = fresh.lockless(TWO_LOCKLESS[0]);
 				expect(failureOf(fresh.server.run(() => guild.fetch())).type).to.equal("tx_marker_invalid");
@@ -345,7 +345,7 @@ export = () => {
 		});
 	});
 
-	it("ttlSeconds: a lockless reader gives a live coordinator 60 s, or what the transaction says, and then has it aborted", () => {
+	it("a lockless reader aborts an undecided transaction after ttlSeconds, by default 60 s", () => {
 		for (const [config, seconds] of [
 			[undefined, 60],
 			[{ ttlSeconds: 5 }, 5],
@@ -363,7 +363,7 @@ export = () => {
 		}
 	});
 
-	it("a lockless key under a live session lock: what locking it raised, lockless_locked, and nothing is written", () => {
+	it("a lockless key with a live session lock fails with lockless_locked, and nothing is written", () => {
 		withParties(MIXED, (parties, [fresh], world) => {
 			const [, guild] = MIXED;
 			fresh.load(guild).unwrap();

@@ -14,7 +14,7 @@ function hold({ world, driver }: Payers, seconds: number): void {
 
 export = () => {
 	describe("rule 6.8: transactions of one server over one lockless key", () => {
-		it("run once each, in order, and share one commit, whose marker goes in the end", () => {
+		it("run once each, in order, and share one commit, whose marker is then removed", () => {
 			withPayers((host, world) => {
 				const seen = new Array<string>();
 				for (const index of [2, 0, 1])
@@ -52,7 +52,7 @@ export = () => {
 			});
 		}
 
-		it("a player's profile that is taken is busy, and so is the key inside a transaction's function", () => {
+		it("return busy for a reserved player's profile, or for the key inside a transaction's function", () => {
 			withPayers((host) => {
 				const bank = host.bank();
 				host.deposit(0, { after: () => failureOf(transaction([bank], () => {})).type === "busy" });
@@ -61,7 +61,7 @@ export = () => {
 			});
 		});
 
-		it("one with other keys or settings keeps its place, in a commit of its own", () => {
+		it("keep their order but commit separately if their keys or settings differ", () => {
 			withPayers((host) => {
 				const vault = host.run(() => host.driver.lockless("Vault")).unwrap();
 				[{ others: [vault] }, { ttlSeconds: 5 }].forEach((odd, round) => {
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("120 over the key alone take three locks and three writes", () => {
+		it("need three locks and three writes for 120 transactions on that key alone", () => {
 			withPayers((host) => {
 				for (let count = 0; count < 120; count++) host.deposit(undefined);
 				host.answers();
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("a save of the key is answered while they go on without a pause", () => {
+		it("do not starve a save of the key", () => {
 			withPayers((host, world) => {
 				const bank = host.bank();
 				for (let count = 0; count < 300; count++) host.deposit(undefined);
@@ -96,7 +96,7 @@ export = () => {
 			});
 		});
 
-		it("whoever leaves while waiting is released at once, the first one too", () => {
+		it("release a waiting player who leaves at once, even the first in the queue", () => {
 			withPayers((host, world) => {
 				hold(host, 20);
 				for (const index of ALL) host.deposit(index);
@@ -109,7 +109,7 @@ export = () => {
 			});
 		});
 
-		it("each waits its own 100 s", () => {
+		it("each have their own 100 s timeout", () => {
 			withPayers((host, world) => {
 				hold(host, 120);
 				host.deposit(0);
@@ -119,7 +119,7 @@ export = () => {
 			});
 		});
 
-		it("a closing driver ends their wait", () => {
+		it("stop waiting when the driver closes", () => {
 			withPayers((host, world) => {
 				hold(host, 120);
 				for (const index of ALL) host.deposit(index);
@@ -200,7 +200,7 @@ export = () => {
 			});
 		}
 
-		it("nobody is cancelled, or taken for a repeat, by data that were never committed", () => {
+		it("its uncommitted data does not make later transactions cancel or count as duplicates", () => {
 			withPayers((host) => {
 				host.fault({ key: "Player_1", op: "UpdateAsync", effect: "failBefore" });
 				host.deposit(0, { id: "prize" });
@@ -220,7 +220,7 @@ export = () => {
 			});
 		});
 
-		it("without an answer of the marker, only those that have written are undecided", () => {
+		it("because the marker write gets no response, only members that wrote are undecided", () => {
 			withPayers((host, world) => {
 				host.fault({ store: "CKMarkers", effect: "failBefore", until: world.now() + 25 });
 				for (const index of ALL) host.deposit(index, { after: () => index !== 1 });

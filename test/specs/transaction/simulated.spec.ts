@@ -4,7 +4,7 @@ import { MIXED, TWO_LOCKLESS, withParties } from "./parties";
 
 // What the random search has found (test/simulation), by hand.
 export = () => {
-	it("I4, I6: a lock given back to be taken anew, doubled late, drops nothing of the committed transaction", () => {
+	it("I4, I6: a late repeat of an unlock does not affect a transaction that relocked and committed", () => {
 		withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
 			const [guild, other] = TWO_LOCKLESS;
 			const slow = { op: "UpdateAsync", store: other.store, key: other.key, stage: "respond" } as const;
@@ -28,7 +28,7 @@ export = () => {
 		});
 	});
 
-	it("rule 2.2: a transaction's lock that was taken anew by its second try has its whole time before it", () => {
+	it("rule 2.2: a transaction lock that a retry takes again gets its full lifetime", () => {
 		withParties([TWO_LOCKLESS[0]], (parties, [fresh], world) => {
 			const [guild] = TWO_LOCKLESS;
 			const { store, key } = guild;
@@ -61,7 +61,7 @@ export = () => {
 		});
 	});
 
-	it("what a committed transaction has brought is not called lost when the lock is, before the record is clean", () => {
+	it("losing the lock while a committed Pending remains does not report the changes as lost", () => {
 		withParties(MIXED, (parties, [fresh], world) => {
 			const [player] = MIXED;
 			must(parties.run().unwrap() === "committed", "it is not committed");

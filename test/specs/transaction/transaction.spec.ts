@@ -36,7 +36,7 @@ function hasText(text: string, part: string): void {
 
 export = () => {
 	describe("a transaction", () => {
-		it('seed "Usage": committed gives Ok(true), and every participant has its new data', () => {
+		it("commits, and gives every participant its new data", () => {
 			open(FIVE, (parties) => {
 				expect(parties.run().unwrap()).to.equal("committed");
 				parties.profiles.forEach((profile, index) => {
@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it('seed "Usage": a callback that returns false cancels: Ok(false), and nothing of the data is written', () => {
+		it("cancels without writing data if its function returns false", () => {
 			open(MIXED, (parties) => {
 				const { host, profiles } = parties;
 				const before = parties.cast.map((party) => parties.record(party).Data);
@@ -64,7 +64,7 @@ export = () => {
 			});
 		});
 
-		it('seed "Rules": get gives frozen data; set stages them for the next get; a reference that stays is unchanged', () => {
+		it("returns frozen data from get, stages data with set, and treats the same table as unchanged", () => {
 			open(TWO_LOCKED, (parties) => {
 				const [a, b] = parties.profiles;
 				const result = parties.host.server.run(() =>
@@ -81,7 +81,7 @@ export = () => {
 			});
 		});
 
-		it('seed "How it works": one that changes one profile is a plain write, no marker involved', () => {
+		it("that changes one profile is a plain write without a marker", () => {
 			for (const cast of [TWO_LOCKED, MIXED, TWO_LOCKLESS]) {
 				open(cast, (parties) => {
 					const { profiles, host, world, since } = parties;
@@ -96,7 +96,7 @@ export = () => {
 			}
 		});
 
-		it("rule 6.5: one that changes nothing writes nothing of the data, and is committed", () => {
+		it("rule 6.5: that changes nothing commits without writing data", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { profiles, host } = parties;
 				expect(host.server.run(() => transaction(profiles, () => {})).unwrap()).to.equal("committed");
@@ -104,7 +104,7 @@ export = () => {
 			});
 		});
 
-		it("rule 6.5: a session-locked profile with unsaved changes counts as changed: what was read becomes durable", () => {
+		it("rule 6.5: also saves a profile's earlier unsaved changes, so that the data that it read is durable", () => {
 			open(TWO_LOCKED, (parties, world) => {
 				const { profiles, host, cast } = parties;
 				const [a, b] = profiles as unknown as [Profile<Purse>, Profile<Purse>];
@@ -144,7 +144,7 @@ export = () => {
 		});
 	});
 
-	describe("what a transaction costs (the issue's figures)", () => {
+	describe("a transaction's request count", () => {
 		const costs: ReadonlyArray<readonly [string, Parties["cast"], number, number, number]> = [
 			["2 locked", TWO_LOCKED, 3, 2, 6],
 			["1 locked, 1 lockless", MIXED, 4, 3, 7],
@@ -152,7 +152,7 @@ export = () => {
 			["5 mixed", FIVE, 8, 3, 14],
 		];
 		for (const [name, cast, durable, rounds, inAll] of costs) {
-			it(`${name}: ${durable} durable writes in ${rounds} rounds until the answer, ${inAll} requests with all that comes later`, () => {
+			it(`${name}: ${durable} durable writes in ${rounds} rounds before it returns, and ${inAll} requests in total`, () => {
 				open(cast, (parties, world) => {
 					parties.run().unwrap();
 					expect(writes(parties)).to.equal(durable);
@@ -219,7 +219,7 @@ export = () => {
 			});
 		});
 
-		it("data that do not fit into a record beside those from before, with both sizes in the message", () => {
+		it("new data that does not fit in a record beside the old data, with both sizes in the message", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host, profiles } = parties;
 				const big = string.rep("x", 2_200_000);
@@ -238,7 +238,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.5: a change of one profile alone is off where another's lock turns out to be lost", () => {
+	it("rule 6.5: a change to one profile if another participant's lock is lost", () => {
 		open(TWO_LOCKED, (parties, world) => {
 			const { host, profiles, cast } = parties;
 			const record = parties.record(cast[1]);
@@ -253,7 +253,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.2: an aborted one leaves its verdict for whoever meets what was prepared", () => {
+	it("rule 6.2: an abort leaves its marker for later readers of the prepared records", () => {
 		open(TWO_LOCKED, (parties, world) => {
 			const { store, key } = TWO_LOCKED[1];
 			parties.fault({ store, key, op: "UpdateAsync", effect: "failBefore" });
@@ -265,7 +265,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.5: an aborted one gives its lock on a lockless key back, also where its prepare failed", () => {
+	it("rule 6.5: an abort releases the lock on a lockless key, even if its prepare failed", () => {
 		open(MIXED, (parties, world) => {
 			const { store, key } = MIXED[1];
 			parties.fault({ store, key, op: "UpdateAsync", nth: 2, count: 2, effect: "failBefore" });
@@ -275,7 +275,7 @@ export = () => {
 		});
 	});
 
-	it("rule 1.4: no lock lands after it was given back, and the next write clears an orphan at once", () => {
+	it("rule 1.4: no lock is stored after its release, and the next write clears an orphan at once", () => {
 		open(MIXED, (parties, world) => {
 			const [, guild] = MIXED;
 			const { store, key } = guild;
@@ -303,7 +303,7 @@ export = () => {
 		});
 	});
 
-	it("rule 1.1: a renewal of the lock waits for the retry of a single profile's transaction, which lands", () => {
+	it("rule 1.1: a lock renewal waits for a single-profile transaction's retry, which succeeds", () => {
 		open([TWO_LOCKED[0]], (parties, world) => {
 			const [{ store, key }] = parties.cast;
 			const [profile] = parties.profiles as unknown as [Profile<Purse>];
@@ -322,7 +322,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.2: where a prepare may land under the lock of a closed lockless profile, the marker stays and tells how it ended", () => {
+	it("rule 6.2: the marker stays if a late prepare can still reach a closed lockless profile", () => {
 		open(MIXED, (parties, world) => {
 			const [player, guild] = MIXED;
 			const { store, key } = guild;
@@ -342,7 +342,7 @@ export = () => {
 		});
 	});
 
-	describe("misuse throws, with every lock given back first and nothing written", () => {
+	describe("misuse releases all locks, writes nothing and throws", () => {
 		const misuse: ReadonlyArray<readonly [string, string, (parties: Parties) => void]> = [
 			["no profiles", "one or more", () => transaction([], () => {})],
 			["something else than a profile", "opened", () => transaction([{} as never], () => {})],
@@ -450,7 +450,7 @@ export = () => {
 			});
 		});
 
-		it("rule 6.1: drivers that keep their decisions in two places", () => {
+		it("rule 6.1: drivers with different marker stores", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host } = parties;
 				const elsewhere = host.server.run(() => {

@@ -26,7 +26,7 @@ function undecided(
 
 // "Two-phase protocols" of what others shipped: each rule that the other specs of this folder do not name.
 export = () => {
-	it("a record whose first phase throws has not agreed: nothing is committed", () => {
+	it("nothing is committed if a participant's prepare throws", () => {
 		withServer({}, (server) => {
 			const settled = new Array<string>();
 			const participant = (prepare: () => undefined): TwoPhaseParticipant => ({
@@ -45,7 +45,7 @@ export = () => {
 		});
 	});
 
-	describe("evidence outlives every intent that exists", () => {
+	describe("the marker outlives every prepared record", () => {
 		for (const [name, cast] of CASTS) {
 			it(`${name}: the marker stays while one record still carries its Pending, and goes once none does`, () => {
 				withParties(cast, (parties, _fresh, world) => {
@@ -65,7 +65,7 @@ export = () => {
 			});
 		}
 
-		it("a participant that was lost before it was seen clean is looked at: the marker goes where its taker has cleaned it", () => {
+		it("the marker is removed once the new holder of a participant's lost lock has cleaned its record", () => {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
 				const [a, b] = TWO_LOCKED;
 				const { store, key } = a;
@@ -82,7 +82,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.2: a participant that was lost with its Pending still on the record keeps the marker, which its next load needs", () => {
+	it("rule 6.2: the marker stays for the next load if a participant loses its lock with Pending still stored", () => {
 		withParties(TWO_LOCKED, (parties, [fresh], world) => {
 			const [a] = TWO_LOCKED;
 			expect(parties.run().unwrap()).to.equal("committed");
@@ -98,7 +98,7 @@ export = () => {
 		});
 	});
 
-	it("decide durably, then return: no reader shows the old data before the abort is stored", () => {
+	it("no reader returns the old data before the abort is stored", () => {
 		for (const cast of [TWO_LOCKED, TWO_LOCKLESS]) {
 			undecided(cast, (parties, [fresh], world) => {
 				let shown: number | undefined;
@@ -113,7 +113,7 @@ export = () => {
 		}
 	});
 
-	describe("every path resolves what it meets before it writes", () => {
+	describe("every kind of write first resolves a pending transaction", () => {
 		it("a queued flush", () => {
 			undecided(TWO_LOCKLESS, (parties, [fresh]) => {
 				const [guild] = TWO_LOCKLESS;
@@ -194,7 +194,7 @@ export = () => {
 		});
 	});
 
-	describe("every ending cleans up: an aborted transaction leaves no marker", () => {
+	describe("an aborted transaction leaves no marker", () => {
 		for (const [name, cast] of CASTS) {
 			it(name, () => {
 				withParties(cast, (parties, _fresh, world) => {
@@ -224,7 +224,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.3: what is pending is in the format of its own migrations: resolved first, migrated after", () => {
+	it("rule 6.3: a pending transaction is resolved in its own format, and migrated afterwards", () => {
 		withParties(TWO_LOCKLESS, (parties, _fresh, world) => {
 			const [guild, other] = TWO_LOCKLESS;
 			expect(parties.run().unwrap()).to.equal("committed");

@@ -48,7 +48,7 @@ function coinsOf(house: House, party: Parties["cast"][number]): number {
 }
 
 export = () => {
-	describe("I4: what was not stored before a transaction is stored by its prepare, also while the outcome is unknown", () => {
+	describe("I4: a prepare stores earlier unsaved changes, even if the outcome stays unknown", () => {
 		/** Both locked records are prepared and the marker does not answer; A had unsaved changes. */
 		function unsaved(body: (parties: Parties, world: World) => void): void {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
@@ -62,7 +62,7 @@ export = () => {
 			});
 		}
 
-		it("a save that was asked for during the transaction does not vouch for the outcome that it saw", () => {
+		it("a save during the transaction also returns undecided", () => {
 			unsaved((parties, world) => {
 				let saved: Result<undefined> | undefined;
 				parties.host.server.spawn(() => {
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("a release of the lock alone leaves nothing out", () => {
+		it("a release that writes no data loses no changes", () => {
 			unsaved((parties) => {
 				expect(failureOf(give(parties)).type).to.equal("undecided");
 				parties.host.server.run(() => locked(parties)[0].release()).unwrap();
@@ -115,7 +115,7 @@ export = () => {
 	});
 
 	describe("rule 6.7: a lockless profile that is closed while the outcome is unknown", () => {
-		it("still flushes what is queued once the retry is answered, and lets the key go", () => {
+		it("flushes its queued updates once a retry succeeds, and frees the key", () => {
 			withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
 				const outage = parties.fault({ ...MARKER_WRITE, effect: "failBefore" });
 				expect(failureOf(give(parties)).type).to.equal("undecided");
@@ -138,7 +138,7 @@ export = () => {
 			});
 		});
 
-		it("where it alone was changed, too", () => {
+		it("also flushes if it was the only changed profile", () => {
 			withParties([TWO_LOCKLESS[0]], (parties, [fresh], world) => {
 				const [guild] = parties.cast;
 				const outage = parties.fault({ store: guild.store, key: guild.key, nth: 2, effect: "failBefore" });
@@ -155,7 +155,7 @@ export = () => {
 		});
 	});
 
-	it("I14: a lockless profile that is closed during its transaction is tidied by its last flush, and the marker goes", () => {
+	it("I14: a lockless profile closed during its transaction is cleaned by its last flush, and the marker is removed", () => {
 		withParties(MIXED, (parties, _fresh, world) => {
 			const [player, guild] = parties.cast;
 			parties.fault({ ...MARKER_WRITE, durableOnly: true, count: 1, effect: "delay", seconds: 2 });
@@ -171,9 +171,9 @@ export = () => {
 		});
 	});
 
-	describe("rule 6.5: a single write that is unknown, while its profile leaves", () => {
+	describe("rule 6.5: a profile is released while its single-profile commit is undecided", () => {
 		for (const tenths of [1, 5, 8, 10, 12, 15, 20, 30]) {
-			it(`the release is answered as one, not as a lost lock (${tenths / 10} s after the answer)`, () => {
+			it(`the release succeeds and reports no lost lock (${tenths / 10} s after the transaction returns)`, () => {
 				withParties([TWO_LOCKED[0]], (parties, [fresh], world) => {
 					const [{ store, key }] = parties.cast;
 					const lost = new Array<BatonError>();
@@ -197,7 +197,7 @@ export = () => {
 		}
 	});
 
-	describe("what the store refuses for good has not landed, so it is no unknown: nobody's data changed, all goes on", () => {
+	describe("a permanently rejected write aborts the transaction, and leaves the profiles usable", () => {
 		for (const cast of [TWO_LOCKED, MIXED, TWO_LOCKLESS]) {
 			it(`the marker, of ${cast.map(({ key }) => key).join(" and ")}`, () => {
 				withParties(cast, (parties, [fresh], world) => {
@@ -217,7 +217,7 @@ export = () => {
 			});
 		}
 
-		it("the marker, after a try that was not answered: that one may have landed", () => {
+		it("except after a marker write without a response, which may have committed", () => {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
 				parties.fault({ ...MARKER_WRITE, durableOnly: true, count: 1, effect: "landLate", seconds: 30 });
 				const outage = parties.fault({ ...MARKER_WRITE, nth: 2, effect: "failBefore", message: REJECTED });

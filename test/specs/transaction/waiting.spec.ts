@@ -54,8 +54,8 @@ export = () => {
 			});
 		});
 
-	describe("while a transaction waits for others' locks, a session-locked participant is as any other profile", () => {
-		it("rule 3.1 (I2): its presence flag is withdrawn when its server cannot beat, and nobody steals it", () => {
+	describe("while a transaction waits for locks, a session-locked participant behaves normally", () => {
+		it("rule 3.1 (I2): its Presence flag is cleared if heartbeats fail, so it keeps its lock", () => {
 			waiting((parties, _player, fresh, world) => {
 				parties.host.server.partition("MemoryStore");
 				world.wait(12);
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.1: so do another server's request for it, and its driver's close", () => {
+		it("rule 7.1: a release request, or closing its driver, also ends the transaction", () => {
 			for (const closes of [true, false]) {
 				waiting((parties, player, fresh, world, began) => {
 					player.onReleaseRequested.connect(() => player.release());
