@@ -4,7 +4,7 @@ import { isForEverybody } from "../../src/platform/instances";
 import { BootedGame } from "./host";
 import { Server } from "../cloud/server";
 
-/** Baton's real client code, as one player's LocalScript runs it. It gets what the server has sent whenever it is read. */
+/** Runs Baton's real client code for one player. The server's events are delivered lazily, on each `get`. */
 export class ClientReplica {
 	private readonly receiver: Receiver<object> | Gallery<object>;
 	private readonly remote: string;
@@ -30,7 +30,7 @@ export class ClientReplica {
 		this.receiver.listen(event as unknown as RemoteEvent);
 	}
 
-	/** The data of `owner` by now; undefined before the snapshot. Throws if only their owner gets them. */
+	/** Returns the data of `owner`, or undefined before the snapshot. Throws for another player's private view. */
 	public get(owner = this.player): object | undefined {
 		const events = this.booted.received(this.remote, this.player);
 		while (this.delivered < events.size()) {

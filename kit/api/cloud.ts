@@ -128,7 +128,7 @@ export class Cloud {
 		const isOneFrame = seconds === undefined || (seconds as unknown) === false;
 		if (!isOneFrame) checkNumber("wait", "seconds", seconds, "cloud:wait(5)");
 		this.act(() => {
-			// What the spec has set off by changing an instance comes before any time passes.
+			// Run the handlers that the spec's instance changes have deferred, before any time passes.
 			this.world.scheduler.settle();
 			this.host.wait(seconds);
 		});
@@ -271,7 +271,7 @@ export class Cloud {
 	}
 
 	/**
-	 * What the scripts of the game wait for in vain: often why nothing happens.
+	 * Returns the servers' "Infinite yield possible" warnings, which often explain a timeout.
 	 *
 	 * @internal
 	 */
@@ -292,7 +292,7 @@ export class Cloud {
 	}
 
 	/**
-	 * Acts from outside the servers; then throws what went wrong on them.
+	 * Runs `action` outside any server, then throws any unexpected errors of the servers' scripts.
 	 *
 	 * @internal
 	 */

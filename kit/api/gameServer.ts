@@ -165,7 +165,7 @@ export class GameServer {
 			server: this.server,
 			durableOnly: true,
 			nth,
-			// Baton's check-ins would shift the count.
+			// Do not count Baton's periodic writes to its server list.
 			exceptStore: ROSTER,
 			effect: when === "before" ? "crashBefore" : "crashAfter",
 		});

@@ -8,12 +8,12 @@ export interface ServerGlobals {
 	readonly DateTime: typeof DateTime;
 	readonly tick: () => number;
 	readonly time: () => number;
-	/** Its `random` follows the cloud's seed. */
+	/** `math.random` follows the cloud's seed. */
 	readonly math: typeof math;
 	readonly Random: typeof Random;
 	readonly _G: Record<string, unknown>;
 	readonly shared: Record<string, unknown>;
-	/** These two write to the server's `output`. */
+	/** `print` and `warn` write to the server's `output`. */
 	readonly print: (...parts: Array<unknown>) => void;
 	readonly warn: (...parts: Array<unknown>) => void;
 }

@@ -3,14 +3,14 @@ import { ServerGlobals } from "./globals";
 
 /** A cloud's clock, in its own virtual seconds. */
 export interface FollowingClock {
-	/** When something happens next. */
+	/** Returns the time of the next event. */
 	readonly nextAt: () => number | undefined;
-	/** Lets that happen. */
+	/** Runs the next event. */
 	readonly step: () => void;
-	/** Lets time pass in which nothing happens. */
+	/** Advances the clock without running events. */
 	readonly passTo: (at: number) => void;
 	readonly now: () => number;
-	/** What went wrong that nobody was told yet; "" for nothing. */
+	/** Returns and clears the unreported script errors, or returns "" if there are none. */
 	readonly problem: () => string;
 }
 
@@ -21,11 +21,11 @@ export type Supplied = Readonly<Record<string, Readonly<Record<string, unknown>>
 export interface Trip {
 	readonly placeId: number;
 	readonly players: ReadonlyArray<Player>;
-	/** What `GetJoinData` answers at its end. */
+	/** What `GetJoinData` returns on the destination server. */
 	readonly joinData: object;
-	/** The server to which it leads, if the game has named one. */
+	/** The destination server, if the game has named one. */
 	readonly jobId?: string;
-	/** The same for a reserved server. */
+	/** The destination, if it is a reserved server. */
 	readonly privateServerId?: string;
 }
 
@@ -37,7 +37,7 @@ export interface Travel {
 	readonly send: (trip: Trip) => void;
 }
 
-/** When something has happened. `order` counts on, and tells apart what has the same time. */
+/** A point in virtual time. `order` is a counter that breaks ties. */
 export interface Moment {
 	readonly at: number;
 	readonly order: number;
@@ -54,11 +54,11 @@ export interface BootOptions {
 	readonly services: Supplied;
 	readonly classes?: Supplied;
 	readonly globals?: Readonly<Record<string, unknown>>;
-	/** Whether the spec has announced a warning, or a wait for a child. */
+	/** Returns true if the spec expects this warning or stuck `WaitForChild`. */
 	readonly isExpected?: (text: string) => boolean;
-	/** Called for each remote event that is sent to a player, which keeps the answer as its `moment`. */
+	/** Called for each remote event sent to a player. The result is stored as the event's `moment`. */
 	readonly stamp?: () => Moment;
-	/** Hears each line that the scripts print or warn. */
+	/** Called with each line that the scripts print or warn. */
 	readonly print: (text: string) => void;
 }
 
@@ -68,7 +68,7 @@ export interface BootedGame {
 	readonly globals?: ServerGlobals;
 	/** Starts the game's server scripts. */
 	readonly start: () => void;
-	/** Lets a player in, who may come by a teleport. */
+	/** Adds a player. `joinData` is set after a teleport. */
 	readonly join: (userId: number, name: string, joinData?: object) => Player;
 	readonly require: (module: string | ModuleScript) => unknown;
 	/** Fires a remote event of the game as the player's client would. */
@@ -77,19 +77,21 @@ export interface BootedGame {
 	readonly invoke: (remote: string, player: Player, args: ReadonlyArray<unknown>) => unknown;
 	/** Fires an event of an instance, as Roblox would. */
 	readonly trigger: (instance: string, event: string, args: ReadonlyArray<unknown>) => void;
-	/** All that the server has fired at the player with a remote event. */
+	/** Returns the arguments of every event that the server has sent to `player` on `remote`. */
 	readonly received: (remote: string, player: Player) => Array<Array<unknown>>;
 }
 
-/** What the program that runs the specs gives to this module. */
+/** The functions that the spec runner provides to the kit. */
 export interface KitHost {
-	/** From now on the clock goes with the specs' own. */
+	/** Makes `clock` advance together with the specs' clock. */
 	readonly follow: (clock: FollowingClock) => void;
-	/** Yields for so many virtual seconds. */
+	/** Yields for `seconds` of virtual time. */
 	readonly wait: (seconds: number) => void;
 	/** Writes a line into the output of the run. */
 	readonly print: (text: string) => void;
-	/** Builds another Rojo project, or lays one over a saved place. Throws if that fails. */
+	/**
+	 * Builds a Rojo project, optionally synced into a saved place, and returns the place's number. Throws on failure.
+	 */
 	readonly open: (project?: string, savedPlace?: string) => number;
 	/** Puts a place on an emulated server. */
 	readonly boot: (server: Server, options: BootOptions) => BootedGame;

@@ -1,4 +1,4 @@
-/** What Roblox tells of a purchase, as far as it is not the same for all. */
+/** The receipt fields that differ between purchases. */
 export interface Purchase {
 	readonly userId: number;
 	readonly productId: number;
@@ -22,7 +22,7 @@ function boundHandler(market: MarketplaceService, productId: number): BoundHandl
 	);
 }
 
-/** Asks the game on a server to grant a purchase. The name of its decision, as `ProcessReceipt` calls it. Yields. */
+/** Calls the game's receipt handler, and returns its result as the name of a `ProductPurchaseDecision`. Yields. */
 export function processReceipt(dataModel: DataModel, { userId, productId, purchaseId }: Purchase): string {
 	const market = dataModel.GetService("MarketplaceService");
 	const receipt = {

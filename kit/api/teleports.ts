@@ -2,7 +2,7 @@
 import type { GameServer } from "./gameServer";
 import { Travel, Trip } from "./host";
 
-/** Until a player who is teleported leaves the server. */
+/** The delay between a teleport call and the player leaving the server. */
 const DEPARTURE_SECONDS = 1;
 const TRAVEL_SECONDS = 3;
 
@@ -26,7 +26,8 @@ export function travelFrom(source: GameServer): Travel {
 		send: (trip) => {
 			if (!isListening) {
 				isListening = true;
-				// A spec fires this event to call a teleport off. In a thread of its own, so that it outlives the script.
+				// A spec fires this event to cancel a teleport. Connect from a new thread, to outlive the calling
+				// script.
 				const failed = source.game.GetService("TeleportService").TeleportInitFailed;
 				source.server.spawn(() => failed.Connect((player) => leaving.delete(player)));
 			}
@@ -46,7 +47,9 @@ function namedBy({ cloud }: GameServer, { jobId }: Trip): GameServer | undefined
 	return cloud.servers.find((each) => each.server.jobId === jobId && takesPlayers(each));
 }
 
-/** Another server of the trip's place, or its reserved one; a new one, if none runs. Any will do for an unknown place. */
+/**
+ * Finds another server of the trip's place, or its reserved server, or starts one. An unknown place matches any server.
+ */
 function anyFor(source: GameServer, { placeId, privateServerId }: Trip): GameServer {
 	const { cloud } = source;
 	const ofPlace = cloud.servers.filter((each) => each.game.PlaceId === placeId);
@@ -57,7 +60,7 @@ function anyFor(source: GameServer, { placeId, privateServerId }: Trip): GameSer
 			(each !== source || privateServerId !== undefined),
 	);
 	if (found !== undefined) return found;
-	// After an update, new servers have the new version.
+	// Copy the place's newest server, so that teleports after an update reach the new version.
 	const { project, place, services, classes, globals } = (ofPlace.pop() ?? source).options;
 	return cloud.boot({ project, place, placeId, services, classes, globals }, privateServerId);
 }

@@ -3,7 +3,7 @@ import { hostOfSpecs } from "./host";
 
 const warned = new Set<string>();
 
-/** Says which options `what` does not have; undefined if it has all. `known` has their names as keys. */
+/** Returns a warning that lists the `options` that are not keys of `known`, or undefined if there are none. */
 export function unknownOptionsText(what: string, options: object | undefined, known: object): string | undefined {
 	if (!typeIs(options, "table")) return undefined;
 	const namesOf = (fields: object): Array<string> =>
@@ -26,13 +26,13 @@ function warnOnce(text: string): void {
 	hostOfSpecs().print(`⚠ ${source}:${line}: ${text}`);
 }
 
-/** Call it directly from a public method or constructor. */
+/** Warns of unknown options. Call it directly from a public method or constructor, so that it finds the spec's line. */
 export function warnOfUnknownOptions(what: string, options: object | undefined, known: object): void {
 	const text = unknownOptionsText(what, options, known);
 	if (text !== undefined) warnOnce(text);
 }
 
-/** Call it directly from a public method. */
+/** Warns of an unknown service. Call it directly from a public method, so that it finds the spec's line. */
 export function warnOfUnknownService(
 	what: string,
 	service: unknown,
@@ -54,7 +54,7 @@ function notANumberText(what: string, name: string, value: unknown, example: str
 	return `${what} needs a number for ${name}, but got ${got}. Pass one, as in ${example}.`;
 }
 
-/** Warns of a value that is not a number, where the call has never thrown. Call it directly from a public method. */
+/** Warns of a non-number that earlier releases accepted. Call it directly from a public method. */
 export function warnUnlessNumber(what: string, name: string, value: unknown, example: string): void {
 	if (!typeIs(value, "number")) warnOnce(notANumberText(what, name, value, example));
 }

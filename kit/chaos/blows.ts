@@ -11,7 +11,7 @@ import { Story } from "./story";
 const orders: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "interleaved"];
 const services: ReadonlyArray<ServiceName> = ["DataStore", "Messaging", "MemoryStore"];
 
-/** What can befall a server. Once `stop` is called, nothing does any more. */
+/** Injects server faults, such as crashes, freezes and outages, until `stop` is called. */
 export class Blows {
 	private isOver = false;
 
@@ -21,7 +21,7 @@ export class Blows {
 		private readonly story: Story,
 	) {}
 
-	/** Something befalls the server: now, or within `seconds`. */
+	/** Injects a random fault into `server` within `seconds`. */
 	public strike(server: Server, random: SeededRandom, id: string, seconds = 0): void {
 		const { world } = this;
 		const { name } = server;
@@ -51,7 +51,7 @@ export class Blows {
 			world.trace.note(name, MEMORY_LOST);
 		};
 		pickOne(random, [
-			// The story tells a crash by itself.
+			// Crashes need no text, because `GameServers` logs each server's end.
 			[3, blow("crash", () => server.crash())],
 			[2, blow("crash at a step", () => server.crashAtStep(steps))],
 			[1, blow("pause", pause, `server ${name} freezes for ${span} s`)],

@@ -5,7 +5,7 @@ import { isKept } from "./kept";
 import { dataIn, show, textOf } from "./stored";
 import { Users } from "./users";
 
-/** The game when nothing happens any more. */
+/** Implements `Calm`, the settled game that rules receive. */
 export class CalmGame implements Calm {
 	public constructor(
 		private readonly world: World,
@@ -36,7 +36,7 @@ export class CalmGame implements Calm {
 		if (textOf(actual) === textOf(expected)) return undefined;
 		const [is, should] = [show(actual), show(expected)];
 		if (is !== should) return `${what}: ${is} instead of ${should}`;
-		// They differ only in what is cut off.
+		// The shortened values look equal, so print them in full.
 		return `${what}: ${textOf(actual)} instead of ${textOf(expected)}`;
 	}
 }

@@ -1,9 +1,9 @@
 import { SeededRandom } from "../cloud/random";
 
-/** Something that can happen, and how often against the others. */
+/** An action with its relative probability. */
 export type Chance = readonly [weight: number, happen: () => void];
 
-/** One of them happens. */
+/** Runs one of `chances`, chosen at random by weight. */
 export function pickOne(random: SeededRandom, chances: ReadonlyArray<Chance>): void {
 	let roll = random.fraction() * chances.reduce((sum, [weight]) => sum + weight, 0);
 	for (const [weight, happen] of chances) {

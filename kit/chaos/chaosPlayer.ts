@@ -7,7 +7,7 @@ import { Scene } from "./scene";
 import { momentOf } from "./story";
 import { Seat, User } from "./users";
 
-/** A client sees nothing at once, so that other things can happen between the steps of an action. */
+/** A client's reaction time, which lets other events and faults occur between the steps of an action. */
 const REACTION_SECONDS = 0.1;
 const PATIENCE_SECONDS = 5;
 
@@ -21,12 +21,12 @@ interface Action {
 	noteAnswer(user: User, remote: string, answer: unknown): void;
 }
 
-/** A player for one action. What it draws is the same each time that the same seed is played. */
+/** Implements `ChaosPlayer` for one action. Its random values depend only on the seed. */
 export class ActingPlayer implements ChaosPlayer {
 	public readonly userId: number;
 	public readonly name: string;
 	public readonly player: Player;
-	/** How many events {@link receive} is past, by remote event. */
+	/** The number of events that {@link receive} has consumed or skipped, by RemoteEvent. */
 	private readonly taken = new Map<string, number>();
 
 	public constructor(
@@ -122,7 +122,7 @@ export class ActingPlayer implements ChaosPlayer {
 	private anyOf(userIds: ReadonlyArray<number>): number {
 		const others = userIds.filter((userId) => userId !== this.userId);
 		const met = others.isEmpty() ? this.userId : this.pick(others);
-		// A gift may wait for one who never comes.
+		// Include this user in the final rejoin, since a gift may be waiting even for one who never played.
 		this.action.scene.users.all[met - 1].takesPart = true;
 		return met;
 	}

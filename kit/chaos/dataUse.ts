@@ -3,12 +3,14 @@ import { isKept } from "./kept";
 import { User } from "./users";
 
 /**
- * How far a game got with its data. `loads`: a store has answered calls that name two players. `stores`: not that, but the
- * game has written something. With `none`, its rules have had nothing to judge.
+ * How much a game used its stores:
+ *
+ * - `loads`: successful requests named at least two players, or the only one.
+ * - `stores`: it loaded no players, but wrote something.
+ * - `none`: its rules had no data to check.
  */
 export type DataUse = "loads" | "stores" | "none";
 
-/** What the calls of a game show. */
 export function dataUseOf({ calls }: Trace, users: ReadonlyArray<User>): DataUse {
 	const holds = (text: string, pattern: string): boolean => text.match(pattern)[0] !== undefined;
 	const isUsersKey = ({ id, name }: User, key: string): boolean =>

@@ -5,17 +5,17 @@ import { gainsOf, Gifts, Half, Mover } from "./gifts";
 import { Change, History } from "./history";
 import { Seat, User, Users } from "./users";
 
-/** What players have felt in one game. Times are virtual seconds. */
+/** The effects of one game's faults on its players. Times are in virtual seconds. */
 export interface Felt {
-	/** For each join, how long it was without data. */
+	/** How long each join waited for its data. */
 	readonly waits: ReadonlyArray<number>;
 	/** Joins that ended before their data came. */
 	readonly unserved: number;
-	/** For each player whom a crash has hit, the play from the oldest lost change on. */
+	/** The seconds of progress lost by each player whom a crash affected. */
 	readonly losses: ReadonlyArray<number>;
-	/** How often something went from one player's data to another's. */
+	/** The number of transfers between two players' data. */
 	readonly gifts: number;
-	/** Those of which one half was kept and the other lost. */
+	/** The number of transfers that were saved for only one of their players. */
 	readonly torn: number;
 }
 
@@ -25,7 +25,7 @@ interface Stay {
 	readonly seat: Seat;
 	loadedAt?: number;
 	history?: History;
-	/** When its data were last seen. */
+	/** When `dataOf` last returned data. */
 	seenAt?: number;
 	endedAt?: number;
 }
@@ -34,13 +34,13 @@ const LOOK_SECONDS = 0.1;
 
 /** Watches the players' data through the game's `dataOf`, from outside the servers, so it works with any library. */
 export class DataWatch {
-	/** What went wrong in `dataOf` last. */
+	/** The last failure of `dataOf`. */
 	public problem?: string;
 	private hasYielded = false;
 	private readonly stays = new Array<Stay>();
 	private readonly lastHistories = new Map<User, History>();
 	private readonly gifts = new Gifts<History>();
-	/** Each server's own module; false while it loads. */
+	/** Each server's `chaos` module, or false while it loads. */
 	private readonly modules = new Map<GameServer, Chaos | false>();
 
 	public constructor(
@@ -54,7 +54,7 @@ export class DataWatch {
 		tick();
 	}
 
-	/** Looks now, and once the handlers of this moment have run: what a player does is no part of a load or of another gift. */
+	/** Samples the data just before and after an action, to separate its changes from loads and other transfers. */
 	public lookAround(): void {
 		this.look();
 		this.world.after(0, () => this.look());
@@ -89,7 +89,7 @@ export class DataWatch {
 			const { on, player } = stay.seat;
 			const at = on.server.endedAt ?? this.world.now();
 			if (!on.server.alive || player.Parent === undefined) stay.endedAt = at;
-			// A crashed server still shows its last moment.
+			// A crashed server's data is still readable, so this takes its final sample.
 			const changes = player.Parent === undefined ? [] : this.changesOf(stay, at);
 			if (!changes.isEmpty())
 				changed.set(on, [...(changed.get(on) ?? []), { who: stay.history!, gains: gainsOf(changes) }]);
@@ -133,7 +133,7 @@ export class DataWatch {
 	}
 }
 
-/** Undefined unless a crash has hit the player: during the stay, or after it and before its last save. */
+/** Returns the seconds of lost progress, or undefined unless the server crashed before the stay's final save. */
 function lossOf({ seat, history, seenAt = 0 }: Stay): number | undefined {
 	const { endedAt, closing } = seat.on.server;
 	if (history === undefined || endedAt === undefined || closing) return undefined;

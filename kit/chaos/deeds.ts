@@ -2,15 +2,15 @@ import { isOfCommit } from "./kept";
 import { isRecord } from "./stored";
 
 interface Stored {
-	/** Of a trade's journal. */
+	/** Set in a trade's journal. */
 	readonly State?: unknown;
 	readonly Token?: string;
 	readonly Meta?: { readonly MessageIds?: ReadonlyArray<string> };
-	/** Of ProfileStore and ProfileService: it begins with the number of the last message. */
+	/** Set by ProfileStore and ProfileService. The first element is the last message's id. */
 	readonly GlobalUpdates?: ReadonlyArray<unknown>;
 }
 
-/** Counts the commits and messages that data stores have really got, whatever their senders have heard. */
+/** Counts the commits and messages that were really stored, whatever result their senders got. */
 export class Deeds {
 	private readonly commits = new Set<string>();
 	private readonly applied = new Set<string>();
@@ -30,7 +30,7 @@ export class Deeds {
 		}
 	}
 
-	/** Baton's trades, and its transactions over several records. */
+	/** Returns the number of committed trades and multi-record transactions. */
 	public trades(): number {
 		return this.commits.size();
 	}

@@ -3,9 +3,9 @@ import { TraceCall } from "../cloud/trace";
 import { World } from "../cloud/world";
 import { isKept, isOfCommit, PRESENCE, TAILS } from "./kept";
 
-/** A call for the tails that went wrong so shortly before a server's end may not have been made up for. */
+/** A log write that failed this soon before a server ended may not have been retried. */
 const RECENT_SECONDS = 7;
-/** Baton waits that long for its entry, and for its spill or a commit. */
+/** Baton's timeouts for a log write to MemoryStore, and for a log write or commit to a DataStore. */
 const SLOW_SECONDS = { MemoryStore: 1.2, DataStore: 5 };
 /** A server without a heartbeat for so long counts as crashed. */
 const SILENT_SECONDS = 10;
@@ -51,7 +51,7 @@ function exceptionOf(world: World, server: Server): string | undefined {
 	return isStuck && hasCommitted ? `${ended} while DataStores held up a trade or transaction` : undefined;
 }
 
-/** What has happened to Baton's servers that its guarantees name as an exception: then a crash may tear a gift. */
+/** Lists the events that are exceptions to Baton's crash guarantee, after which a transfer may be half-saved. */
 export function exceptionsOf(world: World): ReadonlyArray<string> {
 	return world.servers.mapFiltered((server) => exceptionOf(world, server));
 }

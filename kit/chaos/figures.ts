@@ -4,15 +4,15 @@ import { Felt } from "./dataWatch";
 import { Deeds } from "./deeds";
 import { Scene } from "./scene";
 
-/** What really happened in one game. */
+/** The statistics of one game. */
 export interface Figures {
 	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number }>;
 	readonly trades: number;
 	readonly purchases: number;
 	readonly messages: number;
-	/** Of players who meant to stay, by servers that were not closing. */
+	/** Excludes kicks of players who were leaving, and kicks during shutdown. */
 	readonly kicks: number;
-	/** Only of a game that has `dataOf`. */
+	/** Set only if the `chaos` module has `dataOf`. */
 	readonly felt?: Felt;
 }
 

@@ -8,17 +8,17 @@ import { Story } from "./story";
 /** Starts the game's scripts on a server. */
 export type Boot = (server: Server, options: Pick<BootOptions, "travel" | "privateServerId" | "stamp">) => BootedGame;
 
-/** Where one server at a time takes players: a number, or the `PrivateServerId` of a reserved server. */
+/** A slot for one open server at a time: a number, or the `PrivateServerId` of a reserved server. */
 export type Place = number | string;
 
 export interface GameServer {
 	readonly server: Server;
 	readonly booted: BootedGame;
-	/** The module that names the game's actions and rules, as loaded there. Yields. */
+	/** Returns this server's copy of the `chaos` module. Yields. */
 	readonly chaos: () => Chaos;
 }
 
-/** The servers of the game: a few places, each with a server that takes players. A server that has died is replaced. */
+/** Keeps one open server in each slot, and replaces those that have ended. */
 export class GameServers {
 	public readonly all = new Array<GameServer>();
 	/** Carries out teleports, once there are players. */
@@ -31,7 +31,7 @@ export class GameServers {
 		private readonly story: Story,
 	) {}
 
-	/** The server that takes players at a place; a new one where there is none. */
+	/** Returns the open server in a slot, and starts one if necessary. */
 	public at(place: Place): GameServer {
 		const current = this.places.get(place);
 		if (current !== undefined && current.server.alive && !current.server.closing) return current;
@@ -63,12 +63,11 @@ export class GameServers {
 		return started;
 	}
 
-	/** Those that run. */
 	public alive(): Array<GameServer> {
 		return this.all.filter(({ server }) => server.alive);
 	}
 
-	/** One of those that run and take players. */
+	/** Returns a random server that is running and not closing. */
 	public any(random: SeededRandom): GameServer | undefined {
 		const open = this.alive().filter(({ server }) => !server.closing);
 		return open.isEmpty() ? undefined : open[random.integer(0, open.size() - 1)];

@@ -1,6 +1,6 @@
 import { Change } from "./history";
 
-/** By how much a player's stock of one thing has changed. */
+/** The net change in one of a player's currencies or items. */
 interface Gain {
 	amount: number;
 	readonly changes: Array<Change>;
@@ -8,7 +8,7 @@ interface Gain {
 
 export type Gains = ReadonlyMap<string, Gain>;
 
-/** A number under a name is an amount. Anything else is an item, which is the same at any place of its list. */
+/** Sums changes into gains. A number outside lists is a currency. Anything else is an item, whatever its index. */
 export function gainsOf(changes: ReadonlyArray<Change>): Gains {
 	const gains = new Map<string, Gain>();
 	for (const change of changes) {
@@ -30,13 +30,13 @@ export function gainsOf(changes: ReadonlyArray<Change>): Gains {
 	return gains;
 }
 
-/** What one player's data have done between two looks. */
+/** One player's gains between two samples. */
 export interface Mover<Who> {
 	readonly who: Who;
 	readonly gains: Gains;
 }
 
-/** What a gift has changed for one of its two players. */
+/** One player's side of a transfer. */
 export interface Half<Who> {
 	readonly who: Who;
 	readonly changes: Array<Change>;
@@ -47,13 +47,13 @@ function rounded(amount: number): number {
 	return amount % 1 === 0 ? amount : math.round(amount * 1e6) / 1e6;
 }
 
-/** Finds the gifts among all that has changed in a game. */
+/** Detects transfers between players by matching one's loss with another's gain. */
 export class Gifts<Who> {
 	private readonly looks = new Array<ReadonlyArray<Mover<Who>>>();
-	/** For each thing, the amounts that somebody has gained while nobody lost any. */
+	/** For each currency or item, the amounts that a player has gained while nobody lost any. */
 	private readonly incomes = new Map<string, Set<number>>();
 
-	/** Takes all players of one server whose data have changed since the last look. */
+	/** Records one sample: the players of one server whose data has changed. */
 	public note(movers: ReadonlyArray<Mover<Who>>): void {
 		if (movers.size() > 1) this.looks.push(movers);
 		for (const { gains } of movers) {
@@ -64,13 +64,13 @@ export class Gifts<Who> {
 		}
 	}
 
-	/** All that has gone between two players from one look to the next is one gift. */
+	/** Returns the transfers. Everything that moved between two players in one sample counts as one. */
 	public all(): ReadonlyArray<ReadonlyArray<Half<Who>>> {
 		const gifts = new Array<ReadonlyArray<Half<Who>>>();
 		for (const movers of this.looks) {
 			const byPair = new Map<number, ReadonlyArray<Half<Who>>>();
 			const taken = new Set<Gain>();
-			// A gain that looks like income comes last: it may be that of a bystander.
+			// Match gains that look like income last, since they may belong to a bystander.
 			for (const takesIncome of [false, true]) {
 				movers.forEach((one, index) => {
 					for (const place of $range(index + 1, movers.size() - 1)) {

@@ -11,21 +11,21 @@ export interface Violation {
 	readonly detail: string;
 }
 
-/** How long what players do last may take. */
+/** How long the players' last actions get to finish. */
 const FINISH_SECONDS = 5;
 /** How long saves may take after everybody has left. */
 const SAVE_SECONDS = 10;
-/** A player who is in the game for so long has not been turned away. */
+/** A player who stays this long without a kick counts as admitted. */
 const STAY_SECONDS = 20;
-/** Players may be turned away for so long, for example while the lock of a dead server goes by age. */
+/** How long joins may keep failing, for example until a crashed server's lock expires. */
 const JOIN_SECONDS = 400;
-/** A rule may be broken for so long after all have left: what a dead server has begun takes a while to be finished. */
+/** How long a rule may stay broken after all have left, while a crashed server's work is being finished. */
 const SETTLE_SECONDS = 150;
 const LOOK_EVERY_SECONDS = 25;
-/** Where all meet in the end: a place where nobody has played. */
+/** An unused server slot, for the final rejoin. */
 const LAST_PLACE = 100;
 
-/** Ends all that goes wrong, lets everybody play once more and leave, and asks the rules. Yields. */
+/** Ends all faults, has every player rejoin and leave, and checks the rules. Yields. */
 export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
 	const { world, servers, users, story } = scene;
 	world.faults.clear();
@@ -34,7 +34,7 @@ export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
 		if (server.runner.paused) server.resume();
 		server.crashAtStep(math.huge);
 	}
-	// What players do last is not cut short: whoever leaves too early does so in the story.
+	// Let the last actions finish, so that only leaves that appear in the report can interrupt one.
 	world.wait(FINISH_SECONDS);
 	story.tell("The faults end. Every player leaves, rejoins and leaves again.");
 	story.isCalm = true;
@@ -49,8 +49,8 @@ export function healAndJudge(scene: Scene): ReadonlyArray<Violation> {
 }
 
 /**
- * Everybody joins the last server, and stays until all purchases are granted and all escrow requests are settled. What
- * hinders them, if anything does.
+ * Keeps every player on the last server until all purchases are granted and all escrow requests are settled. Returns
+ * violations if that times out.
  */
 function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<User>): ReadonlyArray<Violation> {
 	const deadline = world.now() + JOIN_SECONDS;
@@ -62,10 +62,10 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 			const seat = users.whereIs(user);
 			return seat === undefined || world.now() - seat.since < STAY_SECONDS;
 		});
-		// What a crash has cost shows only in the next load, which some libraries make wait for over a minute.
+		// Lost progress shows only at the next load, which some libraries delay for over a minute.
 		const unloaded = played.filter((user) => !away.includes(user) && watch?.hasData(user.at!) === false);
 		const open = users.orders.filter(({ isGranted }) => !isGranted);
-		// Younger ones do not count, or a game that keeps making requests would never be done.
+		// Ignore recent requests, or a game that keeps making them would never settle.
 		const unsettled = openRequests(world, SAVE_SECONDS);
 		if (away.isEmpty() && unloaded.isEmpty() && open.isEmpty() && unsettled.isEmpty()) return [];
 		if (world.now() < deadline) continue;
@@ -83,7 +83,7 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 				text: "every purchase is granted in the end",
 				detail: `${id} of ${user.name} was never granted. Check that the receipt handler knows each id in "products".`,
 			})),
-			// A record that the game has not loaded again, such as another save slot, had no chance.
+			// Skip records that the game has not reloaded, such as other save slots, since only a load settles them.
 			...unsettled
 				.filter(({ writer }) => writer === last)
 				.map(({ name, place }) => ({
@@ -94,7 +94,7 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 	}
 }
 
-/** What the game's rules say, as soon as they say nothing, or else in the end. */
+/** Checks the rules until they all pass or `SETTLE_SECONDS` are over, and returns the broken ones. */
 function judge({ world, users }: Scene, { server, chaos }: GameServer, played: ReadonlyArray<User>) {
 	const deadline = world.now() + SETTLE_SECONDS;
 	const userIds = played.map(({ id }) => id);
@@ -112,7 +112,7 @@ function brokenRules({ rules }: Chaos, calm: CalmGame): ReadonlyArray<Violation>
 	for (const [name] of pairs(rules)) names.push(name);
 	const broken = new Array<Violation>();
 	for (const text of names.sort()) {
-		// One that throws is broken, too: it may assert.
+		// A rule that throws is broken too, so that rules can use `assert`.
 		const [fine, answer] = pcall(() => rules[text](calm));
 		if (!fine || typeIs(answer, "string")) broken.push({ text, detail: tostring(answer) });
 		else if (answer === false) broken.push({ text, detail: "the rule returns false" });

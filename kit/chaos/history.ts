@@ -1,32 +1,32 @@
 type Table = Map<defined, unknown>;
 
-/** One value in a player's data, and all that it has been. */
+/** The history of one non-table value in a player's data. */
 interface Leaf {
 	readonly path: ReadonlyArray<defined>;
-	/** From the load on. `undefined` is wrapped, since a list cannot hold it. */
+	/** Its values since the load, oldest first. They are wrapped, since an array cannot hold `undefined`. */
 	readonly states: Array<{ readonly value: unknown; readonly since: number }>;
 }
 
-/** A leaf has taken on the state of that index. */
+/** A change of `leaf` to `leaf.states[index]`. */
 export interface Change {
 	readonly leaf: Leaf;
 	readonly index: number;
 }
 
-/** No store takes deeper data, so these contain themselves. */
+/** No store accepts deeper data, so reaching this depth indicates a cycle. */
 const MOST_DEPTH = 200;
-/** An income that comes more often than this comes between any two looks. */
+/** Income with a shorter interval than this arrives in nearly every sample. */
 const UNSEEN_SECONDS = 0.15;
 const EMPTY: Table = new Map();
 
-/** What stands for a value in comparisons; a table is only its leaves. */
+/** Returns a comparable form of a value, or undefined for a table, which is compared by its leaves. */
 function leafValue(value: unknown): unknown {
 	if (typeIs(value, "table")) return undefined;
 	if (typeIs(value, "buffer")) return buffer.tostring(value);
 	return value !== value ? "nan" : value;
 }
 
-/** A copy of data, which calls `changed` for each leaf in which it follows the original. */
+/** Updates `copy` to match `data`, and calls `changed` for each leaf that differed. */
 function follow(
 	copy: Table,
 	data: Table,
@@ -47,7 +47,7 @@ function follow(
 	for (const [key, value] of data) if (copy.get(key) !== value) followKey(key, copy.get(key), value);
 }
 
-/** Whether a steady income may have led from a leaf's last state to `loaded`, unseen around the leave and the load. */
+/** Returns true if steady income between samples could explain the rise from a leaf's last value to `loaded`. */
 function mayBeEarned({ states }: Leaf, loaded: unknown): boolean {
 	const gainOf = (before: unknown, after: unknown): number =>
 		typeIs(before, "number") && typeIs(after, "number") ? after - before : 0;
@@ -62,11 +62,11 @@ function mayBeEarned({ states }: Leaf, loaded: unknown): boolean {
 	return false;
 }
 
-/** The data of one session as they have changed. With those of the next load, it tells what was lost. */
+/** Records the changes to one session's data, and compares them with the next load to find what was lost. */
 export class History {
 	private readonly copy: Table = new Map();
 	private readonly leaves = new Map<string, Leaf>();
-	/** For each leaf whose loaded value it has once had, the first and the last such state. */
+	/** For each leaf, the first and last state that equal the value of the next load, if any does. */
 	private readonly found = new Map<Leaf, { readonly first: number; readonly last: number }>();
 
 	public constructor(loaded: object) {
@@ -85,7 +85,7 @@ export class History {
 		return changes;
 	}
 
-	/** Takes the player's next session, as it was loaded. A value that the session never had says nothing: a join has changed it. */
+	/** Compares with the next session's loaded data. Ignores values that this session never had, which the join set. */
 	public compareWith({ copy: loaded }: History): void {
 		for (const [, leaf] of this.leaves) {
 			let value: unknown = loaded;
@@ -107,7 +107,7 @@ export class History {
 		return oldest;
 	}
 
-	/** What became of changes that were made at once. Undefined where the next load does not tell. */
+	/** Returns whether simultaneous changes survived, or undefined if the next load is inconclusive. */
 	public fateOf(changes: ReadonlyArray<Change>): "lost" | "kept" | undefined {
 		if (changes.some(({ leaf, index }) => (this.found.get(leaf)?.last ?? index) < index)) return "lost";
 		return changes.some(({ leaf, index }) => (this.found.get(leaf)?.first ?? -1) >= index) ? "kept" : undefined;

@@ -1,16 +1,16 @@
 import { World } from "../../kit/cloud/world";
 
-/** Something that happened on purpose in a game. */
+/** A player action or fault that the search has injected into a game. */
 export interface Injection {
-	/** Its source and its number there; the same in every game of the seed until one before it is left out. */
+	/** `source#number`. It is stable across replays of a seed, unless an earlier injection is skipped. */
 	readonly name: string;
-	/** What it is one of many of. */
+	/** The group that it belongs to, such as `join`. */
 	readonly source: string;
 	readonly text: string;
 	readonly at: number;
 }
 
-/** Everything that happens on purpose in one game, and what of it is left out: of a source, or of a single name. */
+/** Records a game's injections, and skips those whose source or name is in `spared`. */
 export class Injections {
 	public readonly all = new Array<Injection>();
 	private readonly numbers = new Map<string, number>();
@@ -20,7 +20,7 @@ export class Injections {
 		private readonly spared: ReadonlySet<string>,
 	) {}
 
-	/** Whether the next one of a source happens. `id` tells it from the others where their number may shift. */
+	/** Records an injection, or returns false to skip it. `id` gives it a stable name if its number may shift. */
 	public happens(source: string, text: string, id?: string): boolean {
 		const number = (this.numbers.get(source) ?? 0) + 1;
 		this.numbers.set(source, number);

@@ -7,7 +7,7 @@ export const TAILS = "CKTails";
 export const ROSTER = "CKServers";
 export const PRESENCE = "CKPresence";
 
-/** Its data stores and MemoryStore maps, in the words of a story. */
+/** Baton's DataStores and MemoryStore maps, with their descriptions for reports. */
 const PLACES = new Map([
 	[TAILS, "Baton's write-ahead log"],
 	[PRESENCE, "Baton's heartbeat"],
@@ -19,7 +19,7 @@ const PLACES = new Map([
 	["CKAnswers", "Baton's archive of an escrow's answers"],
 ]);
 
-/** What a store, map or topic and its key are for; undefined if they are the game's. */
+/** Describes one of Baton's internal stores, topics or keys. Returns undefined for the game's own. */
 export function keptName(store: string, key = ""): string | undefined {
 	if (store.match("^CKHandoff_")[0] !== undefined) return "Baton's handoff";
 	return (
@@ -27,7 +27,7 @@ export function keptName(store: string, key = ""): string | undefined {
 	);
 }
 
-/** Whether a key is none of the game's. */
+/** Returns true for Baton's internal keys. */
 export function isKept(store: string, key?: string): boolean {
 	return keptName(store, key) !== undefined;
 }

@@ -5,13 +5,13 @@ import { Performance } from "./performance";
 import { Scene } from "./scene";
 import { Seat, User } from "./users";
 
-/** What the players do, and what befalls the servers meanwhile. */
+/** Generates a game's random player actions and server faults. */
 export class Party {
-	/** How often this game has each action: some not at all, some above all others. */
+	/** Each action's weight in this game. Some are disabled and some dominate, so that games differ. */
 	private readonly likings = new Array<readonly [name: string, weight: number]>();
-	/** How many of the things that players do something befalls right after. */
+	/** The probability that a server fault follows an action or purchase. */
 	private readonly ambushShare: number;
-	/** How many of the game's actions several players do at once. */
+	/** The probability that several players perform an action at once. */
 	private readonly rushShare: number;
 
 	public constructor(
@@ -29,7 +29,7 @@ export class Party {
 		this.rushShare = random.between(0, 0.4);
 	}
 
-	/** Yields for the time in which all of it goes on. */
+	/** Plays the game. Yields for `size.seconds`. */
 	public play(): void {
 		const { world, users, blows } = this.scene;
 		const over = world.now() + this.size.seconds;
@@ -37,7 +37,7 @@ export class Party {
 		for (const user of users.all) this.go(user, this.random.fork(`first ${user.id}`), `first ${user.id}`);
 		for (let step = 1; world.now() < over; step++) {
 			world.wait(pace.between(0, this.size.pace));
-			// A stream for each step: one that is left out shifts nothing else.
+			// Give each step its own random stream, so that skipping one does not change the others.
 			this.happen(this.random.fork(`step ${step}`), tostring(step));
 		}
 		blows.stop();
@@ -90,7 +90,7 @@ export class Party {
 			for (const other of rush.chance(this.rushShare) ? users.all : []) {
 				if (!rush.chance(0.5) || !injections.happens(`action ${name}`, other.name, `${id} ${other.id}`))
 					continue;
-				// A double click sends the same.
+				// A double click reuses the stream, so that it sends the same arguments.
 				const draws = random.fork(other === user ? "draws" : `draws ${other.id}`);
 				world.after(rush.between(0, 0.5), () => {
 					const there = users.whereIs(other);
@@ -108,7 +108,7 @@ export class Party {
 		new Performance(this.scene, name, user, on, random).start();
 	}
 
-	/** What the player has begun may be cut short. */
+	/** Sometimes injects a server fault within 4 s, to interrupt what the player has just started. */
 	private maybeAmbush({ on }: Seat, random: SeededRandom, id: string): void {
 		if (random.chance(this.ambushShare)) this.scene.blows.strike(on.server, random.fork("ambush"), id, 4);
 	}

@@ -1,14 +1,16 @@
 import { SeededRandom } from "../cloud/random";
 
-/** How large a game is: most faults show in a small one, which is quick to play and short to tell. */
+/**
+ * A game's dimensions. They are small, because most bugs show in small games, which run fast and have short reports.
+ */
 export interface PartySize {
 	readonly users: number;
-	/** Places where a server runs. */
+	/** The number of server slots. */
 	readonly places: number;
 	readonly seconds: number;
-	/** Seconds at most between two things that happen. */
+	/** The maximum seconds between two steps. */
 	readonly pace: number;
-	/** From 0, where nothing goes wrong and players alone are to blame, to 1, where no server lives long. */
+	/** The fault rate, from 0 (no faults) to 1 (no server lasts long). */
 	readonly roughness: number;
 }
 

@@ -7,11 +7,11 @@ import { show, showAll } from "./stored";
 import { Line } from "./story";
 import { User } from "./users";
 
-/** One run of one of the game's actions, and its part of the story. */
+/** Runs one of the game's actions once, and logs it. */
 export class Performance {
 	public readonly began: Moment;
 	private readonly players = new Map<User, ActingPlayer>();
-	/** Tells of the action itself, until a call can. */
+	/** The log line that announces the action. Its first remote call is appended if nothing happened in between. */
 	private opening?: Line;
 
 	public constructor(
@@ -36,7 +36,7 @@ export class Performance {
 		});
 	}
 
-	/** A user who is on the action's server now. */
+	/** Returns the `ChaosPlayer` for a user, who must be on the action's server. */
 	public playerOf(user: User): ActingPlayer {
 		const player = this.players.get(user) ?? new ActingPlayer(this, user, user.at!);
 		this.players.set(user, player);

@@ -22,26 +22,26 @@ import { Users } from "./users";
 import { Warning, warningsOf } from "./warnings";
 import { MISHAP, raiseWind } from "./wind";
 
-/** What a game came to. */
+/** The result of one game. */
 export interface ChaosReport extends Played {
 	readonly violations: ReadonlyArray<Violation>;
-	/** `loads` too if the game says that it keeps no data by player. */
+	/** Always `loads` if the game sets `loadsPlayers` to false. */
 	readonly dataUse: DataUse;
-	/** What has happened that Baton's guarantees name as an exception. */
+	/** Lists the events that are exceptions to Baton's crash guarantee. */
 	readonly exceptions: () => ReadonlyArray<string>;
 	/** Undefined if the game did not start. */
 	readonly figures: () => Figures | undefined;
 	readonly warnings: () => ReadonlyArray<Warning>;
 	/** What happened, line by line. */
 	readonly story: () => ReadonlyArray<string>;
-	/** Everything that crossed the cloud, as text. */
+	/** Returns every service request as text. */
 	readonly trace: () => string;
 	/** Virtual seconds that it took. */
 	readonly seconds: number;
 }
 
 const USERS = 5;
-/** Players come when the game's scripts have started. */
+/** How long the game's scripts get to start before players join. */
 const START_SECONDS = 2;
 const SCRIPT_ERROR = "no script of the game throws while nothing goes wrong";
 const FIELDS: Record<keyof Chaos, true> = {
@@ -57,7 +57,7 @@ const FIELDS: Record<keyof Chaos, true> = {
 	globals: true,
 };
 
-/** A world whose story has each error of a script in its place. */
+/** A world that also logs script errors to its `Story`. */
 class ToldWorld extends World {
 	public readonly story = new Story(this);
 
@@ -68,14 +68,14 @@ class ToldWorld extends World {
 }
 
 /**
- * Plays a game drawn from `seed`: what the players do, and what goes wrong meanwhile. Then lets everything work again, and
- * asks the game's rules. The same seed plays the same game. `spared`: what of it is left out.
+ * Plays one game with the actions and faults that `seed` determines, then ends the faults and checks the rules.
+ * `spared` has the names and sources of injections to skip.
  */
 export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot): ChaosReport {
 	const random = new SeededRandom(seed).fork("chaos");
 	const switches = { deferredSignals: random.chance(0.5) };
 	const world = new ToldWorld({ seed, profile: "live", switches, hasLatencyByKey: true });
-	// They are judged here.
+	// Let the world tolerate all script errors, since `scriptErrors` checks them.
 	world.expectThreadErrors.push("");
 	const { story } = world;
 	const deeds = new Deeds();
@@ -136,13 +136,13 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 	};
 }
 
-/** The module `chaos`; throws unless it has what it is for. */
+/** Throws unless the `chaos` module has `actions` and `rules`. */
 function checked(chaos: Partial<Chaos> | undefined): Chaos {
 	if (typeIs(chaos, "table") && typeIs(chaos.actions, "table") && typeIs(chaos.rules, "table")) return chaos as Chaos;
 	error('The module must return a table with "actions" and "rules". In TypeScript, export it with "export =".', 0);
 }
 
-/** Errors that ended a thread of the game before anything went wrong: later ones may have their reasons. */
+/** Returns the unexpected script errors before the first fault. Later ones may be legitimate results of a fault. */
 function scriptErrors(
 	world: World,
 	{ expectedErrors = [] }: Partial<Chaos>,
@@ -157,12 +157,12 @@ function scriptErrors(
 	return broken;
 }
 
-/** What the servers have answered to players by the remote events that these have fired or waited for. */
+/** Returns log lines for the servers' events on the remotes that players have fired or waited for. */
 function answersOf({ users, remotes }: Scene): ReadonlyArray<Line> {
 	const lines = new Array<Line>();
 	for (const remote of [...remotes].sort()) {
 		const [isThere, heard] = pcall(() => users.heard(remote));
-		// An action may have named an event that the game does not have: then it has thrown.
+		// An action may have named a missing remote, in which case it has already thrown.
 		if (!isThere) continue;
 		for (const { user, at, order, args } of heard)
 			lines.push({ at, order, text: `    ${user.name} hears: ${remote}(${showAll(args)})` });

@@ -10,7 +10,7 @@ export interface OpenRequest {
 	readonly writer?: string;
 }
 
-/** A request's id begins with the store's time, in so many hex digits. */
+/** The length of the hex timestamp at the start of a request's id. */
 const TIME_DIGITS = 8;
 
 /** The requests in all stores that have been open for at least `seconds`. */

@@ -7,7 +7,7 @@ import { Injections } from "./injections";
 import { Story } from "./story";
 import { Users } from "./users";
 
-/** What a party takes place in. */
+/** The shared state of one chaos game. */
 export interface Scene {
 	readonly world: World;
 	readonly chaos: Chaos;

@@ -1,6 +1,6 @@
 import { Injection } from "./injections";
 
-/** What a game came to, as far as shortening it asks. */
+/** The part of a game's result that `shrink` needs. */
 export interface Played {
 	readonly seed: number;
 	/** Undefined where every rule was kept. */
@@ -10,28 +10,28 @@ export interface Played {
 	readonly injections: ReadonlyArray<Injection>;
 }
 
-/** Plays a seed, with some of what happens on purpose left out: names and sources of injections. */
+/** Replays a seed without the injections whose name or source is in `spared`. */
 export type Play<R extends Played> = (seed: number, options: { readonly spared: ReadonlySet<string> }) => R;
 
 /** The shortest game of a failing seed that was found. */
 export interface Shrunk<R extends Played> {
 	readonly report: R;
-	/** What was left out of it. */
+	/** The names and sources of the skipped injections. */
 	readonly spared: ReadonlySet<string>;
 	/** How many games it took. */
 	readonly games: number;
 }
 
-/** The failure without what differs from game to game. */
+/** Returns the first violation without its ids and numbers, so that failures can be compared across games. */
 function kindOf({ violations }: Played): string {
 	const [first] = violations;
-	// Tokens are told by their first four digits, ids in full.
+	// Match hex strings of any length, since tokens are printed with four digits and ids in full.
 	return first === undefined ? "" : first.text.gsub("%f[%w]%x*%d%x*%f[%W]", "0")[0].gsub("%d+%.?%d*", "0")[0];
 }
 
 /**
- * Plays a failing seed again and again with less and less going wrong: whole sources left out first, then ever smaller
- * parts of the list, as long as the same rule breaks. Stops where nothing more can be left out, or `goesOn` says so.
+ * Minimizes a failing game. Replays it without whole sources of injections, then without ever smaller chunks, and keeps
+ * each removal that still breaks the same rule. Stops when nothing can be removed or `goesOn` returns false.
  */
 export function shrink<R extends Played>(first: R, goesOn: () => boolean, play: Play<R>): Shrunk<R> {
 	const kind = kindOf(first);

@@ -11,7 +11,7 @@ interface Envelope {
 	readonly List?: object;
 }
 
-/** Longer values are cut in the story. */
+/** Longer values are truncated in reports. */
 const SHOWN = 60;
 
 /** Whether a stored value is a record of Baton, ProfileStore or ProfileService, with or without data. */
@@ -38,7 +38,9 @@ export function dataIn(value: unknown): unknown {
 	return envelope === undefined ? value.Data : (envelope.List ?? { ...value.Data, CKEscrow: envelope.Own });
 }
 
-/** A value as JSON with its fields in alphabetical order, so that equal values have one text. What JSON lacks is named. */
+/**
+ * Formats a value as JSON with sorted fields, so that equal values have equal text. Non-JSON values show their type.
+ */
 export function textOf(value: unknown): string {
 	return value === undefined ? "nothing" : sortedText(value, new Set());
 }
@@ -60,21 +62,21 @@ function sortedText(value: unknown, open: Set<unknown>): string {
 	return isOfNames ? `{${parts.join(",")}}` : `[${parts.join(",")}]`;
 }
 
-/** By place, since a list may have gaps. */
+/** Formats the items by index, since the list may have gaps. */
 function itemsOf(list: object, last: number, textFor: (item: unknown) => string): Array<string> {
 	const items = new Array<string>();
 	for (const place of $range(1, last)) items.push(textFor(rawget(list, place)));
 	return items;
 }
 
-/** The arguments of a remote. */
+/** Formats the arguments of a remote call. */
 export function showAll(args: ReadonlyArray<unknown>): string {
 	let last = 0;
 	for (const [place] of args as unknown as Map<number, unknown>) last = math.max(last, place);
 	return itemsOf(args, last, show).join(", ");
 }
 
-/** A value in a few words. Of a GUID, the beginning will do. */
+/** Formats a value for a report, shortening GUIDs and long text. */
 export function show(value: unknown): string {
 	const [text] = textOf(value).gsub("(%x%x%x%x%x%x%x%x)%-%x%x%x%x%-%x%x%x%x%-%x%x%x%x%-%x+", "%1");
 	return text.size() > SHOWN ? `${text.sub(1, utf8.offset(text, 0, SHOWN + 1)! - 1)}…` : text;
@@ -92,7 +94,7 @@ export function changesOf(before: unknown, after: unknown, path?: string): strin
 		.join(", ");
 }
 
-/** A list tells what it has gained and lost, anything else what it was and is. */
+/** Formats a list's added and removed items, or any other value's old and new state. */
 function changeOf(before: unknown, after: unknown): string {
 	if (!typeIs(before, "table") || !typeIs(after, "table")) return `${show(before)} → ${show(after)}`;
 	const [old, fresh] = [before as ReadonlyArray<defined>, after as ReadonlyArray<defined>];
@@ -116,7 +118,7 @@ function isList(value: object): boolean {
 	return (value as ReadonlyArray<unknown>).size() > 0;
 }
 
-/** For stored values, which have no cycles. */
+/** Tests deep equality. Only for stored values, which have no cycles. */
 function isSame(first: unknown, second: unknown): boolean {
 	if (first === second) return true;
 	if (!typeIs(first, "table") || !typeIs(second, "table"))

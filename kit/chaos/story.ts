@@ -10,22 +10,21 @@ interface StoredLine extends Moment {
 	readonly version: StoredVersion;
 }
 
-/** Something that happened. */
 export interface Line extends Moment {
 	text: string;
 }
 
-/** When a server sent a remote event, which has more than its arguments. */
+/** Returns when a remote event was sent, which `BootOptions.stamp` stored beside its arguments. */
 export function momentOf(event: object): Moment {
 	return (event as { readonly moment: Moment }).moment;
 }
 
-/** What happened in a game, in the words of its reader. */
+/** The readable log of one game, which is printed if a rule breaks. */
 export class Story {
-	/** Who comes and goes in the end is of no interest. */
+	/** True once the faults have ended. Joins and leaves are no longer logged then. */
 	public isCalm = false;
 	private readonly told = new Array<Line>();
-	/** When each Player began to leave by itself. */
+	/** When each Player began to leave voluntarily. */
 	private readonly leftAt = new Map<Player, number>();
 	private readonly stored = new Array<StoredLine>();
 	private readonly kicks = new Map<KickNote, Moment>();
@@ -33,7 +32,7 @@ export class Story {
 
 	public constructor(private readonly world: World) {}
 
-	/** The place in the story of what happens now. */
+	/** Returns the current time and the next sequence number. */
 	public stamp(): Moment {
 		this.stampKicks();
 		return { at: this.world.now(), order: ++this.order };
@@ -49,7 +48,7 @@ export class Story {
 		if (!isKept(store, key)) this.stored.push({ ...this.stamp(), place: `${store}/${key}`, version });
 	}
 
-	/** Somebody or something comes or goes. */
+	/** Logs a join, a leave or a server's end, unless `isCalm`. */
 	public tellWay(text: string): void {
 		if (!this.isCalm) this.tell(text);
 	}
@@ -59,7 +58,7 @@ export class Story {
 		this.tellWay(`${player.Name} leaves server ${server}`);
 	}
 
-	/** Games often kick whenever a session ends. That is no news if the player or the server was going anyway. */
+	/** Logs a kick, unless the player or server was already leaving. Many games kick whenever a session ends. */
 	public tellKick(kick: KickNote, closedAt = math.huge): void {
 		const { player, message, at } = kick;
 		this.stampKicks();
@@ -67,21 +66,20 @@ export class Story {
 			this.tell(`the game kicks ${player.Name}: ${message}`, this.kicks.get(kick));
 	}
 
-	/** Something happens, now if nothing else is said. */
 	public tell(text: string, moment = this.stamp()): Line {
 		const line = { ...moment, text };
 		this.told.push(line);
 		return line;
 	}
 
-	/** One line for each thing that happened, by time. `others`: what was not told as it happened. */
+	/** Returns the formatted log in time order, merged with `others`. */
 	public lines(others: ReadonlyArray<Line> = []): ReadonlyArray<string> {
 		const lines = [...this.told, ...others, ...this.storedLines()];
 		lines.sort((a, b) => a.at < b.at || (a.at === b.at && a.order < b.order));
 		return lines.map(({ at, text }) => `${string.format("%7.2f s", at)}  ${text}`);
 	}
 
-	/** Servers only list their kicks, so each gets its place before whatever happens next. */
+	/** Gives new kicks their sequence numbers before the next event. Servers only list kicks, and have no callback. */
 	private stampKicks(): void {
 		for (const { kicks } of this.world.servers) {
 			for (const kick of kicks)
@@ -89,7 +87,7 @@ export class Story {
 		}
 	}
 
-	/** The writes that changed the game's data: a lock or a heartbeat is nobody's concern here. */
+	/** Returns lines for the writes that changed the game's data, ignoring locks and other metadata. */
 	private storedLines(): ReadonlyArray<Line> {
 		const data = new Map<string, unknown>();
 		const lines = new Array<Line>();

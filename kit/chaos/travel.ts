@@ -2,7 +2,7 @@ import { Travel, Trip } from "../api/host";
 import { GameServers, Place } from "./gameServers";
 import { Users } from "./users";
 
-/** A search has one project, so whoever is teleported reaches a server of that, whatever place the game has meant. */
+/** Handles teleports. A search runs only one project, so every teleport reaches that, whatever its place id. */
 export function travelOf(servers: GameServers, users: Users): Omit<Travel, "isDown"> {
 	const placeOf = ({ jobId, privateServerId, players }: Trip): Place | undefined =>
 		jobId !== undefined ? servers.placeOf(jobId) : (privateServerId ?? players[0].UserId);

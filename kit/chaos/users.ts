@@ -6,7 +6,7 @@ import { GameServer, GameServers, Place } from "./gameServers";
 import { momentOf, Story } from "./story";
 
 const NAMES = ["Ann", "Bob", "Cid", "Dan", "Eve", "Fay", "Gus", "Hal", "Ida", "Jim"];
-/** Roblox lets a player in a moment after the client has come. */
+/** The delay between a client connecting and `PlayerAdded`. */
 const LOADING_SECONDS = 0.5;
 
 /** Where a user is, and since when. */
@@ -16,19 +16,18 @@ export interface Seat {
 	readonly since: number;
 	/** When the user went away. The server may keep the Player a little longer. */
 	leftAt?: number;
-	/** By the names that `replicate` has. */
+	/** The client's replicas, by name. */
 	readonly replicas: Map<string, ClientReplica>;
 }
 
-/** Somebody who plays the game, now and then. */
+/** A simulated user, who may join and leave many times. */
 export interface User {
 	readonly id: number;
 	readonly name: string;
-	/** Where the user is. */
 	at?: Seat;
-	/** Counts the user's ways, so that the last one counts. */
+	/** Incremented on each join and leave, so that a newer one cancels a pending join. */
 	trips: number;
-	/** Whether the user has played, or has been somebody's friend: a gift may wait for one who has never been here. */
+	/** True if the user has played or was an action's target, and so must rejoin at the end. */
 	takesPart: boolean;
 }
 
@@ -71,8 +70,8 @@ export class Users {
 	}
 
 	/**
-	 * The user joins the server at a place, and is gone from another one `lag` seconds after that. Roblox asks there for
-	 * what is not granted yet.
+	 * Joins the server in a slot, and leaves the previous server `lag` seconds from now. As on Roblox, the join retries
+	 * the user's ungranted purchases.
 	 */
 	public join(user: User, place: Place, lag = 0, joinData?: object): void {
 		const before = this.getUp(user);
@@ -101,7 +100,7 @@ export class Users {
 		if (at !== undefined) this.remove(at);
 	}
 
-	/** Returns where the user was. */
+	/** Marks the user as gone, and returns the previous seat. The Player stays until `remove`. */
 	private getUp(user: User): Seat | undefined {
 		const at = this.whereIs(user);
 		user.at = undefined;
@@ -141,7 +140,7 @@ export class Users {
 		this.ask(order);
 	}
 
-	/** Roblox asks the user's server to grant a purchase, unless it was told that it is granted. */
+	/** Calls the receipt handler on the user's server, unless the purchase is already granted. */
 	public ask(order: Order): void {
 		const at = this.whereIs(order.user);
 		if (at === undefined || order.isGranted) return;

@@ -2,9 +2,9 @@ import { World } from "../cloud/world";
 
 /** A warning of Baton. */
 export interface Warning {
-	/** Its first sentence without keys, ids, numbers and cause: the same wherever it recurs. */
+	/** The first sentence without keys, ids, numbers or cause, for grouping repeats. */
 	readonly kind: string;
-	/** Without a traceback. */
+	/** The message without its traceback. */
 	readonly text: string;
 }
 

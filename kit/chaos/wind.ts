@@ -5,13 +5,13 @@ import { Injections } from "./injections";
 import { keptName } from "./kept";
 import { PartySize } from "./partySize";
 
-/** What can go wrong with a call, each with its own strength, and how the story tells it. */
+/** A request fault, and its description in the log. */
 interface Mishap {
 	readonly fault: Fault;
 	readonly text: string;
 }
 
-/** How the sources begin of what goes wrong; the others are what players do. */
+/** The prefix that distinguishes the injection sources of faults from those of player actions. */
 export const MISHAP = "mishap: ";
 
 const DATA = { service: "DataStore" } as const;
@@ -73,7 +73,7 @@ function callText({ op, store, key, server }: FaultPoint): string {
 	return op === "Deliver" ? `a message${place} to server ${server}` : `server ${server}: ${op}${place}`;
 }
 
-/** Draws what goes wrong with calls in the next `seconds`. `tell` hears of each call that it hits. */
+/** Adds random request faults for the next `seconds`. Calls `tell` for each affected request. */
 export function raiseWind(
 	world: World,
 	random: SeededRandom,
