@@ -1,10 +1,10 @@
-/** Words of a line that the compiler leaves as they are: names, numbers and texts. */
+/** Returns a line's words and numbers, which mostly survive compilation. */
 function wordsOf(line: string): Set<string> {
-	// Luau writes texts as TypeScript does, and keeps no comments of blocks.
+	// Words in strings count too, since they compile unchanged. Block comments have no counterpart in the Luau.
 	return new Set(line.match(/[A-Za-z_]\w{2,}|\d+/g) ?? []);
 }
 
-/** What both lines have: longer words say more. */
+/** Scores two lines by the total length of their common words. */
 function likeness(a: ReadonlySet<string>, b: ReadonlySet<string>): number {
 	let sum = 0;
 	for (const word of a) if (b.has(word)) sum += word.length;
@@ -12,14 +12,13 @@ function likeness(a: ReadonlySet<string>, b: ReadonlySet<string>): number {
 }
 
 /**
- * The line of a TypeScript source that a line of its Luau was made of. roblox-ts tells nothing about it, but it keeps the
- * order and the words: of all ways to lay one text beside the other in order, this is the one with most words in common.
- * Lines count from 1.
+ * Maps a line of compiled Luau to its TypeScript line, both counted from 1. roblox-ts has no source maps, but keeps the
+ * order and the words, so this finds the sequence alignment with the most words in common.
  */
 export function sourceLineOf(source: string, luau: string, line: number): number {
 	const left = luau.split("\n").map(wordsOf);
 	const right = source.split("\n").map(wordsOf);
-	// best[i][j]: the likeness of the first i lines of Luau, laid beside the first j of the source.
+	// best[i][j] is the best score for aligning the first i Luau lines with the first j source lines.
 	const best = [new Float64Array(right.length + 1)];
 	const came = [new Uint8Array(right.length + 1)];
 	for (const [i, words] of left.entries()) {

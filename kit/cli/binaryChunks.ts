@@ -12,7 +12,7 @@ export function uint32(value: number): Buffer {
 	return bytes;
 }
 
-/** Each with its header, as it is stored. */
+/** Splits a file into its chunks, with their headers and still compressed. */
 export function chunksOf(file: Buffer): Array<Buffer> {
 	const chunks = new Array<Buffer>();
 	for (let at = FILE_HEADER; at < file.length; at += chunks.at(-1)!.length) {
@@ -40,7 +40,7 @@ export function bodyOf(chunk: Buffer): Buffer {
 	return body;
 }
 
-/** Numbers of 32 bits, big-endian, with the bytes of all interleaved. */
+/** Reads `count` big-endian 32-bit integers whose bytes are interleaved. */
 export function readInterleaved(bytes: Buffer, count: number): Array<number> {
 	return Array.from({ length: count }, (_, index) =>
 		[0, 1, 2, 3].reduce((word, byte) => (word << 8) | bytes.readUInt8(byte * count + index), 0),

@@ -14,12 +14,12 @@ import { compileGame, typeScriptOf } from "./typescript.js";
 
 /** A game that is ready to be played. */
 export interface BuiltGame {
-	/** Its place file, which is gone when this process ends. */
+	/** The path of a temporary place file, which is deleted when this process exits. */
 	readonly place: string;
 	readonly files: Files;
 }
 
-/** What Rojo before 7.7 says of a model that today's Studio has saved. */
+/** The error of Rojo before 7.7 for a model whose tags are a SharedString. See `sharedTags.ts`. */
 const REFUSES_TAGS = /\bTags\b.*SharedString|SharedString.*\bTags\b/s;
 
 let folder: string | undefined;
@@ -31,7 +31,7 @@ export function forgetGames(): void {
 }
 process.once("exit", forgetGames);
 
-/** Rojo before 7.7 drops these tags without a word. */
+/** Returns true if an XML model has SharedString tags, which Rojo before 7.7 silently drops. */
 function hasSharedTagsInXml({ mounts }: Project): boolean {
 	const models = mounts.flatMap(({ path }) => filesAt(path)).filter((path) => path.endsWith(".rbxmx"));
 	return models.some((path) => readFileSync(path).includes('<SharedString name="Tags">'));
@@ -40,10 +40,10 @@ function hasSharedTagsInXml({ mounts }: Project): boolean {
 async function build(file: string, project: Project, into: string): Promise<BuiltGame> {
 	const typeScript = await typeScriptOf(project);
 	for (const game of typeScript) await compileGame(game, project.file);
-	// A package's project has no place: as a model, its top module is kept.
+	// Build a package's project as a model, which keeps its root module.
 	const place = join(into, project.isPlace ? "game.rbxlx" : "game.rbxmx");
 	const buildFrom = async (from: string): Promise<SourceNode> => {
-		// Both have to end before a second try writes the place.
+		// Wait for both even if one fails, since a retry writes the same file.
 		const [map, built] = await Promise.allSettled([readSourcemap(from), buildPlace(from, place)]);
 		if (built.status === "rejected") throw built.reason;
 		if (map.status === "rejected") throw map.reason;
@@ -57,7 +57,7 @@ async function build(file: string, project: Project, into: string): Promise<Buil
 		if (!(error instanceof StepFailure) || !REFUSES_TAGS.test(error.details)) throw error;
 		return buildCopy();
 	};
-	// If the copy fails, the original's errors have the paths that the reader knows.
+	// If the copy fails, build the original, so that errors show the user's own paths.
 	const sourcemap = await (hasSharedTagsInXml(project)
 		? buildCopy().catch(() => buildFrom(file))
 		: buildFrom(file).catch(refused));

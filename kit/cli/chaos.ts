@@ -38,9 +38,9 @@ return {
 	},
 }`;
 
-/** Games at most to shorten a story: their number, not their time, so that a seed has one story on every machine. */
+/** The most replays for minimizing a failure. A count, unlike a time limit, gives the same result on every machine. */
 const RETRIES = 300;
-/** Fewer are not worth the start of another worker. */
+/** The number of games that justifies starting another worker. */
 const GAMES_PER_WORKER = 20;
 
 function numberOf(name: string, text: string | undefined): number | undefined {
@@ -51,13 +51,13 @@ function numberOf(name: string, text: string | undefined): number | undefined {
 	return value;
 }
 
-/** Throws, with a file to begin with, if the game has no module that names its actions. */
+/** Throws with an example file if the game has no `chaos` module. */
 function checkModule({ place }: BuiltGame, project = "Your game"): void {
 	const modules = instancesOf(place).filter(({ className }) => className === "ModuleScript");
 	if (!modules.some(({ name }) => name === "chaos")) throw new StepFailure(`${project} ${MISSING}`);
 }
 
-/** A line that is replaced by the next one, for a reader who waits. */
+/** Shows a progress line in a terminal, replacing the previous one. */
 function progress(text: string): void {
 	if (process.stderr.isTTY) process.stderr.write(`\r\x1b[K${text}`);
 }
@@ -68,7 +68,7 @@ function commandOf(project: string | undefined, place: string | undefined): stri
 	return ["npx baton-kit chaos", ...words.map((word) => (/\s/.test(word) ? `"${word}"` : word))].join(" ");
 }
 
-/** A game, and how to name it. */
+/** A built game, with its title and replay command for the report. */
 interface Subject {
 	readonly title: string;
 	readonly command: string;
@@ -88,7 +88,7 @@ function print({ game }: Subject, ...paragraphs: ReadonlyArray<string>): void {
 	for (const text of paragraphs) if (text !== "") console.log(`${game.files.translate(text)}\n`);
 }
 
-/** Prints all that a search has found, and its table if it has one of its own. Answers whether it has passed. */
+/** Prints a search's results and its `table`, which may be empty. Returns true if the search passed. */
 function report(subject: Subject, { failure, tally }: ChaosOutcome, table: string, isStrict: boolean): boolean {
 	const { game, command, notices } = subject;
 	print(subject, notices.report());
@@ -103,7 +103,7 @@ function report(subject: Subject, { failure, tally }: ChaosOutcome, table: strin
 	return !hasNoData && tally.brokenGames === 0 && (!isStrict || notices.isEmpty());
 }
 
-/** `baton-kit chaos`: answers the exit code. */
+/** Runs `baton-kit chaos`, and returns the exit code. */
 export async function chaos(args: Array<string>): Promise<number> {
 	const { positionals, values } = parseArgs({
 		args,

@@ -7,7 +7,7 @@ export interface Column {
 	readonly tally: ChaosTally;
 }
 
-/** Undefined where a search cannot tell. */
+/** A table row. `cell` returns undefined if the search has no such figure. */
 type Row = readonly [label: string, cell: (tally: ChaosTally) => number | string | undefined];
 
 const sum = (numbers: ReadonlyArray<number>): number => numbers.reduce((total, each) => total + each, 0);
@@ -68,7 +68,7 @@ function ruleRows(tallies: ReadonlyArray<ChaosTally>): Array<Row> {
 	];
 }
 
-/** What really happened in the games of one search, or of several side by side. */
+/** Formats the statistics of one search, or of several side by side. */
 export function tableText(columns: ReadonlyArray<Column>): string {
 	const tallies = columns.map(({ tally }) => tally);
 	const isComparison = columns.length > 1;

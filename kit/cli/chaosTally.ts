@@ -4,24 +4,24 @@ import type { Figures, PlayedGame } from "./playedGame.js";
 export interface RuleCount {
 	readonly rule: string;
 	readonly games: number;
-	/** Those in which something happened that Baton's guarantees name as an exception. */
+	/** How many of those games hit an exception to Baton's crash guarantee. */
 	readonly withException: number;
-	/** The lowest seed; of the games without an exception, if there are any. */
+	/** The lowest failing seed, preferring games without such an exception. */
 	readonly seed: number;
 }
 
-/** One kind of Baton's warnings, in the words of the lowest seed that had it. */
+/** One kind of warning, with the text from the lowest seed that had it. */
 export interface WarningCount {
 	readonly text: string;
 	readonly games: number;
 	readonly seed: number;
 }
 
-/** What the games of a search add up to, in whatever order they end. */
+/** Aggregates the games of a search, independently of the order in which they finish. */
 export class ChaosTally {
 	public games = 0;
 	public brokenGames = 0;
-	/** Things that players did or that went wrong. */
+	/** The total number of player actions and faults. */
 	public happened = 0;
 	public readonly figures = new Array<Figures>();
 	private readonly byKind = new Map<string, WarningCount>();
@@ -46,7 +46,7 @@ export class ChaosTally {
 		}
 	}
 
-	/** Whether the rules have had nothing to judge. A game that stores only shared data passes, unless a script is stuck. */
+	/** Returns true if the rules had no data to check. Shared data alone is enough, unless a script is stuck. */
 	public hasNoData(isStuck: boolean): boolean {
 		return !this.uses.has("loads") && (isStuck || !this.uses.has("stores"));
 	}

@@ -5,7 +5,7 @@ import type { ChaosFailure } from "./playedGame.js";
 
 const GUARANTEES = 'See "Outages" in its manual';
 
-/** The shortest story that breaks a rule, for the reader of a terminal. `command` plays the same game. */
+/** Formats a minimized failure for the terminal. `command` replays the game. */
 export function storyText(failure: ChaosFailure, command: string): string {
 	const { seed, broken, story, exceptions, warnings, happened, left } = failure;
 	const lines = broken.flatMap(({ text, detail }) => [

@@ -5,7 +5,7 @@ import { StepFailure } from "../host/failure.js";
 const NAME_ONE = "Name a project file, or a folder with default.project.json.";
 export const SAVED_PLACE = /\.rbxlx?$/i;
 
-/** What to do with a file that is named as a project, and is none. */
+/** Explains what to do when the file given as a project is not one. */
 function cureFor(file: string): string {
 	if (SAVED_PLACE.test(file))
 		return 'is a saved place, not a Rojo project. To sync a project into it, name it with --place, or with the option "place" of startServer.';

@@ -4,20 +4,20 @@ import type { SourceNode } from "../host/rojo.js";
 import { sourceLineOf } from "./alignLines.js";
 import { sourceOfCompiled, type TypeScriptGame } from "./typescript.js";
 
-/** Calls within the host and the emulated cloud say nothing to the reader of a failure. */
+/** Matches the stack frames of the host and the emulator, which do not help the user. */
 const OWN_FRAME = /^(host\/|ServerScriptService\.Baton\.kit\.)\S+:\d+( |$)/;
 
-/** The lines of an error for the reader of a failure. */
+/** Splits an error into lines, without blank ones and the kit's own stack frames. */
 export function linesOf(text: string): Array<string> {
 	return text.split("\n").filter((line) => line.trim() !== "" && !OWN_FRAME.test(line));
 }
 
-/** A file as its author writes it, on every system. */
+/** Returns a path relative to the working directory, with forward slashes on every system. */
 export function shown(file: string): string {
 	return relative(process.cwd(), file).replaceAll("\\", "/");
 }
 
-/** Finds the game's own files behind the names that errors give to scripts. */
+/** Maps the script names in errors to the game's source files. */
 export class Files {
 	private readonly files = new Map<string, string>();
 
@@ -41,17 +41,17 @@ export class Files {
 		this.typeScript = [...this.typeScript, ...other.typeScript];
 	}
 
-	/** The file of a script, as its author knows it; undefined for one that is not the game's. */
+	/** Returns a script's source file, or undefined if the script is not the game's. */
 	public fileOf(script: string): string | undefined {
 		const file = this.files.get(script);
 		if (file === undefined) return undefined;
 		return shown(this.sourceOf(file));
 	}
 
-	/** A text with `src/shop.ts:12` for each `ServerScriptService.Game.shop:20`. */
+	/** Replaces each script location, such as `ServerScriptService.Game.shop:20`, with its source: `src/shop.ts:12`. */
 	public translate(text: string): string {
 		return text.replace(/([^:\n]*):(\d+)/g, (whole, before: string, line: string) => {
-			// The name may have spaces, and so may what stands before it.
+			// Try each word as the start of the script's name, since both it and the preceding text may contain spaces.
 			for (let at = 0; at >= 0; at = before.indexOf(" ", at) + 1 || -1) {
 				const name = before.slice(at);
 				if (this.files.has(name)) return before.slice(0, at) + this.place(name, Number(line));

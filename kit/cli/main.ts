@@ -14,7 +14,7 @@ async function run(): Promise<number> {
 try {
 	process.exitCode = await run();
 } catch (error) {
-	// Node's words for an option that does not exist need no stack.
+	// Print argument errors with the usage text instead of a stack.
 	const isOption = error instanceof TypeError && "code" in error && String(error.code).startsWith("ERR_PARSE_ARGS");
 	process.stderr.write(`${isOption ? `${error.message}\n\n${TEST_USAGE}\n\n${CHAOS_USAGE}` : textOf(error)}\n`);
 	process.exitCode = 1;

@@ -5,7 +5,7 @@ import type { Files } from "./locate.js";
 /** More notices of a kind than this are only counted. */
 const SHOWN = 20;
 
-/** The waits and warnings of all servers of a run; each once, however many servers had it. */
+/** Collects a run's warnings and stuck `WaitForChild` calls, deduplicated across servers. */
 export class Notices {
 	private readonly lines = { wait: new Set<string>(), warning: new Set<string>() };
 
@@ -35,7 +35,7 @@ export class Notices {
 		return `${counted(this.lines.wait.size, "script")} waiting`;
 	}
 
-	/** For the last line of a run. */
+	/** Formats the totals for the run's summary line. */
 	public counts(): string {
 		return `${this.waiting()}, ${counted(this.lines.warning.size, "warning")}`;
 	}

@@ -11,7 +11,7 @@ export class OtherProjects {
 	private last: Promise<unknown> = Promise.resolve();
 
 	public constructor(
-		/** The specs' own project file, from whose folder their paths lead. */
+		/** The specs' own project file. Other paths are relative to its folder. */
 		private readonly own: string,
 		private readonly game: BuiltGame,
 	) {}
@@ -21,7 +21,7 @@ export class OtherProjects {
 		const file = project === undefined ? this.own : findProject(folder, project);
 		const savedPlace = place === undefined ? undefined : resolve(folder, place);
 		const key = JSON.stringify([file, savedPlace]);
-		// One after the other: two projects may compile into one folder.
+		// Build sequentially, since two projects may compile into the same folder.
 		const opened = this.opened.get(key) ?? this.last.then(() => this.build(file, savedPlace));
 		this.opened.set(key, opened);
 		this.last = Promise.allSettled([this.last, opened]);
@@ -31,7 +31,7 @@ export class OtherProjects {
 	private async build(file: string, savedPlace?: string): Promise<OpenedProject> {
 		this.files.add(file);
 		const { place, files } = await buildGame(file, savedPlace);
-		// Two versions of a game have scripts of one name, and an error has to lead to the right file.
+		// Two versions of a game share script names, so a prefix lets errors map to the right file.
 		const prefix = `[${relative(dirname(this.own), file).replaceAll(":", "")}]`;
 		this.game.files.include(prefix, files);
 		return { place, prefix };

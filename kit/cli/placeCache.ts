@@ -9,7 +9,7 @@ interface Cached {
 	readonly instances: Array<PlaceInstance>;
 }
 
-/** Change it when the same file is read differently. */
+/** The cache's version. Increment it whenever the parsing of places changes. */
 const FORMAT = "1";
 
 /** Where a game keeps the saved place that was read last; undefined if it has no `node_modules`. */
@@ -18,7 +18,7 @@ export function cacheFileOf(gameFolder: string): string | undefined {
 	return existsSync(modules) ? join(modules, ".cache", "baton-kit", "place.instances") : undefined;
 }
 
-/** The instances of a place with these bytes. A large map takes long to read, and seldom changes between two runs. */
+/** Returns a place's instances, cached by its bytes. A large map is slow to parse and rarely changes. */
 export async function cachedPlace(
 	cacheFile: string | undefined,
 	bytes: Buffer,
@@ -30,7 +30,7 @@ export async function cachedPlace(
 		const cached = deserialize(readFileSync(cacheFile)) as Cached;
 		if (cached.hash === hash) return cached.instances;
 	} catch {
-		// There is none yet, or a newer Node has written it.
+		// The cache is missing, or was written by a newer Node.
 	}
 	const instances = await read();
 	try {
@@ -40,7 +40,7 @@ export async function cachedPlace(
 		writeFileSync(draft, serialize({ hash, instances } satisfies Cached));
 		renameSync(draft, cacheFile);
 	} catch {
-		// A folder that cannot be written only costs time.
+		// The cache is optional, so ignore write errors.
 	}
 	return instances;
 }

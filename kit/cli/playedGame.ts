@@ -30,23 +30,23 @@ export interface ChaosFailure {
 	readonly broken: ReadonlyArray<{ readonly text: string; readonly detail: string }>;
 	/** What happened, line by line. */
 	readonly story: ReadonlyArray<string>;
-	/** What happened in it that Baton's guarantees name as an exception. */
+	/** The events that are exceptions to Baton's crash guarantee. */
 	readonly exceptions: ReadonlyArray<string>;
 	readonly warnings: ReadonlyArray<Warning>;
-	/** How much of what the seed has was left out: that many things happened, and so many are left. */
+	/** The number of player actions and faults in the original game. `left` is the number after minimizing. */
 	readonly happened: number;
 	readonly left: number;
 }
 
-/** What one game came to. */
+/** The result of one game. */
 export interface PlayedGame {
 	readonly seed: number;
-	/** Things that players did or that went wrong. */
+	/** The number of player actions and faults. */
 	readonly happened: number;
 	/** See `DataUse` in kit/chaos/dataUse.ts. */
 	readonly dataUse: "loads" | "stores" | "none";
 	readonly brokenRules: ReadonlyArray<string>;
-	/** Whether it broke a rule, and had something that Baton's guarantees name as an exception. */
+	/** True if the game broke a rule and also hit an exception to Baton's crash guarantee. */
 	readonly hasException: boolean;
 	/** Undefined if the game did not start. */
 	readonly figures?: Figures;

@@ -9,7 +9,7 @@ interface ProjectNode {
 	readonly $ignoreUnknownInstances?: boolean;
 }
 
-/** What the kit needs to know of a Rojo project, and Rojo does not tell. */
+/** The details of a Rojo project that Rojo's own commands do not report. */
 export interface Project {
 	/** The project file that has the root's class: the named one, or the one that it wraps. */
 	file: string;
@@ -22,7 +22,7 @@ export interface Project {
 	readonly keeps: Map<string, boolean>;
 }
 
-/** Reads JSON with comments as far as it can: Rojo reports what is wrong with it. */
+/** Parses JSON with comments, ignoring syntax errors, which Rojo reports later. */
 function readJson<T>(file: string): Partial<T> {
 	return (parse(readFileSync(file, "utf8")) as Partial<T> | undefined) ?? {};
 }

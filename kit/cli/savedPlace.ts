@@ -56,8 +56,8 @@ function rootsOf(place: ReadonlyArray<PlaceInstance>): Array<Node> {
 }
 
 /**
- * Lays a project over a saved place as `rojo serve` does. Instances of the same name and class are one, with the
- * project's source and properties. Other saved ones stay only where `keeps` says so, so a deleted script is gone.
+ * Syncs a project into a saved place as `rojo serve` does. Instances with the same name and class are merged, and the
+ * project's source and properties win. Other saved instances stay only where `keeps` allows, so deleted scripts go.
  */
 export function overlay(
 	saved: ReadonlyArray<PlaceInstance>,

@@ -4,7 +4,6 @@ import { ChaosTally } from "./chaosTally.js";
 import { counted } from "./counted.js";
 import type { ChaosFailure, PlayedGame } from "./playedGame.js";
 
-/** What a search came to. */
 export interface ChaosOutcome {
 	readonly tally: ChaosTally;
 	readonly failure?: ChaosFailure;
@@ -16,14 +15,14 @@ export interface ChaosOptions {
 	readonly workers: number;
 	/** The next seed; undefined when there are no more. */
 	readonly next: () => number | undefined;
-	/** Games at most to shorten the story of a broken rule. */
+	/** The most replays for minimizing a failure. */
 	readonly retries: number;
 	/** Only counts broken rules, and goes on. */
 	readonly keepGoing?: boolean;
 	readonly onProgress?: (text: string) => void;
-	/** Prints everything that crosses the cloud, and what the game's scripts print. */
+	/** Prints every service request, and the output of the game's scripts. */
 	readonly trace?: boolean;
-	/** Hears of each script that is stuck in `WaitForChild` when a game ends. */
+	/** Called for each script that is stuck in `WaitForChild` when a game ends. */
 	readonly onNotice?: (notice: Notice) => void;
 	readonly onLog: (text: string) => void;
 }
@@ -34,7 +33,7 @@ type ChaosEvent =
 	| { readonly type: "playing" | "broken"; readonly seed: number }
 	| ({ readonly type: "played"; readonly failure?: ChaosFailure } & PlayedGame);
 
-/** A game of a minute takes well under a second. */
+/** The CPU time after which a silent worker counts as stuck. A one-minute game takes well under a second. */
 const SILENT_SECONDS = 90;
 
 /** Plays games until there are no more seeds, or one breaks a rule. */

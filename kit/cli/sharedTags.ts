@@ -11,7 +11,7 @@ import { filesAt, type Project } from "./project.js";
 const STRING = 0x01;
 const SHARED_STRING = 0x1c;
 const HASH_BYTES = 16;
-/** How the body of a `PROP` chunk goes on after its class. */
+/** The bytes after the class id in a `PROP` chunk that holds `Tags` as a SharedString. */
 const SHARED_TAGS = Buffer.concat([uint32(4), Buffer.from("Tags"), Buffer.of(SHARED_STRING)]);
 
 /** The entries of an `SSTR` chunk, each with its length before it, as a property stores a string. */
@@ -52,14 +52,14 @@ function xmlWithPlainTags(file: Buffer): Buffer {
 	return Buffer.from(plain, "latin1");
 }
 
-/** A model or place that every Rojo 7 reads. */
+/** Converts the tags in a model or place to plain strings, which every Rojo 7 reads. */
 export function withPlainTags(file: Buffer): Buffer {
 	return file.toString("latin1", 0, 8) === "<roblox!" ? binaryWithPlainTags(file) : xmlWithPlainTags(file);
 }
 
 /** Copies all that a project syncs into `folder`, with plain tags in its models. Returns the copy of the project file. */
 export function copyWithPlainTags(file: string, { files, mounts }: Project, folder: string): string {
-	// With the whole path, so that relative paths that lead upwards still fit.
+	// Mirror the full path, so that relative paths with `..` still resolve.
 	const copyOf = (path: string): string => join(folder, path.replace(":", ""));
 	rmSync(folder, { recursive: true, force: true });
 	const synced = mounts.map(({ path }) => path).filter((path) => existsSync(path));

@@ -32,7 +32,7 @@ function indent(text: string): string {
 	return text.replace(/^/gm, "    ");
 }
 
-/** A failure as its reader needs it: the game's own files and lines, and nothing of the host's. */
+/** Formats a failure with the game's source files and lines, and without the host's stack frames. */
 function textOf({ path, name, message, trace }: SpecFailure, { files }: BuiltGame): string {
 	const file = files.fileOf(path.replaceAll("/", "."));
 	const own = trace.split("\n").filter((line) => files.isOwn(line));
@@ -51,20 +51,20 @@ interface Choice {
 	readonly project: string;
 	readonly savedPlace?: string;
 	readonly isStrict: boolean;
-	/** What the path of a spec's file has in it. */
+	/** Words that must all occur in a spec file's path. */
 	readonly words: ReadonlyArray<string>;
-	/** What was run before, if only what has changed is to run. */
+	/** In watch mode, selects the specs that a change affects. */
 	readonly changes?: Changes;
 }
 
-/** A word as it stands in the path of a file: shells complete paths with `./`, `.\` or in full. */
+/** Normalizes a filter word, since shells complete paths with `./`, `.\` or as absolute paths. */
 function filterOf(word: string): string {
 	const path = word.replaceAll("\\", "/");
 	const isPath = /^\.\.?\//.test(path) || (isAbsolute(path) && existsSync(path));
 	return (isPath ? shown(path) : path).toLowerCase();
 }
 
-/** Builds the game and runs its specs. Answers whether all have passed, and some have run. */
+/** Builds the game and runs its specs. Returns true if at least one ran and all passed. */
 async function testOnce({ project, savedPlace, isStrict, words, changes }: Choice): Promise<boolean> {
 	const began = performance.now();
 	const game = await buildGame(project, savedPlace);
@@ -120,7 +120,7 @@ async function watch(choice: Choice): Promise<never> {
 	for (;;) {
 		const known = [choice.project, ...changes.otherProjects];
 		const changed = [nextChange(await pathsOf(known), choice.savedPlace)];
-		// A source that does not compile is told, and the next change may mend it.
+		// Print a compile error and keep watching, since the next change may fix it.
 		await testOnce({ ...choice, changes }).catch((error: unknown) => console.log(textOfError(error)));
 		forgetGames();
 		const fresh = [...changes.otherProjects].filter((file) => !known.includes(file));
@@ -130,7 +130,7 @@ async function watch(choice: Choice): Promise<never> {
 	}
 }
 
-/** `baton-kit test`: answers the exit code. */
+/** Runs `baton-kit test`, and returns the exit code. */
 export async function test(args: Array<string>): Promise<number> {
 	const { positionals, values } = parseArgs({
 		args,

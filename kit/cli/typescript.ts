@@ -22,7 +22,7 @@ export interface TypeScriptGame {
 	/** The folder that has all roots, and that `compiled` mirrors. */
 	readonly sources: string;
 	readonly compiled: string;
-	/** What an incremental build remembers. */
+	/** The path of the incremental build's `.tsbuildinfo` file. */
 	readonly buildInfo?: string;
 	/** The tsconfig as JSON, with all that it extends. */
 	readonly settings: string;
@@ -70,7 +70,7 @@ export async function typeScriptOf({ files, mounts }: Project): Promise<Array<Ty
 		try {
 			games.push(await readConfig(folder));
 		} catch (error) {
-			// A Luau game may lie below the tsconfig of something else.
+			// Ignore a broken tsconfig of an unrelated project in a Luau game's parent folder.
 			const isOfGame = filesAt(join(folder, "package.json")).some((file) =>
 				/roblox-ts|@rbxts\/types/.test(readFileSync(file, "utf8")),
 			);
@@ -88,7 +88,7 @@ function outputOf({ sources, compiled }: TypeScriptGame, source: string): string
 	const path = join(compiled, relative(sources, source));
 	if (!/\.tsx?$/.test(path)) return path;
 	const stem = join(dirname(path), basename(path).replace(/^index\./, "init.")).replace(/\.tsx?$/, "");
-	// Before version 3, it wrote `.lua`.
+	// roblox-ts wrote `.lua` files before version 3.
 	return existsSync(`${stem}.lua`) ? `${stem}.lua` : `${stem}.luau`;
 }
 
@@ -100,7 +100,7 @@ export function sourceOfCompiled({ sources, compiled }: TypeScriptGame, file: st
 	return [`${stem}.ts`, `${stem}.tsx`, copied].find((candidate) => existsSync(candidate));
 }
 
-/** A file that was renamed or restored keeps its old mtime. */
+/** Also uses ctime, because a renamed or restored file keeps its old mtime. */
 function changedAt(file: string): number {
 	const { mtimeMs, ctimeMs } = statSync(file);
 	return Math.max(mtimeMs, ctimeMs);
@@ -121,7 +121,7 @@ function isStale(game: TypeScriptGame, inputs: ReadonlyArray<string>): boolean {
 		const output = outputOf(game, source);
 		if (!outputs.delete(output) || changedAt(source) > statSync(output).mtimeMs) return true;
 	}
-	// What is left was made of a source that is gone.
+	// Any remaining output belongs to a deleted source.
 	return outputs.size > 0 || inputs.some((file) => changedAt(file) > builtAt);
 }
 
@@ -134,7 +134,7 @@ function entriesOf(folder: string): Array<Dirent> {
 	}
 }
 
-/** What else decides the output: packages, and declarations anywhere, whose const enums are inlined. */
+/** Returns the other files that affect the output: lockfiles, and declarations, whose const enums are inlined. */
 function dependenciesOf(game: TypeScriptGame): Array<string> {
 	const below = (folder: string): Array<string> =>
 		entriesOf(folder).flatMap((entry) => {
@@ -173,20 +173,20 @@ async function runCompiler(game: TypeScriptGame, project: string): Promise<void>
 export async function compileGame(game: TypeScriptGame, project: string): Promise<void> {
 	if (!existsSync(game.sources)) return;
 	const inputs = [join(game.folder, "tsconfig.json"), project, ...game.roots.flatMap(filesAt)];
-	// An incremental build leaves outputs alone that would not change, so they would look stale for good.
+	// Keep fingerprints in a stamp file: an incremental build skips unchanged outputs, whose dates then look stale.
 	const stamp = join(game.folder, "node_modules", ".cache", "baton-kit", "compiled");
 	const shared = fingerprint([project, ...dependenciesOf(game)], game.settings);
 	const before = fingerprint(inputs, shared);
 	const [lastInputs, lastOutputs, lastShared] = existsSync(stamp) ? readFileSync(stamp, "utf8").split(" ") : [];
 	const isKnown = lastOutputs === fingerprint(filesAt(game.compiled));
 	if (isKnown && lastInputs === before) return;
-	// The dates decide only about an output that somebody else has built, and only when it is first seen.
+	// Compare file dates only the first time that the kit sees an output that it did not build.
 	if (isKnown || isStale(game, inputs)) {
 		// An incremental build follows imports, so it misses a global declaration or another Rojo project.
 		if (game.buildInfo !== undefined && shared !== lastShared) rmSync(game.buildInfo, { force: true });
 		await runCompiler(game, project);
 	}
-	// Nor does it bring back an output that was deleted.
+	// An incremental build does not restore a deleted output, so force a full one.
 	if (game.buildInfo !== undefined && sourcesOf(game).some((source) => !existsSync(outputOf(game, source)))) {
 		rmSync(game.buildInfo, { force: true });
 		await runCompiler(game, project);

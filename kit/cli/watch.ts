@@ -9,10 +9,13 @@ import { isWithin, typeScriptOf } from "./typescript.js";
 const IGNORED =
 	/(^|[\\/])(node_modules|\.git|out|build|sourcemap\.json|[^\\/]*\.(rbxlx?|tsbuildinfo|lock|log))([\\/]|$)/;
 
-/** What the compiler writes beside `out`. Two projects of one tsconfig are compiled in every run, which must start no other. */
+/**
+ * Generated files outside `out`. Two projects with one tsconfig rewrite them on every run, which must not start
+ * another.
+ */
 const GENERATED = /(^|[\\/])(flamework\.build$|include($|[\\/](RuntimeLib|Promise|flamework)\b))/;
 
-/** Editors write a file in several steps. */
+/** The debounce delay, since editors write a file in several steps. */
 const QUIET_MS = 150;
 
 /** Where the sources of a project are: its own folder, and all that it syncs or compiles from elsewhere. */
@@ -67,12 +70,12 @@ function sourcesOf(place: ReadonlyArray<PlaceInstance>): Map<string, string> {
 	return sources;
 }
 
-/** Whether a module is how specs reach the kit: whoever needs it runs the whole game. */
+/** Returns true for the kit's module. A spec that requires it depends on the whole game. */
 export function isKit(name: string): boolean {
 	return name === "@baton-kit" || /@rbxts\.baton-kit\b/.test(name);
 }
 
-/** Tells which spec modules a change concerns. */
+/** Determines which spec modules a change affects. */
 export class Changes {
 	/** The files of the other projects from which specs have started servers. */
 	public readonly otherProjects = new Set<string>();
@@ -80,7 +83,7 @@ export class Changes {
 	private readonly needs = new Map<string, ReadonlyArray<string>>();
 	private readonly failed = new Set<string>();
 
-	/** Notes how a run has ended. */
+	/** Records a run's dependencies and failures. */
 	public note(run: SpecRun, otherProjects: Iterable<string> = []): void {
 		for (const file of otherProjects) this.otherProjects.add(file);
 		for (const [path, needs] of run.needs) {
@@ -90,7 +93,7 @@ export class Changes {
 		for (const { path } of run.failures) this.failed.add(path);
 	}
 
-	/** Whether a spec module has to run on this place: it is new, has failed, or needs what has changed. */
+	/** Returns a filter for the spec modules to run: those that are new, have failed, or depend on a change. */
 	public of(place: ReadonlyArray<PlaceInstance>): (path: string) => boolean {
 		const sources = sourcesOf(place);
 		const changed = new Set<string>();

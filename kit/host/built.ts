@@ -16,7 +16,7 @@ const FILE = new URL("./parts.js", import.meta.url);
 const built = existsSync(FILE) ? ((await import(FILE.href)) as Built) : undefined;
 const LUAU = fileURLToPath(new URL("./luau", import.meta.url));
 
-/** Stands for a place file, for the place that has the emulated cloud and `Cloud`. */
+/** A pseudo-path for the place that contains the emulator and `Cloud`. */
 export const KIT_PLACE = "the kit's place";
 
 /** A file of the host's Luau runtime, or of a folder beside it. */
@@ -41,7 +41,7 @@ export async function openEngineApi(): Promise<(key: string) => string | undefin
 /** The ending of a file that holds a place's instances as `v8.serialize` writes them. */
 export const SERIALIZED = ".instances";
 
-/** The instances of a place file, or of {@link KIT_PLACE}: from the sources, the repository's test place has the same. */
+/** Reads a place's instances. When running from source, {@link KIT_PLACE} is the repository's test place. */
 export function instancesOf(path: string): ReadonlyArray<PlaceInstance> {
 	if (path === KIT_PLACE && built !== undefined) return built.place;
 	if (path.endsWith(SERIALIZED)) return deserialize(readFileSync(path)) as Array<PlaceInstance>;

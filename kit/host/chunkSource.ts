@@ -3,10 +3,10 @@ import { withWholeStrings } from "./zeroBytes.js";
 
 /** Luau's limit for one function. */
 const MOST_LOCALS = 200;
-/** In place of names: the chunk returns the script as a function, which takes the chunk's environment. */
+/** A value for `names` that makes the chunk return the script as a function, which inherits the chunk's environment. */
 const AS_FACTORY = "*";
 
-/** A script whose arguments become locals of these names; its lines keep their numbers. */
+/** Wraps a script so that the chunk's arguments become the comma-separated locals `names`. Keeps line numbers. */
 export function chunkSource(written: string, chunkName: string, names: string): string {
 	if (written.startsWith("\uFEFF")) {
 		throw new Error(
@@ -19,6 +19,7 @@ export function chunkSource(written: string, chunkName: string, names: string): 
 	const own = assignedGlobals(source);
 	const head = `local ${names} = ...; ${own.length === 0 ? "" : `local ${own.join()} = ${own.join()}; `}`;
 	if (names.split(",").length + own.length + mostLocals(source) <= MOST_LOCALS) return head + source;
-	// In a function of its own the script has all locals for itself. Trying without is no way: the VM prints an abort.
+	// Wrap the script in a function to stay within the limit on locals. A trial compile would make the VM print an
+	// abort.
 	return `${head}return (function(...) ${source}\nend)()`;
 }

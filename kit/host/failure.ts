@@ -11,7 +11,7 @@ export class StepFailure extends Error {
 	}
 }
 
-/** The text of anything thrown; without colours where nobody sees them. */
+/** Formats a thrown value. Strips a `StepFailure`'s colours unless the output is a terminal. */
 export function textOf(error: unknown): string {
 	if (error instanceof StepFailure) {
 		const text = error.details.trim() === "" ? error.message : error.details.trim();

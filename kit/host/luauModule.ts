@@ -1,4 +1,4 @@
-/** Changes of luau-web's WebAssembly module, as bytes, before it starts. */
+/** Binary patches for luau-web's WebAssembly module, applied before it starts. */
 
 const MEMORY_SECTION = 5;
 const CODE_SECTION = 10;
@@ -8,7 +8,7 @@ const GLOBAL_GET = 0x23;
 const I32_CONST = 0x41;
 const I32_EQZ = 0x45;
 
-/** Where a section begins, its id and size included, where its content does, and where it ends. */
+/** The byte offsets of a section's header, content and end. */
 interface Section {
 	readonly start: number;
 	readonly content: number;
@@ -64,9 +64,9 @@ export function withHeap(module: Uint8Array, pages: number): Uint8Array {
 }
 
 /**
- * The same module, two to three times as fast, in which Luau cannot wait for a promise. luau-web was built with
- * Emscripten's Asyncify: after each call, each function asks a global variable whether the module is falling asleep or
- * waking up. Here the answer is a constant, 0, which lets the engine leave the questions out.
+ * Disables Emscripten's Asyncify, which makes the module two to three times as fast but unable to await promises. After
+ * each call, Asyncify checks a global for whether the stack is unwinding or rewinding. Replacing that global with the
+ * constant 0 lets the engine remove the checks.
  */
 export function withoutSleep(module: Uint8Array): Uint8Array {
 	const { content, end } = sectionOf(module, CODE_SECTION);
@@ -79,7 +79,7 @@ export function withoutSleep(module: Uint8Array): Uint8Array {
 	const out = module.slice();
 	for (let at = content; at < end - 3; at++) {
 		if (out[at] !== GLOBAL_GET || out[at + 1] !== state) continue;
-		// Followed by one of these, the two bytes cannot be a part of anything else.
+		// Patch only before these opcodes, where the two bytes cannot belong to another instruction.
 		if (out[at + 2] !== I32_EQZ && out[at + 2] !== I32_CONST) continue;
 		out[at] = I32_CONST;
 		out[at + 1] = 0;

@@ -12,7 +12,7 @@ export interface PlaceInstance {
 	readonly disabled?: boolean;
 	/** `Enum.RunContext` of a script, if it is no legacy one. */
 	readonly runContext?: number;
-	/** By their names in the file. `Tags` and `AttributesSerialize` are Base64. */
+	/** The properties by their serialized names. `Tags` and `AttributesSerialize` are Base64. */
 	readonly properties?: Readonly<Record<string, StoredValue>>;
 	/** Properties that hold an instance: its index. */
 	readonly references?: Readonly<Record<string, number>>;

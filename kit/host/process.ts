@@ -39,7 +39,7 @@ export function runProgram(
 	});
 }
 
-/** MB for young objects: compilers and linters make many, and collect them less often with more room (6 to 10 % of CPU). */
+/** A larger young generation, in MB, saves compilers and linters 6 to 10 % of their CPU time. */
 const YOUNG_SPACE = "--max-semi-space-size=64";
 
 /** Runs a script with this Node. */

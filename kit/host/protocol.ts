@@ -8,34 +8,34 @@ export interface WorkerInput {
 	readonly folder?: string;
 	/** The size of Luau's heap, in WebAssembly pages of 64 KB. Default: 1 GB. */
 	readonly heapPages?: number;
-	/** What the program is told, by name. */
+	/** The program's named arguments. */
 	readonly argument?: Readonly<Record<string, string>>;
-	/** Other sources for modules of the first place, by their path in it: each makes one more place, after the given ones. */
+	/** Replacement sources for modules of the first place, by path. Each set adds one place after `places`. */
 	readonly variants?: ReadonlyArray<Readonly<Record<string, string>>>;
 }
 
-/** What a worker starts with: its input, and how many of its questions are answered. */
+/** A worker's input, and a shared counter of answered questions, on which it blocks. */
 export interface WorkerStart extends WorkerInput {
 	readonly answers: Int32Array;
 }
 
-/** What a worker asks, and waits to hear. `next` asks for the next piece of work; the answer is "" when there is no more. */
+/** A blocking request from a worker. `next` asks for the next work item, and gets "" if there is none. */
 export interface Question {
 	readonly about: string;
 	readonly text: string;
 }
 
-/** The text of the question `project`, as JSON: what a spec wants to start a server from. */
+/** The JSON body of a `project` question: the project from which a spec wants to start a server. */
 export interface ProjectWish {
 	readonly project?: string;
 	readonly place?: string;
 }
 
-/** Its answer, as JSON; a string says why there is none. */
+/** The JSON answer to a `project` question. On failure, the answer is an error string instead. */
 export interface OpenedProject {
 	/** The path of the built place. */
 	readonly place: string;
-	/** What stands before the names of its scripts in errors. */
+	/** The prefix of its scripts' names in errors. */
 	readonly prefix: string;
 }
 
@@ -64,7 +64,7 @@ export interface Notice {
 	readonly trace: string;
 }
 
-/** What the Luau side tells while it runs specs. */
+/** The events that the Luau side emits while it runs specs. */
 export type SpecEvent =
 	| { readonly type: "log"; readonly text: string; readonly warning?: boolean }
 	| { readonly type: "specs"; readonly paths: Array<string>; readonly testez: boolean }

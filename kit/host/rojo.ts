@@ -49,21 +49,21 @@ export async function buildPlace(project: string, place: string): Promise<void> 
 export interface SourceNode {
 	readonly name: string;
 	readonly className: string;
-	/** From the project's folder, or absolute. */
+	/** Absolute, or relative to the project's folder. */
 	readonly filePaths?: ReadonlyArray<string>;
 	readonly children?: ReadonlyArray<SourceNode>;
 }
 
-/** How Rojo fails to make a relative path of an absolute `$path` outside the project's folder. */
+/** Rojo's error for an absolute `$path` outside the project's folder. */
 const CRASH_AT_ABSOLUTE_PATH = /StripPrefixError/;
 
-/** Asks Rojo for the source map of a project; its folder is taken for where the paths begin. */
+/** Runs `rojo sourcemap` in the project's folder, so that paths are relative to it. */
 export async function readSourcemap(project: string): Promise<SourceNode> {
 	const cwd = dirname(project);
 	const run = (...flags: ReadonlyArray<string>) =>
 		runProgram(rojoBinary(cwd), ["sourcemap", ...flags, project], { cwd });
 	const first = await run();
-	// Not at once, since older versions lack the flag.
+	// Pass `--absolute` only if needed, since older versions lack the flag.
 	const needsAbsolute = first.code !== 0 && CRASH_AT_ABSOLUTE_PATH.test(first.output);
 	let result = needsAbsolute ? await run("--absolute") : first;
 	// On Windows, Rojo 7.7.0 cannot map a `$path` outside the project's folder.
@@ -83,7 +83,7 @@ export async function readSourcemap(project: string): Promise<SourceNode> {
 			`Rojo could not make the source map of ${project}. Fix the error that it reports.`,
 			output,
 		);
-	// The rest is Rojo's warnings.
+	// Forward Rojo's warnings.
 	process.stderr.write(output.replace(stdout, ""));
 	// A project without scripts has no map.
 	return (JSON.parse(stdout.trim() || "null") as SourceNode | null) ?? { name: "", className: "DataModel" };

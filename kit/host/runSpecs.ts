@@ -36,7 +36,7 @@ export interface SpecOptions {
 	readonly limitSeconds?: number;
 	/** The Luau program to run, instead of the one that runs specs. */
 	readonly program?: string;
-	/** A place that has the kit, for specs whose own place has not. */
+	/** A place that contains the kit, if the specs' own place does not. */
 	readonly kit?: string;
 	/** The Luau file with more globals for the place. */
 	readonly globals?: string;
@@ -46,7 +46,7 @@ export interface SpecOptions {
 	readonly start?: (input: WorkerInput, listener: WorkerListener<SpecEvent>) => WorkerHandle;
 	readonly onLog?: (text: string, isWarning: boolean) => void;
 	readonly onNotice?: (notice: Notice) => void;
-	/** Hears how each spec of a module has ended. */
+	/** Called with the results of each finished module. */
 	readonly onResults?: (path: string, results: ReadonlyArray<SpecResult>) => void;
 	/** Called with each failure as soon as its module has ended. */
 	readonly onFailure?: (failure: SpecFailure) => void;
@@ -71,7 +71,7 @@ async function answerOf({ openProject }: SpecOptions, wish: ProjectWish): Promis
 	}
 }
 
-/** Runs the TestEZ specs of a place in real Luau. Never throws for a spec's sake: all that goes wrong is a failure. */
+/** Runs a place's TestEZ specs in a Luau VM. Errors, crashes and timeouts of specs are returned as failures. */
 export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 	const limitSeconds = options.limitSeconds ?? 120;
 	const failures: Array<SpecFailure> = [];
@@ -94,8 +94,8 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 	};
 	const take = (paths: Array<string>): void => {
 		if (queue !== undefined) return;
-		// The longest modules are those of trades and transactions, the last by name. At the end, short ones are better:
-		// then no worker waits long for the other.
+		// Run in reverse, since the slowest modules (trades and transactions) sort last. Ending on short ones keeps the
+		// workers evenly loaded.
 		queue = paths.filter((path) => options.accepts?.(path) ?? true).reverse();
 		total = queue.length;
 		tellKnown();
@@ -119,7 +119,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		options.onProgress?.(files, total, path);
 	};
 
-	/** One worker until the queue is empty or the worker is lost. */
+	/** Runs one worker until the queue is empty, or the worker crashes or times out. */
 	const work = (): Promise<void> =>
 		new Promise((resolve) => {
 			let current: { path: string; name: string } | undefined;
@@ -180,7 +180,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 					},
 					onNext: () => queue?.shift() ?? "",
 					onQuestion: async ({ text }) => {
-						// A compiler's time is not the spec's.
+						// Do not count build time against the spec.
 						watchdog.stop();
 						const answer = await answerOf(options, JSON.parse(text) as ProjectWish);
 						if (!isOver) arm(limitSeconds);
@@ -205,12 +205,12 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		do {
 			const before = files;
 			await work();
-			// A worker that was lost before it took a module would be lost again.
+			// Do not restart a worker that failed before its first module, since it would fail again.
 			if (queue === undefined || files === before) break;
 		} while (queue.length > 0);
 	};
 	const first = keepWorking();
-	// The first worker tells which modules there are; few are not worth the start of another worker.
+	// Wait for the first worker to list the modules, whose number decides how many more to start.
 	await Promise.race([first, known]);
 	const workers = Math.min(options.workers ?? 1, Math.ceil(total / MODULES_PER_WORKER));
 	await Promise.all([first, ...Array.from({ length: Math.max(0, workers - 1) }, () => keepWorking())]);

@@ -15,10 +15,10 @@ function codeOf(source: string): string {
 	return source.replace(COMMENT_OR_STRING, (text) => (text.startsWith("--") ? " " : '""'));
 }
 
-/** About how many locals a script's top level has at once, and rather too many. */
+/** Estimates the number of a script's top-level locals, erring on the high side. */
 export function mostLocals(source: string): number {
 	const count = (found: Array<string> | null): number => found?.join().split(",").length ?? 0;
-	// Only the compiler's indentation tells reliably what is at the top.
+	// Only in compiled code does indentation reliably identify the top level.
 	if (source.startsWith(COMPILED)) return count(source.match(TOP_LOCAL)) + NESTED_LOCALS;
 	const code = codeOf(source);
 	// A line may hold several declarations.

@@ -6,17 +6,14 @@ export interface Imports {
 /** Starts a WebAssembly module. */
 export type Instantiate<M> = (module: Uint8Array, imports: Imports) => Promise<M>;
 
-/** What is used of `WebAssembly`, which Node's types leave to the DOM's. */
+/** The used part of `WebAssembly`, which only the DOM's types declare. */
 interface WasmApi {
 	instantiate: Instantiate<never>;
 	Suspending?: unknown;
 	promising?: unknown;
 }
 
-/**
- * Starts luau-web, with `functions` as globals of Luau. `change` may start another module than luau-web's: it gets the
- * engine's own function for that.
- */
+/** Starts luau-web with `functions` as Luau globals. `change` wraps `WebAssembly.instantiate` to patch the module. */
 export async function startLuau<M>(
 	functions: Readonly<Record<string, (...args: Array<never>) => unknown>>,
 	change: (instantiate: Instantiate<M>) => Instantiate<M>,

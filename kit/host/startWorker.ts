@@ -6,7 +6,7 @@ export interface WorkerHandle {
 	terminate(): Promise<unknown>;
 }
 
-/** Hears a worker; `Event` is what its program tells. */
+/** The callbacks of a worker. `Event` is the type of its program's events. */
 export interface WorkerListener<Event> {
 	onEvent(event: Event): void;
 	/** What to do next, such as a spec module to run; "" for nothing. */
@@ -14,11 +14,11 @@ export interface WorkerListener<Event> {
 	/** Answers the other questions of its program. */
 	onQuestion?(question: Question): string | Promise<string>;
 	onCrash(message: string): void;
-	/** After all else, also after a crash. */
+	/** Called last, even after a crash. */
 	onExit(): void;
 }
 
-/** From the sources, the worker first needs a loader of TypeScript. */
+/** When running from source, the worker must first register a TypeScript loader. */
 const ENTRY = import.meta.url.endsWith(".ts") ? "./worker.mjs" : "./worker.js";
 
 /** Starts a worker thread with a Luau VM of its own. */
@@ -31,7 +31,7 @@ export function startWorker<Event>(input: WorkerInput, listener: WorkerListener<
 	const reply = async (question: Question): Promise<void> => {
 		const answer = question.about === "next" ? listener.onNext() : await listener.onQuestion?.(question);
 		worker.postMessage({ answer: answer ?? "" } satisfies ToWorker);
-		// Only now: the answer has to be there when the worker goes on.
+		// Wake the worker only after posting, since it reads the answer synchronously.
 		Atomics.add(answers, 0, 1);
 		Atomics.notify(answers, 0);
 	};

@@ -1,10 +1,10 @@
 import { withHeap, withoutSleep } from "./luauModule.js";
 import { type Imports, startLuau } from "./startLuau.js";
 
-/** Wasm pages (64 KB) of Luau's heap, if nothing else is asked for: 1 GB, of which only what is touched is used. */
+/** The default heap size in 64 KB pages: 1 GB, of which only the touched pages use memory. */
 const HEAP_PAGES = 16384;
 
-/** What Luau may call, with strings, numbers and booleans. It answers at once: Luau cannot wait for a promise. */
+/** A function that Luau calls with strings, numbers and booleans. It must be synchronous. */
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each function knows what it is called with
 export type HostFunction = (...args: Array<any>) => unknown;
 
@@ -13,7 +13,7 @@ export interface Vm {
 	load(source: string, chunkName: string): (...args: Array<unknown>) => Promise<Array<unknown>>;
 }
 
-/** What is used of what luau-web's module gives. */
+/** The used exports of luau-web's WebAssembly module. */
 interface Exports {
 	readonly memory: { readonly buffer: ArrayBuffer };
 	readonly __indirect_function_table: { get(index: number): (...args: Array<number>) => void };
@@ -26,7 +26,7 @@ interface Instantiated {
 	readonly instance: { readonly exports: Exports };
 }
 
-/** What is used of luau-web's own: a state keeps JavaScript's values for Luau under numbers. */
+/** The used internals of luau-web. Each state refers to JavaScript values by number. */
 interface LuauWeb {
 	readonly JS_VALUE: symbol;
 	readonly states: Array<{
@@ -38,10 +38,12 @@ interface LuauWeb {
 	luaError(thread: number, message: string): number;
 }
 
-/** What of luau-web's is replaced: it would wait for each host function, and check itself whenever Luau may throw. */
+/**
+ * Faster replacements for luau-web's imports, which await every host function and add checks wherever Luau may throw.
+ */
 function quickImports(luau: LuauWeb, exports: () => Exports): Imports["env"] {
 	const text = new TextDecoder();
-	// Luau calls functions this way for each pcall and each thread that it resumes: they are looked up once.
+	// Cache the table lookups, since Luau makes an indirect call for every pcall and thread resumption.
 	const functions = new Array<((...args: Array<number>) => void) | undefined>();
 	let own: Exports | undefined;
 	const readJson = (at: number): unknown => {
@@ -49,7 +51,7 @@ function quickImports(luau: LuauWeb, exports: () => Exports): Imports["env"] {
 		return JSON.parse(text.decode(bytes.subarray(at, bytes.indexOf(0, at))));
 	};
 	return {
-		/** Calls a host function; returns the number of the list of its results. */
+		/** Calls a host function, and returns the key of its results in `transactionData`. */
 		__asyncjs__callJSFunction: (thread, index, functionAt, argumentsAt) => {
 			const state = luau.states[index]!;
 			const { value } = state.jsValueCache.get(readJson(functionAt) as number)![luau.JS_VALUE]!;
@@ -72,7 +74,7 @@ function quickImports(luau: LuauWeb, exports: () => Exports): Imports["env"] {
 				(functions[index] ??= own.__indirect_function_table.get(index))(first, second);
 			} catch (error) {
 				own._emscripten_stack_restore(stack);
-				// Luau throws by way of a number.
+				// A Luau error arrives as a thrown number.
 				if (typeof error !== "number") throw error;
 				own.setThrew(1, 0);
 			}

@@ -2,12 +2,12 @@ import type { WorkerInput } from "./protocol.js";
 import { startWorker, type WorkerHandle, type WorkerListener } from "./startWorker.js";
 import { Watchdog } from "./watchdog.js";
 
-/** Work that comes in pieces. */
+/** A queue of work items for Luau workers. */
 export interface Work<Event> extends WorkerInput {
-	/** The next piece of it, as text; undefined when there is no more. */
+	/** Returns the next work item, or undefined if there is none. */
 	readonly next: () => string | undefined;
 	readonly onEvent: (event: Event) => void;
-	/** CPU seconds after which a worker that tells nothing is taken to be in an endless loop. Default: never. */
+	/** The CPU seconds without an event after which a worker counts as stuck. Default: no limit. */
 	readonly silentSeconds?: number;
 	/** Starts a worker. Default: one that has the host's own programs. */
 	readonly start?: (input: WorkerInput, listener: WorkerListener<Event>) => WorkerHandle;

@@ -12,11 +12,11 @@ function send(message: FromWorker): void {
 	port.postMessage(message);
 }
 
-/** Asks the thread that started this one, which stands still until the answer is there. */
+/** Sends a question to the parent thread, and blocks until it is answered. */
 function ask(question: Question): string {
 	const answers = Atomics.load(input.answers, 0);
 	send({ type: "question", question });
-	// It may be woken for the answer before, so it looks at the count.
+	// Check the counter, since a late notification for the previous answer can also wake this thread.
 	while (Atomics.load(input.answers, 0) === answers) Atomics.wait(input.answers, 0, answers);
 	return (receiveMessageOnPort(port)!.message as ToWorker).answer;
 }
@@ -27,7 +27,7 @@ async function run(): Promise<void> {
 	for (const sources of input.variants ?? []) places.push(withSources(places[0]!, sources));
 
 	const numbers = new Map<string, number>();
-	/** The number of the place and its prefix, with a space between; without a number, why it cannot be built. */
+	/** Returns "<place number> <prefix>", or " <error>" if the project cannot be built. */
 	const openProject = (wish: string): string => {
 		const opened = JSON.parse(ask({ about: "project", text: wish })) as OpenedProject | string;
 		if (typeof opened === "string") return ` ${opened}`;

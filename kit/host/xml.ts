@@ -9,7 +9,7 @@ type Element = Record<string, unknown>;
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 const ATTRIBUTE = /([\w:]+)="([^"]*)"/g;
 const CDATA = "<![CDATA[";
-/** Rojo may leave a `]]>` of a source as it is, so only what follows it tells the end. */
+/** Rojo may leave a `]]>` in a source unescaped, so only the following tag identifies the real end. */
 const CDATA_END = /\]\]>(?=<\/(?:string|ProtectedString|BinaryString|url|uri)>|<!\[CDATA\[)/g;
 
 function unescaped(text: string): string {
@@ -19,7 +19,7 @@ function unescaped(text: string): string {
 	);
 }
 
-/** A start tag. Few differ, so each is taken apart once. */
+/** A parsed start tag. Most tags repeat, so they are cached. */
 interface Tag {
 	readonly name: string;
 	readonly attributes?: Element;
@@ -85,7 +85,7 @@ class Reader {
 
 /** The top elements of a document, by name. */
 export function parseXml(xml: string): Element {
-	// XML has only one kind of line end.
+	// XML normalizes line endings.
 	const document = new Reader(xml.replaceAll("\r\n", "\n")).readContent();
 	return typeof document === "string" ? {} : document;
 }

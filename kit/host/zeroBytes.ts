@@ -1,13 +1,13 @@
 // luau-web's compiler ends an interpolated string at the first zero byte among its constant parts. Newer Luau does not.
 
 const ZERO = /\\(?:000|00?(?!\d)|x00|u\{0+\})/;
-/** What matters in code: comments and plain strings, which may hold anything, and what opens or closes a part. */
+/** Matches comments and plain strings, which are skipped, and the delimiters of interpolated strings. */
 const OF_CODE = /(?:--)?\[(=*)\[[^]*?\]\1\]|--.*|"(?:\\z\s*|\\[^]|[^"\\\n])*"|'(?:\\z\s*|\\[^]|[^'\\\n])*'|[`{}]/g;
 const OF_TEXT = new RegExp(`${ZERO.source}|\\\\\\d+|\\\\u\\{\\w*\\}|\\\\[^]|[\`{]`, "g");
-/** The same text as the expression between them gives, but no constant. */
+/** Wraps an interpolated expression so that it gives the same text but cannot be constant-folded. */
 const [BEFORE, AFTER] = ['{("%*"):format((', "))}"];
 
-/** The same script, in which no zero byte is a constant part of an interpolated string. Its lines keep their numbers. */
+/** Rewrites a script so that no interpolated string has a constant zero byte. Keeps line numbers. */
 export function withWholeStrings(source: string): string {
 	if (!source.includes("`") || !ZERO.test(source)) return source;
 	const open = new Array<"text" | "part" | "table">();
