@@ -3,7 +3,7 @@ import { Scheduler } from "./scheduler";
 /** The clocks of one server: a monotonic one that counts from an arbitrary start, and a wall clock that may be wrong. */
 export class Clocks {
 	private shift: number;
-	/** By how much the wall clock goes wrong in a second, and since when. */
+	/** The wall clock's drift in seconds per second, since `driftsSince`. */
 	private rate = 0;
 	private driftsSince = 0;
 	/** `os.clock`: seconds. */

@@ -2,8 +2,8 @@
 declare function unpack(list: ReadonlyArray<unknown>, first: number, last: number): unknown;
 
 /**
- * Makes the methods of a class explain a Luau call with a dot instead of a colon. Only a call that fails anyway gets the
- * hint. `variable` names an instance in it. The wrapper adds one level to the call stack of each method.
+ * Wraps a class's methods so that a Luau call that fails because of a dot instead of a colon says so. `variable` is the
+ * instance's name in that hint. The wrapper adds one stack level to each method.
  */
 export function addColonHints(owner: new (...args: never) => object, variable: string, only?: Array<string>): void {
 	const members = owner as unknown as Map<string, unknown>;

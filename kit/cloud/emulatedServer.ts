@@ -35,7 +35,7 @@ export interface ServerOptions {
 	readonly name?: string;
 }
 
-/** When PlayerRemoving fires in a shutdown, as against the BindToClose callbacks. */
+/** The order of PlayerRemoving and the BindToClose callbacks in a shutdown. */
 export type ShutdownOrder = "removingFirst" | "closeFirst" | "closeOnly" | "interleaved";
 
 export interface ShutdownOptions {
@@ -58,22 +58,20 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 	public readonly task: TaskLibrary;
 	public readonly clocks: Clocks;
 	public alive = true;
-	/** What it warned. */
 	public readonly warnings = new Array<string>();
 	/** Virtual seconds of its start. */
 	public readonly startedAt: number;
 	/** Virtual seconds of its end. */
 	public endedAt?: number;
-	/** Its calls are refused since it is being torn down. */
+	/** True once shutdown has progressed so far that DataStore calls fail. */
 	public tornDown = false;
 	public closing = false;
-	/** Everyone it kicked. */
 	public readonly kicks: Array<KickNote>;
-	/** Its `Players`, with what a platform does not show. */
+	/** The server's `Players`, including the members that `Platform` omits. */
 	public readonly playersService: EmulatedPlayers;
-	/** Its `DataStoreService`, with what a platform does not show. */
+	/** The server's `DataStoreService`, including the members that `Platform` omits. */
 	public readonly dataStores: ServerDataStores;
-	/** Its `MemoryStoreService`, with what a platform does not show. */
+	/** The server's `MemoryStoreService`, including the members that `Platform` omits. */
 	public readonly memoryStores: EmulatedMemoryStores;
 	private readonly restartScheduled: EmulatedSignal<[restartTime: RestartTime, source: string, attributes: object]>;
 	private readonly closers = new Array<() => void>();
@@ -133,7 +131,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			warn: (message) => {
 				this.warnings.push(message);
 				note(`warn ${message}`);
-				// The warnings of early releases have no codes.
+				// Fail the run on a bug report. Match its text too, since early releases have no warning codes.
 				if (
 					["[internal_error]", "this is a bug of Baton"].some(
 						(part) => message.find(part, 1, true)[0] !== undefined,
@@ -160,7 +158,6 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		return this.playersService.GetPlayers();
 	}
 
-	/** How many players are on this server. */
 	public playerCount(): number {
 		return this.playersService.count();
 	}
@@ -246,7 +243,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 				this.die("closed");
 				wake();
 			};
-			// The caller may not have yielded yet.
+			// Always go through the scheduler, since the caller may not have yielded yet.
 			scheduler.after(this.world.switches.teardownSeconds, die);
 		};
 		const callClosers = (): void => {
@@ -264,7 +261,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 				});
 			}
 		};
-		// First, since any handler may be the server's last step.
+		// Register this first, since the server may crash in any of the handlers below.
 		this.onDeath.push(() => {
 			if (!over) this.world.scheduler.defer(wake);
 			over = true;
@@ -274,7 +271,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			const half = leaving.size() / 2;
 			while (leaving.size() > half) removeNext();
 		}
-		// Behind the handlers of those who have left.
+		// Run the BindToClose callbacks after the deferred PlayerRemoving handlers.
 		const haveLeft = order === "removingFirst" || order === "interleaved";
 		if (haveLeft && this.world.switches.deferredSignals) scheduler.defer(callClosers);
 		else callClosers();
@@ -309,7 +306,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		this.die("crash");
 	}
 
-	/** Crashes the server when the `nth` of its threads from now, each start and each resumption counted, is about to run. */
+	/** Crashes the server just before the `nth` start or resumption of a thread from now. */
 	public crashAtStep(nth: number): void {
 		this.runner.stopBefore(nth, () => this.crash());
 	}

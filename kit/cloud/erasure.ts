@@ -1,22 +1,22 @@
 import { World } from "./world";
 
-/** What the Creator Hub is told about where a user's data are (Data Stores Manager, RTBF Deletion). */
+/** An erasure template, as entered on the Creator Hub (Data Stores Manager, RTBF Deletion). */
 export interface ErasureRule {
 	readonly kind: "Standard Data Store" | "Standard Key" | "Ordered Key";
-	/** The name of the store; for a whole store, with the user id in it. */
+	/** The store's name, which contains `{UserId}` if the whole store is to be deleted. */
 	readonly dataStore: string;
 	readonly keyPattern?: string;
 	/** Default `global`. */
 	readonly scope?: string;
 }
 
-/** Roblox takes no more for one experience. */
+/** Roblox's limit for one experience. */
 const MOST_RULES = 100;
 const TOKEN = "{UserId}";
 
 /**
- * Erases what the rules find of a user, as Roblox does by itself when somebody asks to be forgotten: on no server, and no
- * server is told. Does not yield. Throws where Roblox would not take the rules.
+ * Deletes the keys that match `rules`, as Roblox does for a right-to-erasure request, without notifying any server.
+ * Does not yield. Throws if Roblox would reject the rules.
  */
 export function eraseUser(world: World, userId: number, rules: ReadonlyArray<ErasureRule>): void {
 	if (rules.size() > MOST_RULES)

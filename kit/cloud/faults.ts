@@ -2,21 +2,21 @@ import { addColonHints } from "./colonHints";
 import { ServiceName } from "./latency";
 
 /**
- * What a fault does to the call it hits:
+ * What a fault does to a call. Defaults are in parentheses.
  *
- * - `failBefore`: nothing is applied, the caller hears an error. `drop` does the same to a call, and loses a delivery.
- * - `loseAnswer`: applied, but the caller hears an error.
- * - `landLate`: the caller hears an error; `seconds` (5) later it is applied, after its server's death too.
- * - `conflict`: `times` (1) runs of the transform are thrown away, as if another server had written in between.
+ * - `failBefore`: the call fails and is not applied. `drop` does the same, and also loses a message's delivery.
+ * - `loseAnswer`: the call is applied, but the caller gets an error.
+ * - `landLate`: the caller gets an error, and the call is applied `seconds` (5) later, even if its server has ended.
+ * - `conflict`: `times` (1) runs of the transform are discarded, as if another server had written in between.
  * - `rerun`: the transform runs `times` (1) more times although nothing conflicts.
- * - `loseCommit`: applied, then the transform runs again on the new value, as an engine does that missed the commit.
- * - `duplicate`: applied and answered; applied once more `seconds` (1) later. Doubles a delivery.
- * - `stale`: a cached read, or a list of versions, shows what was stored `seconds` (4) ago.
- * - `hang`: never answered and not applied; with `lands`, applied.
- * - `crashBefore`, `crashAfter`: the calling server dies right before, right after it is applied.
- * - `throttle`: the caller hears that the request was throttled.
- * - `delay`: takes `seconds` (10) longer: on the way to the service, or between a transform and its commit (`stage`
- *   `apply`, usual with `durableOnly`), or on the way back (`respond`).
+ * - `loseCommit`: the write is applied, then the transform reruns on the new value, as if the engine had missed that.
+ * - `duplicate`: the call succeeds, and is applied again `seconds` (1) later. A message is delivered twice.
+ * - `stale`: a cached read, or a list of versions, returns what was stored `seconds` (4) ago.
+ * - `hang`: the call never returns. It is applied only if `lands` is set.
+ * - `crashBefore`, `crashAfter`: the calling server crashes just before or just after the call is applied.
+ * - `throttle`: the call fails with a throttling error.
+ * - `delay`: the call takes `seconds` (10) longer. `stage` selects where: on the way to the service, between the
+ *   transform and its commit (`apply`, the default with `durableOnly`), or on the way back (`respond`).
  */
 export type FaultEffect =
 	| "failBefore"
@@ -34,7 +34,7 @@ export type FaultEffect =
 	| "duplicate"
 	| "delay";
 
-/** A call's way to the service, the time until it is applied, the way back. */
+/** The stages of a call: travelling to the service, being applied, and returning. */
 export type DelayStage = "arrive" | "apply" | "respond";
 
 /** A fault: which calls it hits, and what it does to them. */
@@ -44,37 +44,38 @@ export interface Fault {
 	readonly op?: string;
 	/** Data store, topic or map. */
 	readonly store?: string;
-	/** A store whose calls it neither counts nor hits. */
+	/** Calls to this store are neither counted nor affected. */
 	readonly exceptStore?: string;
 	readonly key?: string;
-	/** How the keys begin that it hits. */
+	/** Matches only keys with this prefix. */
 	readonly keyPrefix?: string;
 	readonly server?: { readonly name: string };
 	/** Counts and hits only calls that change something stored. */
 	readonly durableOnly?: boolean;
 	/** The first call it hits, counted from 1 among those that match. */
 	readonly nth?: number;
-	/** How many calls it hits from there: all; for the two crashes, one. */
+	/** The number of calls to affect. Default: all, or 1 for a crash. */
 	readonly count?: number;
 	readonly effect: FaultEffect;
 	readonly seconds?: number;
 	/**
-	 * A `landLate` or `duplicate` lands right after so many more durable writes of its store instead, once for each number.
+	 * For `landLate` or `duplicate`, replaces `seconds`: for each number, the call is applied after that many further
+	 * writes to its store.
 	 */
 	readonly afterWrites?: ReadonlyArray<number>;
 	readonly times?: number;
-	/** The error text that the caller hears. */
+	/** The error message that the caller gets. */
 	readonly message?: string;
-	/** A call that `hang`s is applied. */
+	/** Whether a `hang` still applies the call. */
 	readonly lands?: boolean;
 	/** What a `delay` delays. */
 	readonly stage?: DelayStage;
-	/** In force from and until these virtual seconds only; an outage is one until then. */
+	/** The fault is active only between `from` and `until`, in virtual seconds. */
 	readonly from?: number;
 	readonly until?: number;
 	/** Hits a matching call with this probability only (seeded). */
 	readonly chance?: number;
-	/** Asked before each hit; false spares the call. */
+	/** Called before each hit. Return false to leave that call alone. */
 	readonly decides?: (point: FaultPoint) => boolean;
 }
 
@@ -134,7 +135,7 @@ class ActiveFault implements FaultHandle {
 
 addColonHints(ActiveFault, "fault", ["remove"]);
 
-/** A write on its way until others have landed. */
+/** A delayed write that waits for `left` more writes to its store. */
 interface Awaiting {
 	readonly store?: string;
 	left: number;
@@ -165,7 +166,7 @@ export class Faults {
 		this.awaiting.push({ store, left: writes, action });
 	}
 
-	/** Something was written in `store`; what waited for it follows. */
+	/** Counts a write to `store`, and runs the delayed writes that are now due. */
 	public noteWrite(store: string | undefined): void {
 		const due = new Array<Awaiting>();
 		for (const each of this.awaiting) {
@@ -178,7 +179,7 @@ export class Faults {
 		for (const { action } of due) action();
 	}
 
-	/** How many landings still wait for other writes. */
+	/** Returns the number of delayed writes that still wait for other writes. */
 	public awaited(): number {
 		return this.awaiting.size();
 	}
@@ -188,7 +189,7 @@ export class Faults {
 		this.active = [];
 	}
 
-	/** The first fault that hits this call; each fault counts for itself the calls that match it. */
+	/** Returns the first fault that hits this call. Every matching fault still counts the call. */
 	public match(point: FaultPoint): Fault | undefined {
 		let hit: Fault | undefined;
 		for (const active of this.active) {

@@ -10,7 +10,7 @@ export function tryEncodeJson(value: unknown): string | undefined {
 	return success ? text : undefined;
 }
 
-/** A fresh copy of a value as it arrives after a journey as JSON. Throws on what the encoder refuses. */
+/** Copies a value through a JSON round trip. Throws if it cannot be encoded. */
 export function copyThroughJson<T>(value: T): T {
 	return typeIs(value, "table") || typeIs(value, "buffer") ? (decodeJson(encodeJson(value)) as T) : value;
 }

@@ -8,16 +8,16 @@ export const SERVICE_NAMES: ReadonlyArray<ServiceName> = ["DataStore", "Messagin
 /** Shortest and longest, in seconds. */
 export type LatencyRange = readonly [low: number, high: number];
 
-/** How long calls take: from the call to its answer, per service; `delivery` is from a message's apply to a subscriber. */
+/** Each service's round-trip time. `delivery` is the time from publishing a message to a subscriber receiving it. */
 export interface LatencyProfile {
 	readonly DataStore: LatencyRange;
 	readonly Messaging: LatencyRange;
 	readonly MemoryStore: LatencyRange;
 	readonly Http: LatencyRange;
 	readonly delivery: LatencyRange;
-	/** What a data store call takes more if it writes. Default: nothing. */
+	/** The extra time of a DataStore call that writes. Default: none. */
 	readonly write?: LatencyRange;
-	/** Seconds that it takes more to read a key that is missing. Default: none. */
+	/** The extra seconds for reading a missing key. Default: none. */
 	readonly missing?: number;
 }
 
@@ -53,12 +53,12 @@ export const latencyProfiles: Record<LatencyProfileName, LatencyProfile> = {
 	},
 };
 
-/** A call's three ways: until it arrives at the service, until it is applied, until its answer is back. */
+/** The durations of a call's stages: reaching the service, being applied, and returning. */
 export interface Legs {
 	readonly arrive: number;
 	readonly apply: number;
 	readonly respond: number;
-	/** What it takes more if it writes: half before the write is stored, and half after. */
+	/** The extra time for a write, half before it is stored and half after. */
 	readonly write: number;
 }
 

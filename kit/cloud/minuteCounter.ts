@@ -1,11 +1,11 @@
-/** Counts what is limited by the minute. A minute is one of the virtual clock: all counts begin anew every 60 s. */
+/** Counters for per-minute limits, with fixed windows: all reset every 60 s of virtual time. */
 export class MinuteCounter {
 	private minute = 0;
 	private counts = new Map<string, number>();
 
 	public constructor(private readonly now: () => number) {}
 
-	/** Counts `amount` for `what` and answers true, or counts nothing if that would pass `limit` in this minute. */
+	/** Adds `amount` to the counter `what` and returns true, unless that would exceed `limit`. */
 	public take(what: string, limit: number, amount = 1): boolean {
 		const count = this.countOf(what) + amount;
 		if (count > limit) return false;

@@ -2,18 +2,17 @@ import { DelayStage } from "./faults";
 import { Scheduler } from "./scheduler";
 import { TraceCall } from "./trace";
 
-/** What a moment belongs to: a call, or the delivery of a message to one server. */
+/** Identifies a call, or the delivery of a message to one server. */
 export type MomentCall = Pick<TraceCall, "server" | "service" | "op" | "store" | "key">;
 
-/** Decides itself when moments come, whatever the latency. */
+/** Lets a test control when each stage of a call runs, instead of the simulated latency. */
 export interface MomentGate {
-	/** Takes over a moment, and runs `action` when it likes; false leaves it to the latency. May not yield. */
+	/** Returns true to take over running `action`, or false to use the normal latency. Must not yield. */
 	readonly hold: (call: MomentCall, stage: DelayStage, action: () => void) => boolean;
 }
 
-/** When calls arrive, are applied and are answered, and when messages are delivered: after their latency, or by a gate. */
+/** Schedules the stages of calls and the deliveries of messages, by latency or through a gate. */
 export class Moments {
-	/** Undefined where the latency decides. */
 	public gate?: MomentGate;
 
 	public constructor(private readonly scheduler: Scheduler) {}

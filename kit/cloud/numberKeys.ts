@@ -1,6 +1,6 @@
 type Method = (store: unknown, key: unknown, a: unknown, b: unknown, c: unknown, d: unknown) => unknown;
 
-/** Lets methods of a class take a number as a key, and see it as text: Roblox does so wherever it wants a text. */
+/** Wraps a class's methods to convert a number key to a string, as Roblox does for string parameters. */
 export function takeNumberKeys(made: object, names: ReadonlyArray<string>): void {
 	const methods = made as Record<string, Method>;
 	for (const name of names) {

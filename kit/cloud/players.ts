@@ -8,7 +8,7 @@ export class EmulatedPlayer {
 	public readonly ClassName = "Player";
 	public Parent: EmulatedPlayers | undefined;
 	public readonly DisplayName: string;
-	/** What scripts get for this player. */
+	/** The `Player` that scripts see, which `dress` can replace. */
 	public face: Player;
 
 	public constructor(
@@ -39,7 +39,7 @@ export class EmulatedPlayer {
 	}
 }
 
-/** A player that was kicked: who, what the player reads, and when in virtual seconds. */
+/** A recorded kick. `at` is in virtual seconds. */
 export interface KickNote {
 	readonly player: Player;
 	readonly userId: number;
@@ -54,9 +54,9 @@ export class EmulatedPlayers {
 	public readonly PlayerRemoving: EmulatedSignal<[player: Player, reason: unknown]>;
 	/** Everyone kicked so far. */
 	public readonly kicks = new Array<KickNote>();
-	/** Gives each player another face, such as an instance of the server's own `game`, before the server sees it. */
+	/** Creates the `Player` that scripts see, such as an instance in the server's `game`, before PlayerAdded fires. */
 	public dress?: (player: EmulatedPlayer) => Player;
-	/** Hears that a player is gone. */
+	/** Called after a player has been removed. */
 	public onGone?: (face: Player) => void;
 	private present = new Array<EmulatedPlayer>();
 	private readonly leaving = new Set<EmulatedPlayer>();
@@ -80,12 +80,11 @@ export class EmulatedPlayers {
 		return this.present.find((player) => player.UserId === userId)?.face;
 	}
 
-	/** How many are there. */
 	public count(): number {
 		return this.present.size();
 	}
 
-	/** Lets someone in. */
+	/** Adds a player and fires PlayerAdded. */
 	public add(userId: number, name: string): Player {
 		this.beforeChange();
 		const player = new EmulatedPlayer(this, userId, name);

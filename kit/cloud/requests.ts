@@ -6,10 +6,10 @@ import { Scheduler } from "./scheduler";
 import { Runner, sleepForever } from "./tasks";
 import { Trace, TraceCall } from "./trace";
 
-/** Why a call fails without the service having decided it: for the error's text. */
+/** The kind of an injected or network failure, which selects its error message. */
 export type FailureKind = "failed" | "answerLost" | "throttled" | "unreachable";
 
-/** What is called, on what, and how it words its failures. */
+/** Describes a service call to the request pipeline. */
 export interface CallDescriptor {
 	readonly service: ServiceName;
 	readonly op: string;
@@ -22,25 +22,25 @@ export interface CallDescriptor {
 	 * Lets the call through at once or later (a queue), or refuses it with an error text. Runs when the call is made.
 	 */
 	readonly admit?: (proceed: () => void, refuse: (text: string) => void) => void;
-	/** Runs when the request arrives, before any fault but those of the way there; an error is the call's answer. */
+	/** Runs when the request reaches the service, unless a fault has stopped it. Throwing fails the call. */
 	readonly arrive?: () => void;
-	/** Whether arrive or apply has to run on the calling server (a transform): not while it is paused or dead. */
+	/** Returns true if the next stage runs a transform, which cannot happen while the server is paused or dead. */
 	readonly needsServer?: () => boolean;
-	/** Whether the call, as far as it is decided, writes. Default: if its `op` is one that always does. */
+	/** Returns true if the call currently intends to write. Default: true for operations that always write. */
 	readonly writes?: () => boolean;
 	/** For an update whose conflicts cost time. */
 	readonly race?: Race;
-	/** It has read the server's own copy, which saves the way there. */
+	/** True if the call has read from the server's cache, and so skips the `arrive` latency. */
 	readonly isRead?: boolean;
-	/** It reads a key that is missing. */
+	/** True if the call reads a missing key, which is slower. */
 	readonly isMiss?: boolean;
 }
 
-/** An update's race with other writes of its key. An error of either function is the call's answer. */
+/** Handles an update's write conflicts. If either function throws, the call fails. */
 export interface Race {
-	/** Whether the loser makes the whole way again, or only the half between its read and its write. */
+	/** True if a conflict repeats the whole round trip, and false if only the part between the read and the write. */
 	readonly goesBack: boolean;
-	/** Asked when the write is due: whether another one has come first. */
+	/** Called when the write is due. Returns true if another write came first. */
 	readonly isLost: () => boolean;
 	/** Runs the transform on what is stored now. */
 	readonly readAgain: () => void;
@@ -50,7 +50,7 @@ const WRITING_OPS = new Set(["SetAsync", "IncrementAsync", "RemoveAsync"]);
 
 /** What is known while a call is applied. */
 export interface ApplyContext {
-	/** 1 on the first run; a higher one must decide anew. */
+	/** 1 on the first run. Later attempts must recompute their result. */
 	readonly attempt: number;
 	/** A cached read shows what was stored that many seconds ago. */
 	readonly staleSeconds?: number;
@@ -59,9 +59,11 @@ export interface ApplyContext {
 }
 
 /**
- * What applying a call comes to: an answer, or a change that gives the answer once it is made. `valid` tells whether the
- * change may still be made later without another run. `waitSeconds` puts the call off by so long. An error thrown instead
- * is the call's answer.
+ * The result of applying a call. Throwing instead fails the call.
+ *
+ * - `answer`: the response of a call that changes nothing.
+ * - `commit`: makes the change and returns the response. `valid` checks that a delayed commit needs no rerun.
+ * - `waitSeconds`: retries the call after that delay.
  */
 export type ApplyOutcome<T> =
 	| { readonly answer: T; readonly commit?: undefined; readonly waitSeconds?: undefined }
@@ -77,11 +79,11 @@ export interface CallingServer {
 	crash(): void;
 }
 
-/** What the pipeline runs on. */
+/** The dependencies of the request pipeline. */
 export interface RequestSetting {
 	readonly scheduler: Scheduler;
 	readonly moments: Moments;
-	/** What the latency of a call is drawn from: `of` is its server and its key. */
+	/** Returns the random stream for a call's latency. `of` names its server, store and key. */
 	readonly randomOf: (of: string) => SeededRandom;
 	readonly latency: LatencyProfile;
 	readonly faults: Faults;
@@ -90,10 +92,7 @@ export interface RequestSetting {
 
 type Reply<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly text: string };
 
-/**
- * The way of every call through the cloud: it arrives, is applied, is answered, each at its own time, and a fault can hit
- * each.
- */
+/** The pipeline of every service call: it arrives, is applied and returns. Each stage has its latency and faults. */
 export class Requests {
 	public constructor(public readonly setting: RequestSetting) {}
 
@@ -157,7 +156,7 @@ class Flight<T> {
 	}
 
 	private depart(): void {
-		// A queue is in the calling server's memory: it stands still with it and dies with it.
+		// The request queue is on the calling server, so it pauses and dies with that server.
 		this.server.runner.act(() => {
 			const { isRead, isMiss } = this.descriptor;
 			const missing = isMiss === true ? (this.setting.latency.missing ?? 0) : 0;
@@ -257,25 +256,27 @@ class Flight<T> {
 	private landLater({ seconds, afterWrites }: Fault, usual: number, land: () => void): void {
 		if (afterWrites === undefined) this.after(seconds ?? usual, land);
 		for (const writes of afterWrites ?? []) {
-			// Never inside the write that it follows.
+			// Schedule it, so that it does not run inside the write that triggers it.
 			this.setting.faults.afterWrites(this.descriptor.store, writes, () => this.after(0, land));
 		}
 	}
 
 	private applyLater(seconds: number): void {
-		// What was decided stays good unless another write comes in between.
+		// Keep the transform's result, unless another write intervenes.
 		this.attempt = 0;
 		this.after(seconds, () => this.whenServerCan(() => this.applyNow()));
 	}
 
-	/** Seconds by which the fault, if it is a delay, holds up this stage; `usual` is where one delays that names none. */
+	/** Returns the seconds that a `delay` fault adds to `stage`. `usual` is the default for a fault without a stage. */
 	private delayAt(stage: DelayStage, usual: DelayStage): number {
 		const fault = this.fault;
 		if (fault === undefined || fault.effect !== "delay" || (fault.stage ?? usual) !== stage) return 0;
 		return fault.seconds ?? 10;
 	}
 
-	/** Applies once more, after the caller has its answer: by another run where the server lives, else as it was decided. */
+	/**
+	 * Applies a call after it has returned. Reruns its transform if the server is alive, and else commits `decided`.
+	 */
 	private land(decided: ApplyOutcome<T> | undefined): void {
 		const needsServer = this.descriptor.needsServer !== undefined;
 		if (needsServer && !this.server.runner.alive) {

@@ -1,12 +1,12 @@
 import { Server } from "./server";
 
-/** How long players are under way to the server that replaces theirs. */
+/** How long players take to reach the replacement server. */
 const TRAVEL_SECONDS = 3;
 
 /**
- * Replaces a server as an update or maintenance does: it closes, and all its players are sent to one new server together,
- * which `prepare` gets before they are there. Yields the caller until they are, and the old server is dead. Returns the new
- * one. `Server.announceRestart` is the warning before.
+ * Simulates an update or maintenance: closes a server and moves all its players to a new one, which is passed to
+ * `prepare` first. Yields until they have arrived and the old server has ended, and returns the new one. Call
+ * `Server.announceRestart` beforehand to simulate Roblox's notice.
  */
 export function restartServer(old: Server, prepare?: (replacement: Server) => void): Server {
 	const { world } = old;

@@ -1,13 +1,13 @@
-/** More events at one moment, or rounds of deferred calls, are a loop that waits for nothing. */
+/** Limits on events and deferred rounds at one virtual time, to detect loops that never wait. */
 const MAX_EVENTS_AT_ONCE = 1000000;
 const MAX_ROUNDS = 100000;
 
-/** Something that happens at a virtual time. Clear `action` to call it off. */
+/** An event at a virtual time. Clear `action` to cancel it. */
 export interface ScheduledEvent {
 	readonly at: number;
 	readonly order: number;
 	action: (() => void) | undefined;
-	/** Whose timer it is. */
+	/** The server that set this timer, for `dropDead`. */
 	owner?: { readonly alive: boolean };
 }
 
@@ -37,7 +37,7 @@ export class Scheduler {
 		while (index > 0) {
 			const parent = (index - 1) >> 1;
 			const above = heap[parent];
-			// Of one moment, this event is the last so far.
+			// Stop at equal times, since the newest event runs last.
 			if (above.at <= due) break;
 			heap[index] = above;
 			index = parent;
@@ -56,7 +56,7 @@ export class Scheduler {
 		this.deferred.push(action);
 	}
 
-	/** The same for a script's call, unless that would nest over `most` of them. Returns whether it will run. */
+	/** Like `defer`, for scripts. Drops `action` and returns false if deferrals are nested more than `most` deep. */
 	public deferNested(most: number, action: () => void): boolean {
 		const depth = this.depth + 1;
 		if (depth > most) return false;
@@ -118,14 +118,14 @@ export class Scheduler {
 		}
 	}
 
-	/** Calls off the timers of dead servers: each keeps all of its server's data in memory. */
+	/** Cancels the timers of dead servers, which would keep those servers' data in memory. */
 	public dropDead(): void {
 		for (const event of this.heap) {
 			if (event.owner?.alive === false) [event.action, event.owner] = [undefined, undefined];
 		}
 	}
 
-	/** Lets time pass in which nothing happens. */
+	/** Advances the clock without running events. */
 	public passTo(at: number): void {
 		this.now = math.max(this.now, at);
 	}
@@ -138,7 +138,7 @@ export class Scheduler {
 		const { at, order } = last;
 		const size = heap.size();
 		let index = 0;
-		// Compared in place: this runs for every event of every spec.
+		// The comparisons are inlined, because this runs for every event of every spec.
 		for (;;) {
 			let child = index * 2 + 1;
 			if (child >= size) break;

@@ -3,5 +3,5 @@ import { World } from "./world";
 
 export { CLOSE_SECONDS, ServerOptions, ShutdownOrder } from "./emulatedServer";
 
-/** A server as specs see it, with its whole world. The class knows less of that, since the world imports it. */
+/** A server with the full `World` type. `EmulatedServer` cannot name that type without an import cycle. */
 export type Server = EmulatedServer<World>;

@@ -30,7 +30,7 @@ export class CloudServices {
 		this.studioMemory = new MemoryCloud(world, true);
 	}
 
-	/** To be called before the number of players changes: limits go by it. */
+	/** Records the peak player count for the MemoryStore quota. Call it before a player joins or leaves. */
 	public beforePlayersChange(): void {
 		this.memory.users();
 		this.studioMemory.users();

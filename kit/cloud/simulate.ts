@@ -8,7 +8,7 @@ export function simulate(options: WorldOptions, body: (world: World) => void): W
 	return world;
 }
 
-/** The same with one server in it. */
+/** Like `simulate`, with one server started. */
 export function withServer(options: WorldOptions, body: (server: Server, world: World) => void): World {
 	return simulate(options, (world) => body(world.startServer(), world));
 }

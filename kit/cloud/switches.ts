@@ -21,8 +21,8 @@ export interface Switches {
 	/** A server's own writes renew its read cache of that key. [docs: GlobalDataStore] */
 	readonly ownWritesUpdateCache: boolean;
 	/**
-	 * `UpdateAsync` starts from the read cache, and asks nobody if its transform cancels. With `lateReplaces`, the answer that
-	 * comes last is cached; with `inOrder`, the newest. [task; which answer stays is a guess]
+	 * Unless `off`, `UpdateAsync` starts from the read cache, and sends no request if its transform cancels.
+	 * `lateReplaces` caches the last response, and `inOrder` the newest value. [task; which answer stays is a guess]
 	 */
 	readonly updateCache: "off" | "inOrder" | "lateReplaces";
 	/** A key found missing is cached like a value. [task] */
@@ -32,8 +32,8 @@ export interface Switches {
 	/** NaN and infinity can be stored; false: refused with error 104. [live] */
 	readonly nanStorable: boolean;
 	/**
-	 * A transform of `UpdateAsync` that throws or yields fails the call; false: that is only told in the output, and the write
-	 * is cancelled. [live]
+	 * A transform of `UpdateAsync` that throws or yields fails the call; false: it only logs an error and cancels the
+	 * write. [live]
 	 */
 	readonly transformErrorPropagates: boolean;
 	/**
@@ -54,13 +54,13 @@ export interface Switches {
 	/** Limits of rate and throughput are in force. [docs: error-codes-and-limits] */
 	readonly limits: boolean;
 	/**
-	 * Requests of each type that a new server has beyond a minute's worth. Or what a `server` has in all (120 reads or writes,
-	 * 15 ordered writes, 6 lists), or what was `measured` in Studio (600, 300 and 35). [task]
+	 * A new server's initial budget. A number is added to one minute's worth. `server` gives 120 reads or writes, 15
+	 * ordered writes and 6 lists. `measured` gives Studio's 600, 300 and 35. [task]
 	 */
 	readonly startupBurst: number | "server" | "measured";
-	/** What a server does not use of its budget piles up without end, or up to `threeMinutes`' worth; false: a minute's. [task] */
+	/** Unused budget accumulates without limit (true), for `threeMinutes`, or for one minute (false). [task] */
 	readonly budgetPilesUp: boolean | "threeMinutes";
-	/** Budgets come back once a second; false: steadily. [guess] */
+	/** Budgets refill once a second; false: continuously. [guess] */
 	readonly budgetTicks: boolean;
 	/** Seconds that must pass between two writes of one key by a server (6 in the past). [docs: error-codes-and-limits] */
 	readonly writeCooldown: number;

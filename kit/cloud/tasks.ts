@@ -4,16 +4,15 @@ import { Scheduler } from "./scheduler";
 import { EmulatedScript } from "./script";
 import { Switches } from "./switches";
 
-/** What the threads of one server (or of the spec's body) run on. */
+/** The state that all runners of a world share. `current` is the one whose code is running. */
 export interface Running {
 	current: Runner | undefined;
-	/** Real seconds: what servers' own code takes is measured by it; not where it is left out. */
+	/** A real clock in seconds, for measuring the servers' CPU time. Without it, nothing is measured. */
 	readonly cpuClock?: () => number;
 	/** The size of the heap in KB when a server's own code last stopped. */
 	heapKb: number;
 }
 
-/** Hears a thread's uncaught error. */
 export type ThreadErrorHandler = (cause: unknown, traceback: string, thread?: thread) => void;
 
 /**
@@ -25,13 +24,13 @@ export class Runner {
 	public paused = false;
 	/** How often a thread was started or resumed. */
 	public steps = 0;
-	/** Real seconds that this server's threads have run, without what the cloud did for their calls. */
+	/** The real seconds that this server's threads have run, excluding the emulator's work. */
 	public cpuSeconds = 0;
-	/** The most of them between two yields. */
+	/** The longest real time between two yields. */
 	public longestSeconds = 0;
-	/** Kilobytes that they have allocated; too few while the garbage collector frees memory. */
+	/** The kilobytes that its threads have allocated. It undercounts while the garbage collector runs. */
 	public allocatedKb = 0;
-	/** On the CPU clock, since when a thread runs, moved on by what is not counted. */
+	/** When the running thread started on the CPU clock, shifted forward by any `uncounted` time. */
 	private countedFrom: number | undefined;
 	private countedKb = 0;
 	private stopAt: number | undefined;
@@ -53,7 +52,7 @@ export class Runner {
 		return this.running.current === this;
 	}
 
-	/** The script whose code runs. A thread of `coroutine.create` cannot be traced: it counts for whoever resumes it. */
+	/** Returns the running script. A thread from `coroutine.create` is attributed to the script that resumes it. */
 	public currentScript(): EmulatedScript {
 		return this.owners.get(coroutine.running()) ?? this.resumedScript;
 	}
@@ -114,7 +113,7 @@ export class Runner {
 		return this.startIn(this.mainScript, callback, ...args);
 	}
 
-	/** The same in a thread of `owner`. */
+	/** Like `start`, but the thread belongs to `owner`. */
 	public startIn<T extends Array<unknown>>(
 		owner: EmulatedScript,
 		callback: (...args: T) => void,
@@ -126,7 +125,7 @@ export class Runner {
 		return thread;
 	}
 
-	/** Runs `callback`, which may not yield, in a thread of its own, now; dead and paused servers are the caller's affair. */
+	/** Runs `callback`, which must not yield, immediately in a new thread, even if the server is dead or paused. */
 	public callNow<T>(callback: () => T): CallbackOutcome<T> {
 		const outer = this.running.current;
 		this.running.current = this;
@@ -141,7 +140,7 @@ export class Runner {
 		return { kind: "yielded" };
 	}
 
-	/** What the cloud does while a thread of this server calls it: not the server's time. `work` may not yield. */
+	/** Runs emulator code without counting it in the server's CPU time or allocations. `work` must not yield. */
 	public uncounted<T>(work: () => T): T {
 		const { cpuClock } = this.running;
 		if (cpuClock === undefined || this.countedFrom === undefined) return work();
@@ -154,7 +153,7 @@ export class Runner {
 		return result;
 	}
 
-	/** Whether the thread about to run is counted: one that another one starts is counted with that. */
+	/** Starts measuring. Returns false if that is disabled, or an enclosing thread is already being measured. */
 	private startCounting(): boolean {
 		const { cpuClock } = this.running;
 		if (cpuClock === undefined || this.countedFrom !== undefined) return false;
@@ -193,7 +192,7 @@ export class Runner {
 		this.paused = true;
 	}
 
-	/** Does what was held, in order. */
+	/** Ends a pause, and runs the held actions in order. */
 	public goOn(): void {
 		this.paused = false;
 		const held = this.held;
@@ -208,7 +207,7 @@ export class Runner {
 	}
 }
 
-/** How a callback that may not yield went. */
+/** The result of `Runner.callNow`. */
 export type CallbackOutcome<T> =
 	| { readonly kind: "returned"; readonly value: T }
 	| { readonly kind: "threw"; readonly cause: unknown; readonly traceback: string }
@@ -239,7 +238,7 @@ export function createTaskLibrary(runner: Runner, scheduler: Scheduler, { frames
 		const due = scheduler.now + math.max(seconds, 0);
 		return frames ? frameAt(scheduler.now, due, phase) : due;
 	};
-	// A server that died while this thread ran (it called for its own end) runs no further.
+	// Stop the calling thread if its server died during the call.
 	const stopIfDead = (): void => {
 		if (!runner.alive && runner.isCurrent()) sleepForever();
 	};

@@ -17,15 +17,15 @@ export interface TraceCall {
 	readonly store?: string;
 	readonly key?: string;
 	outcome: CallOutcome;
-	/** Whether it changed something stored, whatever its caller heard. */
+	/** True if the call changed stored data, even if its caller got an error. */
 	wrote: boolean;
-	/** How often it did. */
+	/** The number of times that its write was applied. */
 	writes: number;
-	/** For an update of a data store: when the run of its transform was that decided it. */
+	/** For a DataStore update, when the deciding run of its transform happened. */
 	decidedAt?: number;
 	appliedAt?: number;
 	answeredAt?: number;
-	/** What the caller heard. */
+	/** The error message that the caller got. */
 	failure?: string;
 	/** The effect of the fault that hit it. */
 	fault?: string;
@@ -55,7 +55,7 @@ export interface TraceFilter {
 	readonly upTo?: number;
 }
 
-/** Everything that crossed the cloud, in the order of the calls. */
+/** A log of every service request and server event, in order. */
 export class Trace {
 	public readonly calls = new Array<TraceCall>();
 	public readonly events = new Array<TraceEvent>();

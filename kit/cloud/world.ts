@@ -25,14 +25,14 @@ export interface WorldOptions {
 	readonly maxSeconds?: number;
 	/** Keeps the time. Default a virtual clock. */
 	readonly scheduler?: Scheduler;
-	/** What a server reaches in place of the emulated services. */
+	/** Returns replacements for a server's emulated services. */
 	readonly connect?: (server: EmulatedServer<World>) => Partial<Platform>;
 	/**
-	 * Whether each server draws the latencies of each key by themselves: then a call that is left out shifts none of another
-	 * key. Default false.
+	 * Gives each server and key its own random stream for latency, so that skipping a call does not affect other keys.
+	 * Default: false.
 	 */
 	readonly hasLatencyByKey?: boolean;
-	/** Real seconds: measures what servers' own code takes ({@link Runner.cpuSeconds}). Not for specs. */
+	/** A real clock in seconds, which enables {@link Runner.cpuSeconds}. Not for specs. */
 	readonly cpuClock?: () => number;
 }
 
@@ -74,7 +74,7 @@ export class World {
 	private bodyFailure: string | undefined;
 	private lastTraceback: { cause: unknown; traceback: string } | undefined;
 
-	/** What {@link playersOn} has counted, since every request asks. A server clears it when its players change. */
+	/** Caches {@link playersOn}, which every request calls. A server clears it when its players change. */
 	public readonly census = new Map<boolean, number>();
 
 	public constructor(public readonly options: WorldOptions = {}) {
@@ -142,7 +142,7 @@ export class World {
 		if (unexpected !== "") error(unexpected, 0);
 	}
 
-	/** From now on the running thread acts from outside the servers, as the body of {@link run} does, on another's clock. */
+	/** Treats the running thread as the body of {@link run}, outside any server. For callers that drive the clock. */
 	public enter(): void {
 		this.bodyThread = coroutine.running();
 		this.running.current = undefined;
@@ -165,15 +165,15 @@ export class World {
 		coroutine.yield();
 	}
 
-	/** Runs `action`, which may not yield, in `seconds`; on no server. */
+	/** Runs `action` after `seconds`, outside any server. It must not yield. */
 	public after(seconds: number, action: () => void): void {
 		this.scheduler.after(seconds, action);
 	}
 
-	/** A function that resumes the running thread, as whoever it belongs to. */
+	/** Returns a function that resumes the running thread through its own runner. */
 	public waker(): () => void {
 		const thread = coroutine.running();
-		// A body that called a server's service itself was resumed by that server, and is no thread of it.
+		// After calling a service, the spec's body is resumed by that server's runner, but does not belong to it.
 		const current = thread === this.bodyThread ? undefined : this.running.current;
 		const runner = current ?? this.bodyRunner;
 		return () => runner.resume(thread);
@@ -192,7 +192,6 @@ export class World {
 		}
 	}
 
-	/** Boots a server. */
 	public startServer(options: ServerOptions = {}): EmulatedServer<World> {
 		this.started += 1;
 		const server = new EmulatedServer<World>(this, `S${this.started}`, options, this.options.connect);
@@ -248,7 +247,7 @@ export class World {
 		this.bodyFailure = `${tostring(cause)}${origin}\n${traceback}`;
 	}
 
-	/** The errors that nobody expected and {@link takeThreadErrors} has not answered yet, as one text; "" for none. */
+	/** Returns the unexpected errors since the last {@link takeThreadErrors} as one text, or "" if there are none. */
 	public takeThreadErrors(): string {
 		const text = this.describeThreadErrors();
 		this.threadErrors.clear();

@@ -4,23 +4,22 @@ import { Scheduler, ScheduledEvent } from "../scheduler";
 import { Switches } from "../switches";
 import { ServiceWorld } from "../surroundings";
 
-/** Requests that wait for budget, per kind. */
+/** The most requests of each kind that can wait for budget. */
 export const QUEUE_LENGTH = 30;
 /** Kilobytes a minute that one key may be read and written, over all servers. */
 export const READ_KILOBYTES = 25 * 1024;
 export const WRITE_KILOBYTES = 4 * 1024;
 
-/** How a budget fills up. */
 interface BucketOptions {
-	/** What it has at the start. */
+	/** The initial number of requests. */
 	readonly start: number;
-	/** It fills once a second. */
+	/** True to refill once a second instead of continuously. */
 	readonly ticks: boolean;
-	/** It holds the requests of so many minutes at most. */
+	/** The capacity, in minutes of refill. */
 	readonly minutes: number;
 }
 
-/** Requests that come back at so many a minute. */
+/** A token bucket of requests. */
 class Bucket {
 	private level: number;
 	private filledAt: number;
@@ -60,13 +59,13 @@ class Bucket {
 	/** Seconds until one request fits. */
 	public secondsToOne(): number {
 		const seconds = ((1 - this.available()) / this.perMinute()) * 60;
-		// A rate of nothing (`SetRateLimitForRequestType`) is looked at again once a minute.
+		// The cap rechecks a rate of 0, from `SetRateLimitForRequestType`, once a minute.
 		const exact = math.clamp(seconds, 0.001, 60);
 		return this.options.ticks ? math.ceil(this.scheduler.now + exact) - this.scheduler.now : exact;
 	}
 }
 
-/** Requests a minute: a base, and so many for each player. */
+/** Requests a minute: `base + perPlayer * players`. */
 type Rate = readonly [base: number, perPlayer: number];
 
 /** The rates of the whole experience: the players are all who are online. */
@@ -93,7 +92,7 @@ const serverRates: Readonly<Record<RequestKind, Rate>> = {
 	OrderedRemove: [30, 5],
 };
 
-/** The same under the former rules. */
+/** The rates of one server under Roblox's former limits. */
 const formerRates: typeof serverRates = {
 	...serverRates,
 	StandardRead: [60, 10],
@@ -113,12 +112,12 @@ const kinds: ReadonlyArray<RequestKind> = [
 	"OrderedRemove",
 ];
 
-/** Kinds of lists: nothing of them is queued. */
+/** List requests over the budget fail instead of queueing. */
 function isList(kind: RequestKind): boolean {
 	return kind === "StandardList" || kind === "OrderedList";
 }
 
-/** What a new server has of a kind, if it gets `rate` a minute. */
+/** Returns a new server's initial budget for `kind`, given its `rate` per minute. */
 function startOf(kind: RequestKind, rate: number, burst: Switches["startupBurst"]): number {
 	if (burst === "server") return isList(kind) ? 6 : serverRates[kind][0] === 60 ? 120 : 15;
 	return burst === "measured" ? serverRates[kind][0] * (isList(kind) ? 7 : 10) : rate + burst;
@@ -148,7 +147,7 @@ export class ExperienceBudget {
 		bucket.take(1);
 	}
 
-	/** Requests that came in by Open Cloud. */
+	/** Charges requests made through Open Cloud. */
 	public spend(kind: RequestKind, count: number): void {
 		this.bucket(kind).take(math.min(count, this.bucket(kind).available()));
 	}

@@ -2,14 +2,14 @@ import { Scheduler } from "../scheduler";
 import { Switches } from "../switches";
 import { StoredVersion } from "./key-history";
 
-/** Seconds that a read is good for. */
+/** How long a read stays cached. */
 export const CACHE_SECONDS = 4;
 
 /** What a key held at one moment. */
 export interface Copy {
 	/** Undefined: nothing was stored. */
 	readonly version: StoredVersion | undefined;
-	/** That moment, in the scheduler's steps. */
+	/** When the copy was made, as the scheduler's step count. */
 	readonly step: number;
 }
 
@@ -28,7 +28,7 @@ export class ReadCache {
 		return cached.version !== undefined || this.switches.cacheMissing ? cached : undefined;
 	}
 
-	/** What the store holds at this moment, to be {@link put} when the server hears of it. */
+	/** Timestamps a version at the store. Pass the result to {@link put} when the response reaches the server. */
 	public copyOf(version: StoredVersion | undefined): Copy {
 		return { version, step: this.scheduler.steps };
 	}

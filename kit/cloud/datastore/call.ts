@@ -13,8 +13,8 @@ export interface CalledStore {
 }
 
 /**
- * Checks what can be checked on the spot, and describes the call for the pipeline. `kinds`: the budgets that it draws on.
- * `key` is undefined where it has none.
+ * Builds the `CallDescriptor` for a request that uses the budgets `kinds`. Throws if the server has shut down or has no
+ * API access.
  */
 export function describeCall(
 	store: CalledStore,
@@ -44,7 +44,7 @@ export function describeCall(
 	return call;
 }
 
-/** The same for a call of one key, which is checked first. */
+/** Like `describeCall`, but validates `key` first. */
 export function describeKeyCall(
 	store: CalledStore,
 	op: string,

@@ -9,7 +9,7 @@ export interface Shelf {
 	readonly name: string;
 	readonly scope: string;
 	readonly keys: Map<string, KeyHistory>;
-	/** In the order in which they were first used. */
+	/** The keys, in order of first use. */
 	readonly order: Array<string>;
 }
 
@@ -34,7 +34,7 @@ const TICKS_PER_MILLISECOND = 10000;
 export class DataStoreCloud {
 	public readonly copier: JsonCopier;
 	public readonly budget: ExperienceBudget;
-	/** Hears of every version as it is stored, from when it is set. Must not yield. */
+	/** Called for each new version as it is stored. Must not yield. */
 	public onStored?: (shelf: Shelf, key: string, version: StoredVersion) => void;
 	private readonly shelves = new Map<string, Shelf>();
 	private readonly ordered = new Map<string, Map<string, number>>();

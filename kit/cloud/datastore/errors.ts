@@ -18,7 +18,7 @@ const throttleCodes: Readonly<Record<string, number>> = {
 	RemoveAsync: 306,
 };
 
-/** Words the failures of one call: the same event has an older form with a code and a newer one with a name. */
+/** Formats one call's errors, in Roblox's older form with a code or its newer form with a name. */
 export class StoreErrors {
 	public constructor(
 		private readonly form: Switches["errorTexts"],
@@ -96,7 +96,6 @@ export class StoreErrors {
 		);
 	}
 
-	/** What was asked for is no id of a version. */
 	public invalidVersion(): string {
 		return this.either(
 			"502: API Services rejected request with error. Error code: 25. The version identifier is not valid",
@@ -156,12 +155,11 @@ export function metadataProblem(metadata: unknown): string | undefined {
 	return total > 300 ? "511: Metadata attribute size exceeds 300 bytes limit." : undefined;
 }
 
-/** The text of a value that cannot be stored; `kind` is the value's type, or its container's when it is inside one. */
+/** The error for an unstorable value. `kind` is its type, or that of the outermost table that contains it. */
 export function cannotStore(kind: string): string {
 	return `104: Cannot store ${kind} in data store. Data stores can only accept valid UTF-8 characters.`;
 }
 
-/** The text of a value over the limit. */
 export function tooLarge(): string {
 	return `105: Serialized value exceeds ${VALUE_BYTES} character limit.`;
 }

@@ -7,7 +7,7 @@ import { cannotStore } from "./errors";
 export interface Packed {
 	readonly value: unknown;
 	readonly bytes: number;
-	/** The tables and buffers inside, by their keys: a copy clones each and looks at nothing else. */
+	/** The nested tables and buffers, so that copying need not scan the other fields. */
 	readonly inner?: ReadonlyArray<InnerValue>;
 }
 
@@ -23,17 +23,17 @@ const MAX_DEPTH = 200;
 /** What a buffer costs beside its base64 text. */
 const BUFFER_BYTES = '{"m":null,"t":"buffer","base64":""}'.size();
 const MIXED_TABLE = "Cannot convert mixed or non-array tables: keys must be strings";
-/** A smaller table is copied faster than looked up. */
+/** Smaller tables are not cached, since copying them is faster than a lookup. */
 const REMEMBER_BYTES = 128;
 /** Longer strings are measured each time. */
 const REMEMBER_LENGTH = 512;
-/** How many strings and numbers are remembered before it starts over. */
+/** The size cache of strings and numbers is cleared at this many entries. */
 const REMEMBER_COUNT = 20000;
 
 /**
- * Copies values as the trip through JSON does: metatables are gone, a table with array items loses its string keys, number
- * keys of any other table become strings of whole numbers, nothing is shared with the original. One walk copies, checks and measures. A
- * subtree that is deep-frozen cannot change, so its copy is remembered and used again.
+ * Copies, validates and measures values in one pass, with the effects of a JSON round trip: metatables are dropped, a
+ * table with array items loses its string keys, and other number keys become integer strings. Copies of deep-frozen
+ * tables are cached, since those cannot change.
  */
 export class JsonCopier {
 	private readonly known = new WeakMap<object, Packed>();
@@ -98,7 +98,7 @@ export class JsonCopier {
 		const sizes = this.sizes;
 		const length = (source as unknown as Array<unknown>).size();
 		if (this.refuseOdd && isOdd(source, length)) error(MIXED_TABLE, 0);
-		// An array's items without what else is in the table.
+		// For an array, drop all keys except its indexes.
 		const entries = length > 0 ? itemsOf(source, length) : source;
 		for (const [key, item] of pairs(entries)) {
 			const name = length > 0 ? (key as number) : this.nameOf(key, container);
@@ -115,7 +115,7 @@ export class JsonCopier {
 				inner ??= [];
 				inner.push({ key: name, packed });
 			} else if (typeIs(item, "buffer")) {
-				// Nothing freezes a buffer.
+				// A buffer is always mutable, so its table cannot be cached.
 				frozen = false;
 				const packed = packBuffer(item);
 				bytes += packed.bytes + 1;
@@ -127,7 +127,7 @@ export class JsonCopier {
 				copy.set(name, item);
 			}
 		}
-		// A comma less than items.
+		// The last item has no comma.
 		if (bytes > 2) bytes -= 1;
 		open.delete(source);
 		const packed: Packed = { value: copy, bytes, inner };

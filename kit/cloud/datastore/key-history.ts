@@ -16,7 +16,7 @@ export interface StoredVersion {
 	readonly deleted: boolean;
 	/** When a newer one took its place. */
 	replacedTime?: number;
-	/** What was stored before, for a few seconds. */
+	/** The previous version, kept briefly for stale reads. */
 	before?: StoredVersion;
 }
 
@@ -27,7 +27,7 @@ export function unlessDeleted(version: StoredVersion | undefined): StoredVersion
 
 const HOUR = 3600000;
 const THIRTY_DAYS = 30 * 24 * HOUR;
-/** How long what was replaced is remembered for stale reads: longer than any read cache. */
+/** Milliseconds for which replaced versions are kept for stale reads. It exceeds every read cache's lifetime. */
 const REMEMBER = 60000;
 
 /** Adds up what happened in the last 60 seconds, in slots of a second. */
@@ -66,12 +66,12 @@ export class RollingSum {
 
 /** What is stored under one key: the current version and the older ones that are kept. */
 export class KeyHistory {
-	/** The newest version, a tombstone too. */
+	/** The newest version, which may be a tombstone. */
 	public current: StoredVersion | undefined;
 	/** Kilobytes read and written in the last minute, for the limits of throughput. */
 	public readonly reads = new RollingSum();
 	public readonly writes = new RollingSum();
-	/** Hears of every version as it is stored. Must not yield. */
+	/** Called for each new version as it is stored. Must not yield. */
 	public onPush?: (version: StoredVersion) => void;
 	/** Oldest first; the last one is the current one. */
 	private versions = new Array<StoredVersion>();
@@ -83,15 +83,15 @@ export class KeyHistory {
 		return unlessDeleted(this.current);
 	}
 
-	/** Whether a list of keys meets it at `time`: a removed key stays for 30 days. */
+	/** Returns true if a key listing at `time` includes this key. Deleted keys are listed for 30 days. */
 	public isListed(time: number): boolean {
 		const { current } = this;
 		return current !== undefined && (!current.deleted || current.time > time - THIRTY_DAYS);
 	}
 
 	/**
-	 * Stores a version. The first write in each UTC hour keeps the version before; later ones take the place of theirs, or of a
-	 * tombstone.
+	 * Stores a version. It replaces any version or tombstone from the same UTC hour, except that a deletion keeps that
+	 * version if `removalKeepsHour` is set.
 	 */
 	public push(version: StoredVersion): void {
 		const last = this.current;

@@ -23,7 +23,7 @@ function valueProblem(value: unknown): string | undefined {
 	return `103: ${typeIs(value, "table") || typeIs(value, "number") ? kind : typeOf(value)} is not allowed in data stores.`;
 }
 
-/** Where a key comes among those of the same value: always in the same place, but not by its letters. */
+/** Hashes a key, so that equal values sort in a stable but not alphabetical order. */
 function tieRank(key: string): number {
 	let rank = 7;
 	for (let index = 1; index <= key.size(); index++) rank = (rank * 48271 + string.byte(key, index)[0]) % 2147483647;
@@ -76,7 +76,7 @@ export class OrderedStoreHandle {
 		}));
 	}
 
-	/** A transform that throws or yields is told in the output, and nothing is written, as in other data stores. */
+	/** As in standard DataStores, a transform that throws or yields logs an error and writes nothing. */
 	public UpdateAsync(key: string, transform: (value: number | undefined) => number | undefined): number | undefined {
 		const call = describeKeyCall(this, "UpdateAsync", key, ["OrderedRead", "OrderedWrite"]);
 		return this.world.requests.call<number | undefined>(

@@ -8,7 +8,7 @@ import { NAME_BYTES, RequestKind } from "./errors";
 import { OrderedStoreHandle } from "./ordered";
 import { StoreHandle } from "./store";
 
-/** What the older names of `Enum.DataStoreRequestType` draw on. */
+/** The budgets behind the older items of `Enum.DataStoreRequestType`. */
 const OLDER_KINDS: Readonly<Record<string, ReadonlyArray<RequestKind>>> = {
 	GetAsync: ["StandardRead"],
 	SetIncrementAsync: ["StandardWrite"],
@@ -30,7 +30,7 @@ function nameOf(kind: RequestTypeName): string {
 /** `DataStoreService` as one server sees it. */
 export class ServerDataStores implements DataStoresService {
 	public readonly budget: ServerBudget;
-	/** The least budget that this server was told of in each second in which it asked. */
+	/** The lowest result of `GetRequestBudgetForRequestType` in each second in which it was called. */
 	public readonly budgetsTold = new Map<number, number>();
 	private readonly handles = new Map<string, StoreHandle>();
 	private readonly orderedHandles = new Map<string, OrderedStoreHandle>();
@@ -62,7 +62,7 @@ export class ServerDataStores implements DataStoresService {
 		return handle;
 	}
 
-	/** The same for ordered stores, which are others than those of {@link GetDataStore}. */
+	/** Like {@link GetDataStore}. Ordered stores have a separate namespace. */
 	public GetOrderedDataStore(name: string, scope = "global"): OrderedStoreHandle {
 		const id = this.idOf(name, scope);
 		let handle = this.orderedHandles.get(id);
@@ -83,7 +83,7 @@ export class ServerDataStores implements DataStoresService {
 		return least;
 	}
 
-	/** Sets this server's own limit of a kind, a minute; once for each kind, at its start. */
+	/** Sets this server's per-minute limit. It can be set once for each kind, normally at startup. */
 	public SetRateLimitForRequestType(kind: RequestTypeName, baseLimit: number, perPlayerLimit: number): void {
 		this.budget.configure(nameOf(kind) as RequestKind, baseLimit, perPlayerLimit);
 	}

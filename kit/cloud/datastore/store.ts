@@ -20,7 +20,6 @@ import { KeyPage, ListedKeys, ListPages } from "./pages";
 import { UpdateRun } from "./update";
 import { takeNumberKeys } from "../numberKeys";
 
-/** How the id of a version looks. */
 const VERSION_ID = "^%x+%.%x+%.%x+%.%x+$";
 
 /** How many keys a request of `ListKeysAsync` looks at when it leaves out removed ones. */
@@ -133,7 +132,7 @@ export class StoreHandle implements Store {
 		return answerOf(this.server, copy.version);
 	}
 
-	/** An update has read the key. */
+	/** Caches the value that an update has read. */
 	public noteRead(key: string, { version, step }: Copy): void {
 		if (this.world.switches.updateCache !== "off") this.cache.put(key, { version: unlessDeleted(version), step });
 	}
@@ -217,7 +216,7 @@ export class StoreHandle implements Store {
 
 	/** The keys that begin with `prefix`. With `excludeDeleted`, a page may be empty although more follow. Yields. */
 	public ListKeysAsync(prefix = "", pageSize = 0, cursor = "", excludeDeleted = false): ListedKeys {
-		// A list is of no key; the trace shows the prefix in its place.
+		// A listing has no key, so the trace shows the prefix instead.
 		const call = this.describe("ListKeysAsync", `${prefix}*`, ["StandardList"]);
 		return new ListedKeys(cursor, (from) =>
 			this.world.requests.call(this.server, call, () => ({
@@ -248,7 +247,7 @@ export class StoreHandle implements Store {
 		return new StoreErrors(this.world.switches.errorTexts, api, this.name);
 	}
 
-	/** Counts a read of `version` against the key's throughput; undefined when it fits. Throws or waits when it does not. */
+	/** Charges a read to the key's throughput limit. Over the limit, it throws or returns a wait. */
 	public countRead<T>(
 		history: KeyHistory,
 		version: StoredVersion | undefined,
@@ -287,7 +286,7 @@ export class StoreHandle implements Store {
 		);
 	}
 
-	/** Undefined where the key's throughput has room for a write of `bytes`. Throws or waits where it has none. */
+	/** Checks a write against the key's throughput limit. Over the limit, it throws or returns a wait. */
 	private writeWait(history: KeyHistory, bytes: number, api: string): { readonly waitSeconds: number } | undefined {
 		const { switches, scheduler } = this.world;
 		if (!switches.limits) return undefined;
@@ -301,7 +300,7 @@ export class StoreHandle implements Store {
 		if (this.world.switches.limits) history.writes.add(this.world.now(), kilobytes(bytes));
 	}
 
-	/** The stored form of what a write brings, or the text of what is wrong with it. */
+	/** Validates a write and returns the value's stored form. Throws Roblox's error if it is invalid. */
 	public pack(value: unknown, userIds: unknown, metadata: unknown): Packed {
 		const problem = userIdsProblem(userIds) ?? metadataProblem(metadata);
 		if (problem !== undefined) error(problem, 0);

@@ -14,7 +14,7 @@ export interface StoredInfo {
 	readonly bytes: number;
 }
 
-/** A data store's content, to look at and to edit from outside any server: no time passes, no fault hits. */
+/** Direct access to a DataStore's contents from a spec. Calls take no time, and faults do not affect them. */
 export class StoredKeys {
 	private readonly shelf: Shelf;
 

@@ -25,19 +25,19 @@ interface UpdatedStore extends CalledStore {
 	pack(value: unknown, userIds: unknown, metadata: unknown): Packed;
 }
 
-/** What an update comes to: the version it wrote, or what it kept. */
+/** An update's result: the version that it wrote, or the one that it read if it cancelled. */
 export interface UpdateAnswer {
 	readonly copy: Copy;
 	readonly cancelled: boolean;
 }
 
-/** What one run of the transform decided, on what base. */
+/** The result of one transform run. */
 interface Plan {
 	/** What the transform saw; its version may be a tombstone. */
 	readonly base: Copy;
 	/** When it ran. */
 	readonly at: number;
-	/** Undefined: keep what is stored. */
+	/** The value to write, or undefined to cancel. */
 	readonly packed?: Packed;
 	readonly userIds?: Array<number>;
 	readonly metadata?: object;
@@ -50,8 +50,8 @@ interface Returned {
 }
 
 /**
- * One `UpdateAsync`: runs the transform on the server's copy, or reads when the request arrives, and writes some time later;
- * when another write came in between, the transform runs again on that. One that decided to write nothing is done.
+ * One `UpdateAsync` call. It runs the transform on the cached value, or on a read when the request arrives, and writes
+ * some time later. A conflicting write reruns the transform. A cancel is final, even on a stale value.
  */
 export class UpdateRun {
 	private plan: Plan | undefined;
@@ -67,7 +67,7 @@ export class UpdateRun {
 	/** Runs the transform on the server's copy. Returns whether it wants to write. */
 	public startFrom({ version, step }: Copy): boolean {
 		const { current } = this.history;
-		// A copy tells no tombstone from a key that never was.
+		// The cache does not distinguish a deleted key from a missing one, so use the current tombstone.
 		this.plan = this.runTransform({ version: version ?? (current?.deleted === true ? current : undefined), step });
 		return this.plan.packed !== undefined;
 	}
@@ -93,7 +93,7 @@ export class UpdateRun {
 		if (this.plan !== undefined) return;
 		this.handle.world.dataStores.budget.take("StandardRead", this.handle.errors("UpdateAsync"));
 		this.plan = this.read();
-		// A write that fails leaves the server with what it has read.
+		// Cache the read now, so that it stays cached if the write fails.
 		if (this.plan.packed !== undefined) this.handle.noteRead(this.key, this.plan.base);
 	}
 
@@ -148,7 +148,7 @@ export class UpdateRun {
 		const isOlder = world.switches.updateBase === "older" && this.plan === undefined;
 		const version = isOlder ? (newest?.before ?? newest) : newest;
 		const counted = this.handle.countRead(this.history, unlessDeleted(version), "UpdateAsync");
-		// A key read too much fails here even where reads would wait: a transform cannot be held up.
+		// Fail over the read limit even if `keyThroughput` is `wait`, since this step cannot be delayed.
 		if (counted !== undefined) error(this.handle.errors("UpdateAsync").keyThrottled(), 0);
 		return this.runTransform(cache.copyOf(version));
 	}
@@ -177,7 +177,7 @@ export class UpdateRun {
 		}
 		const { value, userIds, metadata } = outcome.value;
 		if (value === undefined) return { base, at };
-		// From the cache, this runs in the caller's thread.
+		// With a cached value this runs in the caller's thread, so exclude it from the server's CPU time.
 		const packed = server.runner.uncounted(() => this.handle.pack(value, userIds, metadata));
 		return { base, at, packed, userIds, metadata };
 	}

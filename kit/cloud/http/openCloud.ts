@@ -16,7 +16,7 @@ export const OPEN_CLOUD_URL = "https://apis.roblox.com";
 const REQUESTS_PER_MINUTE = 300;
 /** Ids of versions, as v1 takes them. */
 const VERSION_ID = "^%x+%.%x+%.%x+%.%x+$";
-/** The most that one page holds here: little, so that callers must turn pages. */
+/** The page size. It is small, to exercise the callers' pagination. */
 const PAGE = 5;
 
 type Query = ReadonlyMap<string, string>;
@@ -43,7 +43,7 @@ function told({ id, createdTime, time, userIds, metadata, packed }: StoredVersio
 	return { status, headers, body: encodeJson(unpackStored(packed)) };
 }
 
-/** The milliseconds of a time in a query. */
+/** Parses an ISO 8601 time to Unix milliseconds. */
 function millisOf(text: string): number {
 	const [year, month, day, hour, min, sec, thousandths] = text.match("^(%d+)-(%d+)-(%d+)T(%d+):(%d+):(%d+)%.?(%d*)");
 	const number = (digits: unknown): number => tonumber(digits) ?? 0;
@@ -53,17 +53,17 @@ function millisOf(text: string): number {
 }
 
 /**
- * Open Cloud, as far as it reaches what game servers work with: the data stores (v1, and v2's list of entries) and their
- * messages. Made from Roblox's documentation, and from what libraries for it expect. The real one has not been asked.
+ * Emulates Open Cloud's DataStore API (v1, and v2's list of entries) and messaging. It is based on Roblox's
+ * documentation and on client libraries, and has not been checked against the real service.
  */
 export class EmulatedOpenCloud {
-	/** What the key may do; all if undefined. */
+	/** The API key's permissions. Undefined grants all. */
 	public rights?: ReadonlySet<string>;
-	/** How a removed entry reads: the documentation has both 404 and 204. */
+	/** The status for reading a deleted entry. The documentation gives both 404 and 204. */
 	public removedStatus = 404;
-	/** Whether a well-formed `matchVersion` is ignored, as it must not be. */
+	/** Simulates a broken service that ignores `matchVersion`. */
 	public ignoresVersions = false;
-	/** Answers in its place, where it gives an answer. */
+	/** Overrides the response, unless it returns undefined. */
 	public intercept?: (request: WebRequest) => WebResponse | undefined;
 	public readonly requests = new Array<string>();
 	private readonly counter: MinuteCounter;

@@ -1,9 +1,9 @@
 import { HttpSecret } from "../../../src/platform/platform";
 
-/** A secret's text, kept out of its users' sight: only the http double reads it. */
+/** The secrets' values, which are hidden from scripts. Only the emulated HttpService reads them. */
 const texts = new WeakMap<object, string>();
 
-/** `Secret`: opaque, and printed as nothing that helps. */
+/** An opaque `Secret`, which does not reveal its value when printed. */
 class EmulatedSecret implements HttpSecret {
 	public constructor(text: string) {
 		texts.set(this, text);
@@ -22,7 +22,6 @@ class EmulatedSecret implements HttpSecret {
 	}
 }
 
-/** A secret of this text. */
 export function createSecret(text: string): HttpSecret {
 	return new EmulatedSecret(text);
 }

@@ -17,7 +17,6 @@ const texts = new Map<number, string>([
 	[504, "Gateway Timeout"],
 ]);
 
-/** The text beside a status code. */
 export function statusText(status: number): string {
 	return texts.get(status) ?? "";
 }

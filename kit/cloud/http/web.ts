@@ -21,8 +21,8 @@ export interface WebResponse {
 export type WebHandler = (request: WebRequest) => WebResponse;
 
 /**
- * The way to real web servers: takes `{ method, url, headers, body }` as JSON, answers `{ status, headers, body }` or
- * `{ error }` as JSON.
+ * Sends a real HTTP request. Takes `{ method, url, headers, body }` and returns `{ status, headers, body }` or
+ * `{ error }`, all as JSON.
  */
 export type RealFetch = (request: string) => string;
 
@@ -42,7 +42,7 @@ export class Web {
 	private readonly secrets = new Map<string, string>();
 	private fetch: RealFetch | undefined = __BATON_FETCH;
 
-	/** Puts a web server at all URLs that begin with `prefix`; a later one goes before. */
+	/** Handles all URLs that start with `prefix`. Later handlers take priority. */
 	public serve(prefix: string, handler: WebHandler): void {
 		this.routes = [{ prefix, handler }, ...this.routes];
 	}
@@ -52,7 +52,7 @@ export class Web {
 		this.routes = this.routes.filter((route) => route.prefix !== prefix);
 	}
 
-	/** Sends what no server of this world answers to real ones. */
+	/** Forwards requests that match no handler to `fetch`. */
 	public connect(fetch: RealFetch | undefined): void {
 		this.fetch = fetch;
 	}
@@ -71,7 +71,7 @@ export class Web {
 		return this.secrets.get(name);
 	}
 
-	/** Asks whoever is at the URL; undefined when nobody is. */
+	/** Routes a request. Returns undefined if no server is reachable at its URL. */
 	public ask(request: Omit<WebRequest, "path">): WebResponse | undefined {
 		for (const { prefix, handler } of this.routes) {
 			if (request.url.sub(1, prefix.size()) !== prefix) continue;

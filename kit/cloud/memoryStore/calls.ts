@@ -15,7 +15,6 @@ import {
 import { SortKey } from "./memory";
 import { MemoryCloud } from "./memoryCloud";
 
-/** The kinds of maps. */
 export type MapKind = "HashMap" | "SortedMap";
 
 const failureCodes: Record<FailureKind, MemoryStoreCode> = {
@@ -25,20 +24,19 @@ const failureCodes: Record<FailureKind, MemoryStoreCode> = {
 	unreachable: "InternalError",
 };
 
-/** A call of a map. */
 export interface MapCall {
-	/** Like `Update`. */
+	/** The method's name without `Async`, such as `Update`. */
 	readonly operation: string;
 	readonly key?: string;
 	/** Request units; 1 by default. */
 	readonly units?: number;
-	/** Why it cannot be made. */
+	/** A validation error, which fails the call before it is sent. */
 	readonly problem?: string;
-	/** It has a transform, which runs on the calling server. */
+	/** True if the call has a transform, which runs on the calling server. */
 	readonly runsHere?: boolean;
 }
 
-/** What a transform answers: undefined as the value leaves all as it is. */
+/** A transform's result. An undefined `value` cancels the update. */
 export interface Transformed {
 	readonly value: unknown;
 	readonly sortKey?: SortKey;
@@ -52,9 +50,9 @@ export interface MapContext {
 	readonly cancel: () => void;
 }
 
-/** What the calls of one map have in common, on one server: limits, errors, and how an update runs. */
+/** The limits, errors and updates that hash maps and sorted maps share, for one map on one server. */
 export class MapCalls {
-	/** Its name in {@link MemoryCloud.memory}: sorted maps have names of their own. */
+	/** The map's name in {@link MemoryCloud.memory}. Sorted maps have a separate namespace. */
 	public readonly id: string;
 
 	public constructor(
@@ -88,7 +86,7 @@ export class MapCalls {
 		);
 	}
 
-	/** Stores a value; answers true when it replaced one. */
+	/** Stores a value. Returns true if it replaced one. */
 	public set(key: string, value: unknown, expiration: number, sortKey?: SortKey): boolean {
 		const text = value === undefined ? undefined : tryEncodeJson(value);
 		const problem =
@@ -211,7 +209,7 @@ export class MapCalls {
 		const quota = memoryQuota(this.cloud.quotaUsers());
 		if (memory.bytesWith(this.id, key, text) <= quota) return;
 		memory.sweep();
-		// A write that makes nothing larger is taken even then.
+		// A write that does not grow its value succeeds even over the quota.
 		const before = memory.read(this.id, key);
 		if (before !== undefined && text.size() <= before.size()) return;
 		if (memory.bytesWith(this.id, key, text) > quota) error(this.failure("TotalMemoryOverLimit", operation), 0);

@@ -1,4 +1,4 @@
-/** What MemoryStoreService says with each of its codes; the others come without a text. */
+/** MemoryStoreService's message for each error code, if it has one. */
 const TEXTS = {
 	InternalError: undefined,
 	UnpublishedPlace: "You must publish this place to use MemoryStoreService.",

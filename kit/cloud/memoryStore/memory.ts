@@ -4,10 +4,10 @@ import { decodeJson } from "../json";
 export type SortKey = string | number;
 
 interface Entry {
-	/** The value as JSON, so that nobody ever shares it. */
+	/** The value as JSON, so that every read returns a copy. */
 	readonly text: string;
 	readonly expiresAt: number;
-	/** What it replaced, for reads that are behind. */
+	/** The previous value, for stale reads. */
 	readonly before: string | undefined;
 	readonly writtenAt: number;
 	readonly sortKey?: SortKey;
@@ -18,9 +18,9 @@ function bytesOf(key: string, text: string, sortKey: SortKey | undefined): numbe
 	return key.size() + text.size() + (sortKey === undefined ? 0 : tostring(sortKey).size());
 }
 
-/** What the maps of an experience hold. Every change is by one call and seen by all at once. */
+/** The contents of an experience's maps. Each change is atomic and immediately visible to all servers. */
 export class Memory {
-	/** Hears of every value that is stored. */
+	/** Called for every stored value. */
 	public onStored?: (map: string, key: string, text: string) => void;
 	private maps = new Map<string, Map<string, Entry>>();
 	private bytes = 0;
@@ -32,7 +32,7 @@ export class Memory {
 		return this.entryOf(map, key)?.text;
 	}
 
-	/** The same as it was `seconds` ago, as far as the last write remembers. */
+	/** Like `read`, but as of `seconds` ago. Only one previous value is kept. */
 	public readBehind(map: string, key: string, seconds: number): string | undefined {
 		const entry = this.entryOf(map, key);
 		if (entry === undefined) return undefined;
@@ -57,7 +57,7 @@ export class Memory {
 		return before !== undefined;
 	}
 
-	/** Removes a key: on a call, or early by itself. True when it was there. */
+	/** Removes a key, for `RemoveAsync` or to simulate an eviction. Returns true if it existed. */
 	public remove(map: string, key: string): boolean {
 		const there = this.entryOf(map, key) !== undefined;
 		this.forget(map, key);
@@ -71,7 +71,7 @@ export class Memory {
 		return this.now() - entry.writtenAt < 2 && entry.expiresAt - entry.writtenAt <= 1;
 	}
 
-	/** Loses everything. */
+	/** Deletes all entries, to simulate data loss. */
 	public flush(): void {
 		this.maps = new Map();
 		this.bytes = 0;

@@ -17,7 +17,7 @@ export class MemoryCloud {
 		this.units = new MinuteCounter(() => world.now());
 	}
 
-	/** Players online now. To be asked before their number changes, too: the quota goes by the most there were. */
+	/** Returns the players online, and updates their peak for the quota. Call it before their number changes too. */
 	public users(): number {
 		const count = (this.isStudio ? 0 : this.world.switches.otherPlayers) + this.world.playersOn(this.isStudio);
 		this.mostUsers = math.max(this.mostUsers, count);

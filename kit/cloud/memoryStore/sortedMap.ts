@@ -7,7 +7,7 @@ import { takeNumberKeys } from "../numberKeys";
 /** Most items of one `GetRangeAsync`. */
 const MAX_RANGE = 200;
 
-/** Where a range begins or ends; what is there does not belong to it. */
+/** An exclusive bound of a range. */
 export interface SortedBound {
 	readonly key?: string;
 	readonly sortKey?: SortKey;
@@ -91,7 +91,7 @@ export class EmulatedSortedMap {
 			);
 			found.sort((one, other) => (isDescending ? compare(other, one) < 0 : compare(one, other) < 0));
 			const answer = found.filter((_item, index) => index < count);
-			// The call itself has paid for the first one.
+			// `make` has already charged one unit.
 			if (answer.size() > 1 && calls.world.switches.limits) {
 				calls.takeUnits("GetRange", undefined, answer.size() - 1);
 			}

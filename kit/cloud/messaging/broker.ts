@@ -29,7 +29,7 @@ class TopicSubscription implements Connection {
 	}
 }
 
-/** A message that was taken and goes out to its subscribers. */
+/** A published message that is being delivered. */
 interface Message {
 	readonly topic: string;
 	readonly text: string;
@@ -48,7 +48,6 @@ export class Broker {
 		this.random = world.random.fork("messages");
 	}
 
-	/** From now on `callback` hears the topic. */
 	public subscribe(
 		server: ServiceServer,
 		topic: string,
@@ -88,17 +87,17 @@ export class Broker {
 		}
 	}
 
-	/** What is over the limit is lost without a word. */
+	/** Counts a message against the receive limits. Returns false if it is to be dropped silently. */
 	private countReceived(topic: string): boolean {
 		if (!this.world.switches.limits) return true;
 		let servers = 0;
 		for (const server of this.world.servers) if (server.alive) servers += 1;
-		// The experience's count has no topic, and no topic's name is empty.
+		// The empty key counts the whole experience, since no topic has that name.
 		if (!this.received.take("", receivedPerGame(servers))) return false;
 		return this.received.take(topic, receivedPerTopic(servers));
 	}
 
-	/** Puts one delivery on its way, where a fault can meet it. */
+	/** Schedules one delivery, subject to faults. */
 	private route(subscription: TopicSubscription, message: Message): void {
 		const { faults, scheduler, moments, latency } = this.world;
 		const [low, high] = latency.delivery;

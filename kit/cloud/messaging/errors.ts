@@ -1,8 +1,8 @@
 import { FailureKind } from "../requests";
 
 /**
- * What MessagingService says when it refuses or fails. Its texts are documented nowhere: those about lengths hold what was
- * measured, the others only resemble what games have seen. Nothing may depend on their wording.
+ * MessagingService's errors. They are undocumented: the length errors were measured, and the others only resemble what
+ * games have reported. No code may depend on their wording.
  */
 export const messagingErrors = {
 	topicLength: "MessagingService: Topic cannot be empty, and cannot be more than 80 characters.",
@@ -22,7 +22,7 @@ const failures: Record<FailureKind, string> = {
 	unreachable: messagingErrors.disconnected,
 };
 
-/** The text of a call that failed without the service having decided it. */
+/** Returns the error message for an injected or network failure. */
 export function messagingFailure(kind: FailureKind): string {
 	return failures[kind];
 }

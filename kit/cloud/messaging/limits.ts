@@ -4,7 +4,9 @@
 export const MAX_MESSAGE_BYTES = 1024;
 /** Characters of a topic's name. */
 export const MAX_TOPIC_CHARACTERS = 80;
-/** Bytes of JSON of any other message: what is wrapped around it counts, too (measured in 2026). */
+/**
+ * The JSON size limit of a message that is not a string. It is lower because its envelope counts (measured in 2026).
+ */
 export const MAX_JSON_BYTES = 940;
 
 /** `PublishAsync` calls of one server in a minute. */
