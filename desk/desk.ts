@@ -29,16 +29,16 @@ export interface RestoreOptions {
 	readonly abandonTransaction?: string;
 }
 
-/** How long a message to a game server may be on its way when the desk closes, in seconds. */
+/** How long `close` waits for notifications to game servers that are still in flight. */
 const LAST_SECONDS = 5;
 
-/** What somebody outside the game can do about a value that is no record. */
+/** The advice for an operator who finds a value that is not a Baton record. */
 const OUTSIDE_ADVICE =
 	"If another library wrote it, wait until the player has joined a server that imports it. To reach a ProfileStore or " +
 	"ProfileService message handler now, send with --to handler (the option sendTo). If a newer Baton wrote it, update " +
 	"@rbxts/baton-server";
 
-/** The result of a change, without advice that is for the game's code. */
+/** Replaces an error's advice for game code with advice for an operator. */
 function forOutside<T>(result: Result<T>): Result<T> {
 	if (result.success || result.error.type !== "invalid_record") return result;
 	const message = result.error.message.split(IMPORT_ADVICE).join(OUTSIDE_ADVICE);
@@ -46,8 +46,8 @@ function forOutside<T>(result: Result<T>): Result<T> {
 }
 
 /**
- * Looks at players' records from outside the game, and changes them as a game server would: nothing that a server is doing
- * with a record at the same time is lost. `who` is a user id or the key of a record. All members yield.
+ * The Luau side of the admin tools. Reads and changes records from outside the game, with the same protocols as a game
+ * server, so that concurrent changes are not lost. `who` is a user id or a key. All methods yield.
  */
 export class Desk {
 	private readonly at: DeskStore;
@@ -73,8 +73,8 @@ export class Desk {
 	}
 
 	/**
-	 * Tells what is stored. With `savesFirst`, the server that has the record saves it before that. With `message`, also
-	 * whether the record has got that. Errors: `invalid_key`, `roblox`.
+	 * Describes a stored record. With `savesFirst`, asks its holder to save first. With `message`, also reports whether
+	 * the record has received that message. Errors: `invalid_key`, `roblox`.
 	 */
 	public look(who: number | string, savesFirst = false, message?: MessageName): Result<Look> {
 		const named = this.at.keys.of(who);
@@ -84,7 +84,7 @@ export class Desk {
 		return found.success ? ok({ ...found.value, fresh }) : found;
 	}
 
-	/** Tells what a load would have found at a moment. Errors: those of `snapshotAt`. */
+	/** Describes what a load would have found at `unixSeconds`. Errors: those of `snapshotAt`. */
 	public lookAt(who: number | string, unixSeconds: number): Result<Look> {
 		return this.withKey(who, (key) => {
 			const found = recordAt(this.at, key, unixSeconds);
@@ -129,17 +129,17 @@ export class Desk {
 		return this.sendBy(sendToHandler, who, { name, value, id, create });
 	}
 
-	/** Puts a record's data back to what they were at a moment. A player who is in the game is kicked. Errors: see {@link putBack}. */
+	/** Rolls a record's data back to `unixSeconds`, and kicks an online player. Errors: see {@link putBack}. */
 	public restore(who: number | string, unixSeconds: number, options: RestoreOptions = {}): Result<Restoration> {
 		return this.withTarget(who, unixSeconds, options, putBack);
 	}
 
-	/** Takes back the restore with this id, or else the last one. Errors: `not_found`, and those of {@link putBack}. */
+	/** Undoes the restore with `id`, or else the last one. Errors: `not_found`, and those of {@link putBack}. */
 	public undo(who: number | string, id?: string): Result<Restoration> {
 		return this.withTarget(who, undefined, { id }, putBack);
 	}
 
-	/** What {@link restore} would do, or without a moment {@link undo}. */
+	/** Previews {@link restore}, or {@link undo} if `unixSeconds` is omitted. */
 	public preview(who: number | string, unixSeconds?: number, options: RestoreOptions = {}): Result<Restoration> {
 		return this.withTarget(who, unixSeconds, options, preview);
 	}
@@ -154,17 +154,17 @@ export class Desk {
 		return this.eraser.erase(userId, purges);
 	}
 
-	/** What {@link erase} would do, but for copies and a purge. */
+	/** Previews {@link erase}, except for journal copies and the purge. */
 	public previewErase(userId: number): Result<ErasePreview> {
 		return this.eraser.preview(userId);
 	}
 
-	/** Removes what crashed trades and transactions have left and nothing needs. Errors: `unsupported`, `roblox`. */
+	/** Removes journals and markers that are no longer needed. Errors: `unsupported`, `roblox`. */
 	public sweep(options: SweepOptions): Result<Swept> {
 		return sweep(this.at, options);
 	}
 
-	/** Waits until the game servers are told of what was done, 5 s at most. Returns whether Roblox has taken it all. */
+	/** Waits up to 5 s for pending notifications to game servers. Returns true if Roblox accepted all of them. */
 	public close(): boolean {
 		return this.at.publisher.waitUntilSent(LAST_SECONDS);
 	}
@@ -200,7 +200,8 @@ export class Desk {
 					? this.targetAt(key, unixSeconds, options)
 					: undoTarget(this.at, key, options.id);
 			if (target.success) return call(this.at, key, target.value);
-			// The restore itself may have taken the place of the version that it has put back, or its trade may be swept.
+			// A repeated restore must succeed even if the first one overwrote its version, or a sweep removed its
+			// journal.
 			const isGone = target.error.type !== "roblox" && unixSeconds !== undefined && options.id !== undefined;
 			const done = isGone ? doneBefore(this.at, key, options.id) : undefined;
 			return done !== undefined ? call(this.at, key, done) : target;
@@ -213,7 +214,7 @@ export class Desk {
 		if (problem !== undefined) return err(new BatonError("invalid_data", `Baton: ${problem}`));
 		const found = recordAt(this.at, key, unixSeconds, abandonTransaction);
 		if (!found.success) return found;
-		// A later write in the same hour takes a version's place. Dates have whole milliseconds.
+		// A later write in the same hour replaces a version. Allow 1 ms, since JavaScript dates are rounded.
 		if (versionAt !== undefined && math.abs(versionAt - (found.value.info.updatedTime ?? 0)) > 0.001) {
 			const message = `Baton: the previewed version of "${key}", from ${toIso(versionAt)}, has been overwritten. Nothing was changed; preview again`;
 			return err(new BatonError("not_found", message, { store: this.at.store.name, key }));

@@ -39,20 +39,20 @@ export interface DeskOptions {
 	/** The key of a user's record, with `{UserId}` in it. Default: `Player_{UserId}`. */
 	readonly key?: string;
 	readonly backend: BackendFactory;
-	/** Roblox's data stores, if they can be reached: spills are there, wherever the records are. */
+	/** Roblox's DataStores, if reachable. They hold the write-ahead log even if the records are elsewhere. */
 	readonly dataStores?: BackendFactory;
 	/** Asks the record server to erase a user from all stores and versions. Yields; throws without an answer. */
 	readonly purge?: (userId: number) => HttpResponse;
-	/** Sends a text to the game servers that listen to a topic. Returns whether Roblox has taken it. Yields. */
+	/** Publishes `text` to game servers. Returns true if Roblox accepted it. Yields. */
 	readonly publish?: (topic: string, text: string) => boolean;
 }
 
-/** After how long a lock is old: as in the driver's options, by default. */
+/** The driver's default settings for lock expiry. */
 export const LOCK_AGE = { ttlSeconds: 180, skewSeconds: 60 };
 
 /**
- * Data of a format that this desk does not know: they are stored as they came. No record is made where none is, since only
- * the game knows how one begins.
+ * A `DataGate` that passes data through unchanged, since the admin tools do not know the game's format. It never
+ * creates a record, because only the game has the defaults.
  */
 class UnknownData extends DataGate<object> {
 	public override readonly rules: RecordRules;
@@ -63,7 +63,7 @@ class UnknownData extends DataGate<object> {
 		this.rules = { defaults: undefined, migrations };
 	}
 
-	/** Whether data are valid is for the game to say. */
+	/** Skips validation, which only the game can do. */
 	public override fromRecord(_key: string, { Data }: StoredRecord): Result<GatedData<object>> {
 		return ok({ data: Data as object, stored: Data as object });
 	}
@@ -72,7 +72,7 @@ class UnknownData extends DataGate<object> {
 /** One store of records, seen from outside the game: without its defaults, migrations and messages. */
 export class DeskStore {
 	public readonly store: PatientStore;
-	/** The same keys, with their values as they are stored. */
+	/** The same store without the translation of shared records. */
 	public readonly raw: PatientStore;
 	public readonly markerStore: PatientStore;
 	/** The shards of the stocks that these players buy from. */
@@ -81,7 +81,7 @@ export class DeskStore {
 	/** Tells game servers to look at a record. */
 	public readonly handoff: Handoff;
 	public readonly publisher: Publisher;
-	/** Sends messages into records of any format: they wait there, since nothing here knows what they do. */
+	/** Adds messages to inboxes. It never applies them, because only the game has their handlers. */
 	public readonly messenger: Messenger<object>;
 	public readonly markers: MarkerStore;
 
@@ -109,7 +109,7 @@ export class DeskStore {
 		this.messenger = this.messengerOver(this.store);
 	}
 
-	/** The same store for one call, whose updates pass `guard`. Does not yield. */
+	/** Returns a copy of the store for one call, in which `guard` checks each update. Does not yield. */
 	public guarded(guard: Guard, changesUnmoved = false): Store {
 		const { name, platform, clock, scope } = this.store;
 		const store = new PatientStore(name, platform, this.translated(changesUnmoved), clock, scope);
@@ -132,7 +132,7 @@ export class DeskStore {
 		});
 	}
 
-	/** What a driver would work with whose game has written a record with these migrations. Does not yield. */
+	/** Returns a stand-in for the context of a driver with these `migrations`. Does not yield. */
 	public context(migrations: ReadonlyArray<string>): ResolverContext<object> {
 		const { platform, store, markers } = this;
 		const gate = new UnknownData(store.name, ownMigrations(migrations), platform);
@@ -155,14 +155,14 @@ export class DeskStore {
 	private translated(changesUnmoved: boolean): Backend {
 		const { backend, clock } = this.raw;
 		return sharedBackend(unmovedBackend(backend, changesUnmoved), {
-			// This machine's clock ends no session: until the store has told the time, all count as alive.
+			// Never expire a session by the local clock. Until the store's time is known, all count as alive.
 			translation: () => ({ now: clock.now() ?? 0, placeId: 0, times: TIMES.ProfileStore, isOpaque: true }),
 			onlyShared: true,
 		});
 	}
 }
 
-/** What messages need of a server, where no profile is ever open. */
+/** The `Reach` for the admin tools, which never have an open profile. */
 class NoSessions implements Reach {
 	public constructor(private readonly keys: Keys) {}
 

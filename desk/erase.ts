@@ -37,7 +37,7 @@ export interface ErasePreview extends EscrowEffects {
 	readonly records: ReadonlyArray<string>;
 }
 
-/** Erases users by the game's code. Erasures that run at once share their lists of journals. */
+/** Erases users with the same code as `driver.erase`. Concurrent erasures share their journal listings. */
 export class Eraser {
 	private readonly journals: SharedCall<Result<KeyPage>>;
 	private readonly spills?: Store;
@@ -77,7 +77,7 @@ export class Eraser {
 				),
 			);
 		}
-		// The journals that nobody needs any more are known by their age.
+		// The store's time is needed to recognize obsolete journals by their age.
 		const time = desk.learnTime();
 		if (!time.success) return time;
 		let tailLeftOn: string | undefined;

@@ -2,7 +2,7 @@ import { ok, recordIn, Result, ShardData, shardKey, STOCK_STORE, StoredRecord } 
 import { DeskStore } from "./deskStore";
 import { OpenRequest, openRequestsIn } from "./requests";
 
-/** Described in `server/src/desk/types.ts`, as is the next. */
+/** This type and `EscrowEffects` are described in `server/src/desk/types.ts`. */
 export interface Serials {
 	readonly stock: string;
 	readonly count: number;
@@ -18,7 +18,7 @@ export interface EscrowEffects {
 	readonly repeatedSerials?: Serials;
 }
 
-/** A key of a stock. `shards` is how many the stock has, if its first one tells. */
+/** One shard of a stock. `shards` is the stock's shard count, if its first shard records that. */
 export interface Shard {
 	readonly stock: string;
 	readonly number: number;
@@ -62,7 +62,7 @@ function grantsOnlyIn(record: StoredRecord | undefined, other: StoredRecord | un
 	return ids.sort();
 }
 
-/** What it does to escrows if the data of `after` replace those of `before`. Pure. */
+/** Returns the effects on escrows of replacing the data of `before` with that of `after`. Pure. */
 export function effectsOf(
 	before: StoredRecord | undefined,
 	after: StoredRecord | undefined,
@@ -76,7 +76,7 @@ export function effectsOf(
 	};
 }
 
-/** What it does to escrows if these records are removed. Pure. */
+/** Returns the effects on escrows of deleting `records`. Pure. */
 export function effectsOfErasing(records: ReadonlyArray<StoredRecord>): EscrowEffects {
 	const [dropped, grants] = [new Array<OpenRequest>(), new Array<string>()];
 	for (const record of records) {
@@ -86,7 +86,7 @@ export function effectsOfErasing(records: ReadonlyArray<StoredRecord>): EscrowEf
 	return { droppedRequests: unlessEmpty(dropped), undoneGrants: unlessEmpty(grants) };
 }
 
-/** The same, with the serials that shards have granted to the requests. A shard that cannot be read tells none. Yields. */
+/** Adds to each request the serial number that it was granted, unless a shard cannot be read. Yields. */
 export function withSerials<E extends EscrowEffects>(desk: DeskStore, effects: E): E {
 	const withSerial = (request: OpenRequest): OpenRequest => {
 		for (const shard of $range(1, request.shards ?? 0)) {

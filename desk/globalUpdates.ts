@@ -6,11 +6,11 @@ import { isAmong, RawRecord, shapeOf, StoredMessage, updatesOf, withIds } from "
 export interface WaitingUpdate {
 	readonly number: number;
 	readonly message: unknown;
-	/** As in `StoredMessage`, if a desk has sent it. */
+	/** The `StoredMessage` id, if the admin tools sent the message. */
 	readonly storedId?: string;
 }
 
-/** The ids of the messages that desks have sent to a record's handlers, whether they wait or not. */
+/** Returns the ids of the admin tools' messages to a record's handlers, both waiting and processed. */
 export function sentIds({ CKSent = [] }: RawRecord): ReadonlyArray<string> {
 	return CKSent.map(([id]) => id);
 }
@@ -34,7 +34,7 @@ export function handledIds(record: RawRecord): ReadonlyArray<string> {
 	return sentIds(record).filter((id) => !waiting.includes(id));
 }
 
-/** Handlers take one table, in a form that their game has chosen. So fields go in as they are. */
+/** Builds the table that a handler receives. Fields go at the top level, so that they can match the game's format. */
 function tableOf({ Name, Value }: StoredMessage): object {
 	const hasFields = typeIs(Value, "table") && !(1 in Value);
 	return hasFields ? { type: Name, ...Value } : { type: Name, value: Value };
@@ -62,14 +62,14 @@ export function withoutWaiting(record: RawRecord, id: string): RawRecord {
 }
 
 /**
- * What both libraries store for a user who has messages and has never played, in place of the desk's own form of that, which
- * keeps them out. Undefined for any other value.
+ * Converts Baton's placeholder for a user who has messages but has never played, which locks ProfileStore and
+ * ProfileService out, to those libraries' own form. Returns undefined for any other value.
  */
 export function reopenedPlaceholder(value: unknown): RawRecord | undefined {
 	const shape = shapeOf(value);
 	if (shape.kind !== "nothing" || shape.placeholder === undefined) return undefined;
 	const stored = value as RawRecord;
-	// `SetAsync` has made a profile of it.
+	// `SetAsync` has turned the placeholder into a real profile.
 	if (stored.MetaData?.ActiveSession === undefined || typeIs(stored.MetaData.ActiveSession, "table"))
 		return undefined;
 	const start: RawRecord = { GlobalUpdates: updatesOf(stored), CKSent: stored.CKSent };

@@ -1,6 +1,6 @@
 import { HttpRequest, HttpResponse, HttpSecret, HttpsService } from "../src/internal";
 
-/** An `HttpService` that changes how requests are made, and leaves the rest to another one. */
+/** The base class for `HttpService` wrappers that override only `RequestAsync`. */
 export abstract class HttpLayer implements HttpsService {
 	public constructor(protected readonly http: HttpsService) {}
 

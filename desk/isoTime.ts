@@ -16,11 +16,11 @@ export function fromIso(text: string): number {
 	return date * DAY + tonumber(hour)! * 3600 + tonumber(minute)! * 60 + tonumber(second)!;
 }
 
-/** The other way round, in milliseconds. Pure. */
+/** The inverse of `fromIso`, with millisecond precision. Pure. */
 export function toIso(unixSeconds: number): string {
 	const millis = math.floor(unixSeconds * 1000);
 	const days = math.floor(millis / 1000 / DAY);
-	// The year that this day may begin: no day is further from it than a year.
+	// Estimate the year, which is off by at most one, and then correct it.
 	let year = 1970 + math.floor(days / 365.2425);
 	if (daysTo(year, 1, 1) > days) year -= 1;
 	if (daysTo(year + 1, 1, 1) <= days) year += 1;

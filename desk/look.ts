@@ -29,14 +29,14 @@ import { sentIds, waitingUpdates } from "./globalUpdates";
 import { answersIn, OpenRequest, openRequestsIn } from "./requests";
 import { isUnmoved } from "./unmoved";
 
-/** Who has a record. All times are Unix seconds. */
+/** The holder of a record's lock. All times are Unix seconds. */
 export interface Holder {
 	readonly server: string;
 	/** When that server last wrote the record. */
 	readonly wroteAt: number;
-	/** From when on another server may take the record without asking: then this one has probably crashed. */
+	/** When the lock expires. After that, its holder has probably crashed. */
 	readonly deadAt: number;
-	/** Whether a transaction has it for some seconds, and no player. */
+	/** True for a short transaction lock, as opposed to a session lock. */
 	readonly isForTransaction: boolean;
 }
 
@@ -46,7 +46,7 @@ export interface WaitingMessage {
 	readonly value?: unknown;
 	readonly sentAt: number;
 	readonly id?: string;
-	/** Whether it waits for its transaction, and may still be taken back. */
+	/** True if the message's transaction is unfinished, so that it may still be withdrawn. */
 	readonly isBound: boolean;
 }
 
@@ -56,7 +56,7 @@ export interface HandlerMessage {
 	readonly id?: string;
 }
 
-/** What a crash or a moment's work has left undecided or unfinished on a record. */
+/** A trade or transaction that is in progress on a record, or was interrupted by a crash. */
 export interface Unfinished {
 	readonly kind: "trade" | "transaction";
 	readonly id: string;
@@ -69,9 +69,9 @@ export interface Unfinished {
 export interface Look {
 	readonly key: string;
 	readonly kind: "record" | "nothing" | "other";
-	/** Why it is no record of Baton, or why its data cannot be told for certain. */
+	/** Why the value is not a Baton record, or why its data is uncertain. */
 	readonly problem?: string;
-	/** As the next load finds them, before the game's migrations and waiting messages. */
+	/** The data that the next load finds, before the game's migrations and waiting messages. */
 	readonly data?: unknown;
 	readonly userIds?: ReadonlyArray<number>;
 	readonly writtenAt?: number;
@@ -104,7 +104,7 @@ export function holderOf(lock: StoredLock, wroteAt: number): Holder {
 	return { server: lock.JobId, wroteAt, deadAt: wroteAt + ttl, isForTransaction };
 }
 
-/** When a message was sent, and the id that its sender gave. Ids that Baton has made say nothing to anybody. Pure. */
+/** Splits a stored message id into its send time and the sender's id. Omits ids that Baton generated. Pure. */
 export function partsOfId(stored: string): Pick<WaitingMessage, "sentAt" | "id"> {
 	return { sentAt: tonumber(stored.match("^%d+")[0]) ?? 0, id: stored.match("^%d+=(.+)$")[0] as string | undefined };
 }
@@ -115,7 +115,10 @@ export interface MessageName {
 	readonly toHandler?: boolean;
 }
 
-/** When a stored value has got a message, if it remembers that. One that waits for a driver can still go to a handler. Pure. */
+/**
+ * Returns when the message with `id` was sent, if the record remembers it. With `toHandler`, ignores the inbox, since a
+ * message that waits there can still be redirected to a handler. Pure.
+ */
 export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number | undefined {
 	const shape = shapeOf(value);
 	if (shape.kind === "other") return undefined;
@@ -125,12 +128,11 @@ export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number
 	return ids.map(partsOfId).find((each) => each.id === id)?.sentAt;
 }
 
-/** A message in the form of the library. */
 function messageOf({ Id, Name, Value, Tx }: StoredMessage): WaitingMessage {
 	return { ...partsOfId(Id), name: Name, value: Value, isBound: Tx !== undefined };
 }
 
-/** What ProfileStore and ProfileService have in a value. Pure. */
+/** Describes the fields of ProfileStore and ProfileService in a value. Pure. */
 function libraryPartsOf(value: unknown): Pick<Look, "sharing" | "forHandler" | "metaTags"> {
 	const record = (value ?? {}) as RawRecord;
 	const forHandler = waitingUpdates(record).map(({ message, storedId }) => ({
@@ -175,11 +177,11 @@ function outcomeOf(state: JournalState): Unfinished["outcome"] {
 	return state === "Committed" ? "committed" : "aborted";
 }
 
-/** How long a server may take to save a record, in seconds, and the pause between two looks whether it has. */
+/** How long to wait for a requested save, and how often to poll for it. */
 const SAVE_SECONDS = 6;
 const LOOK_SECONDS = 1;
 
-/** Asks the server that has a record to save it. Yields until it has, or has taken too long, or had nothing to save. */
+/** Asks a record's holder to save. Yields until it has, or until a timeout, as when it has nothing to save. */
 export function haveSaved({ store, handoff, platform, publisher }: DeskStore, key: string): Look["fresh"] {
 	const before = readShape(store, key);
 	const lock = before?.kind === "record" ? before.record.Lock : undefined;
@@ -198,14 +200,14 @@ export function haveSaved({ store, handoff, platform, publisher }: DeskStore, ke
 	return "silent";
 }
 
-/** Tells what is stored under a key. Writes nothing. Yields. Errors: `roblox`. */
+/** Reads and describes the value of `key`. Writes nothing. Yields. Errors: `roblox`. */
 export function lookUp(desk: DeskStore, key: string, message?: MessageName): Result<Look> {
 	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
 	return ok({ ...lookOf(desk, key, found.value), usedAt: message && usedAtIn(found.value?.value, message) });
 }
 
-/** Tells what was read under a key. Yields if that carries a trade or transaction. */
+/** Describes a value that was read from `key`. Yields if it has an unfinished trade or transaction. */
 export function lookOf(desk: DeskStore, key: string, found: ReadRecord | undefined): Look {
 	const shape = shapeOf(found?.value);
 	if (shape.kind === "nothing") {

@@ -1,7 +1,7 @@
 import { BatonError } from "../src/internal";
 import { DeskStore } from "./deskStore";
 
-/** Whether a text that is no user's key reads like one that a game has chosen, and not like a spoiled user id or a name. */
+/** Guesses whether a key that is not a user's is deliberate, and not a mistyped user id or a username. */
 function readsAsKey({ keys }: DeskStore, key: string): boolean {
 	const has = (text: string, pattern: string): boolean => text.find(pattern)[0] !== undefined;
 	const [before] = keys.around();
@@ -14,7 +14,7 @@ function readsAsKey({ keys }: DeskStore, key: string): boolean {
 	return has(key, "^[^%d%p%s]%S*$") && has(key, "[%d_:/%-]");
 }
 
-/** Why a message may not wait under a key that has no record, if it may not. Does not yield. */
+/** Returns an error if a message must not be sent to `key`, which has no record. Does not yield. */
 export function refusalOfNewKey(desk: DeskStore, key: string, create: boolean | undefined): BatonError | undefined {
 	const isUser = desk.keys.userOf(key) !== undefined;
 	if (create ?? (isUser || readsAsKey(desk, key))) return undefined;
@@ -25,7 +25,7 @@ export function refusalOfNewKey(desk: DeskStore, key: string, create: boolean | 
 	return new BatonError("not_found", message, { store, key, retryable: false });
 }
 
-/** A message waits under a key without a record, and its sender has not said that it may. Does not yield. */
+/** Warns that a message went to a key without a record or user, without the `create` option. Does not yield. */
 export function warnOfNewKey({ keys, platform, store }: DeskStore, key: string): void {
 	if (keys.userOf(key) !== undefined) return;
 	platform.warn(

@@ -25,7 +25,7 @@ export interface OpenCloudPlace {
 	readonly secret: string;
 }
 
-/** Records are asked for below this address, in the way of Baton's record server. Nothing is ever sent there. */
+/** A dummy base URL for record server requests. `OpenCloudStores` translates them, so nothing is sent there. */
 export const RECORDS_URL = "http://open-cloud/records";
 
 /**
@@ -34,23 +34,22 @@ export const RECORDS_URL = "http://open-cloud/records";
  */
 const VERSION_PAGE = 100;
 const KEY_PAGE = 256;
-/** Statuses that say nothing about the condition of a write: the key, its rights, and the limits. */
+/** Authentication, permission and rate limit errors, which do not mean that a precondition failed. */
 const NOT_ABOUT_CONDITION = new Set([401, 403, 429]);
 
 type Headers = Record<string, string | HttpSecret>;
 
 /**
- * Lets Baton's Http backend keep its records in Roblox's data stores: takes requests for Baton's record server, and makes
- * those of Open Cloud of them.
+ * Translates requests for Baton's record server to Open Cloud, so that the HTTP backend can use Roblox's DataStores.
  *
- * Reads and writes go through Open Cloud v1 (`datastores-api/v1.json` in Roblox's documentation). Only there does a write
- * have conditions: `matchVersion` and `exclusiveCreate`. Of v2's `etag`, the documentation does not say what becomes of a
- * write with an old one. Keys are listed by v2, since v1 also lists those that were removed in the last 30 days.
+ * Reads and writes use Open Cloud v1 (`datastores-api/v1.json` in Roblox's documentation), which has conditional
+ * writes: `matchVersion` and `exclusiveCreate`. The documentation does not say whether v2 rejects a stale `etag`. Key
+ * listings use v2, because v1 includes keys deleted in the last 30 days.
  */
 export class OpenCloudStores extends HttpLayer {
 	/** What Roblox said when it last refused the API key. */
 	public refusal?: string;
-	/** By store and scope: a version that the record of the probe has had. */
+	/** A stale ETag of the probe's record, by store and scope. */
 	private readonly outdated = new Map<string, string>();
 
 	public constructor(
@@ -60,7 +59,7 @@ export class OpenCloudStores extends HttpLayer {
 		super(http);
 	}
 
-	/** Sends a text to the game servers that listen to a topic. Returns whether Roblox has taken it. Yields. */
+	/** Publishes `message` to game servers. Returns true if Roblox accepted it. Yields. */
 	public publish(topic: string, message: string): boolean {
 		const body = this.http.JSONEncode({ topic, message });
 		const path = `/cloud/v2/universes/${this.place.universe}:publishMessage`;
@@ -78,7 +77,7 @@ export class OpenCloudStores extends HttpLayer {
 
 	private answer(request: HttpRequest): HttpResponse {
 		const { store, scope, key, query } = partsOf((request.Url as string).sub(RECORDS_URL.size() + 2));
-		// Game servers take every key of the spills' store for a server, so its probe goes elsewhere.
+		// Probe a different store, since game servers treat every key in the log's store as a server's log.
 		const isMoved = store === TAILS_NAME && key.sub(1, PROBE_PREFIX.size()) === PROBE_PREFIX;
 		const entry = { datastoreName: isMoved ? MARKER_STORE : store, scope, entryKey: key };
 		if (request.Headers?.["If-Match"] === NO_ETAG) return this.trap(entry, request);
@@ -93,8 +92,8 @@ export class OpenCloudStores extends HttpLayer {
 	}
 
 	/**
-	 * A write that the probe wants refused. Roblox would refuse its made-up version as malformed, which proves nothing. So it
-	 * gets a real version that has been replaced.
+	 * Sends a probe write that must be rejected. Roblox would reject the probe's fake ETag as malformed, which proves
+	 * nothing, so this substitutes a real but stale version.
 	 */
 	private trap(entry: Record<string, string>, request: HttpRequest): HttpResponse {
 		const place = `${entry.datastoreName}/${entry.scope}`;
@@ -126,7 +125,7 @@ export class OpenCloudStores extends HttpLayer {
 		const condition: Record<string, string> =
 			version !== undefined ? { matchVersion: version } : { exclusiveCreate: "true" };
 		const headers: Headers = { "Content-Type": "application/json" };
-		// What is left out is cleared.
+		// Omitting these headers clears the key's user ids and metadata.
 		const users = withoutTestPlayers(userIds);
 		if (!users.isEmpty()) headers["roblox-entry-userids"] = `[${users.join(",")}]`;
 		if (next(metadata)[0] !== undefined) headers["roblox-entry-attributes"] = this.http.JSONEncode(metadata);
@@ -136,7 +135,7 @@ export class OpenCloudStores extends HttpLayer {
 		return { ...answer, Headers: stamp(written.version, written.createdTime), Body: "" };
 	}
 
-	/** As the record server answers: in v1 the value is the body, and the rest is in the headers. */
+	/** Converts a v1 response, with the value as its body and the rest in headers, to the record server's format. */
 	private told(answer: HttpResponse): HttpResponse {
 		const { StatusCode: status, Headers: all, Body: value } = answer;
 		if (status === 404 || status === 204) {

@@ -1,12 +1,12 @@
 import { Platform } from "../src/internal";
 
-/** Spreads requests evenly, for long work that must leave room for others. At first there is no limit. */
+/** Spaces requests evenly, so that long jobs leave quota for others. Unlimited until `perMinute` is set. */
 export class Pace {
 	/** The most requests in a minute. */
 	public perMinute = math.huge;
 	private nextAt = -math.huge;
 
-	/** After a rest, `burst` requests go at once. */
+	/** After an idle period, up to `burst` requests can be sent at once. */
 	public constructor(
 		private readonly platform: Pick<Platform, "clock" | "task">,
 		private readonly burst = 1,

@@ -12,19 +12,19 @@ import {
 	Waiting,
 } from "../src/internal";
 
-/** In place of a game server's time limits, in seconds. Requests wait for their quota; the transport ends one that hangs. */
+/** Replaces a game server's timeouts. It is long because requests wait for quota, and `fetch` has its own timeout. */
 export const PATIENT_SECONDS = 3600;
 
 /**
- * Sees each change before it is sent, and may forbid it by an error. It may yield: the desk's backend is always Http, whose
- * write is conditional on the value that was read.
+ * Checks each change before it is sent, and returns an error to cancel it. It may yield, because the admin tools always
+ * use the HTTP backend, whose writes are conditional.
  */
 export type Guard = (key: string, value: unknown, change: Change<unknown>) => BatonError | undefined;
 
-/** A store for callers behind whom no player waits. */
+/** A `Store` with very long timeouts, since no player is waiting. */
 export class PatientStore extends Store {
 	public guard?: Guard;
-	/** Why the last update failed that did. */
+	/** The error of the most recent failed update. */
 	public lastError?: BatonError;
 
 	public override update<R>(
@@ -48,12 +48,12 @@ export class PatientStore extends Store {
 		return PATIENT_SECONDS;
 	}
 
-	/** Makes a call of the store, and tries again where that may help. Yields. */
+	/** Runs `call` with the default retry policy. Yields. */
 	public retried<T>(call: () => Result<T>): Result<T> {
 		return retried(this.platform, DEFAULT_RETRY, call);
 	}
 
-	/** Reads a key in that way. Yields. */
+	/** Reads a key with the default retry policy. Yields. */
 	public readRetried(key: string): ReturnType<Store["read"]> {
 		return this.retried(() => this.read(key, "caller"));
 	}

@@ -9,19 +9,19 @@ import { RateLimitedHttp } from "./rateLimit";
 /** The name of the secret that lets a desk use the record server. */
 export const RECORD_SERVER_TOKEN = "RecordServerToken";
 
-/** What Open Cloud allows an experience, of reads and of writes each. */
+/** Open Cloud's limit per experience, for reads and writes separately. */
 const OPEN_CLOUD_PER_MINUTE = 300;
 
-/** The callers of the backend try again themselves, as they do with a data store. */
+/** The backend does not retry, because its callers do, as with a DataStore. */
 const BACKEND = { recordServer: true, timeoutSeconds: PATIENT_SECONDS, retries: 0 };
 
-/** What a desk is asked for, without where the records are. */
+/** The options of a desk that do not depend on its backend. */
 export interface DeskNames extends Pick<DeskOptions, "store" | "scope" | "key"> {
-	/** The most reads in a minute, and the most writes. On a record server, of both together. */
+	/** The limit on reads, and on writes, per minute. On a record server, it applies to their sum. */
 	readonly perMinute?: number;
 }
 
-/** A desk, and what its user may want to know of the way to the records. */
+/** A desk, with its overall rate limiter and its last authentication error. */
 export interface OpenDesk {
 	readonly desk: Desk;
 	readonly pace: Pace;

@@ -1,11 +1,11 @@
 import { BatonError, Changes, err, MessageDriver, ok, Platform, Result, Subscription } from "../src/internal";
 
 /**
- * Speaks to game servers from outside of Roblox, where nobody can listen. What it says only makes servers quicker: they
- * would find the same in the records, minutes later.
+ * Notifies game servers from outside Roblox, where subscribing is impossible. Notifications are only an optimization:
+ * servers would find the same changes in the records minutes later.
  */
 export class Publisher implements Pick<MessageDriver, "publish" | "subscribe"> {
-	/** How many messages Roblox has not taken. */
+	/** The number of messages that could not be published. */
 	public refused = 0;
 	private open = 0;
 	private readonly sent: Changes;
@@ -17,7 +17,7 @@ export class Publisher implements Pick<MessageDriver, "publish" | "subscribe"> {
 		this.sent = new Changes(platform);
 	}
 
-	/** Yields. An error would be warned about, so there is none: see {@link refused}. */
+	/** Yields. Counts failures in {@link refused} instead of returning them, which would cause a warning. */
 	public publish(topic: string, message: unknown): Result<undefined> {
 		this.open += 1;
 		// Open Cloud takes only texts. Servers read them as JSON.
@@ -32,7 +32,7 @@ export class Publisher implements Pick<MessageDriver, "publish" | "subscribe"> {
 		return err(new BatonError("unsupported", `Baton: nobody can listen to "${topic}" from outside of Roblox`));
 	}
 
-	/** Yields until nothing is on its way, `seconds` at most. Returns whether all was taken. */
+	/** Yields for up to `seconds` until no message is in flight. Returns true if all were published. */
 	public waitUntilSent(seconds: number): boolean {
 		this.sent.until(() => this.open === 0, this.platform.clock() + seconds);
 		return this.open === 0 && this.refused === 0;

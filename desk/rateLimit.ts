@@ -15,7 +15,7 @@ interface Quota {
 	blocked?: { readonly until: number; readonly answer: HttpResponse };
 }
 
-/** Makes requests wait their turn: for a limit a minute, and for as long as a refusal says. */
+/** Rate-limits requests, honours `Retry-After`, and retries after a 429. */
 export class RateLimitedHttp extends HttpLayer {
 	private readonly quotas = new Map<string, Quota>();
 

@@ -26,9 +26,9 @@ interface Decision {
 	readonly obstacle?: Obstacle;
 }
 
-/** Frees a key that holds only the desk's messages, and passes these on to the libraries' handlers. Yields. */
+/** Converts a key that has only admin messages to the other libraries' format, for their handlers. Yields. */
 function reopenPlaceholder({ raw }: DeskStore, key: string): Result<Reopened> {
-	// A try whose answer was lost may have done it.
+	// Kept across retries, since an attempt whose response was lost may have moved the messages.
 	let movedMessages: number | undefined;
 	const answer = raw.retried(() =>
 		raw.update(key, "caller", (value, info) => {
@@ -44,9 +44,9 @@ function reopenPlaceholder({ raw }: DeskStore, key: string): Result<Reopened> {
 }
 
 /**
- * Finishes the trade or transaction that keeps ProfileStore and ProfileService out of a shared record, as a load would, and
- * frees the record. With `toHandler` it also frees a record that a message has made, which a plain driver refuses afterwards.
- * Idempotent. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
+ * Finishes the trade or transaction that locks ProfileStore and ProfileService out of a shared record, as a load would,
+ * and unlocks the record. With `toHandler`, also converts a key that has only messages; a driver without `shareWith`
+ * then rejects it. Idempotent. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
  */
 export function reopen(desk: DeskStore, key: string, toHandler: boolean): Result<Reopened> {
 	const found = desk.store.readRetried(key);
@@ -62,7 +62,7 @@ export function reopen(desk: DeskStore, key: string, toHandler: boolean): Result
 	return takeOver(desk, context, key).run<Reopened>((known) => {
 		const decide = (value: unknown, heldTime: number | undefined): Decision => {
 			const record = recordIn(value);
-			// A later turn has finished it, and its session is not to be ended.
+			// Another session has already finished the commit, and must keep its lock.
 			if (record?.Meta.Turn !== first.Meta.Turn || !isUnresolved(record)) return {};
 			const entry = admissionOf(value, heldTime, context.gate.rules, { ...known, anyFormat: true });
 			if (entry.keep === "mine" || entry.keep === "released") error("Baton: the desk has no lock");

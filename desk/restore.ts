@@ -74,7 +74,7 @@ function restorationOf(
 	return { key, data: gameDataIn(record.Data), versionAt: info.updatedTime ?? 0, takenBack, repeated };
 }
 
-/** Why a version from before the switch cannot replace what is stored now. Pure. */
+/** Returns an error if a version from before the move to Baton cannot replace the stored value. Pure. */
 function misfit(desk: DeskStore, key: string, { record }: Snapshot, stored: unknown): BatonError | undefined {
 	const shape = shapeOf(stored);
 	if (!isUnmoved(record) || isShared(stored) || isUnmoved(stored) || stored === undefined || shape.kind === "other")
@@ -105,9 +105,8 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 }
 
 /**
- * Puts a snapshot's data back, once for each `id`. If a server has the record, that server is asked to release it, and its
- * player is kicked; after 20 s without an answer the record is taken. Yields. Errors: `roblox`, and those of an unfinished
- * trade or transaction.
+ * Restores a snapshot's data, once per `id`. Asks any holder to release the lock, which kicks its player, and takes the
+ * lock after 20 s without a response. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
  */
 export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restoration> {
 	const time = desk.learnTime();
@@ -118,7 +117,8 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 	let hasWritten = false as boolean;
 	const store = desk.guarded((written, value, change) => {
 		if (written !== key || !("userIds" in change)) return undefined;
-		// Also the write that finishes a trade takes the lock. The desk cannot read MemoryStore, so the tail does not come along.
+		// Record any lock that is taken, including by a write that finishes a trade. Its holder's logged changes are
+		// lost, because the admin tools cannot read MemoryStore.
 		const before = recordIn(value);
 		if (before?.Lock?.Tx !== true && recordIn(change.write)?.Lock === undefined) taken = before?.Lock ?? taken;
 		if (before?.Meta.ReleasedToken === taken?.Token) taken = undefined;

@@ -7,7 +7,7 @@ export interface SendRequest {
 	readonly name: string;
 	readonly value: unknown;
 	readonly id?: string;
-	/** Whether the message may wait where no record is. Default: unless the key reads like a spoiled user id. */
+	/** Whether to send to a key without a record. By default it does, unless the key looks like a mistyped user id. */
 	readonly create?: boolean;
 }
 
@@ -40,8 +40,8 @@ function found(key: string, value: unknown, id: string | undefined, now: number)
 }
 
 /**
- * Sends a message as a game server does, and tells what its update has found. `now` is the store's time. Yields. Errors:
- * `not_found`, and those of `Message.send`.
+ * Sends a message as a game server does, and returns the state of the record. `now` is the store's time. Yields.
+ * Errors: `not_found`, and those of `Message.send`.
  */
 export function send(
 	desk: DeskStore,
@@ -55,10 +55,10 @@ export function send(
 	const used = new BatonError("invalid_data", `Baton: the id "${id}" was used`, { ...details, retryable: false });
 	const store = desk.guarded((_, stored, change) => {
 		const sent = found(key, stored, id, now);
-		// Once a write is out, the id in the record may be this very call's.
+		// After a write attempt, the stored id may be this call's own, so it must not count as a repeat.
 		if (seen.hasWritten !== true) seen.sent = sent;
 		if (change.write === undefined) return undefined;
-		// A handler has got it under this id, which the inbox does not know.
+		// The id was already sent to a handler, which the inbox's own deduplication does not see.
 		if (seen.sent!.repeated) return used;
 		const refusal = sent.hasRecord ? undefined : refusalOfNewKey(desk, key, create);
 		if (refusal !== undefined) return refusal;
@@ -66,7 +66,7 @@ export function send(
 		return undefined;
 	});
 	const message = new OpenMessage<unknown>(name, desk.messengerOver(store));
-	// It throws over an option that is wrong: in a game that is a mistake in the code.
+	// `send` throws for an invalid option, which here is bad input and not a programming error.
 	const [isOk, result] = pcall(() => message.send(userId ?? key, value, { id }));
 	if (!isOk) return err(new BatonError("invalid_data", tostring(result)));
 	if (result.success || result.error === used) return ok(seen.sent!);

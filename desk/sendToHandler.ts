@@ -30,12 +30,12 @@ const MAX_UPDATES = 1000;
 
 interface Decision {
 	readonly write?: RawRecord;
-	/** The id by which the record knows the message already. */
+	/** The message's stored id, if the record has already received it. */
 	readonly knownAs?: string;
 	readonly refusal?: readonly [kind: "invalid_record" | "inbox_full" | "busy", why: string];
 }
 
-/** Harmless when it runs again: the record then knows the id. Pure. */
+/** The send's transform. Idempotent, because the record remembers the id. Pure. */
 function decide(value: unknown, message: StoredMessage): Decision {
 	if (isForeign(value))
 		return {
@@ -54,7 +54,7 @@ function decide(value: unknown, message: StoredMessage): Decision {
 	const isSame = (id: string): boolean => isAmong(id, [message.Id]);
 	const knownAs = [...sentIds(record), ...(Meta?.MessageIds ?? [])].find(isSame);
 	if (knownAs !== undefined) return reopened !== undefined ? { write: reopened } : { knownAs };
-	// A message that was sent to a driver by mistake moves over, unless a driver may have applied it in memory.
+	// A message sent to a driver by mistake can be redirected, unless a session may have applied it in memory.
 	if (Lock !== undefined && Meta?.Inbox?.some(({ Id }) => isSame(Id)) === true) {
 		const why = `a message with this id is waiting for a DataDriver, and server ${Lock.JobId} holds the session lock. Send it again once the player has left`;
 		return { refusal: ["busy", why] };
@@ -66,7 +66,7 @@ function decide(value: unknown, message: StoredMessage): Decision {
 	return { write: withUpdate(withoutWaiting(record, message.Id), message) };
 }
 
-/** Leaves all of a record but its messages as it is, so that no session ends and no lock becomes younger. Pure. */
+/** Builds a write that changes only the messages, so that it neither ends a session nor renews a lock. Pure. */
 function changeOf<R>(
 	write: RawRecord,
 	value: unknown,
@@ -119,7 +119,7 @@ export function sendToHandler(desk: DeskStore, key: string, request: SendRequest
 			const hasRecord = record.Data !== undefined;
 			const unknown = write !== undefined && !hasRecord ? refusalOfNewKey(desk, key, create) : undefined;
 			if (unknown !== undefined) return { report: err(unknown) };
-			// Once a write is out, the id in the record may be this very call's.
+			// After a write attempt, the stored id may be this call's own, so it must not count as a repeat.
 			const usedAt = knownAs !== undefined && !hasWritten ? partsOfId(knownAs).sentAt : undefined;
 			const sent: Sent = { key, hasRecord, ...presenceOf(record, now), repeated: usedAt !== undefined, usedAt };
 			const report = ok<[Sent, RawRecord]>([sent, record]);

@@ -21,18 +21,23 @@ import { isCopy, isCopyKey } from "./undo";
 const DAY_SECONDS = 86_400;
 
 export interface SweepOptions {
-	/** Only tells what would go. */
+	/** Only counts what would be removed. */
 	readonly isDry: boolean;
-	/** Also removes the copies for undoing restores that are older than so many days. That lists all keys of the store. */
+	/** Also removes undo copies older than this many days, which requires listing all keys of the store. */
 	readonly undoDays?: number;
-	/** Called after each one that was looked at. Must not yield. */
+	/** Called after each key. Must not yield. */
 	readonly onProgress?: (done: number, all: number) => void;
 }
 
 /**
- * How many journals of trades and markers of transactions were removed, or would be. `kept`: a player who has not come back
- * since may need them. `young`: they are not a day old. `failed`: the store did not answer for them. `copies`: data
- * that nobody needs, taken out of journals that are kept. `undoCopies`: only with `undoDays`.
+ * The counts of a sweep or a dry run:
+ *
+ * - `journals`, `markers`: removed.
+ * - `kept`: a player who has not returned may still need them.
+ * - `young`: less than a day old.
+ * - `failed`: the store did not respond.
+ * - `copies`: unneeded player data removed from kept journals.
+ * - `undoCopies`: removed, only with `undoDays`.
  */
 export type Swept = Record<"journals" | "markers" | "kept" | "young" | "failed" | "copies", number> & {
 	undoCopies?: number;
@@ -50,7 +55,7 @@ function keysOf(store: PatientStore, prefix: string): Result<ReadonlyArray<strin
 	return store.retried(list);
 }
 
-/** Decides about one key by what is stored there, if that is a day old at `now`. Yields. */
+/** Reads a key, and passes its value to `fateOf` if it is at least a day old at `now`. Yields. */
 function judge(store: PatientStore, key: string, now: number, fateOf: (value: unknown) => Result<Fate>): Result<Fate> {
 	const found = store.readRetried(key);
 	if (!found.success) return found;
@@ -76,7 +81,7 @@ function needsOf(
 	return ok(needs);
 }
 
-/** Takes the data of a record that is done out of a journal that stays: its user may have been erased. Yields. */
+/** Removes a settled participant's data from a kept journal, since that user may have been erased. Yields. */
 function dropCopy({ store, keys }: DeskStore, key: string, token: string, participant: string): Result<unknown> {
 	new Recovery(store).acknowledgeAll(key, token, []);
 	const found = store.read(key, "caller");
@@ -86,8 +91,8 @@ function dropCopy({ store, keys }: DeskStore, key: string, token: string, partic
 }
 
 /**
- * A journal goes once no record of its trade points at it. `Recovery` looks itself before it removes the journal, and sees
- * to it that no late write can make a record point there.
+ * Removes a journal once no record points at it. `Recovery` rechecks that first, and fences the records so that a
+ * delayed write cannot add a pointer.
  */
 function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean, swept: Swept): Result<Fate> {
 	const { store } = desk;
@@ -113,8 +118,8 @@ function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean,
 }
 
 /**
- * The marker of an aborted transaction says the same as none: whoever finds none writes `aborted` there before going on.
- * That of a committed one stays. Somebody who has been away for years may need it, and it does not say who.
+ * Removes an aborted marker, which is safe because a reader that finds none writes `aborted`. A committed marker stays:
+ * it does not name its participants, and one may return after years.
  */
 function sweepMarker(store: PatientStore, key: string, now: number, isDry: boolean): Result<Fate> {
 	return judge(store, key, now, (outcome) => {
@@ -128,7 +133,7 @@ function remove(store: PatientStore, key: string): Result<Fate> {
 	return removed.success ? ok("removed") : removed;
 }
 
-/** A copy that was made before the Unix second `before` goes. Any other key counts for nothing. */
+/** Removes an undo copy made before the Unix time `before`. Other keys are not counted. */
 function sweepUndoCopy(store: PatientStore, key: string, before: number, isDry: boolean): Result<Fate> {
 	const found = store.readRetried(key);
 	if (!found.success) return found;
@@ -136,7 +141,7 @@ function sweepUndoCopy(store: PatientStore, key: string, before: number, isDry: 
 	return isDry ? ok("removed") : remove(store, key);
 }
 
-/** Removes what crashed trades and transactions have left and nothing needs. Yields. Errors: `unsupported`, `roblox`. */
+/** Removes journals and markers that are no longer needed. Yields. Errors: `unsupported`, `roblox`. */
 export function sweep(desk: DeskStore, { isDry, undoDays, onProgress }: SweepOptions): Result<Swept> {
 	const { store, markerStore } = desk;
 	const journals = keysOf(store, RESERVED_PREFIX);
@@ -146,11 +151,11 @@ export function sweep(desk: DeskStore, { isDry, undoDays, onProgress }: SweepOpt
 	const keys = undoDays !== undefined ? keysOf(store, "") : ok<ReadonlyArray<string>>([]);
 	if (!keys.success) return keys;
 	const copies = keys.value.filter(isCopyKey);
-	// Without a write, only this machine tells the time.
+	// A dry run uses the local clock, since learning the store's time takes a write.
 	const time = isDry ? ok(desk.platform.time()) : desk.learnTime();
 	if (!time.success) return time;
 	const now = time.value;
-	// The others are Baton's own records, of which every store has one or two.
+	// Skip Baton's own keys, such as those for the probe and the clock.
 	const transactions = markers.value.filter((key) => key.sub(1, 2) !== "CK");
 	const all = journals.value.size() + transactions.size() + copies.size();
 	const swept: Swept = { journals: 0, markers: 0, kept: 0, young: 0, failed: 0, copies: 0 };

@@ -3,13 +3,13 @@ import { DeskStore } from "./deskStore";
 
 /** How long the server that has the record may take to give it up, in seconds. Then the record is taken. */
 const ASK_SECONDS = 20;
-/** Seconds between two looks whether it has, and between two times that it is asked. */
+/** The intervals between polls of the lock, and between release requests. */
 const POLL_SECONDS = 1;
 const REPEAT_SECONDS = 4;
 /** How long the store may go without an answer, in seconds. */
 const PATIENCE_SECONDS = 60;
 
-/** Clears the way to a record: asks its holder to release it, and after 20 s takes any lock. Does not yield. */
+/** Returns a resolver that asks a record's holder to release it, and takes any lock after 20 s. Does not yield. */
 export function takeOver(
 	{ handoff, platform, store }: DeskStore,
 	patient: ResolverContext<object>,

@@ -2,7 +2,7 @@ import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot } fr
 import { DeskStore } from "./deskStore";
 import { EscrowEffects } from "./escrowEffects";
 
-/** An undo is a restore, too. Its id is this, and the id of the restore that it takes back. */
+/** An undo is itself a restore, whose id is this prefix plus the id of the restore that it reverts. */
 const UNDO = "undo:";
 const KIND = "CKUndo";
 
@@ -16,20 +16,20 @@ interface UndoCopy {
 	readonly Result?: FirstResult;
 }
 
-/** What a restore has done, for whoever repeats it. */
+/** A restore's result, which is returned again if the restore is repeated. */
 export interface FirstResult extends EscrowEffects {
 	readonly versionAt: number;
 	readonly takenBack: ReadonlyArray<string>;
 	readonly droppedTailOf?: string;
 }
 
-/** What to put back, and the id by which that counts once. */
+/** The snapshot to restore, and the restore's idempotency key. */
 export interface Target {
 	readonly snapshot: Snapshot;
 	readonly id: string;
 }
 
-/** Named like a save slot, so that an erasure of the user takes it along, also the game's. Pure. */
+/** Returns an undo copy's key. It looks like a save slot, so that any erasure of the user deletes it too. Pure. */
 function copyKey(key: string, id: string): string {
 	let hash = 0;
 	for (const [_, code] of utf8.codes(key + id)) hash = (hash * 65_599 + code) % 2 ** 32;
@@ -82,7 +82,7 @@ export function keepCopy(
 	return desk.store.update(copyKey(key, id), "caller", () => change);
 }
 
-/** What takes back restore `wanted`, or else the last one. Yields. Errors: `not_found`, `roblox`. */
+/** Returns the target that undoes restore `wanted`, or else the last one. Yields. Errors: `not_found`, `roblox`. */
 export function undoTarget(desk: DeskStore, key: string, wanted?: string): Result<Target> {
 	const { store } = desk;
 	const missing = (why: string): Result<Target> =>

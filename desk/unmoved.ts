@@ -1,7 +1,7 @@
 import { Backend, ok, ReadRecord, Result, SHARED, SharedRecord, StoredMeta, Transform } from "../src/internal";
 
-// A record is unmoved while only ProfileStore or ProfileService has written it. The desk cannot tell whether the game will
-// share it or convert it at the next join. So it sees such a record as a shared one, and stores it as it was: without `Meta`.
+// A record is *unmoved* if only ProfileStore or ProfileService has written it. The admin tools cannot know whether the
+// game will share or import it, so they read it as a shared record and write it back without `Meta`.
 
 interface Fields extends Partial<SharedRecord> {
 	/** `IsUnmoved` is never stored in a record. */
@@ -20,7 +20,7 @@ export function isUnmoved(value: unknown): boolean {
 	return typeIs(Meta, "table") && Meta.IsUnmoved === true;
 }
 
-/** An unmoved record with a `Meta`. Any other value is returned as it is. Pure. */
+/** Adds a temporary `Meta` to an unmoved record. Returns any other value unchanged. Pure. */
 function withMeta(value: unknown): unknown {
 	const stored = fieldsOf(value);
 	const { Data, Meta, MetaData, GlobalUpdates } = stored;
@@ -35,7 +35,7 @@ function withMeta(value: unknown): unknown {
 		: value;
 }
 
-/** A record with the ids of the restores from before it had a `Meta`. Pure. */
+/** Moves `CKRestoreIds` into `Meta.RestoreIds`. Pure. */
 function withRestoreIds(value: unknown): unknown {
 	const stored = fieldsOf(value);
 	const { Meta, CKRestoreIds } = stored;
@@ -56,7 +56,7 @@ function seen(found: Result<ReadRecord | undefined>): Result<ReadRecord | undefi
 
 type Method = (backend: Backend, ...args: Array<unknown>) => unknown;
 
-/** A backend that reads unmoved records as shared ones. Its updates take them for no record, unless it `changesThem`. */
+/** Wraps a backend to read unmoved records as shared ones. Updates see them as invalid unless `changesThem` is set. */
 export function unmovedBackend(inner: Backend, changesThem: boolean): Backend {
 	const backend: Backend = {
 		name: inner.name,

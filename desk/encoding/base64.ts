@@ -8,7 +8,6 @@ for (let value = 0; value < 64; value++) {
 	values.set(string.byte(letter)[0], value);
 }
 
-/** The length of the base64 text of so many bytes. */
 export function base64Length(bytes: number): number {
 	return math.ceil(bytes / 3) * 4;
 }
@@ -28,7 +27,7 @@ export function toBase64(source: buffer): string {
 	return parts.join("");
 }
 
-/** The buffer of a base64 text; undefined where it is none. */
+/** Decodes base64. Returns undefined if `text` is malformed. */
 export function fromBase64(text: string): buffer | undefined {
 	const [letterCount] = text.gsub("=", "");
 	if (text.size() % 4 !== 0 || text.match("^[%w+/]*=?=?$")[0] === undefined) return undefined;

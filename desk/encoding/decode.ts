@@ -18,7 +18,7 @@ const WORDS: Array<[word: string, value: unknown]> = [
 	["null", undefined],
 	["true", true],
 	["false", false],
-	// No JSON, but earlier kits wrote them, and a spec may hold such a text.
+	// These are not valid JSON, but earlier kits wrote them, so existing specs may contain them.
 	["nan", 0 / 0],
 	["inf", math.huge],
 	["-inf", -math.huge],
@@ -52,7 +52,7 @@ class Reader {
 		this.position = (last as number) + 1;
 	}
 
-	/** The next character that is no white space. Stored texts have none, so that is tried first. */
+	/** Returns the next character after any whitespace. Stored JSON has none, so that is the fast path. */
 	private peek(): string {
 		const [code] = string.byte(this.text, this.position);
 		if (code !== undefined && code <= 32) this.skipSpace();
@@ -112,7 +112,7 @@ class Reader {
 		if (char !== "u") return UNESCAPES[char] ?? fail();
 		const code = this.readHex();
 		if (code < 0xd800 || code > 0xdfff) return utf8.char(code);
-		// Two escapes make one character beyond the basic plane.
+		// Decode a UTF-16 surrogate pair.
 		if (string.sub(this.text, this.position, this.position + 1) !== "\\u") fail();
 		this.position += 2;
 		const low = this.readHex();
@@ -137,14 +137,15 @@ class Reader {
 			if (!this.take(":")) fail();
 			const value = this.readValue();
 			result[key] = value;
-			// No table holds a null, so none is written as an object with this field.
+			// `"m": null` tags a buffer or a non-finite number. No Luau table can encode to that, since it cannot hold
+			// nil.
 			if (key === "m" && value === undefined) hasMark = true;
 			if (this.take("}")) return hasMark ? this.untagged(result) : result;
 			if (!this.take(",")) fail();
 		}
 	}
 
-	/** The buffer or number that an object with the mark stands for. */
+	/** Decodes a tagged object to its buffer or number. */
 	private untagged(fields: Record<string, unknown>): unknown {
 		const { t, v, base64 } = fields;
 		if (t === "numeric") return NOT_FINITE.get(v) ?? fields;
@@ -158,7 +159,7 @@ class Reader {
 		let count = 0;
 		while (true) {
 			count += 1;
-			// By its Luau index, so that a null leaves a hole and the rest keeps its place.
+			// Assign by index, so that a null leaves a gap instead of shifting later items.
 			rawset(result, count, this.readValue());
 			if (this.take("]")) return result;
 			if (!this.take(",")) fail();

@@ -3,7 +3,7 @@ import { wholeKey } from "./wholeKey";
 
 /** What `HttpService:JSONEncode` says about a table that contains itself. */
 const CYCLE = "tables cannot be cyclic";
-/** What it says about a string that is not UTF-8. */
+/** The error of `HttpService:JSONEncode` for invalid UTF-8. */
 const NOT_UTF8 = "Can't convert to JSON";
 
 const ESCAPES: Record<string, string> = {
@@ -20,7 +20,7 @@ function escape(char: string): string {
 	return ESCAPES[char] ?? string.format("\\u%04x", string.byte(char)[0]);
 }
 
-/** Field names and ids recur in every value. Strings up to this length are remembered, so many at most. */
+/** Encoded strings are cached, since field names and ids repeat. These limit their length and number. */
 const [CACHED_LENGTH, CACHED_COUNT] = [512, 20000];
 const cache = new Map<string, string>();
 let cached = 0;
@@ -71,7 +71,7 @@ function appendTable(parts: Array<string>, value: object, open: Set<unknown>): v
 	const list = value as ReadonlyArray<unknown>;
 	const length = list.size();
 	if (length > 0 || isEmpty(value)) {
-		// A table with an array part is an array, and its string keys are dropped without a word.
+		// A table with an array part is an array, and its string keys are silently dropped.
 		parts.push("[");
 		for (let i = 0; i < length; i++) {
 			if (i > 0) parts.push(",");
@@ -100,9 +100,9 @@ function isEmpty(value: object): boolean {
 }
 
 /**
- * The JSON text of a value by the rules of `HttpService:JSONEncode`: an empty table is `[]`, a table with an array part is
- * an array, a buffer, NaN and infinity are objects that no table is written as, and whatever has no JSON form is `null`.
- * Throws on a cycle and on invalid UTF-8.
+ * Encodes JSON as `HttpService:JSONEncode` does. An empty table is `[]`, and one with an array part is an array.
+ * Buffers, NaN and infinity become tagged objects, and other values without a JSON form become `null`. Throws on a
+ * cycle or invalid UTF-8.
  */
 export function encodeJson(value: unknown): string {
 	const parts = new Array<string>();

@@ -4,7 +4,7 @@ export function urlEncode(text: string): string {
 	return encoded;
 }
 
-/** The other way round. */
+/** The inverse of `urlEncode`. */
 export function urlDecode(text: string): string {
 	const [plain] = string.gsub(text, "%%(%x%x)", (digits: string) => string.char(tonumber(digits, 16)!));
 	return plain;

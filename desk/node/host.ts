@@ -1,23 +1,23 @@
-/** What the Node side offers, as globals of Luau (server/src/desk/worker.ts). Texts to Luau come in pieces. */
+/** The functions that `server/src/desk/worker.ts` provides to Luau. Long strings are passed in pieces. */
 export interface Host {
 	/**
-	 * Waits for the next event, `seconds` at most. Answers its head as JSON, or "" if nothing has come. Only the VM stands
-	 * still meanwhile: requests go on.
+	 * Waits up to `seconds` for the next event, and returns its header as JSON, or "" on timeout. Blocks the VM, but
+	 * not the requests in flight.
 	 */
 	readonly hostTake: (seconds: number) => string;
-	/** A piece of the body of that event, counted from 1; "" after the last one. */
+	/** Returns a piece of the current event's body, counted from 1, or "" after the last one. */
 	readonly hostPiece: (place: number) => string;
-	/** Sends a request. The answer comes as an event with its number. */
+	/** Starts an HTTP request. The response arrives as an event with `fetched` set to `id`. */
 	readonly hostFetch: (id: number, head: string, body: string) => void;
-	/** Tells something about the call of that number: `answer`, `progress` or `warning`. */
+	/** Sends a call's `answer` or `progress`, or a `warning`, to Node. */
 	readonly hostTell: (what: string, call: number, text: string) => void;
 	readonly hostGuid: () => string;
 }
 
-/** An event of the Node side. `Body` is its text, if it has any. */
+/** The header of an event from Node. Its body is read with `hostPiece`. */
 export interface HostEvent {
-	/** A call of the desk. */
+	/** The id of a new call of the desk. */
 	readonly call?: number;
-	/** The answer to a request. */
+	/** The id of a request that has finished. */
 	readonly fetched?: number;
 }

@@ -11,7 +11,7 @@ import { Threads } from "./threads";
 /** Set by the Node side. */
 declare const __DESK_HOST: Host;
 
-/** Where the records are, and which. */
+/** The arguments of the `open` call. */
 interface Opening extends DeskNames {
 	/** The address of a record server. */
 	readonly url?: string;
@@ -23,7 +23,7 @@ interface Call extends HostEvent {
 	readonly name: string;
 }
 
-/** A call has only those that it takes. */
+/** The arguments of all calls. Each call gets only its own. */
 interface Arguments extends RestoreOptions {
 	readonly who: number | string;
 	readonly savesFirst?: boolean;
@@ -92,7 +92,7 @@ function outcomeOf(event: Call, args: unknown): object {
 	return { error: { kind: answered.error.type, message: answered.error.message, refusal: open!.refusal() } };
 }
 
-/** Makes a call, and tells how it has ended. Whatever throws fails this call alone. */
+/** Runs a call and sends its result to Node. An exception fails only this call. */
 function serve(event: Call, body: string): void {
 	const [isOk, text] = pcall(() => encodeJson(outcomeOf(event, decodeJson(body))));
 	const message =

@@ -5,7 +5,7 @@ import { urlEncode } from "../encoding/urlEncode";
 import { Host } from "./host";
 import { Threads } from "./threads";
 
-/** Stands for a secret in headers. The Node side puts the text there, so that Luau never sees it. */
+/** A placeholder for a secret in a header. Node substitutes the value, so that Luau never sees it. */
 class SecretName implements HttpSecret {
 	public constructor(public readonly text: string) {}
 
@@ -65,7 +65,7 @@ export class NodeHttp implements HttpsService {
 		return { Success: isGood, StatusCode: status, StatusMessage: text, Headers: told, Body: body };
 	}
 
-	/** A request was answered. */
+	/** Resumes the thread that waits for request `id`. */
 	public answered(id: number, head: Answered, body: string): void {
 		const caller = this.waiting.get(id);
 		this.waiting.delete(id);
@@ -84,7 +84,7 @@ function unreachable(): never {
 	error("this service cannot be reached from outside of Roblox", 0);
 }
 
-/** What Baton reaches from a machine outside of Roblox: the web alone. */
+/** Returns the platform for running outside Roblox, where HTTP is the only service. */
 export function nodePlatform(http: NodeHttp, threads: Threads, warn: (text: string) => void): Platform {
 	const nothing = setmetatable({}, { __index: () => unreachable }) as unknown;
 	return {

@@ -10,10 +10,10 @@ type Target = thread | Callback;
 
 /** Roblox's `task` over a real clock. */
 export class Threads implements TaskLibrary {
-	/** By their time, then by when they were scheduled. */
+	/** Sorted by due time, then by scheduling order. */
 	private due = new Array<Due>();
 
-	/** `onError` hears of what ends a thread. */
+	/** `onError` receives the uncaught errors of threads. */
 	public constructor(
 		private readonly clock: () => number,
 		private readonly onError: (text: string) => void,
