@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { UsageError } from "./input.js";
 
-/** Which database a text names. */
+/** A parsed `--database` value. */
 export interface Address {
 	readonly kind: "postgres" | "sqlite" | "memory";
 	/** For logs and errors: without a password. */
@@ -23,7 +23,7 @@ function refusal(problem: string): UsageError {
 	);
 }
 
-/** Throws a `UsageError` for a doubtful text, and does not repeat it. */
+/** Parses a database address. Throws a `UsageError` for a suspicious one, without quoting it. */
 export function readAddress(text: string): Address {
 	if (text === ":memory:") return { kind: "memory", shown: text };
 	if (/^postgres(ql)?:\/\//.test(text)) {
@@ -38,7 +38,7 @@ export function readAddress(text: string): Address {
 	const path = text.replace(/^file:(\/\/(?=\/))?/, "");
 	const doubt = DOUBTS.find(([sign]) => sign.test(path));
 	if (doubt === undefined) return { kind: "sqlite", shown: resolve(path) };
-	// Records that are there already must stay within reach.
+	// Accept a suspicious name if the file exists, so that its records stay reachable.
 	if (existsSync(path)) return { kind: "sqlite", shown: `a SQLite file whose name ${doubt[1]}` };
 	throw refusal(doubt[1]);
 }

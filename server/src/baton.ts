@@ -8,12 +8,12 @@ import { Desk, DeskError } from "./desk/index.js";
 import { UsageError } from "./input.js";
 import { packageVersion } from "./version.js";
 
-/** After so many milliseconds without an answer, the command says that it still tries. */
+/** Milliseconds without a response after which the command prints that it is retrying. */
 const SILENCE = 8000;
 const UNTOLD =
 	"The player's server could not be notified, and may take 7 minutes to notice. Check that the API key has universe-messaging-service:publish.";
 
-/** Whether the user wants it: by `--yes`, or by saying so now. */
+/** Shows the plan, and returns true if the user confirms it or has passed `--yes`. */
 async function isWanted({ isSure, isJson }: Request, plan: Lines): Promise<boolean> {
 	if (!isJson) print(plan);
 	if (isSure) return true;
@@ -30,14 +30,17 @@ async function isWanted({ isSure, isJson }: Request, plan: Lines): Promise<boole
 	return false;
 }
 
-/** Keys may be in a file `.env`: no shell remembers them then, and it works in every shell. The environment comes first. */
+/**
+ * Adds the variables of `.env` that are not already set. That file works in any shell and keeps keys out of its
+ * history.
+ */
 function loadEnv(): NodeJS.ProcessEnv {
 	for (const [name, value] of Object.entries(readEnvFile(".env"))) process.env[name] ??= value;
 	return process.env;
 }
 
 async function main(): Promise<void> {
-	// Node's own listener adds the process id, and advice for programmers.
+	// Replace Node's warning output, which adds a process id and debugging advice.
 	process.removeAllListeners("warning").on("warning", ({ message }) => {
 		print([`Warning: ${message.replace(/^Baton: /, "")}`], process.stderr);
 	});
@@ -50,7 +53,7 @@ async function main(): Promise<void> {
 	let hasWritten = false;
 	try {
 		const silence = setTimeout(() => {
-			// Long work shows how far it is.
+			// Sweeps and bulk runs show a progress bar instead.
 			if (request.words[0] !== "sweep" && request.from === undefined)
 				process.stderr.write("No response yet. Retrying.\n");
 		}, SILENCE);

@@ -2,7 +2,7 @@ import type { NewBody } from "./records.js";
 
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** The record in the body of a request, to be stored as the text it is. Undefined where it is none. */
+/** Validates a request's body as a record, and keeps its exact text. Returns undefined if it is invalid. */
 export function readBody(bytes: unknown): NewBody | undefined {
 	if (!Buffer.isBuffer(bytes)) return undefined;
 	try {

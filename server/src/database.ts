@@ -22,12 +22,12 @@ export interface Database {
 	isSharedBy(table: Table): string;
 	/** Runs a statement that changes nothing. */
 	read(statement: Statement): Promise<Rows>;
-	/** Runs statements as one transaction. Answers the rows of each, once the commit is durable. */
+	/** Runs statements in one transaction. Resolves to the rows of each once the commit is durable. */
 	write(...statements: ReadonlyArray<Statement>): Promise<ReadonlyArray<Rows>>;
 	/** Clears deleted rows out of the write-ahead log, where the database allows that. */
 	scrub?(): Promise<void>;
 	close(): Promise<void>;
 }
 
-/** Milliseconds of an hour: of all writes in one, the last is kept as a version. */
+/** An hour in milliseconds. The last write of each hour is kept as a version. */
 export const HOUR = 3_600_000;

@@ -2,19 +2,19 @@ import { statSync } from "node:fs";
 import { parseEnv } from "node:util";
 import { readText, UsageError } from "./input.js";
 
-/** The desk's variables. A file may be shared with other programs, whose lines are none of its business. */
+/** Matches the lines with Baton's variables. Other lines may belong to other programs, and are not checked. */
 const OURS = /^[\s"']*(?:(?:export|set)\s+|\$env:)?((?:BATON|ROBLOX)_\w+)\s*(.*)$/;
 
 /**
- * The variables of a `.env` file, if there is one. The desk's are read line by line: Node's parser joins a line without `=` to the next one,
- * and a lost `BATON_SERVER` would turn the desk to Roblox's stores. Throws a `UsageError`.
+ * Reads a `.env` file, if it exists. Baton's variables are parsed line by line, because Node's parser merges a line
+ * without `=` into the next, and losing `BATON_SERVER` would send writes to Roblox's DataStores. Throws a `UsageError`.
  */
 export function readEnvFile(path: string): NodeJS.ProcessEnv {
 	if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== false) return {};
 	const whole = readText(path);
 	const lines = whole.split("\n");
 	const env = parseEnv(whole) as NodeJS.ProcessEnv;
-	// A single semicolon at the end may be part of a token.
+	// Strip trailing semicolons only if all of Baton's lines have one, since a token may end in one.
 	const hasSemicolons = lines.every((line) => !OURS.test(line) || /;\s*$/.test(line));
 	for (const [index, line] of lines.entries()) {
 		const [, name, rest = ""] = OURS.exec(line) ?? [];

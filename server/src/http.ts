@@ -14,7 +14,7 @@ export interface HttpOptions extends Tokens {
 	readonly logLevel: string;
 }
 
-/** By this header Baton knows the record server. */
+/** Carries a record's write time, and lets Baton recognize the record server. */
 const TIME_HEADER = "baton-time";
 const MAX_VERSIONS = 1000;
 /** Far longer than any key of Baton. */
@@ -24,12 +24,12 @@ function refuse(reply: FastifyReply, status: number, error: string): FastifyRepl
 	return reply.code(status).send({ error });
 }
 
-/** A parameter such as `limit=100`, cut to `most`; undefined where it is no count. */
+/** Parses a count such as `limit=100`, capped at `most`. Returns undefined unless it is at least 1. */
 function countIn(text: unknown, most: number): number | undefined {
 	return Number(text) >= 1 ? Math.min(Math.floor(Number(text)), most) : undefined;
 }
 
-/** Whether a request may be answered now, by how many came in this second. */
+/** Returns a function that counts a request, and returns false above `maxRate` in the current second. */
 function rateLimit(maxRate: number): () => boolean {
 	let second = 0;
 	let count = 0;
@@ -41,7 +41,7 @@ function rateLimit(maxRate: number): () => boolean {
 	};
 }
 
-/** Tells the ETag of a record, and when it was written, in Unix seconds. */
+/** Sets the headers for a record's ETag and its write time in Unix seconds. */
 function tell(reply: FastifyReply, { tag, written }: Written): FastifyReply {
 	return reply.header("etag", `"${tag}"`).header(TIME_HEADER, written / 1000);
 }
@@ -51,19 +51,19 @@ function sendRecord(reply: FastifyReply, record: StoredRecord | undefined): Fast
 	return tell(reply, record).type("application/json").send(record.body);
 }
 
-/** The tag in a header like `"tag"`; any other header gives what no record has. */
+/** Extracts the tag from a quoted ETag. Returns "" for anything else, which matches no record. */
 function tagIn(header: string): string {
 	return /^"([^"]*)"$/.exec(header)?.[1] ?? "";
 }
 
-/** The web server before the records, not yet listening. To close it waits for the requests that run. */
+/** Creates the HTTP server, without listening yet. Closing it waits for running requests. */
 export function makeHttp(records: Records, options: HttpOptions): FastifyInstance {
 	const app = Fastify({
 		bodyLimit: options.maxBodyBytes,
 		requestTimeout: 30_000,
 		routerOptions: { maxParamLength: MAX_PART_LENGTH },
 		exposeHeadRoutes: false,
-		// Addresses hold user ids, so Fastify's own lines about requests are off.
+		// Disable Fastify's request log, because URLs contain user ids.
 		logController: new LogController({ disableRequestLogging: true }),
 		logger: { level: options.logLevel, serializers: { req: ({ method }) => ({ method }) } },
 	});
@@ -83,7 +83,7 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		if (role === "read" && request.method !== "GET")
 			return refuse(reply, 403, "this token may only read. Use the main token to write");
 		if (role === "previous") onPreviousToken();
-		// An overloaded server is when the metrics are wanted most.
+		// Exempt metrics from the rate limit, since they matter most under overload.
 		if (request.routeOptions.url === "/metrics") return;
 		if (!isInRate())
 			return refuse(
@@ -105,12 +105,12 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 	);
 	app.setErrorHandler((error: FastifyError, { method, routeOptions }, reply) => {
 		const { code, message } = error;
-		// PostgreSQL's errors of class 22 are about the texts that it was given.
+		// PostgreSQL's error class 22 means invalid input.
 		const status = error.statusCode ?? (/^22...$/.test(code) ? 400 : 503);
 		// Only code and message: the details of a database's error may hold keys.
 		if (error.statusCode === undefined || status >= 500)
 			app.log.error({ method, route: routeOptions.url, code, message }, "failed");
-		// 503 asks for the same request again: whether a write landed is for the caller to find out.
+		// A 503 tells the client to retry. A write may still have been stored, which the client must check.
 		return refuse(
 			reply,
 			status,
@@ -135,7 +135,7 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 					"a list needs prefix=<text>. To page through it, add limit=<count> and after=<key>",
 				);
 			}
-			// A client that asks for no page does not know of pages.
+			// Return all keys to clients that do not support pagination.
 			if (limit === undefined && after === undefined)
 				return reply.send({ keys: await records.keys(store, scope, prefix) });
 			return reply.send(await records.page(store, scope, prefix, size, after));

@@ -5,13 +5,13 @@ export class UsageError extends Error {}
 
 const MAX_FILE_MB = 10;
 
-/** By the byte order mark; without one, UTF-16 shows by the zero byte of its first character. */
+/** Detects the encoding from the byte order mark, or else UTF-16 from a zero byte in the first character. */
 function encodingOf([first, second]: Buffer): string {
 	if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
 	return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
 }
 
-/** Counts while it reads, since a pipe has no size. */
+/** Reads a file, enforcing the size limit as it goes, since a pipe has no size. */
 function readBytes(path: string): Buffer {
 	const file = openSync(path, "r");
 	try {

@@ -44,7 +44,7 @@ function addMetrics(app: FastifyInstance): Record<"pruned" | "previous", Counter
 		},
 	});
 	app.addHook("onResponse", ({ method, routeOptions }, { statusCode: status, elapsedTime }, done) => {
-		// The pattern of the route: addresses hold user ids.
+		// Label by route pattern, because URLs contain user ids.
 		durations.observe({ method, route: routeOptions.url ?? "none", status }, elapsedTime / 1000);
 		done();
 	});
@@ -55,7 +55,9 @@ function addMetrics(app: FastifyInstance): Record<"pruned" | "previous", Counter
 	};
 }
 
-/** Fastify closes only the connections that are idle when the stop begins. The others would get their keep-alive time. */
+/**
+ * Keeps closing idle connections during shutdown. Fastify does so only once, so others would wait out their keep-alive.
+ */
 function addDraining(app: FastifyInstance): void {
 	app.addHook("preClose", (done) => {
 		const deadline = performance.now() + DRAIN_MS;

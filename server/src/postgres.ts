@@ -4,7 +4,7 @@ import { keepOld, migration, tables, VERSION_TABLE } from "./schema.js";
 
 const NOW = "CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT)";
 
-/** Any number, the same for all servers: only one at a time makes the tables. */
+/** An arbitrary advisory lock id, so that only one server at a time migrates the schema. */
 const SETUP_LOCK = 7_226_866;
 
 const TRIGGERS = [
@@ -23,7 +23,7 @@ const STEPS = [
 	[...tables('TEXT COLLATE "C"'), ...TRIGGERS],
 	[
 		...VERSION_TABLE,
-		// Both at once, in the order of a write: servers that still run must not deadlock with the migration.
+		// Lock both tables in the order that writes use, so that running servers cannot deadlock with the migration.
 		"LOCK baton_records, baton_versions IN SHARE ROW EXCLUSIVE MODE",
 		...["baton_records", "baton_versions"].map(
 			(table) =>
@@ -36,19 +36,19 @@ const STEPS = [
 	],
 ];
 
-/** Less than a game server waits (15 s). */
+/** The statement timeout, which is below a game server's 15 s request timeout. */
 const STATEMENT_MS = 9000;
 
-/** Creates or migrates the schema, without a time limit. Answers the version that it found. */
+/** Creates or migrates the schema, without a timeout. Returns the version that it found. */
 async function migrate(config: pg.ClientConfig, warn: (text: string) => void): Promise<number> {
 	const client = new pg.Client(config);
-	// The statement that runs fails, too.
+	// Ignore the event, since the running query rejects too.
 	client.on("error", () => {});
 	const ask = async (text: string): Promise<unknown> =>
 		(await client.query<Row>(`SELECT (${text}) AS it`)).rows[0]!.it;
 	try {
 		await client.connect();
-		// Each statement sees what was stored before it began, not before the first one.
+		// With this level, statements after the lock see a migration that another server has just committed.
 		await client.query("BEGIN ISOLATION LEVEL READ COMMITTED");
 		await ask(`pg_advisory_xact_lock(${SETUP_LOCK})`);
 		const has = async (table: string): Promise<boolean> => (await ask(`to_regclass('${table}')`)) !== null;
@@ -58,7 +58,7 @@ async function migrate(config: pg.ClientConfig, warn: (text: string) => void): P
 		const encoding = String(await ask("current_setting('server_encoding')"));
 		if (encoding !== "UTF8" && encoding !== "SQL_ASCII") {
 			const problem = `the encoding ${encoding} cannot hold all that players write. Use a database with ENCODING 'UTF8'`;
-			// Records that are there already must stay within reach.
+			// Only warn for an existing database, so that its records stay reachable.
 			if (found === 0) throw new Error(problem);
 			warn(problem);
 		}
@@ -83,7 +83,7 @@ export async function openPostgres(
 	const pool = new pg.Pool({
 		...config,
 		max: 20,
-		// This only stops the waiting, for a database that is gone. A statement is ended by statement_timeout.
+		// A client-side timeout for an unreachable database. Only statement_timeout cancels a statement.
 		query_timeout: statementMs + 3000,
 		// Idle connections keep no process alive.
 		allowExitOnIdle: true,
@@ -91,7 +91,7 @@ export async function openPostgres(
 		onConnect: async (client) => {
 			// The pool listens only to idle clients, and an error without a listener ends the process.
 			client.on("error", () => {});
-			// Not as parameters of the connection, which PgBouncer refuses.
+			// Set these with a query, since PgBouncer rejects them as connection parameters.
 			await client.query(`SET statement_timeout = ${statementMs};
 				SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'`);
 		},

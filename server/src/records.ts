@@ -17,9 +17,9 @@ export interface Place {
 	readonly key: string;
 }
 
-/** What a write gives a record. */
+/** The metadata of a write. */
 export interface Written {
-	/** Another one for every write: it never comes back. */
+	/** The ETag, which is unique to each write. */
 	readonly tag: string;
 	/** Milliseconds since 1970 on the clock of the database. */
 	readonly written: number;
@@ -62,13 +62,13 @@ function whole(row: Row): StoredRecord {
 	return { tag: row.tag as string, written: row.written as number, body: row.body as string };
 }
 
-/** The first text after all that begin with `prefix`, in the order of bytes; undefined where there is none. */
+/** Returns the exclusive upper bound, in byte order, of the strings that start with `prefix`, if there is one. */
 export function afterPrefix(prefix: string): string | undefined {
 	const characters = [...prefix];
 	for (;;) {
 		const last = characters.pop()?.codePointAt(0);
 		if (last === undefined) return undefined;
-		// The codes from D800 to DFFF are no characters.
+		// Skip the surrogate range, D800 to DFFF.
 		if (last < 0x10ffff) return characters.join("") + String.fromCodePoint(last === 0xd7ff ? 0xe000 : last + 1);
 	}
 }
@@ -76,8 +76,8 @@ export function afterPrefix(prefix: string): string | undefined {
 const AT_PLACE = "store = $1 AND scope = $2 AND key = $3";
 
 /**
- * The records in a database. Each write is one statement that holds its condition, so any number of servers may write.
- * The database itself keeps the version that a write replaces, by a trigger.
+ * Stores records in a database. Each write is one conditional statement, so any number of servers can share it. A
+ * trigger keeps the replaced version.
  */
 export class Records {
 	public constructor(private readonly database: Database) {}
@@ -88,12 +88,12 @@ export class Records {
 		return row && whole(row);
 	}
 
-	/** Writes a record where there is none. Undefined where there is one. */
+	/** Creates a record. Returns undefined if it already exists. */
 	public async create(place: Place, body: NewBody): Promise<Written | undefined> {
 		return this.writeOne(this.insertion(place, body));
 	}
 
-	/** Writes over the record that has `tag`. Undefined where it has another one. */
+	/** Replaces a record if its tag matches. Returns undefined otherwise. */
 	public async replace(place: Place, tag: string, body: NewBody): Promise<Written | undefined> {
 		const text = `UPDATE baton_records
 			SET tag = $4, user_id = $5, several_users = $6, body = $7, written = ${this.database.now}
@@ -101,7 +101,7 @@ export class Records {
 		return this.writeOne({ text, values: [...this.values(place, body), tag] });
 	}
 
-	/** Removes the record that has `tag`, and answers whether it had. */
+	/** Deletes a record if its tag matches. Returns false otherwise. */
 	public async remove({ store, scope, key }: Place, tag: string): Promise<boolean> {
 		const text = `DELETE FROM baton_records WHERE ${AT_PLACE} AND tag = $4 RETURNING tag, written`;
 		return (await this.writeOne({ text, values: [store, scope, key, tag] })) !== undefined;
@@ -118,10 +118,10 @@ export class Records {
 		}
 	}
 
-	/** The first `limit` of those keys that come after the key `after`. */
+	/** Returns up to `limit` keys that start with `prefix` and sort after `after`. */
 	public async page(store: string, scope: string, prefix: string, limit: number, after?: string): Promise<KeyPage> {
 		const end = afterPrefix(prefix);
-		// One lower bound: of two, SQLite might seek by the prefix and scan all earlier pages.
+		// Use a single lower bound. Given two, SQLite might seek to the prefix and scan all earlier pages.
 		const isLater = after !== undefined && Buffer.compare(Buffer.from(after), Buffer.from(prefix)) >= 0;
 		const text = `SELECT key FROM baton_records WHERE store = $1 AND scope = $2 AND key ${isLater ? ">" : ">="} $3
 			${end === undefined ? "" : "AND key < $5"} ORDER BY key LIMIT $4`;
@@ -160,7 +160,7 @@ export class Records {
 	public async eraseUser(userId: number): Promise<Erased> {
 		const { database } = this;
 		const texts = [
-			// Each of these leaves a version, which the next statement removes.
+			// Each deleted record leaves a version, which the next statement removes.
 			"DELETE FROM baton_records WHERE user_id = $1 RETURNING tag",
 			"DELETE FROM baton_versions WHERE user_id = $1 RETURNING tag",
 			`DELETE FROM baton_versions WHERE ${database.isSharedBy("baton_versions")} RETURNING tag`,
@@ -177,11 +177,11 @@ export class Records {
 		};
 	}
 
-	/** Removes the versions that were replaced over `days` ago, in batches, until `signal` aborts. Answers how many. */
+	/** Removes versions replaced over `days` ago, in batches, until `signal` aborts. Returns their number. */
 	public async purge(days = KEEP_DAYS, signal?: AbortSignal): Promise<number> {
 		const { database } = this;
 		const [row] = await database.read({ text: `SELECT ${database.now} AS time`, values: [] });
-		// As a value: PostgreSQL uses no index for a comparison with its running clock.
+		// Pass the cutoff as a value, since PostgreSQL uses no index when comparing with `clock_timestamp()`.
 		const values = [(row!.time as number) - Math.round(days * 24 * HOUR)];
 		const text = `DELETE FROM baton_versions WHERE ${database.rowId} IN (
 			SELECT ${database.rowId} FROM baton_versions WHERE ended < $1 ORDER BY ended LIMIT ${PRUNE_BATCH}) RETURNING removed`;

@@ -8,7 +8,7 @@ import { Records } from "./records.js";
 import { SCHEMA_VERSION } from "./schema.js";
 import { openSqlite } from "./sqlite.js";
 
-/** Opens the database and listens. `close()` of the answer waits for the requests that run, then closes the database. */
+/** Opens the database and listens. The result's `close()` waits for running requests, then closes the database. */
 export async function startServer(options: Options): Promise<FastifyInstance> {
 	const { database, host, port } = options;
 	const { kind, shown } = readAddress(database);

@@ -19,8 +19,8 @@ export interface ServerEnv {
 }
 
 /**
- * The environment, with what `.env` adds. Releases before 0.3.0 did not read that file, so it never turns a server away from a
- * database or token that the server has made for itself. Throws a `UsageError`.
+ * Merges `.env` into the environment. Releases before 0.3.0 ignored that file, so it never overrides an existing
+ * default database or token file. Throws a `UsageError`.
  */
 export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv): ServerEnv {
 	const isGiven = (name: string, option: string): boolean =>
@@ -30,7 +30,7 @@ export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv)
 	try {
 		written = readEnvFile(".env");
 	} catch (error) {
-		// A new database would hide the players of the one that the file may name.
+		// Fail instead of creating an empty database, since the unreadable file may name the real one.
 		const hasDatabase = isGiven("BATON_DATABASE", "--database") || existsSync(DATABASE_FILE);
 		const asksOnly = args.includes("--help") || args.includes("--version");
 		if (!(error instanceof UsageError) || !(hasDatabase || asksOnly)) throw error;

@@ -133,12 +133,12 @@ export function openSqlite(path: string, warn: (text: string) => void = () => {}
 	};
 }
 
-/** Copies one instant of the database at `path` into the new file `to`, while servers use it. Answers the number of records. */
+/** Copies a snapshot of the database at `path` to the new file `to`, even while in use. Returns the record count. */
 export function backUpSqlite(path: string, to: string): number {
 	if (!existsSync(path)) throw new Error(`there is no database ${path}; name it with --database`);
 	if (to === "" || existsSync(to))
 		throw new Error(`--backup needs the name of a file that does not exist yet, not "${to}"`);
-	// A backup that was broken off must not look like one.
+	// Write to a temporary name, so that an interrupted backup does not look complete.
 	const partial = `${to}.${process.pid}.partial`;
 	const file = new Sqlite(path, { timeout: BUSY_MS });
 	try {

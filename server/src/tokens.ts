@@ -3,9 +3,9 @@ import { existsSync, writeFileSync } from "node:fs";
 import { readText, UsageError } from "./input.js";
 
 export interface Tokens {
-	/** Who knows this text may read and write everything. */
+	/** Grants full read and write access. */
 	readonly token: string;
-	/** As good as `token`, for the clients that do not have that yet. */
+	/** Also grants full access, for clients that have not switched to `token` yet. */
 	readonly previousToken?: string;
 	readonly readToken?: string;
 	/** The file that was made for a new token, if any. */
@@ -57,7 +57,7 @@ function digest(text: string): Buffer {
 	return createHash("sha256").update(text).digest();
 }
 
-/** Makes the function that tells which token an Authorization header has. */
+/** Returns a function that maps an Authorization header to its token's role. */
 export function roleReader({ token, previousToken, readToken }: Tokens): (header?: string) => Role | undefined {
 	const known = Object.entries({ write: token, previous: previousToken, read: readToken }).flatMap(([role, text]) =>
 		text === undefined ? [] : [{ role: role as Role, wanted: digest(`Bearer ${text}`) }],

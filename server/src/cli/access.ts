@@ -91,7 +91,7 @@ function whole(name: string, text: string): number {
 	throw new UsageError(`${name} must be a positive integer, not "${text}"`);
 }
 
-/** How the environment says that records are reached. Secrets are never shown. */
+/** Reads the connection settings from the environment. Errors never include secrets. */
 function accessOf(env: NodeJS.ProcessEnv): Pick<DeskOptions, "openCloud" | "recordServer"> {
 	const read = (name: string): string | undefined => (env[name]?.trim() === "" ? undefined : env[name]?.trim());
 	const [apiKey, universeId, url] = [

@@ -32,7 +32,7 @@ import {
 /** Whom a write is for. */
 export interface Target {
 	readonly who: number | string;
-	/** What this player's row has in the columns of {@link Action.columns}. */
+	/** This player's values in the {@link Action.columns}. */
 	readonly values?: ReadonlyArray<unknown>;
 }
 
@@ -40,14 +40,14 @@ export interface Target {
 export interface Preview {
 	readonly key: string;
 	readonly lines: Lines;
-	/** Facts by which a file's rows are counted, such as "in the game". */
+	/** Labels that a bulk preview counts across rows, such as "in the game". */
 	readonly notes: Lines;
 	readonly versionAt?: Date;
 	/** Shown in full below the lines, also for each row of a file. */
 	readonly effects?: EscrowEffects;
 	/** Whether the record remembers the id, so that nothing changes. */
 	readonly isRepeated?: boolean;
-	/** Of an erasure: whether it finds no record. */
+	/** For an erasure, true if there is no record to erase. */
 	readonly isGone?: boolean;
 }
 
@@ -57,18 +57,18 @@ export interface Done extends Report {
 
 /** A command that writes, for one player or for each row of a file. */
 export interface Action {
-	/** Says what it does. The same words mean the same write. */
+	/** Describes the write. A bulk run's default id is a hash of this text, so equal titles must mean equal writes. */
 	title(whom: string): string;
-	/** The headings of a file's columns that give each player other values. */
+	/** The headings of the CSV columns with per-player values. */
 	readonly columns?: Lines;
-	/** The note for a row that the audit log knows as done, and the store does not. */
+	/** The note for a row that the audit log lists as done, but the record does not. */
 	readonly againNote?: string;
 	preview(target: Target, id: string | undefined): Promise<Preview>;
 	/** `versionAt` is that of the preview. */
 	run(target: Target, id: string | undefined, versionAt?: Date): Promise<Done>;
-	/** What an earlier run has reported, from its entry in the audit log. Undefined if that was another write. */
+	/** Rebuilds an earlier run's report from its audit log entry. Undefined if that was a different write. */
 	recall(logged: Logged): Report | undefined;
-	/** Words for what the row asks for now, if that is not what the earlier run has done. */
+	/** Describes how the row differs from what the earlier run did, if it does. */
 	changeSince?(logged: Logged, target: Target): string | undefined;
 }
 
@@ -77,7 +77,7 @@ const DONE_BEFORE = { lines: ["That was done before, so nothing changes."], note
 const FORGOTTEN =
 	"done before by the audit log, but not by the record (a backup, an erasure or a very old id), so done again";
 
-/** The words for a message's value, and the value for a player. */
+/** Returns a description of the message's value, and a function that returns the value for a player. */
 function valuesOf({ valueColumn, fieldColumns = [] }: Request, words: Lines): [string, (target: Target) => unknown] {
 	const common = readValue(words);
 	encodeArguments({ value: common });
@@ -133,7 +133,7 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	const own = (value: unknown): Lines => (columns === undefined ? [] : [`The value is ${JSON.stringify(value)}.`]);
 	const reportOf = (sent: Sent, id: string | undefined, value: unknown): Report => ({
 		value: { sent: true, id, ...sent, ...(columns && { value }) },
-		// Where the id was used, the record does not say for which value.
+		// Omit the value for a repeated id, since the record does not say which value was sent then.
 		lines: [sentWords(sent, id, access.sendTo), ...(sent.repeated ? [] : own(value))],
 	});
 	return {
@@ -234,7 +234,7 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 }
 
 export function undoing(desk: Desk, { from, id }: Request): Action {
-	// For a row whose restore had failed, the last restore would be some older one.
+	// Without an id, a row whose restore had failed would undo an older restore.
 	if (from !== undefined && id === undefined)
 		throw new UsageError("undo --from needs the --id that the restore printed");
 	return {

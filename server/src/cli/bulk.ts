@@ -14,12 +14,12 @@ import { type Player, readPlayers } from "./players.js";
 import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
 import { counted, effectNotes, effectWords } from "./words.js";
 
-/** Rows that the preview of a send reads. A send takes one read, so reading all would double its time on Open Cloud. */
+/** The number of rows that a send's preview reads. Reading all would double the run's time on Open Cloud. */
 const SAMPLED_SENDS = 50;
 /** Rows that the preview shows, and the characters of each. */
 const SHOWN_ROWS = 10;
 const SHOWN_LENGTH = 200;
-/** After so many failures of the store in a row, the other rows are not tried. */
+/** After this many consecutive store failures, the remaining rows are not tried. */
 const FAILURES_IN_A_ROW = 20;
 
 const AGAIN =
@@ -33,7 +33,7 @@ interface RowResult {
 
 interface Row extends Player {
 	preview?: Preview;
-	/** What the audit log knows of an earlier run. It supplies words, and decides nothing: a backup may have undone that run. */
+	/** An earlier run's audit log entry. It is used only for reporting, since a backup may have undone that run. */
 	logged?: Logged;
 	earlier?: RowResult;
 	result?: RowResult;
@@ -62,7 +62,7 @@ async function eachOpen(rows: ReadonlyArray<Row>, work: (row: Row) => Promise<vo
 	});
 }
 
-/** Such as `3 done`, for each name. */
+/** Counts the occurrences of each name. */
 function tally(names: Lines): Record<string, number> {
 	const counts: Record<string, number> = {};
 	for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
@@ -90,7 +90,7 @@ function previewWords(rows: ReadonlyArray<Row>): Lines {
 			.map(({ row, who, result, preview }) => `  row ${row}, ${who}: ${result?.detail ?? preview!.lines[0]!}`),
 		...(chosen.length > SHOWN_ROWS ? [`  and ${chosen.length - SHOWN_ROWS} more`] : []),
 	];
-	// The oldest versions first: those are the surprises.
+	// Show the oldest versions first, since they are the most likely to be unintended.
 	const planned = rows
 		.filter(({ preview }) => preview?.lines[0] && preview.isRepeated !== true)
 		.sort((a, b) => Number(a.preview!.versionAt ?? 0) - Number(b.preview!.versionAt ?? 0));
@@ -151,8 +151,8 @@ function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request)
 }
 
 /**
- * The id of a run, so that the same command is recognized, also after the file was corrected. An erasure depends on the list,
- * too: a user may ask to be erased a second time.
+ * Derives a run's default id from its command, so that a rerun is recognized even after the file was corrected. An
+ * erasure's id also depends on its users, since a user may ask to be erased again.
  */
 function idOf(name: string, action: Action, players: ReadonlyArray<Player>): string {
 	const whom =
@@ -165,7 +165,7 @@ function idOf(name: string, action: Action, players: ReadonlyArray<Player>): str
 	return `${name}-${createHash("sha256").update(action.title(whom)).digest("hex").slice(0, 12)}`;
 }
 
-/** A repeated row has the result of its first run: that tells which purchases to refund. */
+/** Reports a repeated row with its first run's result, which lists the purchases to refund. */
 function repeatedResult(action: Action, logged: Logged | undefined): RowResult | undefined {
 	const first = logged && action.recall(logged);
 	if (first === undefined) return undefined;
@@ -176,12 +176,12 @@ function repeatedResult(action: Action, logged: Logged | undefined): RowResult |
 	};
 }
 
-/** Without the player's data. Where the record has told of a first run, with the result of that. */
+/** Returns a row's JSON result without the player's data, preferring the first run's result if there is one. */
 function rowValue({ value }: Report): object {
 	return { ...value, ...(value as { first?: object }).first, data: undefined };
 }
 
-/** Asks the record of a row what the action would do. */
+/** Previews the action on a row's record, and stores the outcome in `row`. */
 async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 	const { logged, earlier } = row;
 	const preview = await action.preview(row, id);
@@ -191,13 +191,13 @@ async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 	const notes = [...preview.notes, ...effectNotes(effects), ...(again === undefined ? [] : [again])];
 	row.preview = { ...preview, lines: [text], notes };
 	if (!isRepeated || earlier === undefined) return;
-	// A call that was itself repeated does not tell what the record has got.
+	// If the logged call was itself a repeat, its arguments may differ from those that were applied.
 	const change =
 		"repeated" in logged!.result && logged!.result.repeated === true
 			? undefined
 			: action.changeSince?.(logged!, row);
 	if (change !== undefined) process.emitWarning(`row ${row.row} ${change}`, "BatonWarning");
-	// The log lacks the orders of escrow requests, which the store may still have.
+	// Reuse the logged result unless it involves escrows: the log omits their orders, which the store may have.
 	if (effectNotes(earlier.value!).length === 0) row.result = earlier;
 }
 

@@ -18,14 +18,14 @@ function textOf(value: unknown): string {
 	return value === undefined ? "nothing" : shortened(JSON.stringify(value), SHOWN_LENGTH);
 }
 
-/** The same text for equal values: Roblox stores fields in any order. */
+/** Returns JSON with sorted fields, since Roblox stores fields in any order. */
 function identityOf(value: unknown): string {
 	return JSON.stringify(value, (_, each: unknown) =>
 		isFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
 	);
 }
 
-/** The places of the entries of `list` that `other` has no equal for. */
+/** Returns the indexes of the entries of `list` that have no counterpart in `other`. */
 function unmatched(list: Lines, other: Lines): Array<number> {
 	const spare = new Map<string, number>();
 	const isKept = (index: number): boolean => list[index] === other[index];
@@ -38,7 +38,7 @@ function unmatched(list: Lines, other: Lines): Array<number> {
 	});
 }
 
-/** Entries that only move, because one before them comes or goes, are no change. Places count from 1, as in Luau. */
+/** Diffs two lists, ignoring entries that were only shifted. Indexes are shown from 1, as in Luau. */
 function* listChanges(path: string, before: Array<unknown>, after: Array<unknown>): Generator<Change> {
 	const [was, will] = [before.map(identityOf), after.map(identityOf)];
 	const [gone, come] = [unmatched(was, will), new Set(unmatched(will, was))];
@@ -53,7 +53,7 @@ function* listChanges(path: string, before: Array<unknown>, after: Array<unknown
 }
 
 function* changesOf(path: string, before: unknown, after: unknown): Generator<Change> {
-	// Luau has one empty table, which is stored as a list.
+	// An empty Luau table is stored as `[]`, even if it is a dictionary.
 	const asFields = (value: unknown): unknown => (Array.isArray(value) && value.length === 0 ? {} : value);
 	const [was, will] = [asFields(before), asFields(after)];
 	if (Array.isArray(before) && Array.isArray(after)) yield* listChanges(path, before, after);
@@ -68,7 +68,7 @@ function* changesOf(path: string, before: unknown, after: unknown): Generator<Ch
 
 /** What differs between two states of a player's data: a line for each of the first changed paths, and a count of the rest. */
 export function changeWords(now: unknown, then: unknown, root = ""): Lines {
-	// By top-level field, so that a long inventory does not hide the coins.
+	// Group by top-level field, so that a long inventory does not hide a change to the coins.
 	const groups = new Map<string, Array<Change>>();
 	let count = 0;
 	for (const change of changesOf(root, now ?? (isFields(then) ? {} : now), then)) {

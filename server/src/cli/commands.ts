@@ -10,7 +10,7 @@ import { type Lines, type Plan, type Report, showProgress } from "./terminal.js"
 import { readTime } from "./values.js";
 import { effectWords, lookWords, sweptWords, versionWords } from "./words.js";
 
-/** The arguments of a command, which has `least` to `most`. `--from` stands for the first. */
+/** Returns a command's arguments. Throws unless there are `least` to `most`. `--from` replaces the first. */
 function wordsOf({ words: [name, ...given], from }: Request, least: number, most = least): Lines {
 	const rest = from === undefined ? given : [from, ...given];
 	if (rest.length >= least && rest.length <= most) return rest;
@@ -26,7 +26,7 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 	if (request.from !== undefined) return planBulk(action, request, request.from);
 	const [name, first] = request.words;
 	const who = idOrKey(first!);
-	// Under an id in any case: whoever does not know whether it was done can do it again.
+	// Always use an id, so that a write with an unknown outcome can be retried safely.
 	const id = request.id ?? (name === "send" || name === "restore" ? randomUUID() : undefined);
 	const { key, lines, versionAt, effects = {} } = await action.preview({ who }, id);
 	// For a single erasure or reopening, the id only names the entry of the audit log.
@@ -56,7 +56,7 @@ async function planSweep(desk: Desk, { access, undoDays }: Request): Promise<Rep
 	};
 }
 
-/** What the command reads or does. A plan writes something; nothing else does. */
+/** Runs a read-only command and returns its report. For a write, returns a plan to confirm. */
 export async function begin(desk: Desk, request: Request): Promise<Report | Plan> {
 	const name = request.words[0]!;
 	switch (name) {

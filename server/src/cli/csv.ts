@@ -1,6 +1,6 @@
 import { CsvError, type Options, parse } from "csv-parse/sync";
 
-/** A sheet of Excel ends here. It may export all of its empty rows. */
+/** Excel's row limit. An export may include all of a sheet's empty rows. */
 const MAX_SHEET_ROWS = 1_048_576;
 const MAX_LINE_LENGTH = 50_000;
 
@@ -12,7 +12,7 @@ export interface Line {
 	readonly cells: ReadonlyArray<string>;
 	/** How many cells it has, with the empty ones at its end. */
 	readonly width: number;
-	/** As the file has it. */
+	/** The row's raw text. */
 	readonly text: string;
 }
 
@@ -21,7 +21,7 @@ function optionsFor(delimiter: Delimiter): Options {
 }
 
 function cellsOf(raw: ReadonlyArray<string>): Array<string> {
-	// Quotes stay where space follows them, and in Excel's ="7".
+	// The parser keeps quotes that are followed by a space, and those in Excel's ="7", so strip them here.
 	const cells = raw.map((cell) =>
 		cell
 			.replace(/\u200b/g, "")
@@ -53,7 +53,7 @@ export function checkSize(text: string): void {
 	}
 }
 
-/** Hands over one row at a time, and keeps none. `sampleRows` reads only so many, and skips what is malformed. */
+/** Streams the non-empty rows to `take`. With `sampleRows`, reads only that many and skips malformed ones. */
 export function eachLine(text: string, delimiter: Delimiter, take: (line: Line) => void, sampleRows?: number): void {
 	const sample = sampleRows === undefined ? {} : { to: sampleRows, skip_records_with_error: true };
 	let row = 0;
@@ -76,8 +76,8 @@ export function eachLine(text: string, delimiter: Delimiter, take: (line: Line) 
 }
 
 /**
- * Whether a row has taken in the rows below it, up to the next quote. A cell may have several lines, but then its quotes are
- * in order, and no line of it reads like a row.
+ * Returns true if an unclosed quote has merged the following rows into this one. A real multiline cell has valid
+ * quoting, and none of its lines looks like a row.
  */
 export function swallowsRows(
 	{ text }: Line,
@@ -91,7 +91,7 @@ export function swallowsRows(
 	} catch {
 		return true;
 	}
-	// No row is kept: the cell may hold all of a large file.
+	// Discard the parsed rows, since the cell may contain all of a large file.
 	let hasRow = false;
 	const look = (raw: Array<string>): null => {
 		hasRow ||= isRow(cellsOf(raw));

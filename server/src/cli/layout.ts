@@ -1,29 +1,29 @@
 import { type Delimiter, eachLine, type Line } from "./csv.js";
 
 const DELIMITERS = [",", ";", "\t", "|"];
-/** Headings of the column with the players, the clearest first. The first kind is in doubt only above row numbers. */
+/** Headings for the player column, best first. The first is questioned only if its column looks like row numbers. */
 const HEADINGS = [/^(roblox)?(user|player)ids?$|^robloxid$/, /^key$/, /^id$/, /^(user|player)$/];
 /** How far down a heading is looked for. */
 const TITLE_ROWS = 50;
 
 export const USER_ID = /^-?\d{1,15}$/;
-/** An id, or what a spreadsheet has made of one. */
+/** Matches an id, even after a spreadsheet has reformatted it. */
 export const NUMERIC = /^[-+'=]?\d[\d.,'’\s]*(e[-+]?\d+)?$/i;
 /** An id with a remark. */
 export const BEGINS_WITH_ID = /^\W?\d{5}/;
 
-/** What is more likely a spoiled id than a title. */
+/** Matches text that is more likely a damaged id than a title. */
 const NO_TITLE = /\p{Nd}{5}|^\W{0,2}\p{Nd}|_-?\d+\b|^@|\/users\/\d|^#[A-Z/0]+[!?]$|^(#?n\/a|nan|null|-?inf(inity)?)$/iu;
 const DATE =
 	/\b\d{1,4}([-./])\d\d?\1\d{2,4}\b|\b(\d\d?\.? )?(jan|feb|mar|apr|may|jun|jul|aug|sept?|oct|nov|dec)(r?uary|ch|il|e|y|ust|[eo]m?ber)?\b/gi;
-/** Headings that may stand above players, and those that stand above other numbers. */
+/** Headings that suggest a column of players, and (`OF_AMOUNTS`) a column of other numbers. */
 const OF_PEOPLE = /user|player|roblox|account|member|name|nick|profile|^who$|^key$|^u?id$/;
 const OF_AMOUNTS =
 	/\b(amount|coins|gems|gold|cash|money|robux|balance|price|gain|loss|value|score|count|time(stamp)?|date(time)?)s?\b/;
-/** A cell that names a user, whatever its heading says: a long number, also as a spreadsheet has it, a key or a link. */
+/** Matches a cell that looks like a user under any heading: a long number in any format, a key or a profile link. */
 const NAMES_USER = /^'?\d(\D?\d){4,14}$|^\d\.\d+e\+?\d+$|^Player_\d+$|\/users\/\d/i;
 
-/** Where the players stand: below `heading`, at `index`. */
+/** Locates the players in a CSV file: column `index`, below `heading`. */
 export interface Layout {
 	readonly delimiter: Delimiter;
 	readonly heading?: Line;
@@ -42,7 +42,7 @@ export function isOfKeys(heading = ""): boolean {
 	return nameOf(heading) === "key";
 }
 
-/** Whether a heading, such as `totalCoins`, stands above numbers that are no players. */
+/** Returns true if a heading, such as `totalCoins`, suggests amounts instead of user ids. */
 export function isOfAmounts(heading: string): boolean {
 	return OF_AMOUNTS.test(heading.replace(/(?<=[a-z])(?=[A-Z])|_/g, " ").toLowerCase());
 }
@@ -57,7 +57,7 @@ function sampleOf(text: string, delimiter: Delimiter, rows = TITLE_ROWS): Readon
 	return lines;
 }
 
-/** Whether numbers may be those of rows, also sorted or with some deleted. */
+/** Returns true if `numbers` could be row numbers, even if reordered or with gaps. */
 function mayCountRows(numbers: ReadonlyArray<number>): boolean {
 	const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
 	if (numbers.length === 1) return least === 0 || least === 1;
@@ -81,13 +81,13 @@ function rivalOf(text: string, { delimiter, heading, index }: Required<Layout>, 
 	});
 }
 
-/** Whether players stand below a row that could be a heading, and above row `end`. */
+/** Returns true if there are players between a candidate heading and row `end`. */
 function headsPlayers(text: string, { delimiter, heading, index }: Required<Layout>, end: number): boolean {
 	const isPlayer = (cell = ""): boolean => (isOfKeys(heading.cells[index]) ? cell !== "" : NUMERIC.test(cell));
 	return sampleOf(text, delimiter).some(({ row, cells }) => row > heading.row && row < end && isPlayer(cells[index]));
 }
 
-/** One column needs no heading. Rows of text above its first number are a title. */
+/** Returns the layout of a single column without a known heading. Text above its first number is a title. */
 function loneColumn(text: string): Layout {
 	const lines = sampleOf(text, DELIMITERS);
 	const first = lines.findIndex(({ cells }) => NUMERIC.test(cells.find((cell) => cell !== "")!));
@@ -130,7 +130,7 @@ export function layoutOf(text: string, column: string | undefined): Layout {
 			: [nameOf(column)].indexOf(nameOf(cell));
 	const [best, ...others] = DELIMITERS.flatMap((delimiter) =>
 		sampleOf(text, delimiter).flatMap((heading) => {
-			// A row with a number in it is one of data, whatever its other cells say.
+			// A row that contains a number is data, even if another cell looks like a heading.
 			const isData = heading.cells.some((cell) => USER_ID.test(cell) || BEGINS_WITH_ID.test(cell));
 			return heading.cells.flatMap((cell, index) => {
 				const rank = rankOf(cell);

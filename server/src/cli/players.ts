@@ -18,7 +18,7 @@ type Headings = ReadonlyArray<string>;
 export interface Player {
 	readonly row: number;
 	readonly who: number | string;
-	/** What the row has in the further columns that were asked for. */
+	/** The row's values in the requested value columns. */
 	readonly values?: ReadonlyArray<unknown>;
 }
 
@@ -59,7 +59,7 @@ function playersIn(
 	const table = new Table(layout, valueColumns?.map((each) => each.index) ?? []);
 	const firsts = new Map<Player["who"], Player>();
 
-	/** Throws what is wrong with the row. */
+	/** Returns the row's player, or undefined for a title or heading. Throws if the row is invalid. */
 	const playerIn = (line: Line): Player | undefined => {
 		const { row, cells } = line;
 		const cell = cells[index] ?? "";
@@ -106,8 +106,8 @@ function playersIn(
 }
 
 /**
- * The players of a CSV file. `column` is the heading of theirs, and `further` are those of columns with values. The cells
- * of those among `texts` are taken as they stand. Throws a `UsageError` that names the rows which are in doubt.
+ * Reads the players from a CSV file. `column` is their heading, and `further` lists the value columns. Those also in
+ * `texts` are read as plain strings. Throws a `UsageError` that names the invalid or ambiguous rows.
  */
 export function readPlayers(path: string, column?: string, further?: Headings, texts: Headings = []): PlayerList {
 	const text = readText(path);

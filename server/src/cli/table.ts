@@ -5,10 +5,10 @@ import { Thousands } from "./thousands.js";
 
 /** Two cells that may be one number with a separator of thousands, or with a decimal comma. */
 const SPLIT_NUMBER = /^-?\d{1,3},\d+(\.\d+)?$/;
-/** Such as 2,000: no spreadsheet writes a number of its own as 000. */
+/** Matches a split number such as 2,000, since no spreadsheet writes a separate number as 000. */
 const SPLIT_THOUSANDS = /,0\d\d(\.|$)/;
 
-/** Makes sure that each cell stands below its own heading. */
+/** Checks that each cell is in its intended column, and was not shifted by an unquoted separator. */
 export class Table {
 	private readonly names: ReadonlyArray<string>;
 	private readonly thousands?: Thousands;
@@ -26,14 +26,14 @@ export class Table {
 		if (layout.delimiter === ",") this.thousands = new Thousands(headings, layout.index, valuesAt);
 	}
 
-	/** Whether a row repeats the heading. Throws if it is another one. */
+	/** Returns true if a row repeats the heading. Throws if it is a different heading. */
 	public isHeading({ cells }: Line): boolean {
 		const { names } = this;
 		const { heading, index } = this.layout;
 		if (heading === undefined) return false;
 		const own = cells.map(nameOf);
 		if (isDeepStrictEqual(own, names)) return true;
-		// Any text is a key, so there a heading shows by its other words, too.
+		// Any text can be a key, so with a key column a second heading must match before the row counts as one.
 		const isMoved =
 			own.includes(names[index]!) &&
 			(!isOfKeys(names[index]) || own.filter((name) => names.includes(name)).length > 1);
@@ -42,7 +42,7 @@ export class Table {
 		return false;
 	}
 
-	/** Throws if a row has surplus cells: one of them was split then, and those after it have moved. */
+	/** Throws if a row has extra cells, which means that one was split and the later ones have shifted. */
 	public check(line: Line): void {
 		const { heading, index, delimiter } = this.layout;
 		const { row, cells, text } = line;
@@ -51,7 +51,7 @@ export class Table {
 			const number = `${cells[at] ?? ""},${cells[at + 1] ?? ""}`;
 			return delimiter === "," && SPLIT_NUMBER.test(number) && text.includes(number) ? number : undefined;
 		};
-		// Nothing can move a player in the first cell.
+		// A split cannot shift a player who is in the first cell.
 		const isFixed = this.valuesAt.length === 0 && cells.slice(0, index).join("") === "" && !splitAt(index);
 		if (cells.length > headings || (line.width > width && !isFixed)) {
 			throw new Error(
@@ -71,7 +71,9 @@ export class Table {
 		this.thousands?.note(line);
 	}
 
-	/** Call it after the last row. Where rows may end early, a split number leaves no surplus cell. Throws then. */
+	/**
+	 * Call this after the last row. Throws for a possibly split number if rows can be short, which hides extra cells.
+	 */
 	public finish(): void {
 		const { split, shortRow } = this;
 		if (split === undefined || shortRow === undefined) return this.thousands?.finish();

@@ -2,7 +2,7 @@ import { printable } from "../desk/escape.js";
 
 const BAR_WIDTH = 30;
 
-/** Output for a person. A line end inside a line is stored text, and is escaped. */
+/** Lines for the terminal. A newline within one comes from stored data, and is escaped. */
 export type Lines = ReadonlyArray<string>;
 
 /** How a command has ended. */
@@ -19,18 +19,18 @@ export interface Plan {
 	readonly run: () => Promise<Report>;
 }
 
-/** The one way by which text reaches the terminal. */
+/** Prints lines with control characters escaped. All stored text must reach the terminal this way. */
 export function print(lines: Lines, to: NodeJS.WritableStream = process.stdout): void {
 	to.write(lines.map((line) => `${printable(line)}\n`).join(""));
 }
 
-/** A text of `length` characters at most, and an ellipsis. */
+/** Truncates `text` to `length` characters, and then adds an ellipsis. */
 export function shortened(text: string, length: number): string {
-	// Through a buffer, since a slice would keep the whole text in memory.
+	// Copy through a buffer, since a slice would keep the whole text in memory.
 	return text.length > length ? Buffer.from(`${text.slice(0, length)}…`).toString() : text;
 }
 
-/** Several lines as one, in which sentences and the items of indented lists stay apart. */
+/** Joins lines into one, with punctuation between sentences and list items. */
 export function oneLine(lines: Lines): string {
 	const gapBefore = (line: string, above: string): string => {
 		if (/[.:,[{]$/.test(above) || /^\s*[\]}],?$/.test(line)) return " ";

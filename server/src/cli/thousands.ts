@@ -2,18 +2,18 @@ import type { Line } from "./csv.js";
 import { isOfAmounts } from "./layout.js";
 
 const BEFORE_THOUSANDS = /^-?[1-9]\d{0,2}$/;
-/** A unit may follow. */
+/** Matches the three digits after a thousands separator. A unit may follow. */
 const THOUSANDS = /^\d{3}(?!\d)/;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
 /**
- * Finds rows such as `7,1,500` below `user id,coins,note`, which are also 1,500 coins without a note. Their cells are as
- * many as the headings, so only a number in a column that is not one of numbers betrays them.
+ * Finds ambiguous rows such as `7,1,500` below `user id,coins,note`, which could mean 1,500 coins and no note. The cell
+ * count is right, so the only evidence is a number in a column that is not numeric.
  */
 export class Thousands {
-	/** By column, the first row whose number there may have moved in from the left. */
+	/** For each column, the first row in which a split number may have shifted a value into it. */
 	private readonly doubts = new Map<number, { readonly row: number; readonly number: string }>();
-	/** What the rows that are beyond doubt have in a column. */
+	/** The columns in which unambiguous cells hold numbers, and those in which they hold text. */
 	private readonly withNumber = new Set<number>();
 	private readonly withText = new Set<number>();
 
@@ -26,7 +26,7 @@ export class Thousands {
 
 	public note({ row, cells, text }: Line): void {
 		const lastRead = Math.max(...this.valuesAt);
-		// No row can leave out a last cell that is read.
+		// If the last column is required, no row can omit it, so a split always shows as an extra cell.
 		if (this.valuesAt.length === 0 || Math.max(lastRead, this.playersAt) === this.headings.length - 1) return;
 		const pairAt = (at: number): string => `${cells[at]!},${cells[at + 1] ?? ""}`;
 		const split = cells.findIndex(

@@ -8,14 +8,14 @@ import { readJson } from "./values.js";
 const MAX_BYTES = 4096;
 
 const PLAIN_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
-/** A thousand and five hundred in one country, and one and a half in another. */
+/** Matches a number such as 1.500, which means 1500 or 1.5 depending on the locale. */
 const TWO_READINGS = /^-?[1-9]\d{0,2}\.\d{3}$/;
 /** A number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
 const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
 const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i;
 /** The first number, with the text before and after it. */
 const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(.*)$/su;
-/** What makes an amount of several numbers, and no code or date: a factor, a sum, or a word of its own. */
+/** Distinguishes an amount with several numbers from a code or date: it has a factor, a sum or a separate word. */
 const AMONG_NUMBERS = /^[x×*]\s*\p{Nd}|\+\s*\p{Nd}+\s*\p{L}|(?<!\S)\p{L}+(?![^\s,;])/iu;
 /** What may stand before an amount. Other words make a name, such as "Sword 2". */
 const BEFORE_AMOUNT = /^(x|r|usd?|eur|gbp|rbx|about|approx|ca)?$/;
@@ -60,14 +60,16 @@ function valueOf(cell: string): unknown {
 	return value;
 }
 
-/** A column that gives each player another value. All are of one type, so that "500 coins" or "n/a" is not sent as a text. */
+/**
+ * Parses a column of per-player values. All must have one type, so that "500 coins" or "n/a" is not sent as a string.
+ */
 export class ValueColumn {
 	public readonly index: number;
 	private hasOnlyUnits = true;
 	private firstWithUnit?: { readonly row: number; readonly cell: string };
 	private first?: { readonly row: number; readonly value: unknown };
 
-	/** Throws unless exactly one of the `headings` is `name`. With `isText`, each cell is a text as it stands. */
+	/** Throws unless exactly one of `headings` is `name`. With `isText`, cells are read as plain strings. */
 	public constructor(
 		private readonly name: string,
 		headings: ReadonlyArray<string>,
@@ -85,7 +87,7 @@ export class ValueColumn {
 			throw new Error(`two columns have the heading "${name}". Rename one`);
 	}
 
-	/** The value of a row. Throws if that is in doubt. */
+	/** Returns a row's value. Throws if it is invalid or ambiguous. */
 	public read({ row, cells }: Line): unknown {
 		try {
 			const cell = textOf(cells[this.index] ?? "");
@@ -103,7 +105,7 @@ export class ValueColumn {
 		}
 	}
 
-	/** Call it after the last row. Throws if the column as a whole is in doubt. */
+	/** Call this after the last row. Throws if every amount has a unit, and so would be sent as a string. */
 	public finish(): void {
 		if (this.firstWithUnit === undefined || !this.hasOnlyUnits) return;
 		const { row, cell } = this.firstWithUnit;

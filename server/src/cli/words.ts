@@ -104,7 +104,7 @@ function capped(lines: Lines, most: number): Lines {
 	return [...lines.slice(0, most).map((line) => shortened(line, 200)), ...rest];
 }
 
-/** What is stored, or was `at` a moment, for a person. */
+/** Formats a record for the terminal. `at` is set for an old version. */
 export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = Infinity): Lines {
 	const { key, kind, problem, data, userIds, writtenAt, migrations, holder, unfinished, waiting } = look;
 	const letters = capped([...waitingWords(waiting, now), ...handlerWords(look)], mostLines);
@@ -133,7 +133,7 @@ export function lookWords(look: Look, at?: Date, now = Date.now(), mostLines = I
 	return [...lines, ...capped(escrowWords(look, now), mostLines), ...letters];
 }
 
-/** The same for a preview, whose question must not drown in an inventory. */
+/** Like `lookWords`, but truncated, so that large data does not bury the confirmation prompt. */
 export function shortLookWords(look: Look): Lines {
 	return lookWords(look, undefined, Date.now(), PREVIEW_LINES);
 }
@@ -216,7 +216,7 @@ export function effectWords(effects: EscrowEffects): Lines {
 	];
 }
 
-/** The same in a few words each, by which the rows of a file are counted. */
+/** Returns a short label for each kind of escrow effect, for counting a bulk run's rows. */
 export function effectNotes(effects: EscrowEffects): Lines {
 	const notes: Record<keyof EscrowEffects, string> = {
 		droppedRequests: "with dropped escrow requests",

@@ -1,6 +1,6 @@
 import { DeskError, type Recipient } from "./types.js";
 
-/** What `fetch` cannot use would come back in the text of its error, also a secret. So it never gets there. */
+/** Validates a secret before `fetch` does, whose error would quote it. */
 export function checkSecret(what: string, secret: string): string {
 	if (typeof secret !== "string") throw new DeskError("misuse", `${what} is missing. Pass it as a string`);
 	if (/^[\x20-\x7E]+$/.test(secret)) return secret;
@@ -37,7 +37,7 @@ export function checkRecipient(name: string, to: string | undefined): Recipient 
 	);
 }
 
-/** Digits are a user id, also as a text with space around it: forms and commands give texts. */
+/** Converts a string of digits to a user id, since forms and command lines supply strings. */
 export function idOrKey(who: number | string): number | string {
 	const id = typeof who === "string" && /^-?\d+$/.test(who.trim()) ? Number(who) : who;
 	if (typeof id === "string" || Number.isSafeInteger(id)) return id;
@@ -63,7 +63,7 @@ function problemOf(value: unknown, raw: unknown, isElement: boolean): string | u
 	return ["Boolean", "Array", "Object"].includes(kind) ? undefined : `of type ${kind}`;
 }
 
-/** The JSON of a call's arguments. A null field is a missing one, as in Luau. Throws if anything else would change. */
+/** Encodes a call's arguments as JSON. Drops null fields, as Luau does, and throws for any other lossy value. */
 export function encodeArguments(args: object): string {
 	try {
 		return JSON.stringify(args, function (this: Record<string, unknown>, name, value: unknown) {

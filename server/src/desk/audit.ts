@@ -22,7 +22,7 @@ interface Entry {
 		readonly to?: string;
 		readonly message?: string;
 		readonly value?: unknown;
-		/** Of a restore, in Unix seconds. */
+		/** A restore's target time, in Unix seconds. */
 		readonly at?: number;
 	};
 	readonly result?: object;
@@ -31,7 +31,7 @@ interface Entry {
 /** A write that the log knows as done. Times in `result` are Unix seconds. */
 export type Logged = Required<Pick<Entry, "time" | "args" | "result">>;
 
-/** Names the records of a desk, for people. */
+/** Describes a desk's store and location, for messages and the audit log. */
 export function placeOf({ store, scope, key, openCloud, recordServer }: DeskOptions): string {
 	const where = recordServer?.url ?? `experience ${openCloud!.universeId}`;
 	return [`store ${store}`, scope && `scope ${scope}`, key && `key ${key}`, where].filter(Boolean).join(", ");
@@ -50,7 +50,7 @@ function hasChanged({
 	return repeated !== true && records?.length !== 0 && (state ?? "reopened") === "reopened";
 }
 
-/** A result without the player's data, which the orders of escrow requests are, too. */
+/** Removes the player's data from a result, including the orders of escrow requests. */
 function withoutData(result: object): object {
 	const text = JSON.stringify({ ...result, data: undefined }, (name, value: unknown) =>
 		name === "order" ? undefined : value,
@@ -67,7 +67,7 @@ export class AuditLog {
 		this.path = options.auditLog === false ? undefined : resolve(options.auditLog ?? AUDIT_FILE);
 	}
 
-	/** Runs `write` between its two entries. */
+	/** Logs `begun`, runs `write`, and then logs `done` or `failed`. */
 	public async around<T extends object>(action: string, args: Entry["args"], write: () => Promise<T>): Promise<T> {
 		const { actor = `${process.env.USER ?? process.env.USERNAME ?? "unknown"}@${hostname()}` } = this.options;
 		const about = { call: randomUUID(), actor, place: placeOf(this.options), action, args };
@@ -83,7 +83,7 @@ export class AuditLog {
 		}
 	}
 
-	/** For whom an action with this id was done, with the entry of the call that did it. A backup may have undone it since. */
+	/** Returns the completed calls of `action` with `id`, by user or key. A backup may have undone them since. */
 	public async done(action: string, id: string): Promise<ReadonlyMap<number | string | undefined, Logged>> {
 		const found = new Map<number | string | undefined, Logged>();
 		if (this.path === undefined || !existsSync(this.path)) return found;
@@ -110,7 +110,7 @@ export class AuditLog {
 			});
 		} catch (error) {
 			const problem = `the audit log cannot be written: ${(error as Error).message}. Choose a writable file with --audit-log (the option auditLog)`;
-			// A bot that has asked for no log must go on in a read-only folder.
+			// Fail only if a log was requested explicitly, so that a bot can still run in a read-only folder.
 			const isRequired = this.options.auditLog !== undefined && entry.state === "begun";
 			if (isRequired) throw new DeskError("misuse", `nothing was changed, because ${problem}`);
 			if (!this.hasWarned) process.emitWarning(problem, "BatonWarning");

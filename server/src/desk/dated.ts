@@ -1,7 +1,7 @@
 /** The fields that hold escrow requests. */
 const REQUESTS = new Set(["requests", "droppedRequests", "reopenedRequests"]);
 
-/** Luau gives times as Unix seconds, in fields whose names end with `At`. `first` is the result of a repeated write. */
+/** Converts fields whose names end in `At` from Unix seconds to dates, including those of `first` and of requests. */
 export function dated<T>(raw: object): T {
 	const fields = Object.entries(raw).map(([name, value]: [string, unknown]) => {
 		if (name === "first") return [name, dated(value as object)];

@@ -65,11 +65,12 @@ function lookOf(raw: Raw): Look {
 }
 
 /**
- * Looks at players' records from outside the game, and changes them as a game server would. Works while players play: no
- * change gets lost, neither the game's nor yours. `who` is a user id, or the key of a record. A text of digits is a user id, too.
+ * Reads and changes players' records from outside the game, as a game server would. It is safe while players are
+ * online: neither the game's changes nor yours are lost. `who` is a user id, as a number or a string of digits, or a
+ * key.
  *
- * Make as many calls at once as you like: they wait for the rate limit, and those for one player run in order. Every call
- * rejects with a `DeskError` if it fails.
+ * You can make any number of calls at once. They wait for the rate limit, and those for one player run in order. A
+ * failed call rejects with a `DeskError`.
  */
 export class Desk {
 	private thread: DeskThread;
@@ -79,7 +80,7 @@ export class Desk {
 	private hasWarned = false;
 	private readonly audit: AuditLog;
 	private readonly limit = pLimit(CALLS_AT_ONCE);
-	/** By `who`: settles when the last call has ended. */
+	/** For each `who`, a promise that settles when the last queued call ends. */
 	private readonly queues = new Map<unknown, Promise<unknown>>();
 	private closed?: Promise<boolean>;
 
@@ -111,8 +112,8 @@ export class Desk {
 	}
 
 	/**
-	 * Tells what is stored. Writes nothing. While the user plays, the stored data may be 7 minutes old: with `savesFirst`, the
-	 * user's server saves them first.
+	 * Returns what is stored. Writes nothing. An online user's stored data may be 7 minutes old; set `savesFirst` to
+	 * have that server save first.
 	 */
 	public async look(who: number | string, { savesFirst, at, messageId }: LookOptions = {}): Promise<Look> {
 		const args = {
@@ -131,7 +132,7 @@ export class Desk {
 		return versions.map(({ createdTime, ...rest }) => dated({ ...rest, createdAt: createdTime }));
 	}
 
-	/** The data as a load would have found them at a moment. Writes nothing. */
+	/** Returns the data that a load would have found at `time`. Writes nothing. */
 	public async dataAt(who: number | string, time: Date): Promise<unknown> {
 		return this.ask("dataAt", { who, at: seconds(time) });
 	}
@@ -159,7 +160,7 @@ export class Desk {
 		return sent;
 	}
 
-	/** Puts the data back to what they were at a moment. A player who is in the game is kicked, and can rejoin at once. */
+	/** Rolls the data back to `time`. An online player is kicked, and can rejoin at once. */
 	public async restore(who: number | string, time: Date, options: RestoreOptions = {}): Promise<Outcome<Restored>> {
 		const { id = randomUUID(), abandonTransaction, versionAt } = options;
 		const args = { who, at: seconds(time), id, abandonTransaction, versionAt: versionAt && seconds(versionAt) };
@@ -175,7 +176,7 @@ export class Desk {
 		return this.preview("preview", { who, at: seconds(time), id, abandonTransaction });
 	}
 
-	/** Puts back what a desk's restore has replaced: the last one, or that with this `id`. A second call changes nothing. */
+	/** Undoes the desk's restore with this `id`, or else the last one. Idempotent. */
 	public async undo(who: number | string, id?: string): Promise<Restored> {
 		return dated(await this.ask("undo", { who, id }));
 	}
@@ -186,9 +187,11 @@ export class Desk {
 	}
 
 	/**
-	 * Finishes a crashed trade or transaction that keeps ProfileStore or ProfileService out of a shared record. If a server
-	 * has the record and does not answer within 20 s, what it has not saved is dropped. A key that holds only the desk's
-	 * messages keeps these libraries out, too: with `sendTo: "handler"` it is freed, and the messages wait for their handlers.
+	 * Finishes an interrupted trade or transaction that locks ProfileStore or ProfileService out of a shared record. If
+	 * the lock's holder does not respond within 20 s, its unsaved changes are lost.
+	 *
+	 * A key that has only the desk's messages also locks those libraries out. With `sendTo: "handler"`, it is
+	 * converted, and its messages go to their handlers.
 	 */
 	public reopen(who: number | string): Promise<Reopened> {
 		return this.ask("reopen", { who, to: this.sendTo });
@@ -200,13 +203,13 @@ export class Desk {
 		return dated(await this.ask("erase", { who: userId, purge, id }));
 	}
 
-	/** What {@link erase} would do, but for the copies in journals and a purge. Writes nothing. */
+	/** Previews {@link erase}, except for journal copies and the purge. Writes nothing. */
 	public async previewErase(userId: number): Promise<ErasePreview> {
 		checkUserId(userId);
 		return this.preview("previewErase", { who: userId });
 	}
 
-	/** Removes what crashed trades and transactions have left and nothing needs. */
+	/** Removes the journals and markers of interrupted trades and transactions that are no longer needed. */
 	public async sweep(options: SweepOptions = {}): Promise<Swept> {
 		const { dryRun = false, onProgress } = options;
 		const perMinute = checkRate(options.requestsPerMinute) ?? (this.isRecordServer ? undefined : SWEEP_PER_MINUTE);
@@ -214,8 +217,8 @@ export class Desk {
 	}
 
 	/**
-	 * Waits for the calls so far, and ends the thread of the desk. Returns whether Roblox has passed on everything that game
-	 * servers should know; if not, they find it in the records, minutes later.
+	 * Waits for pending calls, and stops the desk's worker thread. Returns false if a game server could not be
+	 * notified, in which case it finds the change in the record minutes later.
 	 */
 	public close(): Promise<boolean> {
 		this.closed ??= Promise.all(this.queues.values())

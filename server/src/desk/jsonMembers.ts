@@ -1,4 +1,4 @@
-/** One field of a JSON object. Both parts are JSON, as they stand in its text. */
+/** One field of a JSON object, with its name and value as raw JSON text. */
 export interface Member {
 	readonly name: string;
 	readonly value: string;
@@ -30,12 +30,12 @@ export function membersOf(text: string): Array<Member> {
 	return members;
 }
 
-/** Fields as they stand between an object's braces. */
+/** Joins fields into an object's JSON, without the braces. */
 export function textOfMembers(members: ReadonlyArray<Member>): string {
 	return members.map(({ name, value }) => `${name}:${value}`).join();
 }
 
-/** A JSON object with other values in its fields. Any other value stays as it is. */
+/** Maps the raw field values of a JSON object. Returns any other JSON unchanged. */
 export function mapMembers(text: string, valueOf: (member: Member) => string): string {
 	const members = membersOf(text).map((member) => ({ ...member, value: valueOf(member) }));
 	return members.length > 0 ? `{${textOfMembers(members)}}` : text;

@@ -1,7 +1,6 @@
 /**
- * Roblox stores what JSON cannot say (buffers, also compressed ones, and infinite numbers) as an object with `"m": null`. The
- * desk knows only the plain form of buffers. So it gets each such object as a buffer that holds the object's own text, and
- * gives it back as it was.
+ * Roblox stores buffers, compressed buffers and non-finite numbers as objects with `"m": null`. The Luau side cannot
+ * decode all of them, so it gets each as a buffer with the object's JSON, which is restored on the way out.
  */
 interface OddValue {
 	readonly m: null;
@@ -20,7 +19,7 @@ function replaced(text: string, replace: (odd: OddValue) => unknown): string {
 	return JSON.stringify(JSON.parse(text, (_, value: unknown) => (isOdd(value) ? replace(value) : value)));
 }
 
-/** JSON from Roblox, for the desk. */
+/** Wraps the tagged objects in a store's JSON as plain buffers, for Luau. */
 export function wrapOdd(text: string): string {
 	return replaced(text, (odd) => ({
 		m: null,
@@ -29,7 +28,7 @@ export function wrapOdd(text: string): string {
 	}));
 }
 
-/** The other way round. */
+/** The inverse of `wrapOdd`. */
 export function unwrapOdd(text: string): string {
 	return replaced(text, ({ base64 = "" }) => JSON.parse(Buffer.from(base64, "base64").toString("utf8")) as unknown);
 }

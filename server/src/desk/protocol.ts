@@ -1,7 +1,7 @@
 /** How many calls run at a time. More would only wait longer for the rate limit, between their read and their write. */
 export const CALLS_AT_ONCE = 32;
 
-/** What the thread of the desk is told at its start. */
+/** The worker thread's startup data. */
 export interface WorkerStart {
 	/** The texts that `{{name}}` stands for in the headers of requests. */
 	readonly secrets: Readonly<Record<string, string>>;
@@ -15,7 +15,7 @@ export interface ToWorker {
 	readonly args: string;
 }
 
-/** Something about a call: its answer as JSON, how far it is, or a warning. */
+/** A message from the worker: a call's JSON result or its progress, or a warning. */
 export interface FromWorker {
 	readonly what: "answer" | "progress" | "warning";
 	readonly call: number;

@@ -2,18 +2,19 @@ import { randomUUID } from "node:crypto";
 import { endOfString, mapMembers, type Member, membersOf, textOfMembers } from "./jsonMembers.js";
 
 /**
- * The game's data pass through Luau as sealed text. Decoded there, they would lose nulls, the digits of large numbers and the
- * difference of `{}` and `[]`. A seal is an object with one field, whose name no stored value can know.
+ * The game's data passes through Luau *sealed*, as opaque base64. Decoding it there would lose nulls, the digits of
+ * large numbers and the difference between `{}` and `[]`. A seal is an object with one field, whose random name no
+ * stored value can imitate.
  */
 const SEAL = `{"${randomUUID()}":"`;
-/** One field that stands for all the game's fields, in data that have an envelope beside them. */
+/** Seals all of the game's fields as one field, in data that also has an `ENVELOPE`. */
 const FIELDS_SEAL = `"${randomUUID()}":"`;
 /** The name and the `Kind` of the field that holds open escrow requests, as `src/record/openRequests.ts` has it. */
 const ENVELOPE = '"CKEscrow"';
 
 /**
- * Paths of the game's data in a record, a journal, the copy for an undo with the orders in its result, and a spill. The record
- * server adds `value`.
+ * Matches the paths of the game's data in a record, a journal, an undo copy and its orders, and the DataStore log. The
+ * record server nests these under `value`.
  */
 const DATA_PATH =
 	/^("value"\n)?(("Pending"\n|"Record"\n|"Entries"\n.*\n)?"Data"|"T"\n.*\n.*\n"P"|"Result"\n.*\n"order")$/s;
@@ -27,7 +28,9 @@ function sealValue(raw: string): string {
 	return `${sealed(SEAL, raw)}}`;
 }
 
-/** The data of a stock's shard, as `src/escrow/shards.ts` has them. Luau has to count its serials, and cannot spoil these. */
+/**
+ * Matches a stock's shard (`src/escrow/shards.ts`). It stays unsealed: Luau needs its counts, and decodes them exactly.
+ */
 const SHARD = /^\{(\s*"(Sold|Shards)":\s*\d{1,9}\s*,?){1,2}\}$/;
 
 function isEnvelope({ name, value }: Member): boolean {
@@ -44,7 +47,9 @@ function sealEnvelope(envelope: string): string {
 	});
 }
 
-/** Luau has to see a player's open requests. Otherwise each write would take away the fence that protects them (X19). */
+/**
+ * Seals data, except for its open escrow requests. If Luau could not see them, a write would drop their fence (X19).
+ */
 function sealData(raw: string): string {
 	if (SHARD.test(raw)) return raw;
 	const members = raw.includes(ENVELOPE) ? membersOf(raw) : [];
@@ -56,7 +61,7 @@ function sealData(raw: string): string {
 
 /** JSON from a store, with the game's data sealed. Any other text stays as it is. */
 export function seal(text: string): string {
-	/** For each open bracket, the last string inside it: before another bracket, that is its key. */
+	/** The last string seen at each nesting level, which is the key of any bracket that follows it. */
 	const path: Array<string> = [];
 	let data: { readonly from: number; readonly depth: number } | undefined;
 	let [result, done] = ["", 0];
@@ -75,7 +80,7 @@ export function seal(text: string): string {
 			path.pop();
 			if (data?.depth !== path.length) continue;
 			const raw = text.slice(data.from, at + 1);
-			// The code knows an erased entry of a journal by its empty data.
+			// Leave an empty journal entry unsealed, since that is how Luau recognizes an erased one.
 			const isErased = raw.length === 2 && path.includes('"Entries"');
 			result += text.slice(done, data.from) + (isErased ? raw : sealData(raw));
 			[data, done] = [undefined, at + 1];
@@ -97,7 +102,7 @@ function opened(text: string, opening: string, closing: string): string {
 	return first! + parts.join("");
 }
 
-/** JSON from Luau, with the data as they came. */
+/** The inverse of `seal`. */
 export function unseal(text: string): string {
 	return opened(opened(text, SEAL, '"}'), FIELDS_SEAL, '"');
 }

@@ -19,10 +19,10 @@ const NOT_A_RECORD_SERVER = /the option recordServer is set, but .*? or remove t
 const CHECK_ADDRESS =
 	"Check BATON_SERVER (the option recordServer.url), which must include the path, as in https://data.example.com/records";
 
-/** What a person should read: Baton's own words, or that a key or token is not accepted. */
+/** Rewrites an error from Luau for an operator, with specific advice for a rejected API key or token. */
 function wordsOf(message: string, refusal: string | undefined): string {
 	const [, status] = /HTTP (40[13])\b/.exec(message) ?? [];
-	// Errors over wrong options begin with their place in the code.
+	// Strip the source location from errors about invalid options.
 	if (status === undefined)
 		return message
 			.replace(/^(Baton: )?(desk:\d+: )?(Baton: )?/, "")
@@ -34,7 +34,7 @@ function wordsOf(message: string, refusal: string | undefined): string {
 	return `Roblox does not accept the API key for this request: ${(text ?? refusal).replace(/\.$/, "")}. Check the universe id, and the key's permissions and expiry on the Creator Hub`;
 }
 
-/** One life of the thread that runs the desk's Luau. */
+/** One worker thread that runs the desk's Luau. `Desk` replaces it if it dies. */
 export class DeskThread {
 	public isAlive = true;
 	/** Rejects if the options of the desk are wrong. */
@@ -57,7 +57,7 @@ export class DeskThread {
 		this.worker.on("error", (error: Error) => this.fail(String(error)));
 		this.worker.on("exit", (code) => this.fail(`exit code ${code}`));
 		this.opened = this.call("open", opening);
-		// Whoever makes the first call hears of it.
+		// Avoid an unhandled rejection. The first call reports the error.
 		this.opened.catch(() => {});
 	}
 
@@ -70,7 +70,7 @@ export class DeskThread {
 			);
 		this.calls += 1;
 		const call = this.calls;
-		// An idle desk does not keep the process from ending.
+		// Keep the process alive only while a call is pending.
 		this.worker.ref();
 		const text = await new Promise<string>((resolve, reject) => {
 			this.pending.set(call, { resolve, reject, onProgress });

@@ -16,11 +16,14 @@ export interface DeskOptions {
 	readonly openCloud?: OpenCloudAccess;
 	/** Baton's record server, if the game keeps its records there. */
 	readonly recordServer?: RecordServerAccess;
-	/** The most reads in a minute, and the most writes. Default: Open Cloud's 300. On a record server, both together, and no limit. */
+	/**
+	 * The limit on reads, and on writes, per minute. Default: Open Cloud's 300. On a record server it applies to their
+	 * sum, and the default is no limit.
+	 */
 	readonly requestsPerMinute?: number;
 	/**
-	 * The file to which each write is appended, or false for none. If it cannot be written, nothing else is. Default:
-	 * `baton-audit.jsonl`, and only a warning then.
+	 * The file that records each write, or false for none. If you set it and it cannot be written, writes fail.
+	 * Default: `baton-audit.jsonl`, whose failure only warns.
 	 */
 	readonly auditLog?: string | false;
 	/** Who acts, for the audit log. Default: the user and the name of this computer. */
@@ -47,28 +50,31 @@ export interface RecordServerAccess {
 export interface LookOptions {
 	/** Whether the server that has the record saves it first. That takes up to 6 s. Default: false. */
 	readonly savesFirst?: boolean;
-	/** Shows the last version up to this moment. `writtenAt` is its own time, which may be long before. */
+	/** Returns the last version up to this time. Its `writtenAt` may be much earlier. */
 	readonly at?: Date;
-	/** The id of a message, for `usedAt`. It does not go with `at`. */
+	/** A message id to look up for `usedAt`. Ignored with `at`. */
 	readonly messageId?: string;
 }
 
 /** What is stored for a user, or under a key. */
 export interface Look {
 	readonly key: string;
-	/** `other`: no record of Baton, ProfileStore or ProfileService, or one of a newer Baton. */
+	/** `other` means a value that is not from Baton, ProfileStore or ProfileService, or is from a newer Baton. */
 	readonly kind: "record" | "nothing" | "other";
-	/** Why it is no record, or why its data are not certain. */
+	/** Why the value is not a record, or why its data is uncertain. */
 	readonly problem?: string;
-	/** As the next load finds them, but before the game's migrations and the messages that wait. */
+	/** The data that the next load finds, before the game's migrations and waiting messages. */
 	readonly data?: unknown;
 	readonly userIds: ReadonlyArray<number>;
 	readonly writtenAt?: Date;
 	/** The names of the migrations that the data have been through. */
 	readonly migrations: ReadonlyArray<string>;
-	/** The server that has the record now. */
+	/** The server that holds the lock. */
 	readonly holder?: Holder;
-	/** What came of `savesFirst`, if a server has the record. `silent`: it had nothing to save, or does not answer. */
+	/**
+	 * The result of `savesFirst`, if the record is locked. `silent` means that the holder had nothing to save or did
+	 * not respond, and `untold` that it could not be notified.
+	 */
 	readonly fresh?: "saved" | "silent" | "untold";
 	/** A trade or transaction that the next load finishes. */
 	readonly unfinished?: Unfinished;
@@ -82,33 +88,36 @@ export interface Look {
 	readonly metaTags?: object;
 	/** The player's open requests of escrows and stocks, the oldest first, if there are any. */
 	readonly requests?: ReadonlyArray<OpenRequest>;
-	/** Of a key that escrows have written: how many answers it holds for players who may not have them yet. */
+	/** For an escrow's shared key, the number of answers that players may not have received yet. */
 	readonly answers?: number;
-	/** When the record has got the message of the option `messageId`, if it remembers that. A send would then be `repeated`. */
+	/** When the message with `messageId` was sent, if the record remembers it. Another send would be `repeated`. */
 	readonly usedAt?: Date;
 }
 
-/** A payment that is taken, and neither answered nor refunded. The server that has the player, or gets it next, settles it. */
+/** An escrow payment without goods or a refund yet. The player's current or next server settles it. */
 export interface OpenRequest {
 	readonly id: string;
-	/** Of its escrow or stock. */
+	/** The name of its escrow or stock. */
 	readonly name: string;
 	/** The shared key that decides it; for a stock, its name. */
 	readonly key: string;
 	readonly madeAt: Date;
 	/** What the game's `take` has returned. */
 	readonly order: unknown;
-	/** Of a stock: how many shards it has. */
+	/** For a stock, its number of shards. */
 	readonly shards?: number;
 }
 
 /** An open request that a restore or an erasure drops or brings back. */
 export interface TouchedRequest extends OpenRequest {
-	/** What a stock has granted it, if the shard still holds that answer. */
+	/** The serial number that a stock granted, if the shard still has that answer. */
 	readonly serial?: number;
 }
 
-/** Serials of one shard: from `first` to `last`, `step` apart. These three are missing if the stock's first shard is. */
+/**
+ * A shard's serial numbers from `first` to `last`, `step` apart. Without the stock's first shard, only `count` is
+ * known.
+ */
 export interface Serials {
 	readonly stock: string;
 	readonly count: number;
@@ -117,21 +126,21 @@ export interface Serials {
 	readonly step?: number;
 }
 
-/** What a restore or an erasure does to escrows and stocks, whose other side it leaves as it is. No list is empty. */
+/** How a restore or erasure affects escrows and stocks, whose other side does not change. Empty lists are omitted. */
 export interface EscrowEffects {
-	/** A player's open requests that go. Their keys keep what they have been paid, and nobody gets the goods. */
+	/** The player's open requests that are deleted. Their shared keys keep any payment, and nobody gets the goods. */
 	readonly droppedRequests?: ReadonlyArray<TouchedRequest>;
-	/** Those that are open again. Each is refunded unless its key still knows a grant. */
+	/** The requests that become open again. Each is refunded unless its grant is still stored. */
 	readonly reopenedRequests?: ReadonlyArray<TouchedRequest>;
-	/** Of a shared key: the ids of granted requests that its data lose, as far as it still holds their answers. */
+	/** For a shared key, the ids of granted requests whose effect is undone, if it still has their answers. */
 	readonly undoneGrants?: ReadonlyArray<string>;
-	/** Of a stock's shard: what it has sold, and sells again. */
+	/** For a stock's shard, the serial numbers that it will sell a second time. */
 	readonly repeatedSerials?: Serials;
 }
 
 export interface HandlerMessage {
 	readonly message: unknown;
-	/** As it was given to `send`. */
+	/** The `id` that was passed to `send`. */
 	readonly id?: string;
 }
 
@@ -141,14 +150,14 @@ export interface Holder {
 	readonly wroteAt: Date;
 	/** If the server has not written by then, it has crashed, and other servers may take the record. */
 	readonly deadAt: Date;
-	/** Whether a transaction has the record, for some seconds, and no player. */
+	/** True for a short transaction lock, as opposed to a session lock. */
 	readonly isForTransaction: boolean;
 }
 
 export interface Unfinished {
 	readonly kind: "trade" | "transaction";
 	readonly id: string;
-	/** `unknown`: its own record is gone or cannot be read. */
+	/** `unknown` means that its journal or marker is missing or unreadable. */
 	readonly outcome: "committed" | "aborted" | "undecided" | "unknown";
 	/** The records of a trade. */
 	readonly keys?: ReadonlyArray<string>;
@@ -158,7 +167,7 @@ export interface WaitingMessage {
 	readonly name: string;
 	readonly value?: unknown;
 	readonly sentAt: Date;
-	/** As it was given to `send`. */
+	/** The `id` that was passed to `send`. */
 	readonly id?: string;
 	/** Whether it belongs to a transaction that is not finished. */
 	readonly isBound: boolean;
@@ -171,20 +180,20 @@ export interface Version {
 	readonly deleted: boolean;
 }
 
-/** What a write has done. Its promise also serves where a `Promise<void>` is wanted. */
+/** A write's result. The `void` keeps its promise assignable to `Promise<void>`. */
 export type Outcome<T> = T & void;
 
 export interface SendOptions {
 	/**
-	 * Whether the message may wait where no record is; if not, the error is `not_found`. Default: under a user's key, and with a
-	 * warning under a key such as `Guild_2`, but not under what reads like a spoiled user id or a user's name.
+	 * Whether to send to a key without a record, instead of failing with `not_found`. By default, it sends to a user's
+	 * key, warns for a key such as `Guild_2`, and rejects what looks like a mistyped user id or a username.
 	 */
 	readonly create?: boolean;
 }
 
 export interface Sent {
 	readonly key: string;
-	/** If not, the message waits for a first join. That never comes if the user id or the store is wrong. */
+	/** If false, the message waits for a first join, which never comes if the user id or the store is wrong. */
 	readonly hasRecord: boolean;
 	/** Whether a server has the record, so that the message takes effect within seconds. */
 	readonly isOnline: boolean;
@@ -198,11 +207,11 @@ export interface Sent {
 }
 
 export interface RestoreOptions {
-	/** Makes it count once: a record remembers its last 10. 1 to 50 bytes. Default: a new one. */
+	/** Makes the restore idempotent. A record remembers its last 10 ids. 1 to 50 bytes. Default: a random id. */
 	readonly id?: string;
-	/** Refuses any other version than that of this time, as a preview has given it. */
+	/** A preview's `versionAt`. The restore fails if it would use a different version. */
 	readonly versionAt?: Date;
-	/** Takes this trade for aborted, if its outcome is no longer stored. The error `unresolved_transaction` names it. */
+	/** The token of a trade to treat as aborted if its outcome is lost. The `unresolved_transaction` error gives it. */
 	readonly abandonTransaction?: string;
 }
 
@@ -212,9 +221,9 @@ export interface Restoration extends EscrowEffects {
 	readonly data: unknown;
 	/** The version's own time. It may be long before the moment that was asked for. */
 	readonly versionAt: Date;
-	/** The ids of messages, purchases and trades whose effect goes. They stay used. */
+	/** The ids of the messages, purchases and trades that are rolled back. They still count as used. */
 	readonly takenBack: ReadonlyArray<string>;
-	/** It was done before, so nothing changes. */
+	/** True if this id was already used, so that nothing changes. */
 	readonly repeated: boolean;
 }
 
@@ -227,9 +236,9 @@ export interface RestorePreview extends Restoration {
 }
 
 export interface Restored extends Restoration {
-	/** For `undo`. */
+	/** Pass this to `undo`. */
 	readonly id: string;
-	/** The server whose lock was taken without its answer. What it had not saved is lost, also to `undo`. */
+	/** The unresponsive server whose lock was taken. Its unsaved changes are lost, even after `undo`. */
 	readonly droppedTailOf?: string;
 	/** If `repeated`: what the first call did, as long as its copy for an undo is kept. */
 	readonly first?: Pick<Restored, "versionAt" | "takenBack" | "droppedTailOf" | keyof EscrowEffects>;
@@ -256,9 +265,9 @@ export interface Erased extends EscrowEffects {
 	readonly copies: number;
 	/** Keys that look like the user's save slots, but are not tagged with that user alone. They stay. */
 	readonly skipped: ReadonlyArray<string>;
-	/** A server that may keep unsaved play of the user in Roblox's data store, which a desk without `openCloud` cannot reach. */
+	/** A server whose DataStore log may still have the user's unsaved changes. Erasing those requires `openCloud`. */
 	readonly tailLeftOn?: string;
-	/** What `purge` has removed besides. `shared` are records that are about others, too, and stay. */
+	/** What `purge` also removed. `shared` lists the records that were kept because they have other users too. */
 	readonly purged?: {
 		readonly records?: number;
 		readonly versions?: number;
@@ -268,26 +277,26 @@ export interface Erased extends EscrowEffects {
 
 /** How many records of trades and transactions a sweep has found, and what became of them. */
 export interface Swept {
-	/** Of trades, removed. */
+	/** The number of trade journals removed. */
 	readonly journals: number;
-	/** Of transactions, removed. */
+	/** The number of transaction markers removed. */
 	readonly markers: number;
-	/** A player who has not come back since may need them. */
+	/** The number kept because a player who has not returned may need them. */
 	readonly kept: number;
-	/** Not a day old. */
+	/** The number kept because they are less than a day old. */
 	readonly young: number;
-	/** Not looked at, since the store did not answer. */
+	/** The number skipped because the store did not respond. */
 	readonly failed: number;
-	/** Players' data that nobody needs, taken out of the journals that are kept. */
+	/** The number of unneeded copies of player data removed from kept journals. */
 	readonly copies?: number;
-	/** With `undoDays`: copies for undoing restores, removed. */
+	/** The number of undo copies removed. Only with `undoDays`. */
 	readonly undoCopies?: number;
 }
 
 export interface SweepOptions {
 	/** Only counts what could be removed. Default: false. */
 	readonly dryRun?: boolean;
-	/** Also removes the copies for undoing restores that are older than so many days. That lists all keys of the store. */
+	/** Also removes undo copies older than this many days, which requires listing all keys of the store. */
 	readonly undoDays?: number;
 	/** Default: 150, half of what Roblox allows Open Cloud to read or write. The record server has no limit. */
 	readonly requestsPerMinute?: number;

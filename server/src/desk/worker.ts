@@ -10,14 +10,14 @@ import { seal, unseal } from "./sealedData.js";
 
 /** Wasm pages (64 KB) of Luau's heap: 512 MB, of which only what is touched is used. A record may have 4 MB of JSON. */
 const HEAP_PAGES = 8192;
-/** Longer texts break on their way into Luau. In characters, each up to 3 bytes. */
+/** The most characters passed to Luau at once, each up to 3 bytes. Longer strings do not arrive intact. */
 const PIECE_LENGTH = 100_000;
 const FETCH_SECONDS = 30;
 
 const port = parentPort!;
 const { secrets } = workerData as WorkerStart;
 
-/** Something that Luau has to hear of. */
+/** An event that waits for Luau's `hostTake`. */
 interface HostEvent {
 	readonly head: string;
 	readonly pieces: ReadonlyArray<string>;
@@ -31,7 +31,7 @@ function piecesOf(text: string): Array<string> {
 	const pieces: Array<string> = [];
 	for (let at = 0; at < text.length;) {
 		let to = at + PIECE_LENGTH;
-		// Two halves of one character stay together.
+		// Do not split a surrogate pair.
 		if (/[\uD800-\uDBFF]/.test(text.charAt(to - 1))) to += 1;
 		pieces.push(text.slice(at, to));
 		at = to;
@@ -44,7 +44,7 @@ function tell(head: object, body = ""): void {
 	wake();
 }
 
-/** Secrets stand in these headers alone: what players have written may be in others, as JSON. */
+/** Secrets are substituted only in these headers, since others can contain text from players. */
 const SECRET_HEADERS = new Set(["x-api-key", "authorization"]);
 
 function withSecrets(headers: Record<string, string>): Record<string, string> {
