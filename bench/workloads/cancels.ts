@@ -3,6 +3,7 @@ import { World } from "../../kit/cloud/world";
 import { create } from "../../src/dropIn/profileStore";
 import { scannerOf } from "../../src/dropIn/scanner";
 import { StoreOfProfiles, StoreProfile } from "../../src/dropIn/storeTypes";
+import { Platform } from "../../src/platform/platform";
 import { withScanCost } from "../scanClock";
 
 type Wallet = { coins: number };
@@ -12,16 +13,18 @@ const CALLS_PER_SECOND = 30;
 /** A drop-in server whose clock advances by `tradeSeconds` in the scan of each trade. The first player can spam. */
 export class CostlyTrades {
 	public readonly server: Server;
+	public readonly platform: Platform;
 	public readonly store: StoreOfProfiles<Wallet>;
 	public readonly profiles = new Array<StoreProfile<Wallet>>();
 	/** The spammer's calls that have not returned. */
 	public waiting = 0;
-	private spentSeconds = 0;
+	public spentSeconds = 0;
 
 	public constructor(world: World, players: number, tradeSeconds: number) {
 		const server = world.startServer();
 		const { platform, clock } = withScanCost(server.platform);
 		this.server = server;
+		this.platform = platform;
 		this.store = server.run(() => create(platform).New("Players", { coins: 0 }));
 		for (const index of $range(1, players))
 			this.profiles.push(server.run(() => this.store.StartSessionAsync(`Player_${index}`)));

@@ -1,4 +1,3 @@
-import { CommitCostPlan } from "./commitCost";
 import { CrashPlan } from "./crashes";
 import {
 	ChurnFigures,
@@ -113,12 +112,10 @@ export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures):
 	]);
 }
 
-export function commitCostMisses({ isPlaying }: CommitCostPlan, figures: CommitCostFigures): Array<string> {
-	// A commit counts the fields of each changed inventory again.
-	const scans = isPlaying ? 2.8 : 2.6;
+export function commitCostMisses(figures: CommitCostFigures): Array<string> {
 	return missed([
-		["scans for a stored trade", figures.committedScans, scans],
-		["scans for a cancelled trade", figures.cancelledScans, scans],
+		["scans for a stored trade", figures.committedScans, 2.6],
+		["scans for a cancelled trade", figures.cancelledScans, 2.6],
 		["share of a core for a spammer", figures.spamShare, 0.2],
 	]);
 }

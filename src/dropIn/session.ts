@@ -18,7 +18,6 @@ import {
 	Waiter,
 	withWholeLists,
 } from "../frontEnd";
-import { Cooldown } from "./cooldown";
 import { Emitter } from "./emitter";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
@@ -109,7 +108,6 @@ export class Session implements Scanned {
 	/** The record as of the load, with the game's writable tables as `Data`. */
 	public readonly loaded: Stored;
 	public readonly core: FrontSession;
-	public readonly cooldown: Cooldown;
 	private phase: Phase = "active";
 	private readonly scanner: Scanner;
 	private readonly snapshots: Snapshots;
@@ -131,7 +129,6 @@ export class Session implements Scanned {
 		// Omit `Data`, which comes from the snapshots.
 		const record = withWholeLists({ ...watch.stored!.record, Data: undefined });
 		this.core = core;
-		this.cooldown = new Cooldown(platform);
 		this.closed = new Waiter(platform);
 		this.scanner = scannerOf(platform);
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));

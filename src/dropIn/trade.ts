@@ -1,4 +1,5 @@
 import {
+	Cooldown,
 	Extras,
 	followOutside,
 	logWarning,
@@ -11,7 +12,6 @@ import {
 	tradeTables,
 	valueOf,
 } from "../frontEnd";
-import { Cooldown } from "./cooldown";
 import { Library } from "./library";
 import { Mail } from "./mail";
 import { Author, COMMIT_CURE } from "./overwrites";
@@ -38,7 +38,8 @@ function hostsOf(profiles: unknown, change: unknown): ReadonlyArray<ProfileHost>
 	return hosts;
 }
 
-const cooldownsOf = (hosts: ReadonlyArray<ProfileHost>) => hosts.map(({ session }) => session!.cooldown);
+const cooldownsOf = (hosts: ReadonlyArray<ProfileHost>): Array<Cooldown> =>
+	hosts.map(({ session }) => session!.core.commits().cooldown);
 
 /**
  * Runs the function of one `TradeAsync` call on the game's tables, and stages the result.

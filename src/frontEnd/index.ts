@@ -20,6 +20,7 @@ export { withId } from "../record/transactionIds";
 export { StoredMessage } from "../record/types";
 export { MARKER_STORE } from "../recovery/markerStore";
 export { err, ok, Result } from "../result";
+export { Cooldown } from "../session/cooldown";
 export { earlierChangesOf } from "../session/earlierChanges";
 export { Extras, tableWatchOf } from "../session/extras";
 export { LateChanges } from "../session/finalScan";

@@ -12,6 +12,7 @@ import { unprotectedReminderOf } from "../util/unprotected";
 import { logWarning } from "../util/warnings";
 import { Commit } from "./commit";
 import { SessionContext } from "./context";
+import { Cooldown } from "./cooldown";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { cutShort, leftToRedo, leftTrade, ProfileName, stuckCommit } from "./profileErrors";
@@ -46,6 +47,7 @@ export class CommitSide<T extends object> {
 	public readonly key: string;
 	public readonly context: SessionContext<T>;
 	public readonly live: LiveData<DeepReadonly<T>>;
+	public readonly cooldown: Cooldown;
 	/**
 	 * Undefined until the session's commit is stored or given up. `settled`: the record has the outcome. `suspended`:
 	 * the outcome is unknown, so the game got an error and the write is retried in the background.
@@ -66,6 +68,7 @@ export class CommitSide<T extends object> {
 		this.key = session.name.key;
 		this.context = session.context;
 		this.live = session.live;
+		this.cooldown = new Cooldown(session.context.store.platform);
 	}
 
 	public userIds(): ReadonlyArray<number> {

@@ -5,6 +5,7 @@ import { hasId, withAllIds } from "../record/transactionIds";
 import { preparing, savingOnce, WriteDecision } from "../record/write";
 import { Commit, CommitView } from "../session/commit";
 import { CommitSide } from "../session/commitSide";
+import { Cooldown } from "../session/cooldown";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
@@ -13,6 +14,7 @@ import { ReservedParticipant } from "./reservedParticipant";
 export class SessionParticipant<T extends object> extends ReservedParticipant<CommitSide<T>> implements Participant {
 	public readonly isLockless = false;
 	public readonly view: CommitView = this.profile.live;
+	public readonly cooldown: Cooldown = this.profile.cooldown;
 
 	public data(): object {
 		return this.profile.live.latest;

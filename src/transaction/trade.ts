@@ -1,6 +1,7 @@
 import { backlogOf } from "../session/backlog";
 import { Commit } from "../session/commit";
 import { CommitSide } from "../session/commitSide";
+import { Cooldown } from "../session/cooldown";
 import { forPair } from "../session/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
@@ -28,7 +29,16 @@ import { outcomeTag, TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitStart } from "./backpressure";
 import { SessionParticipant } from "./sessionParticipant";
-import { aborted, behindStuck, busy, tradeError, sameProfile, undecided, unlessReplayable } from "./txErrors";
+import {
+	aborted,
+	behindStuck,
+	busy,
+	keepsCancelling,
+	tradeError,
+	sameProfile,
+	undecided,
+	unlessReplayable,
+} from "./txErrors";
 
 /** The bytes reserved in a journal for everything except the two players' data. */
 const JOURNAL_ENVELOPE_BYTES = 32_768;
@@ -92,8 +102,10 @@ export function trade<T extends object>(
 	const id = options.id ?? a.context.store.platform.http.GenerateGUID(false);
 	if (a === b) return err(sameProfile(a));
 	const { platform } = a.context.store;
-	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB))
+	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB)) {
 		followOutside(platform, "trade", NESTED_CURE);
+		if (!Cooldown.wait([a.cooldown, b.cooldown])) return err(keepsCancelling(a));
+	}
 	noteCallSite(mutate);
 	const extras = new Extras(platform, a.context.markers);
 	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));

@@ -1,16 +1,17 @@
+import { Cooldown } from "../session/cooldown";
 import { OpenProfile } from "../session/openProfile";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
 import { followOutside } from "../util/deciding";
 import { noteCallSite } from "../util/gameLine";
-import { firstClosed, NESTED_CURE } from "./whileReserved";
+import { cooldownsOf, firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";
 import { LocklessParticipant } from "./locklessParticipant";
 import { outcomeTag, readOptions, TransactionOptions, TransactionOutcome } from "./options";
 import { Participant } from "./participant";
 import { TxRequest } from "./request";
 import { SessionParticipant } from "./sessionParticipant";
-import { sameProfile } from "./txErrors";
+import { keepsCancelling, sameProfile } from "./txErrors";
 import { txQueue } from "./txQueue";
 
 /**
@@ -56,7 +57,10 @@ export function transaction(
 	const isTaken = given.some((each) =>
 		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
 	);
-	if (!isTaken) followOutside(platform, "transaction", NESTED_CURE);
+	if (!isTaken) {
+		followOutside(platform, "transaction", NESTED_CURE);
+		if (!Cooldown.wait(cooldownsOf(participants))) return err(keepsCancelling(participants[0]));
+	}
 	noteCallSite(process);
 	const request = new TxRequest(platform, () => participantsOf(given), process, settings);
 	const began = platform.clock();

@@ -53,6 +53,15 @@ export function busy({ key, context }: Named): BatonError {
 	return new BatonError("busy", message, { key, store });
 }
 
+/** Returns the error for a commit that did not begin, because another call is waiting for a profile's `Cooldown`. */
+export function keepsCancelling({ key, context }: Named): BatonError {
+	const { name: store } = context.store;
+	const message =
+		`Baton: the trades or transactions of "${key}" in store "${store}", or of a partner, keep being ` +
+		"cancelled, and each scans all drop-in profiles; nothing was written. Try again later";
+	return new BatonError("busy", message, { key, store, retryable: true });
+}
+
 /** Returns the error for a commit that did not begin, because it timed out waiting for the server's other commits. */
 export function congested({ key, context }: Named): BatonError {
 	const { name: store } = context.store;

@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
 import { backlogOf } from "../session/backlog";
+import { Cooldown } from "../session/cooldown";
 import { Decider, Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
 import { valueOf } from "../util/noYield";
@@ -9,6 +10,8 @@ import { inOwnThread } from "../util/ownThread";
 
 /** A profile that a trade or transaction can reserve for its exclusive use. */
 export interface Reservable {
+	/** Undefined for a lockless profile. */
+	readonly cooldown?: Cooldown;
 	/** Returns the error that keeps this profile from joining a commit, if any. */
 	reserveError(): BatonError | undefined;
 	/** Reserves the profile. Returns false if another commit has reserved it. */
@@ -25,6 +28,11 @@ export function firstClosed(profiles: ReadonlyArray<Reservable>): BatonError | u
 		const closed = profile.reserveError();
 		if (closed !== undefined) return closed;
 	}
+}
+
+/** Returns the cooldowns of the sessions among `profiles`. */
+export function cooldownsOf(profiles: ReadonlyArray<Reservable>): Array<Cooldown> {
+	return profiles.mapFiltered(({ cooldown }) => cooldown);
 }
 
 /** Reserves all profiles or none. Returns the error of a closed profile, or `busy`. Does not yield. */
@@ -93,9 +101,14 @@ export function whileDeciding<R>(
 	decider: Decider,
 	decide: () => R,
 ): R {
+	const backlog = backlogOf(extras.platform);
+	if (backlog.scanner !== undefined && decider.isProduct !== true) {
+		const [cooldowns, beganAt] = [cooldownsOf(profiles), extras.platform.clock()];
+		extras.onUndo(() => cooldowns.forEach((each) => each.charge(cooldowns, beganAt)));
+	}
 	// Look for changes in the drop-in profiles' tables before the function reads any data. Such a scan runs the game's
 	// listeners, which may edit the profiles that the function is about to read.
-	backlogOf(extras.platform).scan();
+	backlog.scan();
 	for (const profile of profiles) profile.setPhase("deciding");
 	const ran = extras.decide(profiles, decider, decide);
 	for (const profile of profiles) profile.setPhase("frozen");

@@ -1,7 +1,9 @@
 import { CostlyTrades } from "../../../bench/workloads/cancels";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
+import * as Baton from "../../../src";
 import { must, same } from "../assertions";
+import { Game } from "../game";
 
 /** Trades between the players in `seats`. Returns the problem, and whether the function ran in the caller's frame. */
 type Trade = (seats: ReadonlyArray<number>, commits?: boolean) => string;
@@ -27,6 +29,22 @@ function play(tradeSeconds: number, body: (trades: CostlyTrades, trade: Trade, w
 const isLimited = (share: number) => must(share > 0.05 && share <= 0.2, `a share of ${share}`);
 
 export = () => {
+	for (const call of ["trade", "transaction"]) {
+		it(`a driver's cancelled ${call} is limited too, since it scans the drop-in profiles`, () =>
+			play(0.1, (trades, _, world) => {
+				const lobby = new Game(world, { on: trades.server, driver: { platform: trades.platform } });
+				const [a, b] = [lobby.load("A"), lobby.load("B")];
+				const began = world.now();
+				while (world.now() < began + 10) {
+					lobby.start(() =>
+						call === "trade" ? Baton.trade(a, b, () => false) : Baton.transaction([a, b], () => false),
+					);
+					world.wait(1 / 30);
+				}
+				isLimited(trades.spentSeconds / 10);
+			}));
+	}
+
 	describe("a player who spams TradeAsync takes at most a fifth of the time", () => {
 		for (const partners of [0, 1, 2, 5]) {
 			it(`with ${partners} partners, and only one call waits`, () =>

@@ -1,4 +1,4 @@
-import { Platform } from "../frontEnd";
+import { Platform } from "../platform/platform";
 
 /** The share of the server's time that one profile's rolled-back trades may use in the long run. */
 const TIME_SHARE = 0.1;
@@ -12,8 +12,9 @@ interface Charge {
 }
 
 /**
- * Slows down the trades of a profile whose trades keep being rolled back. Each scans all profiles and returns without
- * yielding, so one player could otherwise stall the server. `listed` are the cooldowns of one trade's profiles.
+ * Slows down the trades and transactions of a profile if they keep being rolled back. Each scans all drop-in profiles
+ * and returns without yielding, so one player could otherwise stall the server. `listed` are the cooldowns of one
+ * trade's profiles.
  */
 export class Cooldown {
 	private readonly charges = new Array<Charge>();
