@@ -10,6 +10,8 @@ const TIME_SHARE = { saves: 0.05, tails: 0.1 };
  * may impose. It must stay well below the 45 s after which ProfileStore takes a lock that was not released.
  */
 const IDLE_SECONDS = 10;
+/** Seconds between scans while a hanging request delays the log's. `health()` counts a change only once it is found. */
+const OVERDUE_SECONDS = HEARTBEAT.period + 0.5;
 /**
  * Extra seconds by which a scan that needs several frames starts early. It must finish before the next heartbeat writes
  * the write-ahead log, and heartbeats are not evenly spaced.
@@ -62,6 +64,7 @@ export class Scanner {
 	private readonly costs = new WeakMap<Scanned, number>();
 	private isScanning = false;
 	private isWatching = false;
+	private hasLog = false;
 	private isHurried = false;
 	private isClosing = false;
 
@@ -133,6 +136,7 @@ export class Scanner {
 	public onCollect(): void {
 		const { task: taskLibrary, clock } = this.platform;
 		const nextBeat = clock() + HEARTBEAT.period;
+		this.hasLog = true;
 		const fitsFrame = this.last.cost <= this.frameSeconds;
 		if (fitsFrame && this.pause(TIME_SHARE.tails) <= 0) this.begin();
 		// Finish the running scan in this frame. Otherwise this log write would lack the changes of the last 3 s.
@@ -165,7 +169,8 @@ export class Scanner {
 		this.isWatching = true;
 		while (!this.sessions.isEmpty()) {
 			const pass = this.nextPass();
-			this.platform.task.wait(IDLE_SECONDS);
+			const overdueIn = math.max(0, this.last.at + OVERDUE_SECONDS - this.platform.clock());
+			this.platform.task.wait(this.hasLog ? overdueIn : IDLE_SECONDS);
 			this.awaitPass(pass);
 		}
 		this.isWatching = false;

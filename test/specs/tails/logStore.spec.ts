@@ -19,7 +19,7 @@ function withDataStoreLog(body: (town: Town, world: World) => void): void {
 /** Changes all players, and returns whether MemoryStore holds changes once the unused log has been emptied. */
 function usesMemoryStore(town: Town, coins: number): boolean {
 	town.build(coins, 0);
-	town.world.wait(35);
+	town.world.wait(40);
 	return !town.entry()!.T.isEmpty();
 }
 
