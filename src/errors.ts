@@ -21,7 +21,7 @@
  * - `unresolved_transaction`: an earlier trade or transaction of this record has not finished.
  * - `unknown_outcome`: a write got no response, and Baton can no longer find out whether it was saved.
  * - `same_profile`: a trade or transaction was given the same profile twice. Nothing was written.
- * - `busy`: one of the profiles is in another trade or transaction. Nothing was written.
+ * - `busy`: one of the profiles is in another trade or transaction, or the server is too busy. Nothing was written.
  * - `aborted`: the trade or transaction failed, and no data changed. `cause` says why. If there is no `cause`, another
  *   server aborted it.
  * - `undecided`: it is not yet known whether the trade or transaction committed. Baton resolves it automatically.
