@@ -95,10 +95,14 @@ export class Backlog {
 	/** The batch that is waiting for a commit. A timer lets it leave the queue 5 s after it was created. */
 	private timed?: Batch;
 	/**
-	 * The last item, if it is a batch of this frame with only empty edits of running commits. Nothing depends on those,
-	 * so a new commit goes before them, and the drop-in's commits of one frame are stored in parallel.
+	 * The last item, if it is a batch of this frame with only edits that commits made to their own participants in
+	 * {@link announceOutcome}. Those cannot be half of a transfer with another profile, so a new commit goes before
+	 * them, and the commits of one frame are stored in parallel (rule E5).
 	 */
-	private emptyEdits?: Batch | QueuedCommit;
+	private ownEdits?: Batch;
+	/** The commit whose participants' edits may now go into `ownEdits`. */
+	private announcing?: QueuedCommit;
+	private isStartingGroup = false;
 	private drainAt = math.huge;
 	/** The number of edits whose `onChanged` handlers are running. */
 	private telling = 0;
@@ -147,27 +151,43 @@ export class Backlog {
 		const queued = new Set<QueuedCommit | undefined>();
 		for (const item of this.items) {
 			if ("stage" in item) queued.add(item);
-			else if (item !== this.emptyEdits && item.profiles.some((each) => queued.has(this.commits.get(each))))
+			else if (item !== this.ownEdits && item.profiles.some((each) => queued.has(this.commits.get(each))))
 				return true;
 		}
 		return false;
 	}
 
-	/** Queues a change that leaves the data of a commit's participant as it is. Does not yield. */
-	public addEmpty(profile: Backlogged, change: Snapshot): void {
-		const { items, emptyEdits } = this;
-		const size = items.size();
-		this.add(profile, change);
-		this.emptyEdits = items.size() > size ? items[size] : emptyEdits;
+	/** Runs `start`, which begins the commits of calls that have been waiting (rule E27). Does not yield. */
+	public startGroup(start: () => void): void {
+		this.isStartingGroup = true;
+		start();
+		this.isStartingGroup = false;
+		this.ownEdits = undefined;
+	}
+
+	/**
+	 * Runs the two steps that may edit the participants of a commit that has just begun. Any commit may overtake the
+	 * empty edits of drop-in profiles. Only the rest of a group may overtake the edits of listeners, because a call that
+	 * is made after those edits may depend on them. Does not yield.
+	 */
+	public announceOutcome(commit: QueuedCommit, fireListeners: () => void, addEmptyEdits?: () => void): void {
+		this.announcing = this.isStartingGroup ? commit : undefined;
+		fireListeners();
+		this.announcing = commit;
+		addEmptyEdits?.();
+		this.announcing = undefined;
 	}
 
 	/** Queues a change. Does not yield. */
 	public add(profile: Backlogged, change: Snapshot): void {
-		this.emptyEdits = undefined;
+		const isOwn = this.announcing !== undefined && this.commits.get(profile) === this.announcing;
+		if (!isOwn) this.ownEdits = undefined;
 		this.owesScan ||= this.scanner !== undefined && !profile.isScanned();
 		const last = this.items[this.items.size() - 1] as Batch | QueuedCommit | undefined;
 		if (last === undefined || "stage" in last || last.wasParked) {
-			this.items.push(this.batchOf(profile, change, false));
+			const batch = this.batchOf(profile, change, false);
+			this.items.push(batch);
+			if (isOwn) this.ownEdits = batch;
 			// If the flush must scan the drop-in profiles during a commit, delay it by half a second. A scan in every
 			// frame would cost too much.
 			return this.planDrain(this.owesScan && !this.commits.isEmpty() ? USUAL_SECONDS : 0);
@@ -199,11 +219,13 @@ export class Backlog {
 	 * yield.
 	 */
 	public join(profile: Backlogged, commit: QueuedCommit): void {
-		const { items, emptyEdits } = this;
+		// A commit that a listener starts may depend on that listener's edits.
+		if (this.announcing !== undefined) this.ownEdits = undefined;
+		const { items, ownEdits } = this;
 		this.commits.set(profile, commit);
 		if (items.includes(commit)) return;
 		commit.stage = "queued";
-		if (emptyEdits !== undefined && items[items.size() - 1] === emptyEdits) items.insert(items.size() - 1, commit);
+		if (ownEdits !== undefined && items[items.size() - 1] === ownEdits) items.insert(items.size() - 1, commit);
 		else items.push(commit);
 	}
 
@@ -213,7 +235,7 @@ export class Backlog {
 	 */
 	public leave(profile: Backlogged): void {
 		const parked = this.parked.get(profile);
-		this.emptyEdits = undefined;
+		this.ownEdits = undefined;
 		this.commits.delete(profile);
 		this.parked.delete(profile);
 		if (parked !== undefined) this.items.unshift(this.batchOf(profile, parked, true));
@@ -250,7 +272,7 @@ export class Backlog {
 	 * running. Does not yield.
 	 */
 	public flush(force = false): void {
-		this.emptyEdits = undefined;
+		this.ownEdits = undefined;
 		if (this.owesScan) this.scan();
 		if (!this.items.isEmpty()) this.drain(force);
 	}

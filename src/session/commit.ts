@@ -56,16 +56,21 @@ export class Commit implements QueuedCommit, RedoCommit {
 
 	/**
 	 * Makes each participant's `profile.data` return the commit's outcome, before that is stored. Then fires their
-	 * `onChanged` handlers. Does not yield.
+	 * `onChanged` handlers, and calls `addEmptyEdits` for drop-in profiles. Does not yield.
 	 */
 	public begin(
 		outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>,
+		addEmptyEdits?: () => void,
 	): void {
 		this.ids = new Map(outcomes.map(([view, , ids]) => [view, ids]));
 		this.views = outcomes.map(([view]) => view);
 		for (const [view, outcome] of outcomes) view.show(this, outcome);
 		if (this.stage === "queued") backlogOf(this.platform).drain();
-		for (const view of this.views) view.announce();
+		backlogOf(this.platform).announceOutcome(
+			this,
+			() => this.views.forEach((view) => view.announce()),
+			addEmptyEdits,
+		);
 	}
 
 	/** Yields until all changes that were made before this commit may be stored, for up to 5 s. */

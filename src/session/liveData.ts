@@ -91,9 +91,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	 * (rule E12). Does not yield.
 	 */
 	public assumeEdit(): void {
-		this.version += 1;
-		this.backlog.addEmpty(this, { data: this.latest, version: this.version });
-		this.backlog.announce(this);
+		this.change(this.latest);
 	}
 
 	/** Undoes an edit by applying the data from `before` it as a new change. Does not yield. */

@@ -6,7 +6,7 @@ import { CommitSide } from "../session/commitSide";
 import { perPlatform } from "../util/perPlatform";
 import { COMMIT, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { awaitRoom } from "./recordSize";
+import { awaitRoom, roomProblem } from "./recordSize";
 import { congested } from "./txErrors";
 import { firstClosed } from "./whileReserved";
 
@@ -22,12 +22,15 @@ const FRAME_SECONDS = 0.1;
 
 /** A call whose commit is ready to begin. */
 interface Call {
-	/** True if it holds locks of lockless keys. Those expire and other servers need them, so it skips the pacing. */
-	readonly holdsLocks: boolean;
-	/** When it gives up, on the platform's clock. */
-	readonly deadline: number;
+	/**
+	 * Set if it holds locks of lockless keys: when it must give them back, on the platform's clock. Other servers need
+	 * those keys, so such a call skips the pacing.
+	 */
+	readonly lockedUntil?: number;
 	readonly isCancelled: () => boolean;
 }
+
+const holdsLocks = (call: Call): boolean => call.lockedUntil !== undefined;
 
 /** How a wait ended. After `immediate` or `waited`, the caller must begin its commit without yielding. */
 type Turn = "immediate" | "waited" | "gaveUp";
@@ -52,10 +55,10 @@ export class Backpressure {
 
 	public constructor(private readonly platform: Platform) {}
 
-	/** Yields until `call` may begin its commit, is cancelled, or reaches its deadline. */
+	/** Yields until `call` may begin its commit, or is cancelled. Gives up if no waiting call starts for a minute. */
 	public wait(call: Call): Turn {
 		const { platform } = this;
-		const isFirst = !this.waiting.some((earlier) => earlier.holdsLocks || !call.holdsLocks);
+		const isFirst = !this.waiting.some((earlier) => holdsLocks(earlier) || !holdsLocks(call));
 		if (isFirst && this.joinGroup()) return "immediate";
 		const turn = new Waiter<Turn>(platform);
 		this.waiting = [...this.waiting, { ...call, since: platform.clock(), turn }];
@@ -76,15 +79,21 @@ export class Backpressure {
 	private run(): void {
 		const { clock, task: taskLibrary } = this.platform;
 		this.isRunning = true;
+		let advancedAt = clock();
 		while (!this.waiting.isEmpty()) {
 			taskLibrary.wait(CHECK_SECONDS);
-			for (const call of this.waiting)
-				if (clock() >= call.deadline || call.isCancelled()) this.resume(call, "gaveUp");
-			const frameEnd = clock() + FRAME_SECONDS;
-			for (const call of this.due()) {
-				if (clock() >= frameEnd || !this.joinGroup()) break;
-				this.resume(call, "waited");
+			for (const call of this.waiting) {
+				const deadline = call.lockedUntil ?? math.max(call.since, advancedAt) + COMMIT.congestion;
+				if (clock() >= deadline || call.isCancelled()) this.resume(call, "gaveUp");
 			}
+			const frameEnd = clock() + FRAME_SECONDS;
+			backlogOf(this.platform).startGroup(() => {
+				for (const call of this.due()) {
+					if (clock() >= frameEnd || !this.joinGroup()) break;
+					if (!holdsLocks(call)) advancedAt = clock();
+					this.resume(call, "waited");
+				}
+			});
 		}
 		this.isRunning = false;
 	}
@@ -92,8 +101,8 @@ export class Backpressure {
 	/** Returns the calls with locks, followed by the others once the oldest has waited for their share of `RATE`. */
 	private due(): ReadonlyArray<WaitingCall> {
 		const { platform, waiting } = this;
-		const urgent = waiting.filter((call) => call.holdsLocks);
-		const paced = waiting.filter((call) => !call.holdsLocks);
+		const urgent = waiting.filter(holdsLocks);
+		const paced = waiting.filter((call) => !holdsLocks(call));
 		const rate = math.max(RATE.least, RATE.perPlayer * platform.players.GetPlayers().size());
 		const pause = math.min((WINDOW_SECONDS * paced.size()) / rate, COMMIT.pacing);
 		return paced.some(({ since }) => platform.clock() >= since + pause) ? [...urgent, ...paced] : urgent;
@@ -112,23 +121,25 @@ export const backpressureOf = perPlatform((platform) => new Backpressure(platfor
  * Yields until a commit of these reserved sessions may run its function: their keys have write quota for `copies`
  * copies of the record, and the backlog is short. Returns whether it waited for the backlog.
  *
- * Errors: `busy` after a minute, or the error of a session that has closed.
+ * Errors: `busy` after a timeout, or the error of a session that has closed.
  */
 export function awaitStart<T extends object>(
 	platform: Platform,
 	profiles: ReadonlyArray<CommitSide<T>>,
 	copies: number = COPIES.commit,
 ): Result<boolean> {
-	const deadline = platform.clock() + COMMIT.congestion;
+	const deadline = platform.clock() + COMMIT.keyQuota;
 	const isCancelled = (): boolean => firstClosed(profiles) !== undefined;
 	for (;;) {
 		const full = awaitRoom(platform, profiles, copies);
 		if (full !== undefined) return err(full);
-		const turn = backpressureOf(platform).wait({ holdsLocks: false, deadline, isCancelled });
+		const turn = backpressureOf(platform).wait({ isCancelled });
 		if (turn === "immediate") return ok(false);
 		const problem = firstClosed(profiles) ?? (turn === "gaveUp" ? congested(profiles[0]) : undefined);
 		if (problem !== undefined) return err(problem);
 		// Saves may have used up a key's quota during the wait.
-		if (profiles.every((profile) => profile.secondsUntilRoom(copies) <= 0)) return ok(true);
+		const usedUp = roomProblem(profiles, copies);
+		if (usedUp === undefined) return ok(true);
+		if (platform.clock() >= deadline) return err(usedUp);
 	}
 }

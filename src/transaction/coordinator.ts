@@ -108,10 +108,14 @@ export class Coordinator {
 			return this.refuse(tooLarge);
 		}
 		this.extras.hand();
-		this.commit.begin(this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]));
-		onShown?.();
-		// A guest without `show` is a drop-in profile.
-		for (const { side, show } of this.extras.guests) if (show === undefined) side.live.assumeEdit();
+		this.commit.begin(
+			this.staged.map((share) => [share.participant.view, share.data, this.idsOf(share)]),
+			() => {
+				onShown?.();
+				// A guest without `show` is a drop-in profile.
+				for (const { side, show } of this.extras.guests) if (show === undefined) side.live.assumeEdit();
+			},
+		);
 		return unlessReplayable(this.commit, this.participants, this.store());
 	}
 

@@ -72,8 +72,11 @@ export function awaitRoom<T extends object>(
 }
 
 /** Returns `busy` if a session's key lacks the write quota for a commit now. Does not yield. */
-export function roomProblem<T extends object>(profiles: ReadonlyArray<CommitSide<T>>): BatonError | undefined {
-	const full = profiles.find((profile) => profile.secondsUntilRoom(COPIES.commit) > 0);
+export function roomProblem<T extends object>(
+	profiles: ReadonlyArray<CommitSide<T>>,
+	copies: number = COPIES.commit,
+): BatonError | undefined {
+	const full = profiles.find((profile) => profile.secondsUntilRoom(copies) > 0);
 	return full !== undefined ? fullKey(full) : undefined;
 }
 

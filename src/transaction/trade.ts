@@ -74,7 +74,7 @@ type ReturnNewDataOrWrapInEditing<T extends object> = (
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
  * trade is stored: usually one to three seconds, or for a whole outage if there are edits on top. It may first wait up
- * to a minute for write quota, or for the other commits of a busy server.
+ * to a minute for write quota. On a busy server, `mutate` also waits for its turn.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.

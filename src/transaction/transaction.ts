@@ -28,7 +28,7 @@ import { txQueue } from "./txQueue";
  *
  * The profiles show the outcome as soon as `process` returns, and later edits apply on top of it. Yields until the
  * transaction is stored: one to two seconds, or for a whole outage if there are edits on top. It waits up to 100 s for
- * a lockless profile, and up to a minute for the other commits of a busy server.
+ * a lockless profile. On a busy server, `process` also waits for its turn.
  *
  * Returns `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.

@@ -26,7 +26,7 @@ export function takeLocks(
 	tx: Tx,
 	participants: ReadonlyArray<LocklessParticipant<object>>,
 	isWanted: () => boolean,
-	awaitTurn: (deadline: number) => boolean = () => true,
+	awaitTurn: (deadline: number) => boolean,
 ): BatonError | undefined {
 	const ordered = inOrder(participants);
 	const ttl = tx.lockTtlSeconds ?? COMMIT.lease;

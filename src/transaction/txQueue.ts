@@ -3,7 +3,7 @@ import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { Extras } from "../session/extras";
 import { perPlatform } from "../util/perPlatform";
-import { COMMIT, POLL_SECONDS } from "../util/timing";
+import { POLL_SECONDS } from "../util/timing";
 import { awaitStart, backpressureOf } from "./backpressure";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
@@ -124,7 +124,7 @@ class TxQueue {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
 		// Do most of the waiting before locking keys that other servers need.
-		if (!keys.isEmpty()) this.awaitTurn(leader, false, platform.clock() + COMMIT.congestion);
+		if (!keys.isEmpty()) this.awaitTurn(leader);
 		for (const key of keys) key.awaitWrites();
 		const closed = leader.closedError();
 		if (closed !== undefined) {
@@ -142,7 +142,7 @@ class TxQueue {
 					tx,
 					keys,
 					() => this.isWanted(leader),
-					(deadline) => this.awaitTurn(leader, true, deadline),
+					(deadline) => this.awaitTurn(leader, deadline),
 				);
 		const members = this.groupOf(leader);
 		// On a timeout, fail only the request that began the wait. Later requests still have time left.
@@ -157,11 +157,11 @@ class TxQueue {
 	}
 
 	/** Yields until the backlog has room for a commit with lockless keys (rule E27). Returns false if it gave up. */
-	private awaitTurn(leader: TxRequest, holdsLocks: boolean, deadline: number): boolean {
+	private awaitTurn(leader: TxRequest, lockedUntil?: number): boolean {
 		// A commit without sessions never enters the backlog.
 		if (this.groupOf(leader).every(({ sessions }) => sessions.isEmpty())) return true;
 		const isCancelled = (): boolean => !this.isWanted(leader);
-		return backpressureOf(this.platform).wait({ holdsLocks, deadline, isCancelled }) !== "gaveUp";
+		return backpressureOf(this.platform).wait({ lockedUntil, isCancelled }) !== "gaveUp";
 	}
 
 	private refuse(members: ReadonlyArray<TxRequest>, problem: BatonError): Replies {

@@ -25,18 +25,18 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 	{
 		name: "waiting calls start together although edits come between them",
 		rules: ["E27"],
-		scriptedOnly: "it needs a crowd whose listeners edit each commit's players",
+		scriptedOnly: "it needs a crowd whose listeners make transfers",
 		breaks: (load) => replace(backlogs(load), "hasEditOfQueued", () => () => false),
 	},
 	{
-		name: "a TradeAsync overtakes real edits of its frame",
-		rules: ["E12"],
+		name: "a commit overtakes a transfer of its frame",
+		rules: ["E5"],
 		scriptedOnly: "it needs a transfer between two trades of one frame",
 		breaks: (load) =>
 			replace(backlogs(load), "add", (add) => (backlog, profile, change) => {
-				const batch = backlog["emptyEdits"];
+				const batch = backlog["ownEdits"];
 				add(backlog, profile, change);
-				backlog["emptyEdits"] = batch;
+				backlog["ownEdits"] = batch;
 			}),
 	},
 	{

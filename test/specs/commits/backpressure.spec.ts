@@ -55,6 +55,14 @@ class Square {
 	}
 }
 
+/** Makes a transfer in the profile's next `onChanged`. */
+function payTaxOnce(profile: Profile<Coins>, treasury: Profile<Coins>): void {
+	profile.onChanged.once(() => {
+		profile.increment("coins", -10);
+		treasury.increment("coins", 10);
+	});
+}
+
 const onSquare = (body: (square: Square, lobby: Game) => void) =>
 	playWith({ profile: "live" }, (lobby: Game) => body(new Square(lobby), lobby));
 
@@ -94,12 +102,65 @@ export = () => {
 		});
 	});
 
-	it("rule E27: if listeners edit each commit's players, commits go one at a time and none is late", () => {
+	it("waiting calls start together although listeners edit their own players", () => {
+		onSquare((square, lobby) => {
+			for (const profile of square.profiles) profile.onChanged.once(() => profile.increment("coins", 10));
+			const calls = [0, 1, 2, 3, 4, 5, 6, 7].map((pair) => lobby.start(() => square.trade(pair)));
+			lobby.world.wait(7);
+			for (const { answer } of calls) expect(answer!.unwrap()).to.equal("committed");
+			expect(square.ranAt.get(7)).to.equal(square.ranAt.get(2));
+			lobby.world.wait(4);
+			lobby.server.crash();
+			expect(new Game(lobby.world).attach().joinUntilIn(16).profile.data.coins).to.equal(11);
+		});
+	});
+
+	it("rule E5: a commit that a listener spawns or defers waits for that listener's edit", () => {
+		for (const [start, isInGroup] of [
+			["spawn", true],
+			["defer", true],
+			["defer", false],
+		] as const) {
+			onSquare((square, lobby) => {
+				const payer = square.profiles[4];
+				payer.onChanged.once(() => {
+					payer.increment("coins", -10);
+					lobby.server.task[start](() => square.trade(3));
+				});
+				if (isInGroup) square.congest();
+				lobby.fault({ key: payer.key, effect: "hang" });
+				lobby.start(() => square.trade(2));
+				const since = lobby.world.now();
+				lobby.world.waitUntil(() => square.ranAt.has(2));
+				lobby.world.wait(4.5);
+				expect(square.ranAt.has(3)).to.equal(true);
+				expect(lobby.updates({ key: "Player_7", since }).size()).to.equal(0);
+			});
+		}
+	});
+
+	it("a call does not time out while the calls before it keep starting [long]", () => {
 		onSquare(({ profiles }, lobby) => {
+			const treasury = lobby.load("Treasury");
+			for (const user of $range(25, 48)) profiles.push(lobby.join(user).profile);
+			lobby.fault({ effect: "delay", seconds: 4 });
+			const calls = profiles.map((profile) => {
+				payTaxOnce(profile, treasury);
+				return lobby.start(() => transaction([profile], (ctx) => ctx.set(profile, { coins: 20 })));
+			});
+			lobby.world.wait(150);
+			for (const { answer } of calls) expect(answer!.unwrap()).to.equal("committed");
+			expect(calls[47].answeredAt! - calls[47].begunAt > 70).to.equal(true);
+		});
+	});
+
+	it("rule E27: if listeners make transfers, commits go one at a time and none is late", () => {
+		onSquare(({ profiles }, lobby) => {
+			const treasury = lobby.load("Treasury");
 			const calls = profiles.map((profile, index) =>
 				lobby.start(() => {
 					const guild = lobby.driver.lockless(`Guild_${index}`).unwrap();
-					profile.onChanged.once(() => profile.increment("coins", 10));
+					payTaxOnce(profile, treasury);
 					return transaction(index % 4 === 0 ? [profile, guild] : [profile], (ctx) => {
 						ctx.set(profile, { coins: -1 });
 						if (index % 4 === 0) ctx.set(guild, { coins: 1 });
@@ -182,7 +243,7 @@ export = () => {
 
 	for (const isDependent of [false, true]) {
 		const order = isDependent ? "after the first, if it uses a coin from that one" : "in parallel with the first";
-		it(`rule E12: a frame's second TradeAsync is stored ${order}`, () => {
+		it(`rule E5: a frame's second TradeAsync is stored ${order}`, () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				const store = server.run(() => create(server.platform).New("Wallets", { coins: 0 }));

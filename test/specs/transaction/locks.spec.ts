@@ -38,7 +38,15 @@ export = () => {
 				};
 				return fake as unknown as LocklessParticipant<object>;
 			});
-			const problem = server.run(() => takeLocks(server.platform, TX, participants, () => true));
+			const problem = server.run(() =>
+				takeLocks(
+					server.platform,
+					TX,
+					participants,
+					() => true,
+					() => true,
+				),
+			);
 			expect(problem).to.equal(undefined);
 			expect(waits.join(", ")).to.equal("H holding G, A holding GH");
 			expect([...held].sort().join("")).to.equal("ABGH");
