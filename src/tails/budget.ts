@@ -1,4 +1,4 @@
-import { HEARTBEAT, TAILS } from "../util/timing";
+import { HEARTBEAT, TAILS, WINDOW_SECONDS } from "../util/timing";
 import { TailSlot } from "./slots";
 
 // The limits in this file affect only cost, and how old the data is that a crash recovers. Safety does not depend on
@@ -77,6 +77,7 @@ export class WriteBudget {
 	/** The time at which the token bucket that limits the spill log's bytes was last empty. */
 	private emptyAt = -math.huge;
 	private spilledAt = -math.huge;
+	private refundedAt = -math.huge;
 
 	public constructor(private readonly clock: () => number) {}
 
@@ -104,21 +105,31 @@ export class WriteBudget {
 		return period > HEARTBEAT.period ? this.spilledAt + period - this.clock() : 0;
 	}
 
-	/** Charges the budget for `bytes` that are written to the spill log now. */
-	public spill(bytes: number): void {
-		const now = this.clock();
-		const fullSince = now - MAX_SPILL_BYTES / SPILL_BYTES_A_SECOND;
+	/** Counts a request that writes the spill log now. */
+	public countSpill(): void {
+		this.spilledAt = this.clock();
+		this.recent().push({ at: this.spilledAt });
+	}
+
+	/**
+	 * Charges the budget for `bytes` that such a request sends to the store. They may count against the key's quota
+	 * even if it fails. A request that fails or hangs before its transform has run costs none.
+	 */
+	public chargeSpill(bytes: number): void {
+		const fullSince = this.clock() - MAX_SPILL_BYTES / SPILL_BYTES_A_SECOND;
 		this.emptyAt = math.max(this.emptyAt, fullSince) + bytes / SPILL_BYTES_A_SECOND;
-		this.spilledAt = now;
-		this.recent().push({ at: now });
 	}
 
 	/**
 	 * Lets the spill log be written twice with `bytes` each, without waiting for its rate limit. Call this after an
-	 * outage, in which failed writes have used up that limit.
+	 * outage, in which failed writes have used up that limit. Those may have been applied, so it works once a minute.
 	 */
 	public refund(bytes: number): void {
-		this.emptyAt = math.min(this.emptyAt, this.clock() - 2 * (bytes / SPILL_BYTES_A_SECOND));
+		const now = this.clock();
+		const emptyAt = now - 2 * (bytes / SPILL_BYTES_A_SECOND);
+		if (this.emptyAt <= emptyAt || now < this.refundedAt + WINDOW_SECONDS) return;
+		this.emptyAt = emptyAt;
+		this.refundedAt = now;
 	}
 
 	/**

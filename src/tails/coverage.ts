@@ -203,7 +203,9 @@ export class Coverage {
 		logWarning(
 			platform,
 			code,
-			signed(`${text}. Details: ${detail}${isLasting ? `. ${describeUnprotected(platform)}` : ""}`),
+			signed(
+				`${text}. Details: ${detail.gsub("%.$", "")[0]}${isLasting ? `. ${describeUnprotected(platform)}` : ""}`,
+			),
 		);
 	}
 }

@@ -139,9 +139,10 @@ export class GenerationWriter {
 	public write(round: Round): RoundOutcome {
 		const { slots, primary } = this;
 		const isOverdue = this.directSave.takeOverdue();
-		const isSpillDown = !this.spill.isOpen() || round.at < this.avoidedUntil.spill;
+		const hasSpillFailed = round.at < this.avoidedUntil.spill;
+		const isSpillDown = !this.spill.isOpen() || hasSpillFailed;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();
-		const room = this.prefersSpill() && !isSpillDown ? ENVELOPE_BYTES : roomFor(players, isSpillDown);
+		const room = this.prefersSpill() && !hasSpillFailed ? ENVELOPE_BYTES : roomFor(players, isSpillDown);
 		const isPrimaryDue = this.confirmed.store === "primary" && primary.isDue(room);
 		if (!slots.isChanged && !isPrimaryDue) return { kind: "unchanged" };
 		slots.isChanged = false;
@@ -258,10 +259,10 @@ export class GenerationWriter {
 		// hours (see `lifeOf`).
 		primary.useSpillForm();
 		const G = this.nextNumber();
-		this.budget.spill(bytes);
+		this.budget.countSpill();
 		this.spilledAt = this.platform.clock();
 		this.isInDoubt = true;
-		const put = spill.put({ G, T });
+		const put = spill.put({ G, T }, () => this.budget.chargeSpill(bytes));
 		if (put === "stored") return { kind: "stored", store: "spill", G };
 		// The server that closed the spill log may also have closed or emptied the primary log. Clearing
 		// `announcesSpill` makes this server rewrite it.

@@ -78,15 +78,18 @@ export class OwnSpill {
 
 	/**
 	 * Writes `value`. Yields. After `failed`, the write may still be applied. `closed` means that another server has
-	 * closed this log.
+	 * closed this log. `onProposed` is called once, when the transform first returns the value to the store.
 	 */
-	public put(value: Omit<Generation, "V">): "stored" | "closed" | "failed" {
+	public put(value: Omit<Generation, "V">, onProposed?: () => void): "stored" | "closed" | "failed" {
 		this.open()?.wait(this.putSeconds());
 		const { opening: O, answeredG } = this;
 		if (O === undefined) return "failed";
+		let isProposed = false;
 		const isOpen = this.update("tails", (stored) => {
 			if (!isGeneration(stored) || stored.O !== O || stored.X !== undefined) return { report: false };
 			if (stored.G >= value.G) return { report: true };
+			if (!isProposed) onProposed?.();
+			isProposed = true;
 			// `E` keeps erased players' changes out of the log. Drop an entry once a later write has been acknowledged:
 			// if the erasure then failed, that player's new changes must be logged again.
 			const E = stored.E?.filter(([, G]) => G >= answeredG);

@@ -32,9 +32,10 @@ const PREPARE_SECONDS = 0.15;
 
 /**
  * How often a failing log is retried, and the seconds between tries, once a record has accepted a write. If 95 % of
- * calls fail, one of 80 tries succeeds in 98 % of cases.
+ * calls fail, one of 80 tries succeeds in 98 % of cases. The pause grows so that collecting the changes, which can
+ * scan all drop-in profiles, takes at most `timeShare` of the server's time.
  */
-const QUICK_RETRY = { tries: 80, seconds: 0.1 };
+const QUICK_RETRY = { tries: 80, seconds: 0.1, timeShare: 0.2 };
 
 /** What {@link Tails} needs from its server. */
 export interface TailsContext extends WriterContext {
@@ -90,6 +91,8 @@ export class Tails {
 	private hurried = 0;
 	/** The tries that are left of `QUICK_RETRY`. Undefined until a record accepts a write while the log is down. */
 	private quickTries?: number;
+	/** The CPU time of the last collection of the sessions' changes. */
+	private collectSeconds = 0;
 	private isStopped = false;
 
 	public constructor(
@@ -259,6 +262,7 @@ export class Tails {
 	public retryAfterOutage(): void {
 		if (!this.coverage.isDown()) return;
 		this.quickTries ??= QUICK_RETRY.tries;
+		this.writer.budget.refund(this.writer.built.bytes);
 		this.retryIn(0);
 	}
 
@@ -390,9 +394,8 @@ export class Tails {
 		this.schedule(round.at + pause - platform.clock());
 	}
 
-	/** Schedules a log write that skips the spill log's rate limits, which failed writes have used up. */
+	/** Schedules a log write that skips the pacing of small servers. */
 	private retryIn(seconds: number): void {
-		this.writer.budget.refund(this.writer.built.bytes);
 		this.next.isAwaited = true;
 		this.schedule(seconds);
 	}
@@ -420,6 +423,7 @@ export class Tails {
 		this.onCollect.fire();
 		this.context.onCollect();
 		this.slots.collect();
+		this.collectSeconds = this.platform.clock() - this.round.at;
 		return this.writer.write(this.round);
 	}
 
@@ -454,7 +458,7 @@ export class Tails {
 			const { quickTries = 0 } = this;
 			if (quickTries > 0 && outcome.cause === "spill" && !writer.spill.wouldQueue()) {
 				this.quickTries = quickTries - 1;
-				this.retryIn(QUICK_RETRY.seconds);
+				this.retryIn(math.max(QUICK_RETRY.seconds, this.collectSeconds / QUICK_RETRY.timeShare));
 			}
 			coverage.onFailed(outcome);
 		}

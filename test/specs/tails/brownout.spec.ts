@@ -1,4 +1,7 @@
+import { CostlyTrades } from "../../../bench/workloads/cancels";
+import { simulate } from "../../../kit/cloud/simulate";
 import { health } from "../../../src";
+import { Game } from "../game";
 import { CROWD, Town, withSpill } from "./town";
 
 /** Makes Roblox report an empty request budget to the server. */
@@ -57,6 +60,40 @@ export = () => {
 		withSpill((town) => {
 			reportEmptyBudget(town);
 			expect(triesAfterSave(town, 3) <= 3).to.equal(true);
+		});
+	});
+
+	it("retries whose responses are lost stay within the 4 MB a minute of the log's key", () => {
+		withSpill((town, world) => {
+			town.spillFault({ effect: "loseAnswer" });
+			town.build(6, 2000);
+			const since = world.now();
+			for (const profile of town.profiles) {
+				town.start(() => profile.save());
+				world.wait(0.5);
+				town.build(math.floor(world.now()), 2000, [profile]);
+			}
+			const writes = town.updates({ store: "CKTails", since });
+			expect(writes.size() > 10 && writes.every(({ wrote, outcome }) => wrote || outcome === "pending")).to.equal(
+				true,
+			);
+		});
+	});
+
+	it("the quick retries slow down if each one scans drop-in profiles for long", () => {
+		simulate({}, (world) => {
+			const trades = new CostlyTrades(world, 1, 0.08);
+			const lobby = new Game(world, { on: trades.server, driver: { platform: trades.platform } }).attach();
+			const profiles = [1, 2, 3].map((user) => lobby.join(user).profile);
+			world.wait(20);
+			for (const service of ["DataStore", "MemoryStore"] as const)
+				world.faults.add({ service, store: "CKTails", effect: "failBefore" });
+			for (const profile of profiles) lobby.run(() => profile.update(() => ({ coins: 1, text: "x".rep(2000) })));
+			world.wait(10);
+			const before = trades.spentSeconds;
+			lobby.save(profiles[0]).unwrap();
+			world.wait(10);
+			expect((trades.spentSeconds - before) / 10).to.be.near(0.15, 0.07);
 		});
 	});
 

@@ -41,6 +41,17 @@ export = () => {
 		});
 	});
 
+	it("a new server keeps its first changes out of MemoryStore while its log's key is being created", () => {
+		simulate({}, (world) => {
+			world.faults.add({ service: "DataStore", store: "CKTails", effect: "delay", seconds: 1.5, count: 1 });
+			const town = new Town(world, 4, { logStore: "dataStore" });
+			town.build(5, 0);
+			town.save(town.profiles[0]).unwrap();
+			expect(town.entry()!.T.isEmpty()).to.equal(true);
+			expect(town.crashed().wealth()).to.equal("5");
+		});
+	});
+
 	it("an idle server makes no DataStore write", () => {
 		withDataStoreLog((_, world) => {
 			const since = world.now();
