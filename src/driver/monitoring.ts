@@ -8,8 +8,9 @@ import { BatonWarning, warningSignalOf } from "../util/warnings";
 
 /**
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed
- * out, or if the write-ahead log cannot be written to it. It is `"ok"` again 60 s after that has ended. Without further
- * requests, `"failing"` expires after ten minutes for DataStores, and after one for the other services.
+ * out, or while it fails the write-ahead log's writes. It is `"ok"` again after 60 s without a failure, or after one
+ * success if under 5 % of the recent requests failed. Without further requests, `"failing"` expires after ten minutes
+ * for DataStores, and after one for the other services.
  */
 export type ServiceStatus = "ok" | "failing";
 

@@ -10,6 +10,11 @@ const FAILURES_IN_A_ROW = 2;
 const EXPIRY_SECONDS = { dataStores: 600, other: 60 };
 /** Seconds for which a service must work before it is `"ok"` again. In a partial outage, single requests succeed. */
 const RECOVERY_SECONDS = 60;
+/**
+ * That wait applies only if this share of the requests of about the last `seconds` has failed. A busy server sees two
+ * failures in a row even when 1 % of its requests fail.
+ */
+const OUTAGE = { share: 0.05, seconds: 30 };
 
 /** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
 export class ServiceMonitor {
@@ -18,6 +23,8 @@ export class ServiceMonitor {
 	private failedWrites = 0;
 	private failedAt = -math.huge;
 	private recoveredAt = -math.huge;
+	/** The numbers of recent requests and failures as of `at`. They decay exponentially. */
+	private recent = { at: -math.huge, total: 0, failed: 0 };
 
 	public constructor(
 		private readonly clock: () => number,
@@ -26,10 +33,15 @@ export class ServiceMonitor {
 
 	/** A request has ended. A timeout counts as a failure. */
 	public record(isSuccess: boolean, isWrite = false): void {
-		if (this.hasFailedInARow()) this.markFailing();
+		const { at, total, failed } = this.recent;
+		const now = this.clock();
+		const isOngoing = this.hasFailedInARow() || (!isSuccess && now < this.recoveredAt);
+		if (isOngoing && failed >= OUTAGE.share * total) this.markFailing();
+		const weight = math.exp((at - now) / OUTAGE.seconds);
+		this.recent = { at: now, total: weight * total + 1, failed: weight * failed + (isSuccess ? 0 : 1) };
 		if (isWrite) this.failedWrites = isSuccess ? 0 : this.failedWrites + 1;
 		this.failures = isSuccess ? 0 : this.failures + 1;
-		if (!isSuccess) this.failedAt = this.clock();
+		if (!isSuccess) this.failedAt = now;
 	}
 
 	/** Makes the status `"failing"` for the next minute, even if other requests succeed. */

@@ -109,6 +109,17 @@ export = () => {
 		});
 	});
 
+	it("clears at once after two failures among many requests", () => {
+		play((lobby) => {
+			const peek = () => lobby.run(() => lobby.driver.peek("Nobody"));
+			for (const _ of $range(1, 60)) peek().unwrap();
+			const failing = lobby.fault({ effect: "failBefore", count: 2 });
+			while (failing.hits < 2) peek();
+			peek().unwrap();
+			expect(healthOf(lobby).dataStores).to.equal("ok");
+		});
+	});
+
 	it("stops trusting a redo record once one of its players is saved ahead of the log", () => {
 		play((lobby, world) => {
 			const buyers = [lobby.join(1), lobby.join(2)];
