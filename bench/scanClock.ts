@@ -61,3 +61,13 @@ export function withScanCost(plain: Platform): ScanCost {
 		});
 	return { platform, clock, chargeFor };
 }
+
+/** Calls `after` whenever all drop-in profiles have been scanned in one frame. Without drivers, only trades do that. */
+export function afterTradeScans(platform: Platform, after: () => void): void {
+	const scanner = scannerOf(platform) as unknown as { runNow: (scanner: unknown) => void };
+	const { runNow } = scanner;
+	scanner.runNow = () => {
+		runNow(scanner);
+		after();
+	};
+}

@@ -23,9 +23,9 @@ function begin(world: World, { brownout, share: chance }: BrownoutCase): void {
 		world.faults.add(slow);
 		return;
 	}
+	const effect = brownout === "DataStores lose responses" ? "loseAnswer" : "failBefore";
 	const others = brownout === "all services fail" ? (["MemoryStore", "Messaging"] as const) : [];
-	for (const service of ["DataStore", ...others] as const)
-		world.faults.add({ service, effect: "failBefore", chance });
+	for (const service of ["DataStore", ...others] as const) world.faults.add({ service, effect, chance });
 }
 
 /** Plays the pet game through 70 to 100 s of a brownout and an event, until its players are on a second server. Yields. */

@@ -14,6 +14,14 @@ const FIRST_VISITOR = 1000;
 /** Seconds for the messages of a crashed server's commits to be resolved and delivered. */
 const DELIVERY_SECONDS = 90;
 
+type Timed = "purchaseSeconds" | "hopSeconds" | "tradeSeconds";
+
+interface Timing {
+	readonly what: Timed;
+	readonly at: number;
+	endedAt?: number;
+}
+
 interface Place {
 	readonly server: Server;
 	readonly store: MarketStore;
@@ -30,11 +38,11 @@ function fill({ server, store }: Place, count: number): ReadonlyArray<Player> {
 /** Pairs of players who commit again as soon as their last call returns, and bystanders whose calls are timed. */
 class CrowdedServer {
 	public readonly commits: Array<number>;
-	public readonly longest = { purchaseSeconds: 0, hopSeconds: 0, tradeSeconds: 0 };
 	public readonly players: ReadonlyArray<Player>;
 	public failedCalls = 0;
 	public isPlaying = true;
 	private visitors = 0;
+	private readonly timings = new Array<Timing>();
 
 	/** Yields until all players are loaded. Visitors hop on to `elsewhere`. */
 	public constructor(
@@ -69,6 +77,14 @@ class CrowdedServer {
 		this.repeat(EVERY.hop, () => this.visit());
 	}
 
+	/** Returns the longest time of each kind of bystander's call. An unfinished one counts until now. */
+	public longest(): Record<Timed, number> {
+		const longest = { purchaseSeconds: 0, hopSeconds: 0, tradeSeconds: 0 };
+		for (const { what, at, endedAt = this.here.server.world.now() } of this.timings)
+			longest[what] = math.max(longest[what], endedAt - at);
+		return longest;
+	}
+
 	/** Amounts are large and random, so that two errors do not cancel out. */
 	private amount(): number {
 		return this.here.server.world.random.integer(1, 1_000_000);
@@ -91,13 +107,12 @@ class CrowdedServer {
 		});
 	}
 
-	private time(what: keyof CrowdedServer["longest"], call: () => boolean): void {
+	private time(what: Timed, call: () => boolean): void {
 		const { world } = this.here.server;
-		const began = world.now();
-		const succeeded = call();
-		if (!this.isPlaying) return;
-		this.longest[what] = math.max(this.longest[what], world.now() - began);
-		if (!succeeded) this.failedCalls += 1;
+		const timing: Timing = { what, at: world.now() };
+		this.timings.push(timing);
+		if (!call() && this.isPlaying) this.failedCalls += 1;
+		timing.endedAt = world.now();
 	}
 
 	/** Runs `action` every `seconds` from a random moment on, or as soon as its last run has ended. */
@@ -137,10 +152,10 @@ export function playCrowd(world: World, plan: CrowdCase): CrowdResult {
 	}
 
 	crowd.isPlaying = false;
-	const { commits, longest, failedCalls } = crowd;
+	const { commits, failedCalls } = crowd;
 	const playedAt = crowd.players.map((player) => first.store.read(player).playedAt);
 	const measured = {
-		...longest,
+		...crowd.longest(),
 		failedCalls,
 		unprotectedSeconds,
 		commitsPerMinute: (60 * commits.reduce((sum, count) => sum + count)) / (world.now() - since),

@@ -1,6 +1,7 @@
 import { Server } from "../../kit/cloud/server";
 import { DataDriver, editing, receipts, StoreProfile, trade, transaction } from "../../src";
 import { create } from "../../src/dropIn/profileStore";
+import { afterTradeScans, withScanCost } from "../scanClock";
 import { CrowdCase } from "./plan";
 
 /** Gems move by transfers and coins by commits. Both start at 0 and may be negative, so each must sum to 0. */
@@ -65,7 +66,9 @@ function onDriver({ platform }: Server, { logStore }: CrowdCase): MarketStore {
 }
 
 /** The drop-in has no lockless keys, so it pays the partner instead of the bank. */
-function onDropIn({ platform }: Server, { logStore }: CrowdCase): MarketStore {
+function onDropIn(server: Server, { logStore, tradeSeconds = 0 }: CrowdCase): MarketStore {
+	const { platform, clock } = withScanCost(server.platform);
+	afterTradeScans(platform, () => clock.charge(tradeSeconds));
 	const library = create(platform);
 	if (logStore !== undefined) library.SetConstant("LOG_STORE", logStore);
 	const store = library.New(STORE, defaults());

@@ -13,6 +13,8 @@ export interface CrowdCase {
 	readonly players: number;
 	readonly pairCount: number;
 	readonly seconds: number;
+	/** The CPU time of each `TradeAsync`, by which the server's clock advances. Default: 0. */
+	readonly tradeSeconds?: number;
 	/** A crash comes early if the server warns `commit_slow`: half a second later, when it does the most harm. */
 	readonly event: "crash" | "shutdown";
 	readonly logStore?: "dataStore";
@@ -45,7 +47,7 @@ export interface CrowdResult {
 /** One run of the pet game in a partial outage. */
 export interface BrownoutCase {
 	/** Slow calls take 10 to 60 s. */
-	readonly brownout: "DataStores are slow" | "DataStores fail" | "all services fail";
+	readonly brownout: "DataStores are slow" | "DataStores fail" | "DataStores lose responses" | "all services fail";
 	/** The share of calls that are affected. */
 	readonly share: number;
 	readonly event: "crash" | "shutdown";

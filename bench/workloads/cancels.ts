@@ -1,10 +1,9 @@
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { create } from "../../src/dropIn/profileStore";
-import { scannerOf } from "../../src/dropIn/scanner";
 import { StoreOfProfiles, StoreProfile } from "../../src/dropIn/storeTypes";
 import { Platform } from "../../src/platform/platform";
-import { withScanCost } from "../scanClock";
+import { afterTradeScans, withScanCost } from "../scanClock";
 
 type Wallet = { coins: number };
 
@@ -28,14 +27,10 @@ export class CostlyTrades {
 		this.store = server.run(() => create(platform).New("Players", { coins: 0 }));
 		for (const index of $range(1, players))
 			this.profiles.push(server.run(() => this.store.StartSessionAsync(`Player_${index}`)));
-		// On a server without drivers, only trades call `runNow`.
-		const scanner = scannerOf(platform) as unknown as { runNow: (scanner: unknown) => void };
-		const { runNow } = scanner;
-		scanner.runNow = () => {
-			runNow(scanner);
+		afterTradeScans(platform, () => {
 			clock.charge(tradeSeconds);
 			this.spentSeconds += tradeSeconds;
-		};
+		});
 	}
 
 	/** Starts each trade in a new thread, with `partners` players in turn. Returns their share of the time. Yields. */

@@ -36,11 +36,17 @@ const endedBy = <R extends LoadJob>(event: CrowdCase["event"], runs: ReadonlyArr
 	runs.filter(({ load }) => "event" in load && load.event === event);
 
 /** At each speed, two runs of three minutes that end in a shutdown, and `crashes` shorter ones. */
-function crowdJobs(crowd: CrowdCase["crowd"], players: number, pairCount: number, crashes: number): Column["jobs"] {
+function crowdJobs(
+	crowd: CrowdCase["crowd"],
+	players: number,
+	pairCount: number,
+	crashes: number,
+	tradeSeconds?: number,
+): Column["jobs"] {
 	const loads = [
 		...times(2, () => ({ event: "shutdown", seconds: 180 }) as const),
 		...times(crashes, (index) => ({ event: "crash", seconds: 40 + 1.3 * index }) as const),
-	].map((end) => ({ crowd, players, pairCount, ...end }));
+	].map((end) => ({ crowd, players, pairCount, tradeSeconds, ...end }));
 	return (["near", "live"] as const).flatMap((speed) => loads.map((load) => ({ load, speed })));
 }
 
@@ -70,15 +76,17 @@ export const CROWDS: LoadTable<CrowdResult> = {
 	},
 	columns: [
 		{
-			title: "Plaza, 23 pairs",
+			title: "Plaza of 50",
 			jobs: crowdJobs("plaza", 50, 23, 2),
 			atMost: { ...SAFE, writes: 20, purchase: 3.5, hop: 4.5, trade: 9 },
 			atLeast: { rate: 200, fairness: 66 },
 		},
-		{ title: "Plaza, 4 pairs", jobs: crowdJobs("plaza", 12, 4, 2), atMost: { ...SAFE, unprotected: 7 } },
-		{ title: "Market, 13 pairs", jobs: crowdJobs("market", 30, 13, 20), atMost: { ...SAFE, slow: 0 } },
-		{ title: "Drop-in market, 8 pairs", jobs: crowdJobs("drop-in market", 20, 8, 20), atMost: SAFE },
-		{ title: "Drop-in market, 23 pairs", jobs: crowdJobs("drop-in market", 50, 23, 5), atMost: SAFE },
+		{ title: "Plaza of 12", jobs: crowdJobs("plaza", 12, 4, 2), atMost: { ...SAFE, unprotected: 7 } },
+		{ title: "Market of 20", jobs: crowdJobs("market", 20, 8, 20), atMost: { ...SAFE, slow: 0 } },
+		{ title: "Market of 30", jobs: crowdJobs("market", 30, 13, 20), atMost: { ...SAFE, slow: 0 } },
+		{ title: "Drop-in market of 20", jobs: crowdJobs("drop-in market", 20, 8, 20), atMost: SAFE },
+		{ title: "Of 50, 22 KB", jobs: crowdJobs("drop-in market", 50, 23, 5, 0.05), atMost: SAFE },
+		{ title: "Of 50, 130 KB", jobs: crowdJobs("drop-in market", 50, 23, 5, 0.3), atMost: SAFE },
 	],
 };
 

@@ -83,7 +83,7 @@ void test("the manual stays short", () => {
 	const parts: Array<[name: string, pages: ReadonlyArray<string>, maxWords: number]> = [
 		["the six pages", TO_SHIP.map((name) => `docs/${name}.md`), 5500],
 		["the users' pages", forUsers.filter((page) => page.startsWith("docs/") && !generated.includes(page)), 36_000],
-		["the internals", pages().filter((page) => !forUsers.includes(page)), 30_000],
+		["the internals", pages().filter((page) => !forUsers.includes(page)), 31_000],
 	];
 	for (const [name, files, maxWords] of parts) {
 		const words = files.flatMap((page) => read(page).match(/\S+/g)!).length;

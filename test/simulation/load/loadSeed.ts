@@ -67,7 +67,12 @@ export function playLoadSeed(seed: number): SideReport {
 		);
 	}
 	const plan: BrownoutCase = {
-		brownout: pick(["DataStores are slow", "DataStores fail", "all services fail"] as const),
+		brownout: pick([
+			"DataStores are slow",
+			"DataStores fail",
+			"DataStores lose responses",
+			"all services fail",
+		] as const),
 		share: pick([0.3, 0.7, 0.95, 1]),
 		library: pick(["DataDriver", "Drop-in"] as const),
 		players: random.integer(6, 8),
