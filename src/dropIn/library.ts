@@ -89,7 +89,11 @@ export class Library {
 			else dataStoreLogUsersOf(this.platform).delete(this.name);
 			return;
 		}
-		if (!(name in this.constants)) error(`Baton: ${this.name} has no constant "${name}"`, 3);
+		if (!(name in this.constants)) {
+			const names = ["LOG_STORE"];
+			for (const [each] of pairs(this.constants)) names.push(each);
+			error(`Baton: ${this.name} has no constant "${name}". Its constants are ${names.sort().join(", ")}`, 3);
+		}
 		if (!typeIs(value, "number") || !(value >= 0)) error(`Baton: ${name} must be a number, 0 or more`, 3);
 		this.constants[name] = name === "AUTO_SAVE_PERIOD" ? math.max(1, value) : value;
 		if (name === "SCAN_FRAME_SECONDS") scannerOf(this.platform).frameSeconds = value;

@@ -11,8 +11,9 @@ import { KeyQueue } from "./keyQueue";
 
 export const STOCK_STORE = "CKStock";
 
-/** The wait for a turn at a key with 30 servers, and the wait from which Baton warns, in seconds. */
+/** The usual seconds that a server waits to write a key that 30 servers share. */
 const FAIR_SECONDS = 9;
+/** Baton warns once that wait reaches this many seconds. */
 const OVERLOAD_SECONDS = 30;
 
 /** The keys of one store that decide requests. Nothing here yields unless it says so. */

@@ -34,7 +34,7 @@ export function robloxPlatform(): Platform {
 	if (server !== undefined) return server;
 	const uncachedRead = new Instance("DataStoreGetOptions");
 	uncachedRead.UseCache = false;
-	// Avoid `math.random`, which a game may seed identically on all servers, as for a daily shop.
+	// Avoid `math.random`, since a game may pass the same value to `math.randomseed` on all servers.
 	const generator = new Random();
 	const platform: Platform = {
 		jobId: jobIdOfCopy(),

@@ -50,3 +50,9 @@ if loaded then
 	loaded.MetaTagsUpdated:Connect(function(tags: { [string]: any }) end)
 	loaded.Data.coins = "many" -- refused
 end
+
+Baton.ProfileStore.SetConstant("LOG_STORE", "dataStore")
+Baton.ProfileService.SetConstant("AUTO_SAVE_PERIOD", 30)
+local setPeriod: (name: "AUTO_SAVE_PERIOD", value: number) -> () = Baton.ProfileStore.SetConstant
+pcall(Baton.ProfileStore.SetConstant, "AUTO_SAVE_PERIOD", 30)
+Baton.ProfileStore.SetConstant("LOG_STORE", "disk") -- refused
