@@ -164,6 +164,5 @@ export interface ProfileServiceModule {
 	/** Returns true if DataStores are accessible. May yield in Studio. */
 	readonly IsLive: () => boolean;
 	/** See `ProfileStore.SetConstant`. The original library has no such function. */
-	readonly SetConstant: ((name: "LOG_STORE", value: "memoryStore" | "dataStore") => void) &
-		((name: ProfileConstant, value: number) => void);
+	SetConstant(this: void, name: ProfileConstant | "LOG_STORE", value: number | "memoryStore" | "dataStore"): void;
 }

@@ -150,6 +150,5 @@ export interface ProfileStoreModule {
 		template?: T,
 	) => StoreOfProfiles<T, Metadata>;
 	/** Sets a constant for all stores of this server. `LOG_STORE` works like the driver option `logStore`. */
-	readonly SetConstant: ((name: "LOG_STORE", value: "memoryStore" | "dataStore") => void) &
-		((name: ProfileConstant, value: number) => void);
+	SetConstant(this: void, name: ProfileConstant | "LOG_STORE", value: number | "memoryStore" | "dataStore"): void;
 }

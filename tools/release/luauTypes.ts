@@ -90,6 +90,9 @@ const INSTEAD: Readonly<Record<string, string>> = {
 	TransactionProfile: "{\n\tkey: string,\n\tactive: boolean,\n}",
 };
 
+/** roblox-ts calls a method with this parameter with a dot. */
+const isThisVoid = (parameter: ts.ParameterDeclaration): boolean => parameter.getText() === "this: void";
+
 /** Exports that `src/compat` overloads for TypeScript. Luau gets the types of the modules behind them. */
 export const BEHIND_OVERLOADS: Readonly<Record<string, string>> = {
 	DataDriver: "driver/dataDriver.ts",
@@ -315,7 +318,7 @@ export class LuauTypeWriter {
 		}
 		if (ts.isMethodDeclaration(member) || ts.isMethodSignature(member)) {
 			if (OPTIONAL_METHODS.has(`${self}.${name}`)) return `${doc}${name}: any,`;
-			const signature = this.signature(member, file, self);
+			const signature = this.signature(member, file, member.parameters.some(isThisVoid) ? undefined : self);
 			return `${doc}${name}: ${member.questionToken !== undefined ? `(${signature})?` : signature},`;
 		}
 		if (ts.isPropertyDeclaration(member) || ts.isPropertySignature(member)) {
@@ -360,6 +363,7 @@ export class LuauTypeWriter {
 
 	private parameters(parameters: ts.NodeArray<ts.ParameterDeclaration>, file: ts.SourceFile): string {
 		return parameters
+			.filter((parameter) => !isThisVoid(parameter))
 			.map((parameter) => {
 				const written = writtenTypeOf(parameter);
 				const type = written !== undefined ? this.type(written, file) : typeOfConstant(parameter);

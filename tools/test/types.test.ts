@@ -44,6 +44,10 @@ function withProfile(statements: string): string {
 
 /** These compile. */
 const RIGHT = `
+	export const mockOf05: Pick<import("./index").ProfileStoreModule, "SetConstant"> = {
+		SetConstant: (name: string, value: number) => print(name, value),
+	};
+	mockOf05.SetConstant("LOG_STORE", "dataStore");
 	export const coins: number = profile.data.coins;
 	export const first: string = profile.data.bag.items[0];
 	profile.update((data) => ({ ...data, coins: data.coins + 1 }));

@@ -53,6 +53,6 @@ end
 
 Baton.ProfileStore.SetConstant("LOG_STORE", "dataStore")
 Baton.ProfileService.SetConstant("AUTO_SAVE_PERIOD", 30)
-local setPeriod: (name: "AUTO_SAVE_PERIOD", value: number) -> () = Baton.ProfileStore.SetConstant
-pcall(Baton.ProfileStore.SetConstant, "AUTO_SAVE_PERIOD", 30)
+local _setPeriod: (name: "AUTO_SAVE_PERIOD", value: number) -> () = Baton.ProfileStore.SetConstant
+pcall(Baton.ProfileStore.SetConstant, "AUTO_SAVE_PERIOD" :: "AUTO_SAVE_PERIOD", 30)
 Baton.ProfileStore.SetConstant("LOG_STORE", "disk") -- refused

@@ -97,11 +97,7 @@ export = () => {
 			const choices = '"memoryStore" or "dataStore"';
 			town.run(() => {
 				thrownBy(() => town.newDriver({ name: "Guilds", logStore: "DataStore" as never }), "logStore", choices);
-				thrownBy(
-					() => createStore(town.server.platform).SetConstant("LOG_STORE", 1 as never),
-					"LOG_STORE",
-					choices,
-				);
+				thrownBy(() => createStore(town.server.platform).SetConstant("LOG_STORE", 1), "LOG_STORE", choices);
 			});
 		});
 	});
